@@ -31,6 +31,7 @@ def upgrade() -> None:
     for name, columns in INDEXES.items():
         op.create_index(f"ix_plan_opinion_{name}", "plan_opinion", columns, unique=name == "once")
     _move_over()
+    _forums()
     _receipts()
     _effects()
     _acts()
@@ -42,6 +43,7 @@ def downgrade() -> None:
     op.drop_table("opinion_act")
     op.drop_table("opinion_effect")
     op.drop_table("opinion_receipt")
+    op.drop_table("opinion_forum")
     op.execute("DELETE FROM plan_opinion WHERE state <> 'in'")  # earlier versions would show them to all partners
     for name in INDEXES:
         op.drop_index(f"ix_plan_opinion_{name}", "plan_opinion")
@@ -116,6 +118,19 @@ def _move_over() -> None:
     op.execute(
         "UPDATE plan_consultation SET answered_at = coalesce("
         "(SELECT max(answered_at) FROM plan_opinion WHERE consultation_id = plan_consultation.id), closed_at)"
+    )
+
+
+def _forums() -> None:
+    op.create_table(
+        "opinion_forum",
+        sa.Column("consultation_id", BIG, nullable=False),
+        *_texts("for_whom", "joining", "assistance", "other_ways", "saved_by"),
+        sa.Column("revision", sa.Integer(), nullable=False),
+        sa.ForeignKeyConstraint(
+            ["consultation_id"], ["plan_consultation.id"], name="fk_opinion_forum_consultation_id", ondelete="CASCADE"
+        ),
+        sa.PrimaryKeyConstraint("consultation_id", name="pk_opinion_forum"),
     )
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from web.opinions import (  # noqa: F401  # each adds its pages
+    announce,
     views,
 )
 from web.opinions.blueprint import blueprint

@@ -51,5 +51,7 @@ _WORK_EVER: Final = _lines(_DRAFTERS)
 
 ROUTES: Final = under(
     "plans",
+    Route("GET", "opinions.announce", _l("Tell the public"), _READ),
+    Route("POST", "opinions.save_forum", _l("Notes on a forum for the public"), _WORK),
     Route("GET", "opinions.desk", _l("What is left to do with the opinions of a round"), _READ),
 )  # fmt: skip

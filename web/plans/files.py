@@ -179,8 +179,7 @@ def answer_file(file: PlanFile | ReturnFile) -> AnyResponse:
 
 def answer_bytes(file: PlanFile | ReturnFile, bytes_of: BinaryIO, size: int) -> AnyResponse:
     """Answer bytes that were found intact as those of a file, once it is written down who reads them."""
-    name, media_type, sha256 = file.name, file.media_type, file.sha256
-    shown = media_type == PDF and request.args.get("show") == "1"
+    name, shown = file.name, file.media_type == PDF and request.args.get("show") == "1"
     begin = request.range.ranges[0][0] if request.range is not None else 0
     try:
         if isinstance(file, PlanFile):
@@ -190,6 +189,12 @@ def answer_bytes(file: PlanFile | ReturnFile, bytes_of: BinaryIO, size: int) -> 
     except BaseException:
         bytes_of.close()
         raise
+    return send_bytes(file, bytes_of, size, name=name, shown=shown)
+
+
+def send_bytes(file: PlanFile | ReturnFile, bytes_of: BinaryIO, size: int, *, name: str, shown: bool) -> AnyResponse:
+    """Answer such bytes under a name, whole or the part that is asked for."""
+    media_type, sha256 = file.media_type, file.sha256
     answer = send_file(bytes_of, mimetype=media_type, conditional=False, etag=False)
     answer.set_etag(sha256)
     answer.content_length = size

@@ -78,6 +78,7 @@ TABLE_WORDS: Final[dict[str, LazyString]] = {
     "opinion_effect": _l("What accepted opinions have changed"),
     "opinion_act": _l("Work in a register of opinions"),
     "plan_consultation": _l("Minutes of consultations"),
+    "opinion_forum": _l("Notes on a forum for the public"),
     "plan_data_return": _l("Data sent to a plan"),
     "plan_cluster_input": _l("Input sent to a cluster"),
     "plan_step": _l("Steps that were done"),

@@ -3,6 +3,10 @@
 from __future__ import annotations
 
 from web.public import (  # noqa: F401 (they add their pages)
+    book,
+    draft,
+    notices,
+    projects,
     views,
 )
 from web.public.blueprint import blueprint

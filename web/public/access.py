@@ -15,5 +15,16 @@ ROUTES: Final = under(
     "everybody",
     Route("GET", "public.index", _l("Choose your province"), page_lines(EVERYBODY)),
     Route("GET", "public.status", _l("How far the plan has come"), _OPEN),
+    Route("GET", "public.year", _l("Other rounds and years"), _OPEN),
+    Route("GET", "public.hearing", _l("Hear the people"), _OPEN),
+    Route("GET", "public.forum", _l("The forum"), _OPEN),
+    Route("GET", "public.opinions", _l("Read what others have said"), _OPEN),
+    Route("GET", "public.projects", _l("Projects of the plan"), _OPEN),
+    Route("GET", "public.notice", _l("Link and poster"), _OPEN),
+    Route("GET", "public.book", _l("Download the whole book"), (
+        line(Thing.FINISHED_PLAN, EVERYBODY, Answer.UNKNOWN),
+        line(Thing.OWN_PLAN, EVERYBODY, Answer.UNKNOWN, answer=Answer.UNKNOWN),  # of its working copy
+        _UNKNOWN,
+    )),
     Route("GET", "public.draft", _l("Read the draft of the plan"), _OPEN),
 )  # fmt: skip

@@ -1,4 +1,4 @@
-"""Where a plan stands: the choice of a province, its lasting address, and each of its years."""
+"""Where a plan stands: the choice of a province, its lasting address, each of its years and rounds."""
 
 from __future__ import annotations
 
@@ -6,29 +6,72 @@ from flask import Response, render_template
 
 from web.core.composition import reading
 from web.core.route_guards import public
-from web.public.blueprint import ROUND, blueprint, shared
-from workflows.opinions.public import public_round, public_unit
+from web.public import plain_words
+from web.public.blueprint import PLAN, ROUND, blueprint, shared
+from web.public.outline import outline_of
+from workflows.opinions import public as seen
 
 
 @blueprint.get("/", strict_slashes=False)
 @public
 def index() -> Response:
-    """Offer all provinces and clusters."""
-    return shared(render_template("public/frame.html"))
+    """Offer all provinces and clusters; first those that take opinions now."""
+    with reading() as read:
+        units, until = seen.public_units(read.session), seen.open_until(read.session, now=read.now)
+        return shared(render_template("public/index.html", units=units, until=until))
 
 
-@blueprint.get("/<unit>")
+@blueprint.get("/<unit>", strict_slashes=False)
 @public
 def status(unit: str) -> Response:
-    """Say where the present plan of a unit stands."""
-    with reading() as read:
-        return shared(render_template("public/frame.html", unit=public_unit(read.session, unit)))
+    """Say where the plan stands that takes opinions, else the newest."""
+    return _standing(unit, None)
 
 
-@blueprint.get(f"{ROUND}/draft")
+@blueprint.get(PLAN, strict_slashes=False)
 @public
-def draft(unit: str, cycle: str, number: int) -> Response:
-    """Show the draft that was put to consultation."""
+def year(unit: str, cycle: str) -> Response:
+    """Say where the plan of one year stands."""
+    return _standing(unit, cycle)
+
+
+@blueprint.get(ROUND, strict_slashes=False)
+@public
+def hearing(unit: str, cycle: str, number: int) -> Response:
+    """Lead to all that there is of one round."""
     with reading() as read:
-        heard = public_round(read.session, unit, cycle, number, now=read.now)
-        return shared(render_template("public/frame.html", heard=heard))
+        heard = seen.public_round(read.session, unit, cycle, number, now=read.now)
+        told = {"totals": seen.totals_of(read.session, heard), "skips": seen.skips_of(read.session, heard.document)}
+        return shared(render_template("public/hearing.html", heard=heard, **told))
+
+
+@blueprint.get(f"{ROUND}/forum")
+@public
+def forum(unit: str, cycle: str, number: int) -> Response:
+    """Say when and where people meet, and how to take part."""
+    with reading() as read:
+        heard = seen.public_round(read.session, unit, cycle, number, now=read.now)
+        found = seen.find_forum(read, heard)
+        return shared(render_template("public/forum.html", heard=heard, forum=found, words=plain_words))
+
+
+def _standing(code: str, cycle: str | None) -> Response:
+    with reading() as read:
+        session, unit = read.session, seen.public_unit(read.session, code)
+        plan = seen.find_plan(session, unit, cycle, now=read.now)
+        heard = plan.rounds[0] if plan and plan.rounds else None
+        draft = seen.find_draft(session, heard) if heard and heard.is_open else None
+        page = render_template(
+            "public/status.html",
+            unit=unit,
+            plan=plan,
+            document=plan and plan.document,
+            heard=heard,
+            outline=draft and outline_of(draft),
+            totals=heard and seen.totals_of(session, heard),
+            forum=heard and seen.find_forum(read, heard),
+            years=seen.plans_of(session, unit),
+            beside=seen.units_beside(session, unit, now=read.now),
+            words=plain_words,
+        )
+        return shared(page)

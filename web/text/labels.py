@@ -257,6 +257,12 @@ CHANNELS: dict[str, LazyString] = {
     "before": _l("in writing, before the meeting"),
     "meeting": _l("at the meeting"),
 }
+FORUM_NOTES: dict[str, LazyString] = {
+    "for_whom": _l("Who may come"),
+    "joining": _l("How to get there or join"),
+    "assistance": _l("Interpreters and access"),
+    "other_ways": _l("Other ways to give an opinion"),
+}
 REMARK_STANDINGS: dict[str, LazyString] = {
     "open": _l("not answered"),
     "carried": _l("carried on"),

@@ -12,7 +12,7 @@ import orjson
 from sqlalchemy.orm import Session
 
 from workflows.content.errors import SealBroken
-from workflows.content.kinds import Activity, Issue, Project, ProjectSet
+from workflows.content.kinds import Activity, Body, Issue, Project, ProjectSet
 from workflows.content.rows import from_file
 from workflows.content.sealing import bytes_of
 from workflows.content.tree import Content, Item
@@ -131,6 +131,14 @@ def money_by_source(content: Content) -> list[tuple[str | None, int]]:
     return [(name or None, satang) for name, satang in sorted(sums.most_common(), key=lambda one: not one[0])]
 
 
+def issue_behind(content: Content, link: Link) -> Item[Body] | None:
+    """Return the issue that a link leads to or into."""
+    item = content.linked(link)
+    while item is not None and not isinstance(item.body, Issue):
+        item = content.above(item)
+    return item
+
+
 def _issues_of(content: Content, project: Item[Project], typed: Callable[[str], str]) -> list[str]:
     items = content.around(project)
     return sorted({_issue_of(content, link, typed) for item in items for link in item.body.links} - {""})
@@ -138,9 +146,7 @@ def _issues_of(content: Content, project: Item[Project], typed: Callable[[str], 
 
 def _issue_of(content: Content, link: Link, typed: Callable[[str], str]) -> str:
     """Return the name of the issue that a link leads to or into; as it was typed where it is not matched yet."""
-    item = content.linked(link)
-    if item is None:
+    if content.linked(link) is None:
         return typed(link.typed) if link.kind is Kind.ISSUE and link.typed else ""
-    while item is not None and not isinstance(item.body, Issue):
-        item = content.above(item)
+    item = issue_behind(content, link)
     return item.body.name if item is not None else ""

@@ -58,3 +58,19 @@ class OpinionAssignment(Base):
     position: Mapped[Txt] = mapped_column(primary_key=True)
     run: Mapped[Txt] = mapped_column(index=True)  # asked when that task ends
     stopped_at: Mapped[Moment | None]  # when the run of the round was
+
+
+class ForumNotes(Base):
+    """What a unit has written for the public about the forum of a round."""
+
+    __tablename__ = "opinion_forum"
+
+    consultation_id: Mapped[Ref] = mapped_column(
+        ForeignKey("plan_consultation.id", ondelete="CASCADE"), primary_key=True
+    )
+    for_whom: Mapped[Txt]
+    joining: Mapped[Txt]
+    assistance: Mapped[Txt]  # interpreters, ramps
+    other_ways: Mapped[Txt]  # of giving an opinion
+    revision: Mapped[int]
+    saved_by: Mapped[Txt]

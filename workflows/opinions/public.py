@@ -3,24 +3,40 @@
 from __future__ import annotations
 
 import datetime as dt
+import re
 import threading
 from collections import OrderedDict
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any, Final
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-from sqlalchemy import select
+from sqlalchemy import ColumnElement, func, select
 from sqlalchemy.orm import Session
 
+from workflows.calendar import day_of
 from workflows.content.kinds import Body, Section
 from workflows.content.rows import from_file
 from workflows.content.sealing import sealed_bytes
 from workflows.content.tree import Content
+from workflows.opinions.forums import notes_of
+from workflows.opinions.gate import tally
 from workflows.opinions.rounds import Round, get_round
+from workflows.opinions.stages import Stage, Station, stations_of
 from workflows.organization.models import Unit
+from workflows.organization.units import cluster_at, members_at
 from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import Document, Edition, PlanFile
-from workflows.plans.states import EditionState, FileRole, Level
+from workflows.plans.models import IS_IN, Consultation, Cycle, Document, Edition, Opinion, PlanFile
+from workflows.plans.queries.left_out import CONSULTING, left_out_under
+from workflows.plans.queries.letters import called_in
+from workflows.plans.states import FINAL_STATES, DocumentState, EditionState, FileRole, Level
 
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+_MOST_LISTED: Final = 100  # years of a unit, rounds of a plan
+_RELEASED: Final = IS_IN & (Opinion.public_text != "")
+_LEADS_IN: Final = re.compile(r"://|\w\.\w+/|meeting id|passcode|password|รหัส", re.IGNORECASE)
+"""Of what was typed as the place of a meeting: it may hold the way into its online room."""
 _MOST_BYTES: Final = 8_000_000
 """Of the files whose content a process keeps beside the one read last."""
 _contents: Final[OrderedDict[str, tuple[int, Content]]] = OrderedDict()
@@ -39,6 +55,144 @@ class PublicRound(Round):
         """What its addresses are made of."""
         cycle = self.document.plan_key.rpartition("/")[0]
         return {"unit": self.unit.code, "cycle": cycle, "number": self.consultation.round}
+
+
+class Skip(NamedTuple):
+    """A step of consultation that was left out; never who did so, and why only of a round that was opened to all."""
+
+    name: str
+    reason: str
+    legal_basis: str
+    at: dt.datetime
+    round: int | None
+    is_whole: bool
+
+
+@dataclass(frozen=True, slots=True)
+class PublicPlan:
+    """A plan that has begun, with its public rounds, the newest first."""
+
+    document: Document
+    at: Mapping[str, str]  # what its addresses are made of
+    stations: Sequence[Station]
+    rounds: Sequence[PublicRound]
+    skips: Sequence[Skip]
+    approved: int | None  # the number of that edition
+
+    @property
+    def open_round(self) -> PublicRound | None:
+        """The round that takes opinions now."""
+        return next((one for one in self.rounds[:1] if one.is_open), None)
+
+    @property
+    def stage(self) -> Stage | None:
+        """Where it stands; None once it has ended."""
+        return next((one.stage for one in self.stations if one.is_now), None)
+
+    def is_left_out(self, station: Station) -> bool:
+        """Tell whether a stage was passed without having taken place."""
+        is_unheard = station.stage is Stage.HEARING and station.is_done and station.day is None
+        return is_unheard and any(one.is_whole for one in self.skips)
+
+
+class Forum(NamedTuple):
+    """The meeting of a round, without what its invitation says to the invited alone."""
+
+    day: dt.date
+    time: dt.time | None
+    place: str
+    is_online: bool
+    is_over: bool
+    notes: Mapping[str, str]
+
+
+class Totals(NamedTuple):
+    """What has come into a round; each opinion counts once."""
+
+    shown: int
+    unshown: int
+    waiting: int
+    withheld: int
+    withdrawn: int
+
+    @property
+    def received(self) -> int:
+        """All of them."""
+        return sum(self)
+
+
+class Released(NamedTuple):
+    """An opinion as a person has released it."""
+
+    text: str
+    about: str | None
+    at: dt.datetime
+
+
+def public_units(session: Session) -> Sequence[Unit]:
+    """Return all provinces and clusters, as a Thai dictionary sorts them."""
+    found = session.scalars(select(Unit).where(Unit.kind.in_(Level), Unit.closed_at.is_(None)))
+    return sorted(found, key=lambda one: one.name_order)
+
+
+def units_beside(session: Session, unit: Unit, *, now: dt.datetime) -> list[Unit]:
+    """Return the cluster of a province, or the provinces of a cluster."""
+    is_cluster = unit.kind == Level.CLUSTER
+    codes = members_at(session, unit.code, now) if is_cluster else [cluster_at(session, unit.code, now) or ""]
+    return [session.get_one(Unit, code) for code in codes if code]
+
+
+def open_until(session: Session, *, now: dt.datetime) -> dict[str, dt.datetime | None]:
+    """Return the units that take opinions now, and until when."""
+    return {one.document.unit: one.consultation.window_closes_at for one in _open_rounds(session, now)}
+
+
+def plans_of(session: Session, unit: Unit) -> dict[str, Document]:
+    """Return the plans of a unit that have begun, by the codes of their cycles, the newest first."""
+    wanted = select(Cycle.code, Document).join(Cycle, Cycle.id == Document.cycle_id)
+    wanted = wanted.where(Document.unit == unit.code, Document.state != DocumentState.PLANNED)
+    found = session.execute(wanted.order_by(Cycle.fiscal_year.desc(), Cycle.id.desc()).limit(_MOST_LISTED))
+    return {row[0]: row[1] for row in found}
+
+
+def find_plan(session: Session, unit: Unit, cycle: str | None, *, now: dt.datetime) -> PublicPlan | None:
+    """Return the plan of a cycle; without one that which takes opinions, else the newest, else None.
+
+    Raises:
+        PlanNotFound: The unit has begun none in the cycle that is named.
+    """
+    plans = plans_of(session, unit)
+    if cycle and cycle not in plans:
+        raise PlanNotFound(f"Expected a plan of {unit.code} in {cycle!r}, but there is none.", plan=cycle)
+    if not plans:
+        return None
+    if not cycle:
+        heard = {one.document.id for one in _open_rounds(session, now, Document.unit == unit.code)}
+        cycle = max(plans, key=lambda code: plans[code].id in heard)
+    document = plans[cycle]
+    rounds = _rounds_of(session, document)
+    decided = select(func.max(Edition.number)).filter_by(document_id=document.id, state=EditionState.DECIDED)
+    return PublicPlan(
+        document,
+        {"unit": unit.code, "cycle": cycle},
+        stations_of(session, document, rounds[0] if rounds else None, now=now),
+        [as_public(session, Round(one, document), now=now) for one in rounds if _is_public(one)],
+        skips_of(session, document),
+        session.scalar(decided) if document.state in {DocumentState.APPROVED, DocumentState.ANNOUNCED} else None,
+    )
+
+
+def skips_of(session: Session, document: Document) -> list[Skip]:
+    """Return what the law asks of a consultation, and a plan has gone on without."""
+    left_out = [one for one in left_out_under(session, [document.plan_key]) if one.legal_basis]
+    rounds = {one.process_instance_id: one for one in _rounds_of(session, document)} if left_out else {}
+    skips = []
+    for one in left_out:
+        held, is_whole = rounds.get(one.run), one.element_id == CONSULTING
+        if held or is_whole:
+            reason = one.reason if held and _is_public(held) else ""
+            skips.append(Skip(one.name, reason, one.legal_basis, one.at, held.round if held else None, is_whole))
+    return skips
 
 
 def public_unit(session: Session, code: str) -> Unit:
@@ -61,22 +215,30 @@ def public_round(session: Session, unit: str, cycle: str, number: int, *, now: d
     """
     key = f"{cycle}/{public_unit(session, unit).code}/{number}"
     found = get_round(session, key) if key.isprintable() else None
-    if found is None or not (found.consultation.window_opens_at or found.consultation.published_at):
+    if found is None or not _is_public(found.consultation):
         raise PlanNotFound(f"Expected a public round {key!r}, but there is none.", plan=key)
     return as_public(session, found, now=now)
 
 
 def as_public(session: Session, round_: Round, *, now: dt.datetime) -> PublicRound:
     """Return a round as public pages name it, for whoever may know of it."""
-    opens, closes = round_.consultation.window_opens_at, round_.consultation.window_closes_at
-    is_open = bool(round_.takes_opinions and opens and closes and opens <= now <= closes)
+    is_open = _is_open(round_, now)
     return PublicRound(round_.consultation, round_.document, session.get_one(Unit, round_.document.unit), is_open)
 
 
 def find_draft(session: Session, round_: Round) -> Content | None:
     """Return the content that was put before the public; None where there are only files, or it never was."""
-    shown = round_.consultation.edition_number if round_.consultation.window_opens_at else None
-    return find_sealed(session, round_.document, shown)
+    return find_sealed(session, round_.document, _shown_edition(round_))
+
+
+def draft_books(session: Session, round_: Round) -> list[PlanFile]:
+    """Return the uploaded plan books of that edition; none of its other files is public."""
+    return _sealed_files(session, round_.document, _shown_edition(round_), FileRole.PLAN)
+
+
+def approved_books(session: Session, plan: PublicPlan) -> list[PlanFile]:
+    """Return those of the edition that was approved."""
+    return _sealed_files(session, plan.document, plan.approved, FileRole.PLAN)
 
 
 def find_sealed(session: Session, document: Document, number: int | None) -> Content | None:
@@ -98,6 +260,68 @@ def find_sealed(session: Session, document: Document, number: int | None) -> Con
 def passages_of(body: Body) -> list[str]:
     """Return the paragraphs of an object, empty ones too: an opinion's `passage` counts them from 1."""
     return ["".join(run.text for run in block.runs) for block in body.blocks] if isinstance(body, Section) else []
+
+
+def find_forum(read: UnitOfWork, round_: Round) -> Forum | None:
+    """Return the meeting of a round that was opened to the public; None also where the plan went on without it."""
+    held = round_.consultation
+    day = held.held_on or held.meeting_date
+    if day is None or held.window_opens_at is None or not (held.held_on or _is_running(round_)):
+        return None
+    as_called = held.process_instance_id and day == held.meeting_date
+    time = called_in(read, str(held.process_instance_id)).time if as_called else None
+    is_online = held.channel in {"online", "hybrid"}
+    place = "" if held.channel == "online" or (is_online and _LEADS_IN.search(held.place)) else held.place
+    is_over = held.held_on is not None or day < day_of(read.now)
+    return Forum(day, time, place, is_online, is_over, notes_of(read.session, round_)[0])
+
+
+def totals_of(session: Session, round_: Round) -> Totals:
+    """Count the opinions of a round; those that wait for the next are counted there."""
+    all_ = tally(session, round_)
+    shown = session.scalar(select(func.count()).where(Opinion.consultation_id == round_.id, _RELEASED)) or 0
+    return Totals(shown, all_.admitted - shown, all_.held, all_.withheld, all_.withdrawn)
+
+
+def released_counts(session: Session, round_: Round, uids: Collection[str]) -> dict[str | None, int]:
+    """Count the released opinions about each of some objects that has any."""
+    wanted = select(Opinion.about, func.count()).where(Opinion.consultation_id == round_.id, _RELEASED)
+    return {row[0]: row[1] for row in session.execute(wanted.where(Opinion.about.in_(uids)).group_by(Opinion.about))}
+
+
+def released(session: Session, round_: Round, *, about: str | None, skip: int, limit: int) -> list[Released]:
+    """Return some of the released opinions, the newest first."""
+    wanted = select(Opinion.public_text, Opinion.about, Opinion.given_at).filter_by(consultation_id=round_.id)
+    wanted = wanted.where(_RELEASED, *([Opinion.about == about] if about else []))
+    return [*map(Released._make, session.execute(wanted.order_by(Opinion.id.desc()).offset(skip).limit(limit)))]
+
+
+def _rounds_of(session: Session, document: Document) -> Sequence[Consultation]:
+    wanted = select(Consultation).filter_by(document_id=document.id).order_by(Consultation.round.desc())
+    return session.scalars(wanted.limit(_MOST_LISTED)).all()
+
+
+def _open_rounds(session: Session, now: dt.datetime, *only: ColumnElement[bool]) -> list[Round]:
+    wanted = select(Consultation, Document).join(Document, Document.id == Consultation.document_id)
+    found = (Round(*row) for row in session.execute(wanted.where(Consultation.window_closes_at >= now, *only)))
+    return [one for one in found if _is_open(one, now)]
+
+
+def _is_public(held: Consultation) -> bool:
+    return bool(held.window_opens_at or held.published_at)
+
+
+def _is_running(round_: Round) -> bool:
+    return round_.takes_opinions and round_.document.state not in FINAL_STATES
+
+
+def _is_open(round_: Round, now: dt.datetime) -> bool:
+    opens, closes = round_.consultation.window_opens_at, round_.consultation.window_closes_at
+    return bool(_is_running(round_) and opens and closes and opens <= now <= closes)
+
+
+def _shown_edition(round_: Round) -> int | None:
+    return round_.consultation.edition_number if round_.consultation.window_opens_at else None
 
 
 def _sealed_files(session: Session, document: Document, number: int | None, role: FileRole) -> list[PlanFile]:

@@ -107,8 +107,22 @@ def _set(forms: Forms, style: Style, content: bytes, pages: Mapping[str, object]
         "inputs": {"forms": orjson.dumps(data, default=str).decode(), "content": content.decode()},
         "at": calendar.timegm(forms.imprint.day.timetuple()),
     }
-    fonts = [*style.font_files, *(path.read_bytes() for path in sorted(_HERE.glob("fonts/*.ttf")))]
-    said, made = _typeset(order, fonts, seconds + SECONDS * (len(forms.briefs) // _PROJECTS_AT_ONCE))
+    return _made(order, style.font_files, seconds + SECONDS * (len(forms.briefs) // _PROJECTS_AT_ONCE))
+
+
+def as_own_page(source: str, said: Mapping[str, object], suffix: str) -> bytes:
+    """Return a template of the product's own as `pdf` or `png`; the same texts give the same bytes.
+
+    Raises:
+        NotPrinted: It fails, or needs too much time or memory.
+    """
+    order = {"source": source, "inputs": {"said": orjson.dumps(said).decode()}, "at": 0, "format": suffix}
+    return _made(order, (), SECONDS)
+
+
+def _made(order: Mapping[str, object], own_fonts: Sequence[bytes], seconds: int) -> bytes:
+    fonts = [*own_fonts, *(path.read_bytes() for path in sorted(_HERE.glob("fonts/*.ttf")))]
+    said, made = _typeset(order, fonts, seconds)
     if "error" in said:
         where = _LINE.search(said["where"])
         raise NotPrinted(Trouble.TEMPLATE, said["error"][:_LONGEST_SAID], int(where[1]) if where else None)

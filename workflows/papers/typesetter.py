@@ -35,7 +35,11 @@ def main(folder: Path, seconds: int, memory: int) -> None:
         shut()
         try:
             made = compiler.compile(
-                order["source"].encode(), sys_inputs=order["inputs"], timestamp=order["at"], pdf_tags=False
+                order["source"].encode(),
+                format=order.get("format", "pdf"),
+                sys_inputs=order["inputs"],
+                timestamp=order["at"],
+                pdf_tags=False,
             )
         except typst.TypstError as error:
             said |= {"error": error.message, "where": error.diagnostic}

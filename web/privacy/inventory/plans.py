@@ -159,6 +159,7 @@ TABLES: Final = (
         "plain:sector,unit,role name:name",
         ("who was invited to a consultation", DUTY, PLAN, ARCHIVED),
     ),
+    table("opinion_forum", Way.REPLACED, "text:for_whom,joining,assistance,other_ways person:saved_by", RECORD),
     table("plan_consultation", Way.REPLACED, "text:place,summary plain:channel,letter_number", RECORD),
     table(
         "plan_data_return",

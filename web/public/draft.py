@@ -1,0 +1,62 @@
+"""The draft that was put to consultation, topic by topic, and what others have said of it."""
+
+from __future__ import annotations
+
+from flask import Response, abort, render_template, request
+from flask_babel import gettext as _
+
+from web.core.composition import reading
+from web.core.route_guards import public
+from web.public.blueprint import ROUND, blueprint, shared
+from web.public.outline import Topic, outline_of
+from web.public.paging import MOST_ROWS, Page, page_asked, paged
+from web.text.content import KINDS
+from workflows.content.tree import Content
+from workflows.opinions import public as seen
+
+
+@blueprint.get(f"{ROUND}/draft")
+@public
+def draft(unit: str, cycle: str, number: int) -> Response:
+    """Show the topics of a draft; or one of them, one object, or what a search finds."""
+    with reading() as read:
+        heard = seen.public_round(read.session, unit, cycle, number, now=read.now)
+        content = seen.find_draft(read.session, heard)
+        topic = _chosen(content) if content else None
+        if topic is None:
+            books, outline = seen.draft_books(read.session, heard), content and outline_of(content)
+            return shared(render_template("public/draft.html", heard=heard, outline=outline, books=books))
+        page = paged(topic.entries, lambda one: len(one.said))
+        said = seen.released_counts(read.session, heard, {one.uid for one in page.rows})
+        return shared(render_template("public/topic.html", heard=heard, topic=topic, page=page, said=said, kinds=KINDS))
+
+
+@blueprint.get(f"{ROUND}/opinions")
+@public
+def opinions(unit: str, cycle: str, number: int) -> Response:
+    """Count what came in, and show the texts that a person has released: all, or those about one object."""
+    with reading() as read:
+        heard = seen.public_round(read.session, unit, cycle, number, now=read.now)
+        content, about = seen.find_draft(read.session, heard), request.args.get("about")
+        objects = content.items if content else {}
+        if about and about not in objects:
+            abort(404)
+        totals = seen.totals_of(read.session, heard)
+        count = seen.released_counts(read.session, heard, {about}).get(about, 0) if about else totals.shown
+        last = -(-count // MOST_ROWS)
+        at = page_asked(last)
+        rows = seen.released(read.session, heard, about=about, skip=(at - 1) * MOST_ROWS, limit=MOST_ROWS)
+        told = {"totals": totals, "page": Page(rows, at, last, count), "objects": objects, "about": about}
+        return shared(render_template("public/opinions.html", heard=heard, **told))
+
+
+def _chosen(content: Content) -> Topic | None:
+    outline, asked = outline_of(content), request.args
+    if sought := asked.get("q", "").strip():
+        return Topic("", _("“%(words)s” in the draft", words=sought), outline.found(sought))
+    if uid := asked.get("about"):
+        entries = outline.entries(content.within(uid)) if uid in content.items else abort(404)
+        return Topic(uid, entries[0].text, entries)
+    if key := asked.get("topic"):
+        return next((one for one in (*outline.topics, *outline.chapters) if one.key == key), None) or abort(404)
+    return None

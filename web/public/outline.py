@@ -1,0 +1,172 @@
+"""Sealed content as the public reads it: topics, and for each object and paragraph the few things said of it.
+
+Only the fields named here come out: never who writes a part, what is still to be mended, or answers to findings.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass, field
+from weakref import WeakKeyDictionary
+
+from flask_babel import gettext as _
+
+from engine import fold, sought_words
+from web.public.plain_words import money_words
+from web.text.formatting import number
+from workflows.content.kinds import Activity, Body, Indicator, Issue, Need, Project, ProjectSet, Section
+from workflows.content.sums import issue_behind
+from workflows.content.tree import Content, Item
+from workflows.content.values import Kind, Place
+from workflows.lists.areas import DISTRICT, full_name
+from workflows.opinions.public import passages_of
+from workflows.thai import BUDDHIST_ERA, shortened
+
+Facts = tuple[tuple[str, str], ...]
+
+
+@dataclass(frozen=True, slots=True)
+class Entry:
+    """An object or one of its paragraphs; lists show its `brief`, its own page the `details` too."""
+
+    uid: str
+    kind: Kind
+    text: str
+    passage: int | None = None
+    brief: Facts = ()
+    details: Facts = ()
+    satang: int = 0
+    districts: frozenset[str] = frozenset()
+
+    @property
+    def said(self) -> str:
+        """All its words."""
+        return " ".join([self.text, *(text for _name, text in (*self.brief, *self.details))])
+
+
+@dataclass(frozen=True, slots=True)
+class Topic:
+    """What a reader chooses first."""
+
+    key: str
+    name: str
+    entries: list[Entry] = field(default_factory=list)
+    hint: str = ""
+
+
+class Outline:
+    """The entries of a plan by object and by topic."""
+
+    def __init__(self, content: Content) -> None:
+        self._of = {uid: list(_entries(content, item)) for uid, item in content.items.items()}
+        self._folded: list[tuple[str, Entry]] = []
+        self.projects = self.entries(content.every(Project))
+        self.satang = sum(one.satang for one in self.projects)
+        self.issues = list(self._issues(content))
+        tops = content.parts(None, Body)
+        aims = (one for one in tops if not isinstance(one.body, Section | Need | Issue | Project | ProjectSet))
+        listed = (one for one in content.items.values() if isinstance(one.body, Project | ProjectSet))
+        others = (
+            Topic("projects", _("All projects"), self.entries(listed), _sum_words(self.projects)),
+            Topic(
+                "aims",
+                _("What the plan is to reach"),
+                self.entries(one for top in aims for one in content.within(top.uid)),
+            ),
+            Topic("needs", _("Problems and needs of the people"), self.entries(content.every(Need))),
+        )
+        self.topics = [*self.issues, *(one for one in others if one.entries)]
+        chapters = ((one, self.entries(content.within(one.uid))) for one in content.parts(None, Section))
+        self.chapters = [Topic(one.uid, within[0].text, within) for one, within in chapters]
+
+    def entries(self, items: Iterable[Item[Body]]) -> list[Entry]:
+        """Return the entries of some objects."""
+        return [entry for item in items for entry in self._of[item.uid]]
+
+    def found(self, text: str) -> list[Entry]:
+        """Return the entries that have all words of a search."""
+        self._folded = self._folded or [(fold(one.said), one) for own in self._of.values() for one in own]
+        words = sought_words(text)
+        return [entry for said, entry in self._folded if all(word in said for word in words)]
+
+    def _issues(self, content: Content) -> Iterator[Topic]:
+        serving: defaultdict[str, list[Item[Project]]] = defaultdict(list)
+        for project in content.every(Project):
+            links = (link for one in content.around(project) for link in one.body.links)
+            for uid in {found.uid for link in links if (found := issue_behind(content, link))}:
+                serving[uid].append(project)
+        for issue in content.every(Issue):
+            own, projects = self.entries(content.within(issue.uid)), self.entries(serving[issue.uid])
+            hint = _sum_words(projects) or shortened(issue.body.objectives, 100)
+            yield Topic(issue.uid, own[0].text, [*own, *projects], hint)
+
+
+_outlines: WeakKeyDictionary[Content, Outline] = WeakKeyDictionary()
+
+
+def outline_of(content: Content) -> Outline:
+    """Return the outline of sealed content; it is made once, and kept as long as that is."""
+    if content not in _outlines:
+        _outlines[content] = Outline(content)
+    return _outlines[content]
+
+
+def _sum_words(projects: Sequence[Entry]) -> str:
+    count = _("%(count)s projects", count=number(len(projects))) if projects else ""
+    return " · ".join(filter(None, [count, money_words(sum(one.satang for one in projects))]))
+
+
+def _entries(content: Content, item: Item[Body]) -> Iterator[Entry]:
+    body, name = item.body, item.body.called.strip() or _("(without a name)")
+    if isinstance(body, Project | Activity):
+        yield _work(content, item.uid, body, name)
+        return
+    yield Entry(item.uid, body.kind, name, brief=_filled(_brief(body)))
+    for at, text in enumerate(passages_of(body), 1):
+        if text.strip():
+            yield Entry(item.uid, body.kind, text, at)
+
+
+def _work(content: Content, uid: str, body: Project | Activity, name: str) -> Entry:
+    places = [*body.places, *(place for one in content.parts(uid, Activity) for place in one.body.places)]
+    money = content.money(uid)
+    satang = sum(money.values())
+    brief = [(_("Where"), _where(places)), (_("Money in the plan"), money_words(satang))]
+    details = [(_("Who does it"), ", ".join(one.name for one in body.parties if one.name))]
+    if isinstance(body, Project):
+        details = [
+            *((_year(year), money_words(amount)) for year, amount in money.items()),
+            (_("Why it is needed"), body.reason),
+            (_("What it is for"), body.objectives),
+            (_("What will be made"), body.output),
+            (_("What will be better"), body.outcome),
+            (_("Who gains by it"), body.target_group),
+            *details,
+        ]
+    districts = frozenset(one.area[:DISTRICT] for one in places if one.area and one.area.isdecimal())
+    return Entry(uid, body.kind, name, None, _filled(brief), _filled(details), satang, districts)
+
+
+def _brief(body: Body) -> Iterator[tuple[str, str]]:
+    if isinstance(body, Issue):
+        yield _("What it is for"), body.objectives
+    elif isinstance(body, Need) and body.place:
+        yield _("Where"), _where([body.place])
+    elif isinstance(body, Indicator):
+        yield _("Counted in"), body.unit
+        yield _("It begins at"), number(body.baseline.value) if body.baseline else ""
+        aims = (f"{number(one.target)} ({_year(one.year)})" for one in body.values if one.target is not None)
+        yield _("It is to reach"), " · ".join(aims)
+
+
+def _year(year: int) -> str:
+    return str(_("in the year %(year)s", year=year + BUDDHIST_ERA))
+
+
+def _where(places: Iterable[Place]) -> str:
+    return ", ".join(dict.fromkeys(filter(None, (one.text.strip() or full_name(one.area or "") for one in places))))
+
+
+def _filled(facts: Iterable[tuple[str, str]]) -> Facts:
+    return tuple((name, text) for name, text in facts if text.strip())

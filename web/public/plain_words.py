@@ -1,0 +1,77 @@
+"""Where a plan stands, its forum and its money, in the words of pages, posters and previews alike."""
+
+from __future__ import annotations
+
+from decimal import Decimal
+from typing import Final
+
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from web.text.formatting import clock_time, number, short_date, weekday_date
+from web.text.labels import FORUM_NOTES
+from web.text.lists import baht
+from workflows.opinions.public import Forum, PublicPlan
+from workflows.opinions.stages import Stage, Station
+from workflows.plans.states import DocumentState
+
+_MILLION: Final = 10**8  # satang
+STAGES: Final = {
+    Stage.GATHERING: _l("Gather problems and facts"),
+    Stage.WRITING: _l("Write a draft of the plan"),
+    Stage.HEARING: _l("Hear the people"),
+    Stage.ANSWERING: _l("Answer, amend and agree"),
+    Stage.REVIEW: _l("The government considers it"),
+    Stage.ANNOUNCING: _l("The plan comes into use"),
+}
+_AT_STAGE: Final = {
+    Stage.GATHERING: _l("Problems and facts are being gathered for the plan"),
+    Stage.WRITING: _l("The draft of the plan is being written"),
+    Stage.HEARING: _l("The draft is written, but not open for opinions here yet"),
+    Stage.ANSWERING: _l("The time for opinions is over; the draft is being considered"),
+    Stage.REVIEW: _l("The plan was sent to the government"),
+    Stage.ANNOUNCING: _l("The plan is approved and will be announced"),
+}
+_IN_STATE: Final = {
+    DocumentState.RETURNED: _l("The plan is being amended as the government has asked"),
+    DocumentState.ANNOUNCED: _l("The plan is in use"),
+    DocumentState.UNCHANGED: _l("This year the plan stays as it was"),
+    DocumentState.REJECTED: _l("This draft has ended without approval"),
+}
+
+
+def headline(plan: PublicPlan | None) -> str:
+    """Say in one sentence where a plan stands."""
+    if plan is None:
+        return str(_("No plan has been begun here yet"))
+    if plan.open_round:
+        day = weekday_date(plan.open_round.consultation.window_closes_at).replace(" ", "\u00a0")
+        return str(_("Have your say on the draft until %(day)s", day=day))
+    return str(_IN_STATE.get(DocumentState(plan.document.state)) or _AT_STAGE[plan.stage or Stage.ANNOUNCING])
+
+
+def day_words(plan: PublicPlan, station: Station) -> str:
+    """Say when a stage ended, or is to end."""
+    day = short_date(station.day)
+    if plan.is_left_out(station):
+        return str(_("was left out"))
+    if station.is_done or not day:
+        return day
+    if station.is_now and plan.open_round:
+        return str(_("open until %(day)s", day=day))
+    return str(_("was planned for %(day)s", day=day) if station.is_outdated else _("expected %(day)s", day=day))
+
+
+def forum_facts(forum: Forum) -> list[tuple[str, str]]:
+    """Return when and where a forum is, then what the unit says of it."""
+    when = " ".join([weekday_date(forum.day), *([clock_time(forum.time)] if forum.time else [])])
+    where = " · ".join(filter(None, [forum.place, _("can be joined online") if forum.is_online else ""]))
+    notes = ((str(FORUM_NOTES[name]), text) for name, text in forum.notes.items())
+    return [one for one in ((_("Day and time"), when), (_("Where"), where), *notes) if one[1]]
+
+
+def money_words(satang: int) -> str:
+    """Say an amount as people do, large ones in millions; nothing of none."""
+    if satang < _MILLION:
+        return str(_("%(amount)s baht", amount=baht(satang))) if satang else ""
+    return str(_("%(amount)s million baht", amount=number(Decimal(satang) / _MILLION, 2).rstrip("0").rstrip(".")))
