@@ -83,7 +83,8 @@ def check_headers(answer: TestResponse, *, secure: bool) -> None:
     assert "Access-Control-Allow-Origin" not in headers, what
     assert "Server" not in headers or "Python" not in headers["Server"], what
     if "public" in headers.get("Cache-Control", ""):
-        assert answer.request.path == "/static/mark.svg", "only our own built files may be kept by caches"
+        is_for_all = answer.request.path.startswith("/p/") and headers["Cache-Control"] == "public, max-age=60"
+        assert is_for_all or answer.request.path == "/static/mark.svg", "caches keep built files and public pages"
         assert answer.status_code in {200, 304}, what
         assert "Set-Cookie" not in headers, f"{what}: a cache would hand the cookie to others"
         assert b"csrf" not in answer.data, what
@@ -107,7 +108,7 @@ def test_every_answer_to_a_visitor_has_its_headers(product: Product) -> None:
             check_headers(answer, secure=True)
             kept |= {address} if "public" in answer.headers["Cache-Control"] else set()
 
-    assert kept == {"/static/mark.svg"}
+    assert {one for one in kept if not one.startswith("/p/")} == {"/static/mark.svg"}
     assert len(asked) > 300
     assert {200, 404, 405} <= statuses
     assert max(statuses) < 500

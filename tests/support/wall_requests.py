@@ -128,6 +128,13 @@ def _parts(world: Walls, who: Identity, address: str, thing: str) -> Iterator[tu
         yield "<task_id>", task_of(world, who, thing)
     if "/offices/<unit>" in address:
         yield "<unit>", "TH-52" if known else "TH-99"
+    if address.startswith("/p/<unit>"):
+        cycle, unit = PLANS[thing].split("/")
+        yield "<cycle>/<int:number>", f"{cycle}/1"
+        yield from (("<unit>", unit), ("<cycle>", cycle))
+        yield "<int:group_id>", world.rounds.get(PLANS[thing], UNKNOWN_ID)
+        yield "<int:file_id>", world.files.get(FILES.get(thing, ("", ""))[1], UNKNOWN_ID)
+        yield "<any('poster.pdf', 'summary.pdf', 'preview.png'):sheet>", "preview.png"
     if "<cycle>/<unit>" in address:
         plan, part = PLANS.get(thing, ""), ""
         if "<int:file_id>" in address:

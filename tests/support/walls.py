@@ -312,6 +312,7 @@ def _rounds(world: Walls) -> None:
         for document in uow.session.scalars(select(Document)).all():
             same = world.rounds[document.plan_key] = document.id
             times = {"opened_at": uow.now, "closed_at": uow.now if document.plan_key == FINISHED else None}
+            times |= {"window_opens_at": uow.now, "window_closes_at": uow.now + dt.timedelta(days=15)}
             meeting = dict.fromkeys(("place", "channel", "letter_number", "summary"), "")
             said = dict.fromkeys(("sector", "speaker", "on_what", "reason"), "") | {"text": "ขอฝาย", "channel": "keyed"}
             for row in (

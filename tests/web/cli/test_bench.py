@@ -75,7 +75,7 @@ def test_the_list_names_every_measure() -> None:
     listed = bench("--list")
 
     assert listed.exit_code == 0
-    assert wanted | {"peer"} == set(MEASURES)
+    assert wanted | {"public", "peer"} == set(MEASURES)
     assert all(name in listed.stdout for name in MEASURES)
     assert [line["name"] for line in json.loads(bench("--list", "--json").stdout)] == list(MEASURES)
 

@@ -35,6 +35,7 @@ MEASURES: Final = {
     "validation": "reading and checking a diagram of 50, 500 and 5,000 elements",
     "feel": "conditions a second: of a diagram, with paths and ranges, with dates, over a list of 76",
     "decision": "decision tables a second: 20 rules over three inputs",
+    "public": "the public site with 1,000 projects: the weight of a first view, and its time on a slow line",
     "lists": "reading a list of staff from a workbook: 1,000 and 10,000 people",
     "content": "a plan's saves, last year's plan, sealing, comparing, similar names, findings, forms, large plans",
 }
