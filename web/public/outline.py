@@ -71,7 +71,7 @@ class Outline:
             Topic("projects", _("All projects"), self.entries(listed), _sum_words(self.projects)),
             Topic(
                 "aims",
-                _("What the plan is to reach"),
+                _("What the plan aims at"),
                 self.entries(one for top in aims for one in content.within(top.uid)),
             ),
             Topic("needs", _("Problems and needs of the people"), self.entries(content.every(Need))),
@@ -132,12 +132,12 @@ def _work(content: Content, uid: str, body: Project | Activity, name: str) -> En
     places = [*body.places, *(place for one in content.parts(uid, Activity) for place in one.body.places)]
     money = content.money(uid)
     satang = sum(money.values())
-    brief = [(_("Where"), _where(places)), (_("Money in the plan"), money_words(satang))]
+    brief = [(_("Where it is"), _where(places)), (_("Money in the plan"), money_words(satang))]
     details = [(_("Who does it"), ", ".join(one.name for one in body.parties if one.name))]
     if isinstance(body, Project):
         details = [
             *((_year(year), money_words(amount)) for year, amount in money.items()),
-            (_("Why it is needed"), body.reason),
+            (_("Why it is to be done"), body.reason),
             (_("What it is for"), body.objectives),
             (_("What will be made"), body.output),
             (_("What will be better"), body.outcome),
@@ -152,7 +152,7 @@ def _brief(body: Body) -> Iterator[tuple[str, str]]:
     if isinstance(body, Issue):
         yield _("What it is for"), body.objectives
     elif isinstance(body, Need) and body.place:
-        yield _("Where"), _where([body.place])
+        yield _("Where it is"), _where([body.place])
     elif isinstance(body, Indicator):
         yield _("Counted in"), body.unit
         yield _("It begins at"), number(body.baseline.value) if body.baseline else ""

@@ -67,7 +67,7 @@ def forum_facts(forum: Forum) -> list[tuple[str, str]]:
     when = " ".join([weekday_date(forum.day), *([clock_time(forum.time)] if forum.time else [])])
     where = " · ".join(filter(None, [forum.place, _("can be joined online") if forum.is_online else ""]))
     notes = ((str(FORUM_NOTES[name]), text) for name, text in forum.notes.items())
-    return [one for one in ((_("Day and time"), when), (_("Where"), where), *notes) if one[1]]
+    return [one for one in ((_("Day and time"), when), (_("Where it is"), where), *notes) if one[1]]
 
 
 def money_words(satang: int) -> str:
