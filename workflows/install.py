@@ -22,6 +22,7 @@ from engine import (
     EventListener,
     IdentityProvider,
     Ports,
+    TaskHandler,
 )
 from workflows.arrivals import ArrivalKeeper, Arrivals
 from workflows.arrivals.nobodys import tell_of_vacant
@@ -40,6 +41,8 @@ from workflows.deploy_rules.lost_results import lost_results
 from workflows.deploy_rules.required_steps import NEED_GROUNDS, lawful_steps, required_steps
 from workflows.notifications.orders import tell_of_other_end
 from workflows.notifications.proposals import ProposalNotices
+from workflows.opinions.guards import guard_rounds, guarded
+from workflows.opinions.handlers import CONSULTATION_INVERSES, ConsultationHandlers
 from workflows.opinions.owners import TasksOfEndedRounds, follow_owners
 from workflows.organization.absences import HandedOver
 from workflows.organization.areas import areas_of
@@ -91,14 +94,18 @@ def config(outbox: Collection[str] = (), patience: dt.timedelta | None = None) -
         message_time_to_live=MESSAGES_LIVE,
         outbox=frozenset(outbox),
         path_events=False,
-        max_variables_bytes=64_000_000,  # the answers to all opinions of a round come in one command
+        max_variables_bytes=64_000_000,  # older diagrams take the answers to all opinions in one command
         patience=patience,
     )
 
 
 def known_work() -> list[str]:
     """Return the types of work that service tasks may name."""
-    return sorted(Handlers(KnownParties()).table())
+    return sorted(_handlers(KnownParties()))
+
+
+def _handlers(parties: Parties) -> dict[str, TaskHandler]:
+    return guarded(Handlers(parties).table()) | ConsultationHandlers(parties).table()
 
 
 def rules() -> tuple[DefinitionRule, ...]:
@@ -200,7 +207,7 @@ def open_with(
     written_by(FileRole.CONTENT, seal_and_index)
     examined_by(FileRole.CONTENT, objections)
     printed_by(Orders())
-    handlers = Handlers(parties).table()
+    handlers = _handlers(parties)
     ports = Ports(
         clock=clock,
         identity=identity,
@@ -209,7 +216,7 @@ def open_with(
         calendar=CycleDueDates(calendar),
         working_days=UnitCalendar(areas_or_nation),
         handlers=handlers,
-        inverses=INVERSES,
+        inverses={**INVERSES, **CONSULTATION_INVERSES},
         rules=definition_rules(roles=roles, handlers=handlers),
         change_rules=(known_offices, required_steps, steps_on_one_way),
         version_rules=(lost_results, exempting_answers),
@@ -218,6 +225,7 @@ def open_with(
         messages=messages(),
         listeners=(
             check_submission,
+            guard_rounds,
             keep_answers,
             keep_letter_number,
             wind_up_stopped,

@@ -10,6 +10,7 @@ from pathlib import Path
 from sqlalchemy import func, select
 
 from engine import Actor, ProcessEngine, Task
+from tests.support.answers import answer_all, with_effects
 from tests.support.clock import ManualClock
 from tests.support.driven_once import driven_once
 from workflows.files.store import DirectoryStore
@@ -165,12 +166,20 @@ class Story:
         self.do("sign_invitation", LETTER, "sign", unit=unit)
         opinion = {"sector": "civil", "speaker": "เครือข่าย", "on_what": "โครงการ 1", "text": "ขอเพิ่มพื้นที่"}
         self.do("hold_meeting", {"held_on": day, "attendance": [], "opinions": [opinion], "summary": "สรุป"}, unit=unit)
-        rows = self.task("answer", unit).variables["unanswered"]
-        assert isinstance(rows, list)
-        answers = [{"id": row["id"], "disposition": disposition, "reason": "เหตุผล"} for row in rows]
-        self.do("answer", {"answers": answers}, unit=unit)
+        self.answer(unit, (disposition, "เหตุผล"))
         if "amend_draft" in self.open(unit):
             self.do("amend_draft", {"edition": self.upload(unit)}, unit=unit)
+        self.publish(unit)
+
+    def answer(self, unit: str, *said: tuple[str, str]) -> None:
+        """Answer the opinions in the register with these dispositions and reasons in turn, and say that it is done."""
+        answer_all(self.engine, self.key(unit), *said)
+        self.do("answer", unit=unit)
+
+    def publish(self, unit: str) -> None:
+        """Publish the answers of a round, with an effect for what is accepted."""
+        with_effects(self.engine, self.key(unit))
+        self.do("publish_answers", {}, "publish", unit=unit)
 
     def body(self, element: str, usual: str, **besides: Mapping[str, object]) -> None:
         """Let a national body decide on every plan before it; keywords are units with `_` for `-`."""

@@ -11,6 +11,7 @@ import pytest
 
 from tests.acceptance.story import LETTER, MEETING
 from tests.acceptance.test_what_people_read import FARMS, GOVERNOR, HEAD, PLANNERS, news, part, story
+from tests.support.answers import in_one_form
 from tests.support.bodies import Bodies
 from tests.support.product import Product
 from tests.support.receiving import Receiver, receiver
@@ -120,6 +121,7 @@ def test_the_events_of_a_saturday_leave_on_monday_each_once_by_every_channel(pos
     news(story, *WISHES)
     post.connect()
 
+    story.engine.deploy(in_one_form())  # which tells of answers that can still be taken back
     story.do("close_collection", unit="TH-52", comment="ปิดรับ")
     story.engine.run_due()
     story.clock.advance(minutes=1)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import Page, expect
 
+from tests.support.answers import in_one_form
 from tests.support.browser import Complaints, flaws, look, served, sign_in
 from tests.support.clipboards import Flavours, from_excel, from_word, press_paste
 from tests.support.product import Product
@@ -51,6 +52,7 @@ def keys(page: Page, *pressed: str) -> None:
 
 
 def test_twelve_opinions_are_pasted_typed_and_answered_by_keyboard(product: Product, desk: Page) -> None:
+    product.engine.deploy(in_one_form())
     key, page, complaints = to_the_meeting(product), desk, Complaints(desk)
     came, said = (page.locator("[data-entry-table]").nth(place).locator("tbody tr") for place in (0, 2))
     with served(product.app) as address:

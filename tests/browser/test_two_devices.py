@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Page, expect
 
+from tests.support.answers import in_one_form
 from tests.support.browser import served, sign_in
 from tests.support.product import Product
 from tests.web.test_shown_editions import PLANNER, to_the_draft
@@ -16,6 +17,7 @@ pytestmark = pytest.mark.browser
 
 def test_answers_of_two_devices_are_joined(sqlite_url: str, tmp_path: Path, desk: Page) -> None:
     product = Product(sqlite_url, tmp_path)
+    product.engine.deploy(in_one_form())
     key, planner = to_the_draft(product), product.holder(PLANNER).actor
     product.act(key, "draft", {"edition": 1})
     meeting = {"meeting_date": product.day(10), "place": "หอประชุม", "channel": "onsite", "invitations": []}

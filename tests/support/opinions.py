@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import datetime as dt
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
 
@@ -50,10 +49,6 @@ def to_the_hearing(product: Product) -> None:
     meeting = {"meeting_date": product.day(10), "place": "หอประชุม", "channel": "onsite", "invitations": invited}
     product.act(LAMPANG, "plan_meeting", meeting)
     product.act(LAMPANG, "sign_invitation", {}, "sign")
-    with at_work(product) as (uow, round_):
-        if round_.consultation.window_opens_at is None:
-            round_.consultation.window_opens_at = uow.now
-            round_.consultation.window_closes_at = uow.now + dt.timedelta(days=10)
 
 
 @contextmanager

@@ -10,6 +10,7 @@ import pytest
 from lxml import html
 from sqlalchemy import select
 
+from tests.support.answers import in_one_form
 from tests.support.driven_once import driven_once
 from tests.support.product import Product
 from tests.support.web import Browser
@@ -106,6 +107,7 @@ def test_closing_a_collection_names_who_has_not_answered_and_is_taken_back(produ
 
 @pytest.mark.repeats_sql
 def test_ending_a_consultation_names_the_silent_and_its_minutes_go_with_it(product: Product) -> None:
+    product.engine.deploy(in_one_form())
     key = to_the_draft(product)
     draft = product.task(key, "draft")
     with product.engine.unit_of_work(product.holder(PLANNER).actor) as uow:

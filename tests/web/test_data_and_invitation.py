@@ -11,6 +11,7 @@ from lxml import html
 from sqlalchemy import select
 from werkzeug.datastructures import MultiDict
 
+from tests.support.answers import answer_all
 from tests.support.list_files import workbook
 from tests.support.product import Product
 from tests.support.web import Browser
@@ -22,7 +23,7 @@ from workflows.organization.offices import add_office
 from workflows.organization.roles import UnitKind
 from workflows.plans import commands, return_files
 from workflows.plans.files import unused_of
-from workflows.plans.models import FileRead, Opinion, ReturnFile
+from workflows.plans.models import FileRead, ReturnFile
 
 SCRIPT = {"HX-Request": "true"}
 SAID = {"v:summary": "ผลผลิตลำไย", "v:source": "สำรวจปี 2568"}
@@ -315,9 +316,8 @@ def test_a_drafter_whose_old_tab_knows_no_newer_draft_is_told_one_thing(product:
     product.act(
         key, "hold_meeting", {"held_on": product.day(0), "summary": "สรุป", "attendance": [], "opinions": opinions}
     )
-    with product.engine.reading() as read:
-        opinion = read.session.scalars(select(Opinion.id)).one()
-    product.act(key, "answer", {"answers": [{"id": opinion, "disposition": "accepted"}]})
+    answer_all(product.engine, key, ("accepted", "เพิ่มให้"))
+    product.act(key, "answer")
     planner, task = begin(product, key, "amend_draft", PLANNER)
     old = filled(planner.get(f"/tasks/{task}").text) | {"v:edition": "1"}
     upload(product, key, "ร่างใหม่.pdf")

@@ -6,9 +6,9 @@ from collections.abc import Mapping
 
 import pytest
 
+from tests.support.answers import in_one_form
 from tests.support.task_forms import TEXT, TODAY, form, typed
 from web.task_forms import BoundForm, TaskForm, parse_form
-from workflows.definitions import bundle
 
 pytestmark = pytest.mark.usefixtures("english")
 INVITED = ["สำนักงานเกษตรจังหวัดลำพูน", "เทศบาลเมืองลำพูน", "หอการค้าจังหวัดลำพูน"]
@@ -37,7 +37,7 @@ def evaluate(text: str, scope: Mapping[str, object]) -> object:
 
 
 def shipped(name: str) -> TaskForm:
-    schema = parse_form(bundle("consultation")[f"consultation-{name}.form"])
+    schema = parse_form(in_one_form()[f"consultation-{name}.form"])
     return TaskForm(schema, evaluate=evaluate, today=TODAY)
 
 

@@ -7,6 +7,7 @@ from concurrent.futures import ThreadPoolExecutor, wait
 from pathlib import Path
 
 import pytest
+from sqlalchemy import select
 from werkzeug.test import TestResponse
 
 from engine import Task
@@ -15,6 +16,7 @@ from tests.support.bodies import Bodies, fields_of
 from tests.support.product import NESDC, Product
 from tests.web.test_acts_that_others_feel import filled, mark_of, names_in
 from workflows.plans import commands
+from workflows.plans.models import Opinion
 
 pytestmark = pytest.mark.repeats_sql
 LAMPANG = "TH-52"
@@ -58,7 +60,9 @@ def test_a_consultation_is_not_ended_over_an_opinion_that_is_just_given(story: B
 
     assert len(names_in(again)) == len(names_in(asked)) - 1 > 0
     assert story.post(task, "/complete", filled(again)).status_code == 303
-    assert [row["text"] for row in story.task("answer", LAMPANG).variables["unanswered"]] == ["ขอให้เร่ง"]
+    with story.engine.reading() as read:
+        assert read.session.scalars(select(Opinion.text)).all() == ["ขอให้เร่ง"]
+    assert story.task("answer", LAMPANG).variables["unanswered"] == 1
 
 
 def test_an_intake_is_not_closed_as_if_a_plan_were_missing_that_is_just_passed(story: Bodies) -> None:

@@ -46,13 +46,12 @@ def test_writers_and_deciders_read_what_came_since_and_the_path_what_comes_again
     do("sign_invitation", {}, "sign")
     opinions = [{"sector": "civil", "speaker": "เครือข่าย", "text": "ขอฝาย"}]
     do("hold_meeting", {"held_on": day, "attendance": [], "opinions": opinions, "summary": "สรุป"})
-    rows = bodies.task("answer", CLUSTER).variables["unanswered"]
-    assert isinstance(rows, list)
-    do("answer", {"answers": [{"id": rows[0]["id"], "disposition": "accepted", "reason": ""}]})
+    bodies.answer(CLUSTER, ("accepted", "เพิ่มให้"))
     amending = shown("amend_draft", "//*[@data-taken-in]")
     assert (SEALED_WITHOUT in amending, INPUT["projects"] in amending) == (True, True)
 
     do("amend_draft", {"edition": bodies.upload(CLUSTER, FileRole.FORMS, FileRole.PLAN)})
+    bodies.publish(CLUSTER)
     resolving = shown("committee_resolution", "//*[@data-taken-in]")
     assert ("หลังจากส่งฉบับ" in resolving, INPUT["projects"] in resolving) == (False, True)
     do("committee_resolution", {**MEETING}, "approve")

@@ -185,9 +185,8 @@ def test_each_task_that_ends_in_a_letter_makes_it(story: Bodies) -> None:
     assert lacks(letter("minutes"), "ประธานการประชุม นายรอง", "มติที่ประชุม\nให้เสนอ ก.บ.จ.\nเลิกประชุมเวลา ๑๒.๑๕ น.") == []
     assert lacks(letter("opinions"), "ขอเพิ่มฝาย\n-\n-") == []
     assert lacks(letter("minutes"), "ภาคธุรกิจเอกชน: ขอตลาด") + lacks(letter("opinions"), "ภาคธุรกิจเอกชน\nขอตลาด") == []
-    unanswered = story.task("answer", UNIT).variables["unanswered"]
-    answers = [{"id": one["id"], "disposition": "declined", "reason": "มีแล้ว"} for one in unanswered]
-    story.do("answer", {"answers": answers}, unit=UNIT)
+    story.answer(UNIT, ("declined", "มีแล้ว"))
+    story.publish(UNIT)
     assert lacks(letter("opinions"), "ขอเพิ่มฝาย\nไม่รับ\nมีแล้ว") == []
 
     assert said_in(letter("resolution")).endswith(f"ผู้บันทึกมติ {BLANK}"), "a draft is not dated"

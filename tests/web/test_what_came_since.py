@@ -62,15 +62,11 @@ def test_writers_are_told_what_sending_seals_and_which_opinions_to_work_in(story
     story.do("sign_invitation", {}, "sign", unit=LAMPANG)
     opinions = [{"sector": "civil", "speaker": "เครือข่าย", "text": text} for text in ("ขอฝาย", "ขอถนน", "ขอตลาด")]
     story.do("hold_meeting", {"held_on": day, "attendance": [], "opinions": opinions, "summary": "สรุป"}, unit=LAMPANG)
-    rows = story.task("answer", LAMPANG).variables["unanswered"]
-    assert isinstance(rows, list)
-    said = zip(rows, ("accepted", "declined", "partly"), ("", "นอกอำนาจ", "เฉพาะปีแรก"), strict=True)
-    answers = [{"id": row["id"], "disposition": how, "reason": why} for row, how, why in said]
-    story.do("answer", {"answers": answers}, unit=LAMPANG)
+    story.answer(LAMPANG, ("accepted", "เพิ่มให้"), ("declined", "นอกอำนาจ"), ("partly", "เฉพาะปีแรก"))
 
     page = story.page(opened(story, "amend_draft")[0])
 
-    assert words(page, "//*[@data-accepted]//li") == "เครือข่ายขอฝาย รับ เครือข่ายขอตลาด รับบางส่วน เฉพาะปีแรก"
+    assert words(page, "//*[@data-accepted]//li") == "เครือข่ายขอฝาย รับ เพิ่มให้ เครือข่ายขอตลาด รับบางส่วน เฉพาะปีแรก"
     assert words(page, "//*[@data-seals]").startswith(sealed)
 
 

@@ -301,9 +301,7 @@ def test_a_draft_that_came_during_the_consultation_is_chosen_or_left_with_a_reas
     said = [{"sector": "civil", "text": "ขอเพิ่มพื้นที่"}] * opinions
     story.do("hold_meeting", {"held_on": story.product.day(7), "opinions": said, "summary": "สรุป"}, unit=LAMPANG)
     if "answer" in story.open(LAMPANG):
-        rows = story.task("answer", LAMPANG).variables["unanswered"]
-        answers = [{"id": row["id"], "disposition": "declined", "reason": "นอกพื้นที่"} for row in rows]
-        story.do("answer", {"answers": answers}, unit=LAMPANG)
+        story.answer(LAMPANG, ("declined", "นอกพื้นที่"))
 
     task, sent = opened(story, "amend_draft")
     assert sent["v:edition"] == "2"
@@ -316,6 +314,8 @@ def test_a_draft_that_came_during_the_consultation_is_chosen_or_left_with_a_reas
     assert "ฉบับที่ 2 ใหม่กว่า" in refusal(refused)
     assert "ไม่บังคับ" not in reason_label(refused)
     assert story.send(task, {"v:edition": "1", "v:comment": "ฉบับใหม่ยังไม่เสร็จ"}).status_code == 303
+    if opinions:
+        story.publish(LAMPANG)
     committee, _sent = opened(story, "committee_resolution")
     assert "มีร่างที่ใหม่กว่าคือฉบับที่ 2" in before_the_button(story.page(committee))
 

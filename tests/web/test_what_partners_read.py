@@ -5,6 +5,7 @@ from __future__ import annotations
 from lxml import html
 from sqlalchemy import select
 
+from tests.support.answers import answer_all, in_one_form, with_effects
 from tests.support.drafting import LAMPANG as PLAN
 from tests.support.hostile_files import jpeg
 from tests.support.partner_sweep import pages_about
@@ -43,6 +44,7 @@ def to_the_meeting_with_a_list(product: Product) -> str:
 
 
 def test_texts_are_asked_about_once_and_partners_read_them_without_names(product: Product) -> None:
+    product.engine.deploy(in_one_form())
     key = to_the_meeting_with_a_list(product)
     address = f"/plans/{key}"
     said = [{"sector": "citizen", "speaker": NAME, "on_what": "บ้านลุงอินทร์", "text": f"ขอฝาย โทร {PHONE}"}]
@@ -131,19 +133,17 @@ def test_no_page_of_a_partner_holds_a_typed_name_or_who_gave_an_opinion(product:
     minutes = {"held_on": product.day(), "summary": said, "opinions": spoken}
     product.act(key, "hold_meeting", minutes)
     sweep(open_only=True)
-    planner, answering = begin(product, key, "answer", PLANNER)
-    form = planner.get(f"/tasks/{answering}").text
-    sent = filled(form)
-    for choice in html.fromstring(form).xpath("//input[@type='radio'][contains(@name, 'disposition')]/@name"):
-        sent |= {choice: "accepted", choice.replace("disposition", "reason"): said}
-    sure = html.fromstring(planner.post(f"/tasks/{answering}/complete", sent).text).xpath("//*[@name='sure']/@value")
-    assert planner.post(f"/tasks/{answering}/complete", sent | {"sure": sure[0]}).status_code == 303
+    planner = as_(product, PLANNER)
+    answer_all(product.engine, key, ("accepted", said))
+    product.act(key, "answer")
+    product.act(key, "amend_draft", {"edition": 1, **note})
+    with_effects(product.engine, key)
+    product.act(key, "publish_answers", {}, "publish")
     for seat, other in ((agency, chamber), (chamber, agency)):
         (own,) = at(browsers[seat], f"/plans/{key}?tab=consultations", "//li[p/@class][.//@data-own-opinion]")
         (answer,) = at(browsers[seat], given[seat], "//*[@data-answered]//li")
         assert [wishes[seat] in one and f"ตามที่ {NO_NAME}" in one for one in (own, answer)] == [True, True]
         assert "data-answered" not in browsers[seat].get(given[other]).text
-    product.act(key, "amend_draft", {"edition": 1, **note})
     product.act(key, "committee_resolution", met | {"observations": said}, "return")
     upload(product, key, "ร่างใหม่.pdf")
     with product.engine.reading() as read:
@@ -176,8 +176,8 @@ def test_a_partner_is_led_to_the_text_and_an_attachment_amends_no_draft(drafting
 
     drafting.act(PLAN, "give_opinion", {"opinions": [{"text": "ขอถนน"}]})
     drafting.act(PLAN, "hold_meeting", {"held_on": drafting.day(), "summary": "สรุป"})
-    (opinion,) = rows(drafting.engine.task(drafting.task(PLAN, "answer").id).variables["unanswered"])
-    drafting.act(PLAN, "answer", {"answers": [{"id": opinion["id"], "disposition": "partly", "reason": "งบน้อย"}]})
+    answer_all(drafting.engine, PLAN, ("partly", "งบน้อย"))
+    drafting.act(PLAN, "answer")
     send(planner, A_PDF + b"3", "แนบ.pdf", role="attachment")
     planner, task = taken(drafting, PLAN, "amend_draft")
     sent = filled(planner.get(f"/tasks/{task}").text)
@@ -187,7 +187,8 @@ def test_a_partner_is_led_to_the_text_and_an_attachment_amends_no_draft(drafting
     assert len(asked.xpath("//*[@data-unamended]")) == 1
     sure = {"sure": asked.xpath("//input[@name='sure']/@value")[0]}
     assert planner.post(f"/tasks/{task}/complete", sent | sure).status_code == 303
-    drafting.engine.run_due()
+    with_effects(drafting.engine, PLAN)
+    drafting.act(PLAN, "publish_answers", {}, "publish")
     secretary, task = taken(drafting, PLAN, "committee_resolution")
     assert len(at(secretary, f"/tasks/{task}", "//*[@data-unamended]")) == 2
     write(drafting, "สร้างถนน")

@@ -9,6 +9,7 @@ import pytest
 from lxml import html
 from sqlalchemy import func, select
 
+from tests.support.answers import in_one_form
 from tests.support.bodies import Bodies, fields_of
 from tests.support.product import Product
 from tests.support.task_forms import TEXT, form, typed
@@ -81,6 +82,7 @@ def test_a_refusal_of_the_domain_stands_at_its_field(refused: NoticeTooShort, at
 
 
 def test_three_thousand_opinions_of_an_agency_are_kept_and_answered(product: Product, tmp_path: Path) -> None:
+    product.engine.deploy(in_one_form())
     key, bodies, many = to_the_draft(product), Bodies(product, tmp_path / "files"), range(3_000)
     product.act(key, "draft", {"edition": 1})
     invited = product.engine.task(product.task(key, "plan_meeting").id).variables["suggested"]

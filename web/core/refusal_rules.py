@@ -21,6 +21,8 @@ RULES: Final[Mapping[str, LazyString]] = {
     ),
     "opinion_refused": _l("An opinion needs its text, of at most 5,000 signs. Correct it, and send again."),
     "round_not_open": _l("This round takes no more opinions: its answers are closed. Keep them for the next round."),
+    "window_open": _l("The public may still send opinions. Go on when the last day that it was promised is over."),
+    "effects_missing": _l("Something accepted has no effect to show. Name it in the register, or change the answer."),
     "answers_final": _l("This round has ended, so its answers do not change any more."),
     "group_refused": _l("A topic needs a name of at most 300 signs. Correct it, and save again."),
     "answer_refused": _l(

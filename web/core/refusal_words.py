@@ -70,6 +70,13 @@ def own_words(refused: DomainError | EngineError) -> str:
     """Return the rule that is in the way and what to do; nothing where its status says all."""
     if refused.code == "notice_too_short":
         return told_notice(int(str(refused.facts["days"])), as_day(refused.facts["first"]))
+    if refused.code == "opinions_unanswered" and "round" in refused.facts:
+        return _(
+            "Round %(number)s of the consultation has %(unanswered)s opinions without result or reason, and %(held)s "
+            "that are held. The plan's drafters settle them in the register of opinions first.",
+            number=str(refused.facts["round"]).rpartition("/")[2],
+            **{name: f"{refused.facts[name]:,}" for name in ("unanswered", "held")},
+        )
     if refused.code == "administrator_needed":
         return last_administrator_words()
     if refused.code == "not_the_ending_body":

@@ -15,7 +15,7 @@ from web.text.formatting import bangkok_date, came_late_words, clock_time, long_
 from workflows.calendar import came_late, how_pressing
 from workflows.plans.queries import PlanPage, StepView
 from workflows.plans.queries.registers import last_word
-from workflows.plans.standing import INTAKE, REVIEW
+from workflows.plans.standing import INTAKE, REVIEW, WINDOW
 from workflows.plans.states import Body, DocumentState, InputState
 
 DaysBetween = Callable[[dt.datetime, dt.datetime], int]
@@ -73,7 +73,7 @@ def owed_waits(page: PlanPage, onlooker: Onlooker) -> Iterator[Wait]:
     members = tuple(f"province_strategy@{row.province}" for row in owing)
     for pending in page.pending:
         groups, since = members if pending.step == INTAKE else pending.groups, pending.counted_from
-        if pending.step and groups:
+        if pending.step == WINDOW or (pending.step and groups):
             yield Wait(
                 stage=pending.stage,
                 name=labels.pending_words(pending),

@@ -32,7 +32,7 @@ from workflows.opinions.rounds import find_round_of_run
 from workflows.plans.added_checks import is_sent_back
 from workflows.plans.answering import remarks_to_answer
 from workflows.plans.concerning import editions_before
-from workflows.plans.consultations import TAKEN
+from workflows.plans.consultations import BEFORE, TAKEN
 from workflows.plans.cycles import find_cycle
 from workflows.plans.documents import drafters_of, find_document, get_document, newest_draft
 from workflows.plans.enclosures import AMENDING, MEETING, MINUTES, OPINING, SENDING_STEPS, SendingStep
@@ -43,7 +43,7 @@ from workflows.plans.models import Opinion
 from workflows.plans.movers import REVIEW
 from workflows.plans.queries import SubjectName, edition_choices, file_choices, subjects
 from workflows.plans.queries.registers import inputs_to
-from workflows.plans.queries.spoken import FROM_TASKS, spoken_in
+from workflows.plans.queries.spoken import spoken_in
 from workflows.plans.review import intake_now
 from workflows.plans.sendings import has_newer_draft, sent_last, standing_return
 from workflows.plans.states import FileRole, InputState, Outcome
@@ -67,6 +67,7 @@ def register(panels: Panels) -> None:
     panels.add_news(*MINUTES, _sent_online)
     panels.add_news(*AMENDING, _unamended_now)
     panels.add_news(MEETING.process_id, MEETING.element_id, _newer_now)
+    panels.add_news(*MEETING, lambda _read, _task: {"least_window": composition().settings.least_window_days})
     for step in SENDING_STEPS:
         panels.add_news(step.process_id, step.element_id, _remarks_now)
     for process_id in ("provincial-plan", "cluster-plan"):
@@ -102,7 +103,7 @@ def _intake_now(read: Reading, task: Task) -> Mapping[str, object]:
 def _sent_online(read: Reading, task: Task) -> Mapping[str, object]:
     """Return the opinions that have come by now: the minutes should not repeat them."""
     round_ = find_round_of_run(read.session, task.instance_id)
-    found = spoken_in(read.session, round_.id, {}, FROM_TASKS, most=_MOST_WRITTEN) if round_ else ()
+    found = spoken_in(read.session, round_.id, {}, Opinion.channel == BEFORE, most=_MOST_WRITTEN) if round_ else ()
     said = {one.text: one.speaker for one in found}
     return {ON_RECORD: [on_record("opinions", "text", said)]}
 

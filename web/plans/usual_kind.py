@@ -9,7 +9,7 @@ from workflows.plans.states import NAMING_PEOPLE, EditionState, FileRole, StepSt
 
 _ABOUT: Final = {
     "survey": FileRole.SURVEY,
-    **dict.fromkeys(("hold_meeting", "answer"), FileRole.MINUTES),
+    **dict.fromkeys(("hold_meeting", "answer", "publish_answers"), FileRole.MINUTES),
     **dict.fromkeys(
         ("work_plan", "close_collection", "analysis", "close_gathering", "consolidate"), FileRole.ATTACHMENT
     ),

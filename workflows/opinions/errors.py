@@ -17,6 +17,12 @@ class RoundNotOpen(DomainError):
     code = "round_not_open"
 
 
+class WindowOpen(DomainError):
+    """Expected the public's time to be over, but it was promised more; wait until the day `until` has passed."""
+
+    code = "window_open"
+
+
 class AnswersFinal(DomainError):
     """Expected a round at work, but it has ended; its answers stay as they are."""
 
@@ -45,3 +51,9 @@ class OpinionsUnanswered(DomainError):
     """Expected a disposition and a reason for every opinion, but some have none; answer them in the register."""
 
     code = "opinions_unanswered"
+
+
+class EffectsMissing(DomainError):
+    """Expected an effect for all that is accepted, but some has none; name it, or change the answer."""
+
+    code = "effects_missing"

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
@@ -11,7 +11,7 @@ from workflows.opinions.errors import OpinionsUnanswered
 from workflows.opinions.rounds import Round, lock
 from workflows.plans.consultations import TAKEN
 from workflows.plans.models import IS_IN, Opinion
-from workflows.plans.states import OpinionState
+from workflows.plans.states import Disposition, OpinionState
 
 
 @dataclass(frozen=True, slots=True)
@@ -28,6 +28,11 @@ class Tally:
     taken: int
     unreleased: int
 
+    @property
+    def to_account_for(self) -> int:
+        """How many somebody has to stand for before the public."""
+        return self.held + self.admitted + self.withheld
+
 
 def tally(session: Session, round_: Round) -> Tally:
     """Count the opinions of a round, in one statement."""
@@ -42,14 +47,20 @@ def tally(session: Session, round_: Round) -> Tally:
     return Tally(*session.execute(wanted).one())
 
 
-def ensure_answered(session: Session, round_: Round) -> Tally:
+def ensure_answered(session: Session, round_: Round, *, accepts_bare: bool = False) -> Tally:
     """Lock a round, so that nothing enters until the commit, and see that all in it is answered.
+
+    With `accepts_bare` what is wholly accepted needs no reason, as in the form of diagrams from before the register.
 
     Raises:
         OpinionsUnanswered: One is held, or lacks its disposition or reason.
     """
     lock(session, round_)
     found = tally(session, round_)
+    if accepts_bare and found.unanswered:
+        bare = (IS_IN, Opinion.disposition == Disposition.ACCEPTED, Opinion.reason == "")
+        excused = session.scalars(select(func.count()).where(Opinion.consultation_id == round_.id, *bare)).one()
+        found = replace(found, unanswered=found.unanswered - excused)
     if found.held or found.unanswered:
         raise OpinionsUnanswered(
             f"Expected an answer to every opinion of {round_.key}, but {found.unanswered} have none and "

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Final
 
-from sqlalchemy import select
+from sqlalchemy import func, select
 
 from workflows.papers.letter_kinds import Said
 from workflows.papers.occasions import (
@@ -19,10 +19,11 @@ from workflows.papers.occasions import (
 )
 from workflows.plans import consultations
 from workflows.plans.enclosures import MEETING
-from workflows.plans.models import Consultation, Opinion
+from workflows.plans.models import IS_IN, Consultation, Opinion, OpinionGroup
 from workflows.plans.queries.letters import called_in
+from workflows.plans.queries.spoken import FROM_TASKS
 from workflows.plans.states import Presence, Sector
-from workflows.plans.values import day, mapping, number, rows, text, time_of_day, unless_dash
+from workflows.plans.values import day, number, rows, text, time_of_day, unless_dash
 from workflows.thai import BUDDHIST_ERA
 
 if TYPE_CHECKING:
@@ -84,7 +85,7 @@ def of_minutes(read: UnitOfWork, it: Occasion) -> Found:
     invited = {one.id: one.name for one in consultations.invitations_of(read.session, held)}
     came = [(invited.get(number(row, "id") or 0), text(row, "status")) for row in rows(it.given.get("attendance"))]
     there: Mapping[str, str] = {Presence.ATTENDED: "", Presence.REPRESENTED: " (ผู้แทน)"}
-    written = (one for one in consultations.opinions_of(read.session, held) if one.channel != consultations.MEETING)
+    written = (one for one in consultations.opinions_of(read.session, held) if one.channel == consultations.BEFORE)
     spoken = (
         (_who(text(row, "speaker"), text(row, "sector")), text(row, "on_what"), text(row, "text"))
         for row in rows(it.given.get("opinions"))
@@ -114,13 +115,23 @@ def _opinion(speaker: str, on_what: str, said: str) -> str:
 
 
 def of_opinions(read: UnitOfWork, it: Occasion) -> Found:
-    """Return each opinion with its answer."""
+    """Return each opinion of a task with its answer, and the others by their topics."""
     held, said = _round(read, it)
     answers = {number(row, "id"): row for row in rows(it.given.get("answers"))}
 
     def row(one: Opinion) -> Said:
-        answer = mapping(answers.get(one.id))
+        answer = answers.get(one.id) or {"disposition": one.disposition, "reason": one.reason}
         told = {"ผล": WORDS.get(text(answer, "disposition"), ""), "คำชี้แจง": text(answer, "reason")}
         return {"ชื่อ": _who(one.speaker, one.sector), "ความเห็น": _opinion("", one.on_what, one.text), **told}
 
-    return said, [*map(row, consultations.opinions_of(read.session, held))]
+    return said, [*map(row, consultations.opinions_of(read.session, held)), *_by_topic(read, held)]
+
+
+def _by_topic(read: UnitOfWork, held: Consultation) -> list[Said]:
+    said = (OpinionGroup.topic, Opinion.disposition, Opinion.reason)
+    others = select(*said, func.count()).select_from(Opinion).outerjoin(OpinionGroup).group_by(*said)
+    others = others.where(Opinion.consultation_id == held.id, IS_IN, ~FROM_TASKS).order_by(func.min(Opinion.id))
+    return [
+        {"ชื่อ": f"ช่องทางอื่น {count:,} ข้อ", "ความเห็น": topic or "", "ผล": WORDS.get(how or "", ""), "คำชี้แจง": why}
+        for topic, how, why, count in read.session.execute(others)
+    ]

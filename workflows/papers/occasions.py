@@ -39,6 +39,7 @@ WORDS: Final[Mapping[str, str]] = {
     Outcome.DEFER: "เลื่อนการพิจารณา", Outcome.REVISE: "ทบทวนแผน", Outcome.NO_CHANGE: "ไม่ทบทวนแผน",
     Outcome.DISAGREE: "ไม่เห็นชอบ", Outcome.REJECT: "ไม่เห็นชอบ",
     "accepted": "รับ", "partly": "รับบางส่วน", "declined": "ไม่รับ", "answered": "ชี้แจงแล้ว", "carried": "ยกไปฉบับถัดไป",
+    "passed_on": "ส่งต่อ", "noted": "รับทราบ",
 }  # fmt: skip
 _WEEKDAYS: Final = ("จันทร์", "อังคาร", "พุธ", "พฤหัสบดี", "ศุกร์", "เสาร์", "อาทิตย์")
 

@@ -5,12 +5,13 @@ from __future__ import annotations
 import datetime as dt
 from collections import Counter
 
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.notifications import MessageKind, Notice, notify
 from workflows.notifications.muting import withdraw
 from workflows.organization.capacities import holders_of_any
-from workflows.plans.consultations import invitations_of, offices_among, opinions_of
+from workflows.plans.consultations import invitations_of, offices_among
 from workflows.plans.models import Consultation, Document, Opinion
 from workflows.plans.speakers import Veil, veil_of
 
@@ -19,9 +20,9 @@ def tell_answered(session: Session, consultation: Consultation, document: Docume
     """Tell each invited office with an inbox here in whose name opinions stand, given before or in the meeting."""
     offices = offices_among(invitations_of(session, consultation))
     given: dict[str, list[Opinion]] = {}
-    for opinion in opinions_of(session, consultation):
-        if opinion.disposition is not None and opinion.speaker in offices:
-            given.setdefault(offices[opinion.speaker], []).append(opinion)
+    theirs = select(Opinion).where(Opinion.consultation_id == consultation.id, Opinion.speaker.in_(offices))
+    for opinion in session.scalars(theirs.where(Opinion.disposition.is_not(None)).order_by(Opinion.id)):
+        given.setdefault(offices[opinion.speaker], []).append(opinion)
     veil = veil_of(session, document.id)
     notices = {
         holder.person: Notice(

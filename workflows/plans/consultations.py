@@ -1,4 +1,4 @@
-"""Consultations: invitations by sector, attendance, opinions, and an answer to every one of them."""
+"""Consultations: their rounds, invitations by sector, and attendance."""
 
 from __future__ import annotations
 
@@ -8,15 +8,16 @@ from collections.abc import Iterable, Mapping, Sequence
 from sqlalchemy import delete, func, select, update
 from sqlalchemy.orm import Session
 
-from engine import Actor
 from workflows.organization.roles import group
-from workflows.plans.errors import PlanNotFound, ReasonRequired
-from workflows.plans.models import Attendance, Consultation, Document, Invitation, Opinion
-from workflows.plans.states import Disposition, Presence, Sector, Way
+from workflows.plans.errors import ReasonRequired
+from workflows.plans.models import IS_IN, Attendance, Consultation, Document, Invitation, Opinion
+from workflows.plans.states import Disposition, Presence, Sector
 from workflows.plans.values import code, day, mapping, rows, text
 
 MEETING = "meeting"
 """The channel of what was said there, and not before in writing."""
+BEFORE = "before"
+"""That of what an invited office wrote in its task."""
 
 TAKEN = (Disposition.ACCEPTED, Disposition.PARTLY)
 """The answers for which the draft is amended."""
@@ -50,18 +51,6 @@ def open_consultation(
     session.add(consultation)
     session.flush()
     return consultation
-
-
-def get_consultation(session: Session, consultation_id: int) -> Consultation:
-    """Return a consultation.
-
-    Raises:
-        PlanNotFound: There is none with this id.
-    """
-    found = session.get(Consultation, consultation_id)
-    if found is None:
-        raise PlanNotFound(f"Expected a consultation {consultation_id}, but there is none.")
-    return found
 
 
 def put_before(session: Session, instance_id: str, edition: int) -> None:
@@ -113,39 +102,8 @@ def invite(
     return invitations_of(session, consultation)
 
 
-def keep_opinions(
-    session: Session,
-    consultation: Consultation,
-    opinions: object,
-    *,
-    channel: str,
-    now: dt.datetime,
-    speaker: str = "",
-    sector: Sector | None = None,
-) -> None:
-    """Keep opinions; the sector and the speaker come from each row, or are the same for all."""
-    for row in rows(opinions):
-        if not text(row, "text"):
-            continue
-        session.add(
-            Opinion(
-                consultation_id=consultation.id,
-                sector=sector or code(Sector, row.get("sector")),
-                speaker=speaker or text(row, "speaker"),
-                on_what=text(row, "on_what"),
-                text=text(row, "text"),
-                channel=channel,
-                way=Way.MEETING if channel == MEETING else Way.INVITED,
-                edition=consultation.edition_number,
-                given_at=now,
-                reason="",
-            )
-        )
-    session.flush()
-
-
-def keep_minutes(session: Session, consultation: Consultation, minutes: object, *, now: dt.datetime) -> None:
-    """Keep who came and what was said in the meeting."""
+def keep_minutes(session: Session, consultation: Consultation, minutes: object) -> None:
+    """Keep when a meeting was, who came, and its summary."""
     values = mapping(minutes)
     consultation.held_on = day(values, "held_on")
     consultation.summary = text(values, "summary")
@@ -173,36 +131,13 @@ def keep_minutes(session: Session, consultation: Consultation, minutes: object, 
         for row in rows(values.get("uninvited"))
         if text(row, "name")
     )
-    keep_opinions(session, consultation, values.get("opinions"), channel=MEETING, now=now)
 
 
 def drop_minutes(session: Session, consultation: Consultation) -> None:
-    """Forget who came and what was said in a meeting whose minutes are taken back; the history of the step keeps it."""
+    """Forget who came to a meeting whose minutes are taken back; the history of the step keeps it."""
     consultation.held_on, consultation.summary = None, ""
     session.execute(delete(Attendance).where(Attendance.consultation_id == consultation.id))
-    session.execute(delete(Opinion).where(Opinion.consultation_id == consultation.id, Opinion.channel == MEETING))
     session.flush()
-
-
-def keep_answers(
-    session: Session, consultation: Consultation, answers: object, *, actor: Actor, now: dt.datetime
-) -> bool:
-    """Keep the answer to every opinion; tells whether the draft must be amended.
-
-    Raises:
-        ReasonRequired: An opinion has no answer, or no reason where it is not accepted as it is.
-    """
-    by_id = {int(text(row, "id") or 0): row for row in rows(answers)}
-    for opinion in opinions_of(session, consultation):
-        row = by_id.get(opinion.id)
-        if row is None:
-            raise ReasonRequired("Expected an answer to every opinion, but one has none.")
-        opinion.disposition = disposition_of(row)
-        opinion.reason = text(row, "reason")
-        opinion.answered_at = now
-        opinion.answered_by = actor.id
-    session.flush()
-    return any(opinion.disposition in TAKEN for opinion in opinions_of(session, consultation))
 
 
 def disposition_of(answer: Mapping[str, object]) -> Disposition:
@@ -215,13 +150,6 @@ def disposition_of(answer: Mapping[str, object]) -> Disposition:
     if disposition != Disposition.ACCEPTED and not text(answer, "reason"):
         raise ReasonRequired("Expected a reason to every opinion that is not accepted, but one has none.")
     return disposition
-
-
-def close(session: Session, consultation: Consultation, *, edition: int | None, now: dt.datetime) -> None:
-    """Close the register of a round; the edition that came out of it stands beside the one that was consulted on."""
-    consultation.amended_number = edition if edition != consultation.edition_number else None
-    consultation.closed_at = now
-    session.flush()
 
 
 def invitations_of(session: Session, consultation: Consultation) -> Sequence[Invitation]:
@@ -237,11 +165,6 @@ def offices_among(invitations: Iterable[Invitation]) -> dict[str, str]:
 
 
 def opinions_of(session: Session, consultation: Consultation) -> Sequence[Opinion]:
-    """Return the opinions of a round."""
-    return session.scalars(select(Opinion).where(Opinion.consultation_id == consultation.id).order_by(Opinion.id)).all()
-
-
-def opinions_in(session: Session, instance_id: str) -> Sequence[Opinion]:
-    """Return the opinions of the round of a run."""
-    of_run = select(Consultation.id).where(Consultation.process_instance_id == int(instance_id))
-    return session.scalars(select(Opinion).where(Opinion.consultation_id.in_(of_run)).order_by(Opinion.id)).all()
+    """Return the opinions of a round that tasks have brought, and that are to be answered."""
+    wanted = select(Opinion).where(Opinion.consultation_id == consultation.id, Opinion.channel.in_((BEFORE, MEETING)))
+    return session.scalars(wanted.where(IS_IN).order_by(Opinion.id)).all()

@@ -47,6 +47,9 @@ MEETING: Final = SendingStep("consultation", "plan_meeting")
 """It sends an edition on only where it puts another in the place of the one that came to the consultation."""
 AMENDING: Final = SendingStep("consultation", "amend_draft")
 MINUTES: Final = (MEETING.process_id, "hold_meeting")
+ANSWERING: Final = (MEETING.process_id, "answer")
+PUBLISHING: Final = (MEETING.process_id, "publish_answers")
+ANNOUNCING: Final = "announce"
 
 STEPS: Final = (
     *(

@@ -9,15 +9,13 @@ from sqlalchemy.orm import Session
 
 from engine import BpmnError, HandlerContext, TaskHandler
 from workflows.arrivals import sent_back
-from workflows.plans import bundles, consultations, cycles, decisions, documents, endings, inputs, review
-from workflows.plans.answered import tell_answered
-from workflows.plans.models import Consultation, Cycle, Document
+from workflows.plans import bundles, cycles, decisions, documents, endings, inputs, review
+from workflows.plans.models import Cycle, Document
 from workflows.plans.package import package_of
 from workflows.plans.parties import Parties
-from workflows.plans.sendings import has_newer_draft
-from workflows.plans.sources import as_decided, ensure_decided, ensure_once, ensure_said_by, has_invited
-from workflows.plans.states import Body, DocumentState, EditionState, Level, Outcome, Presence, Sector, Subject
-from workflows.plans.values import code, mapping, number, rows, text, unless_dash
+from workflows.plans.sources import as_decided, ensure_decided, ensure_once, ensure_said_by
+from workflows.plans.states import Body, DocumentState, Level, Outcome, Subject
+from workflows.plans.values import code, mapping, number, rows, text
 
 Answer = Mapping[str, object] | None
 
@@ -49,12 +47,6 @@ class Handlers:
             "cluster.read_cut_off": self.read_cut_off,
             "cluster.close_inputs": self.close_inputs,
             "cluster.settle_addendum": self.settle_addendum,
-            "consultation.open": self.open_consultation,
-            "consultation.invite": self.invite,
-            "consultation.keep_opinions": self.keep_opinions,
-            "consultation.keep_minutes": self.keep_minutes,
-            "consultation.keep_answers": self.keep_answers,
-            "consultation.close": self.close_consultation,
             "review.open_bundle": self.open_bundle,
             "review.log_arrival": self.log_arrival,
             "review.record_screening": self.record_screening,
@@ -210,101 +202,6 @@ class Handlers:
         inputs.settle_addendum(context.session, document, context.variables.get("addendum"), now=context.now)
         return None
 
-    # --- the consultation
-
-    def open_consultation(self, context: HandlerContext) -> Answer:
-        """Open a round on an edition, which does not change any more, and propose whom to invite."""
-        _, document = _plan(context)
-        wanted = _edition_number(context)
-        if wanted is not None:
-            edition = documents.get_edition(context.session, document, wanted)
-            documents.seal(context.session, edition, EditionState.SUBMITTED, now=context.now)
-        opened = consultations.open_consultation(
-            context.session, document, edition=wanted, instance_id=context.instance_id, now=context.now
-        )
-        parties = self._parties.of_consultation(context.session, document.unit, context.now)
-        return {
-            "consultation": opened.id,
-            "suggested": [{"sector": party.sector, "name": party.name} for party in parties],
-        }
-
-    def invite(self, context: HandlerContext) -> Answer:
-        """Invite; who has an inbox here may give opinions before the meeting."""
-        consultation, document = _consultation(context)
-        ensure_once(context, document, partial(has_invited, context.session))
-        known = [party.row() for party in self._parties.of_consultation(context.session, document.unit, context.now)]
-        invited = consultations.invite(
-            context.session,
-            consultation,
-            context.variables.get("meeting"),
-            context.variables.get("invitation"),
-            known=known,
-            now=context.now,
-        )
-        names = consultations.SECTOR_NAMES
-        return {
-            "participants": [
-                {"unit": row.unit, "role": row.role, "name": row.name, "sector": row.sector}
-                for row in invited
-                if row.unit and row.role
-            ],
-            "invited": [
-                {
-                    "id": row.id,
-                    "sector_name": names[Sector(row.sector)],
-                    "name": row.name,
-                    "status": Presence.ATTENDED,
-                }
-                for row in invited
-            ],
-        }
-
-    def keep_opinions(self, context: HandlerContext) -> Answer:
-        """Keep what an invited party wrote."""
-        consultation, _ = _consultation(context)
-        party = mapping(context.variables.get("participant"))
-        consultations.keep_opinions(
-            context.session,
-            consultation,
-            mapping(context.variables.get("given")).get("opinions"),
-            channel="before",
-            now=context.now,
-            speaker=text(party, "name"),
-            sector=code(Sector, party.get("sector")),
-        )
-        return None
-
-    def keep_minutes(self, context: HandlerContext) -> Answer:
-        """Keep the minutes; every opinion now waits for its answer."""
-        consultation, _ = _consultation(context)
-        consultations.keep_minutes(context.session, consultation, context.variables.get("minutes"), now=context.now)
-        names = consultations.SECTOR_NAMES
-        return {
-            "unanswered": [
-                {
-                    "id": opinion.id,
-                    "speaker": " · ".join(filter(None, [names[Sector(opinion.sector)], unless_dash(opinion.speaker)])),
-                    "on_what": unless_dash(opinion.on_what),
-                    "text": opinion.text,
-                }
-                for opinion in consultations.opinions_of(context.session, consultation)
-            ]
-        }
-
-    def keep_answers(self, context: HandlerContext) -> Answer:
-        """Keep the answers; the draft is sent anew where they ask for it, or where a newer one would stay behind."""
-        consultation, document = _consultation(context)
-        session, answers = context.session, context.variables.get("answers")
-        must_amend = consultations.keep_answers(session, consultation, answers, actor=context.actor, now=context.now)
-        tell_answered(session, consultation, document, now=context.now)
-        return {"must_amend": must_amend or has_newer_draft(context.session, document, consultation.edition_number)}
-
-    def close_consultation(self, context: HandlerContext) -> Answer:
-        """Close the round."""
-        consultation, _ = _consultation(context)
-        consultations.close(context.session, consultation, edition=_edition_number(context), now=context.now)
-        return None
-
     # --- the national review
 
     def open_bundle(self, context: HandlerContext) -> Answer:
@@ -376,13 +273,6 @@ def _cycle(context: HandlerContext) -> Cycle:
 def _plan(context: HandlerContext) -> tuple[Cycle, Document]:
     document = documents.get_document(context.session, text(context.variables, "plan_key"))
     return _cycle_of(context.session, document), document
-
-
-def _consultation(context: HandlerContext) -> tuple[Consultation, Document]:
-    consultation = consultations.get_consultation(context.session, number(context.variables, "consultation") or 0)
-    document = context.session.get(Document, consultation.document_id)
-    assert document is not None
-    return consultation, document
 
 
 def _cycle_of(session: Session, document: Document) -> Cycle:

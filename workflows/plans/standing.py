@@ -24,7 +24,7 @@ from sqlalchemy import (
 from sqlalchemy.orm import Session, aliased
 
 from workflows.calendar import came_late, how_pressing, late_from
-from workflows.plans.models import STANDS, CycleDue, CycleUnit, Decision, Document, Step
+from workflows.plans.models import STANDS, Consultation, CycleDue, CycleUnit, Decision, Document, Step
 from workflows.plans.states import FINAL_STATES, NATIONAL, DocumentState, Level, Outcome, ReviewStage, StepState
 from workflows.plans.steps import ANSWERS_REJECTION, shown_in
 from workflows.plans.verdicts import last_outcomes
@@ -36,6 +36,7 @@ SET_BACK: Final = (DocumentState.RETURNED.value, REFUSED, DEFERRED)
 """The standings that are said wherever a plan is listed: the step at which it waits does not tell them."""
 REVIEW: Final = "review"
 INTAKE: Final = "cluster_inputs"
+WINDOW: Final = "window_closes"  # the meeting is over, and the public was promised a later day
 
 _REVIEWS: Final[Mapping[str, tuple[str, str]]] = {
     ReviewStage.AWAITED: ("central_team@TH", "central_screening"),
@@ -115,6 +116,10 @@ def pending_of(session: Session, documents: Sequence[Document], now: dt.datetime
     found: dict[int, list[Pending]] = {one.id: [] for one in documents}
     for document, pending in (*_tasks(session, documents, now), *_owed(session, documents)):
         found[document].append(pending)
+    at_home = (one for one in documents if one.state in {DocumentState.DRAFTING, DocumentState.RETURNED})
+    if idle := [one.id for one in at_home if all(wait.stage == INTAKE for wait in found[one.id])]:
+        for document, pending in _windows(session, idle, now):
+            found[document].append(pending)
     for waits in found.values():
         waits.sort(key=lambda one: how_pressing(one.due, one.since, now))
     return found
@@ -235,6 +240,18 @@ def _owed(session: Session, documents: Sequence[Document]) -> Iterator[tuple[int
             desk = tuple(intake.groups.split(","))
             owed = replace(owed, name=intake.name, due=intake.due or owed.due, step="central_screening", groups=desk)
         yield one.id, owed
+
+
+def _windows(session: Session, documents: Sequence[int], now: dt.datetime) -> Iterator[tuple[int, Pending]]:
+    still_open = select(Consultation).where(
+        Consultation.document_id.in_(documents), Consultation.window_closes_at > now
+    )
+    for one in session.scalars(still_open):
+        since, name = one.window_opens_at or one.opened_at, "ครบกำหนดรับความเห็นจากประชาชน"
+        yield (
+            one.document_id,
+            Pending(stage="consultation", since=since, due=one.window_closes_at, step=WINDOW, name=name),
+        )
 
 
 def _is_gathered(document: Document) -> bool:

@@ -9,7 +9,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 import engine
-from workflows.plans.consultations import consulted_in, disposition_of, put_before
+from workflows.plans.consultations import consulted_in, put_before
 from workflows.plans.cycles import find_cycle
 from workflows.plans.decisions import About, ensure_complete, ensure_may_end, record
 from workflows.plans.documents import (
@@ -21,7 +21,7 @@ from workflows.plans.documents import (
     has_content,
     signer_of,
 )
-from workflows.plans.enclosures import DECIDING, INVITING, MEETING, SENDING_STEPS, SIGNING, SendingStep
+from workflows.plans.enclosures import ANNOUNCING, DECIDING, INVITING, MEETING, SENDING_STEPS, SIGNING, SendingStep
 from workflows.plans.errors import CalendarRefused, InputTooLate, NoticeTooShort
 from workflows.plans.inputs import ACCEPT, is_signed
 from workflows.plans.intact import ensure_intact
@@ -38,7 +38,6 @@ from workflows.plans.values import as_day, code, day, number, rows, text
 from workflows.plans.written import objections_to
 
 Values = Mapping[str, object]
-_ANNOUNCING = "announce"
 
 
 def check_submission(session: Session, event: object, now: dt.datetime) -> None:
@@ -92,7 +91,7 @@ def _ensure_intact(session: Session, event: engine.events.TaskCompleted, outcome
         if text(row, "decision") in CONSENTING and has_content(session, key := text(row, "plan_key")):
             plan = get_document(session, key)
             ensure_intact(session, plan, edition.number if (edition := screened_edition(session, plan)) else None)
-    if (outcome in CONSENTING or event.element_id == _ANNOUNCING) and event.element_id not in DECIDING:
+    if (outcome in CONSENTING or event.element_id == ANNOUNCING) and event.element_id not in DECIDING:
         document = _document(session, event)
         if document is not None and has_content(session, document.plan_key):
             ensure_intact(session, document, sent_last(session, document))
@@ -189,11 +188,6 @@ def _addendum(session: Session, event: engine.events.TaskCompleted, _now: dt.dat
         raise InputTooLate
 
 
-def _answers(_session: Session, event: engine.events.TaskCompleted, _now: dt.datetime) -> None:
-    for row in rows(event.variables.get("answers")):
-        disposition_of(row)
-
-
 def _document(session: Session, event: engine.events.InstanceEvent) -> Document | None:
     key = event.business_key or ""
     return find_document(session, key) if find_cycle(session, key) is None else None
@@ -205,5 +199,4 @@ _CHECKS: Mapping[tuple[str, str], Callable[[Session, engine.events.TaskCompleted
     ("cluster-plan", "settle_addendum"): _addendum,
     ("consultation", "plan_meeting"): _notice,
     ("consultation", INVITING): _invitation,
-    ("consultation", "answer"): _answers,
 }

@@ -10,33 +10,12 @@ from collections.abc import Mapping
 from typing import Final
 
 from engine import HandlerContext, Inverse
-from workflows.plans import answered, bundles, consultations, cycles, review
-from workflows.plans.models import Consultation
+from workflows.plans import bundles, cycles, review
 from workflows.plans.values import mapping, number, text
 
 
-def _nothing(_context: HandlerContext) -> None:
+def only_reads(_context: HandlerContext) -> None:
     """Take back what only reads."""
-
-
-def _consultation(context: HandlerContext) -> Consultation:
-    return consultations.get_consultation(context.session, number(context.variables, "consultation") or 0)
-
-
-def _drop_minutes(context: HandlerContext) -> None:
-    consultations.drop_minutes(context.session, _consultation(context))
-
-
-def _drop_answers(context: HandlerContext) -> None:
-    consultation = _consultation(context)
-    answered.withdraw_answered(context.session, consultation, now=context.now)
-    for opinion in consultations.opinions_of(context.session, consultation):
-        opinion.disposition, opinion.reason, opinion.answered_at, opinion.answered_by = None, "", None, None
-
-
-def _consult_again(context: HandlerContext) -> None:
-    consultation = _consultation(context)
-    consultation.amended_number, consultation.closed_at = None, None
 
 
 def _drop_bundle(context: HandlerContext) -> None:
@@ -51,12 +30,9 @@ def _gather_again(context: HandlerContext) -> None:
 
 
 INVERSES: Final[Mapping[str, Inverse]] = {
-    "consultation.keep_minutes": _drop_minutes,
-    "consultation.keep_answers": _drop_answers,
-    "consultation.close": _consult_again,
     "review.form_bundle": _gather_again,
-    "review.make_bundle": _nothing,
-    "review.national_item": _nothing,
-    "review.count_rest": _nothing,
+    "review.make_bundle": only_reads,
+    "review.national_item": only_reads,
+    "review.count_rest": only_reads,
     "review.open_bundle": _drop_bundle,
 }

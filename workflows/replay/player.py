@@ -20,11 +20,13 @@ from workflows.papers.press import Press
 from workflows.plans import commands
 from workflows.plans.cycles import due_row, get_cycle
 from workflows.plans.documents import drafters_of, get_document
+from workflows.plans.enclosures import AMENDING, ANSWERING, PUBLISHING
 from workflows.plans.models import Pin, Step
 from workflows.plans.pins import add_pin
 from workflows.plans.queries import subjects
 from workflows.plans.states import FileRole
 from workflows.plans.values import mapping, rows, text
+from workflows.replay.answering import answer_rest, show_effects
 from workflows.replay.cast import Performer
 from workflows.replay.clock import ScriptClock
 from workflows.replay.report import StepLine
@@ -107,11 +109,23 @@ class Player:
             variables["outcome"] = scene.outcome
         if scene.comment is not None:
             variables["comment"] = scene.comment
+        if isinstance(task.variables.get("unanswered"), int) and "answers" in variables:  # else its form has rows
+            with self._engine.unit_of_work(performer.actor) as uow:
+                answer_rest(uow, scene.key, mapping(mapping(variables.pop("answers")).get("*")))
         self._fill_rows(task, variables)
         if scene.pins:
             self._pin(scene, task, performer.actor)
         self._engine.complete(task.id, variables, performer.actor, outcome=scene.outcome, comment=scene.comment)
-        return self._lines(scene, task, performer, variables)
+        return [*self._lines(scene, task, performer, variables), *self._publish(scene, performer.actor)]
+
+    def _publish(self, scene: Scene, actor: Actor) -> Sequence[StepLine]:
+        """Publish answers as soon as they are ready; no script says so, since older diagrams have no such step."""
+        is_ready = scene.element in {ANSWERING[1], AMENDING.element_id}
+        if not is_ready or not self._engine.tasks(business_key=scene.key, element_id=PUBLISHING[1]):
+            return ()
+        with self._engine.unit_of_work(actor) as uow:
+            show_effects(uow, scene.key)
+        return self._complete(Scene(at=scene.at, key=scene.key, element=PUBLISHING[1], outcome="publish"))
 
     def _write(self, scene: Writing) -> None:
         with self._engine.reading() as read:

@@ -8,6 +8,11 @@ import pytest
 from sqlalchemy.orm import Session
 
 from tests.integration.plans.conftest import NOW, PLANNER
+from workflows.opinions.answers_form import keep_rows
+from workflows.opinions.errors import OpinionsUnanswered
+from workflows.opinions.from_tasks import keep_spoken
+from workflows.opinions.gate import ensure_answered
+from workflows.opinions.rounds import Round
 from workflows.plans import consultations, inputs
 from workflows.plans.errors import PlanNotFound, ReasonRequired
 from workflows.plans.models import Attendance, Consultation, Cycle, Document
@@ -46,7 +51,6 @@ def test_attendance_is_counted_by_sector(session: Session, lampang: Document, co
             "attendance": [{"id": invited[0].id, "status": "represented"}, {"id": invited[1].id, "status": "absent"}],
             "opinions": [],
         },
-        now=NOW,
     )
 
     (view,) = consultations_of(session, lampang)
@@ -80,16 +84,21 @@ def test_every_opinion_gets_an_answer_with_a_reason(
         {"sector": "civil", "on_what": "ตัวชี้วัดที่ 2", "text": "ขอข้อมูลฐาน"},
         {"sector": "business", "on_what": "โครงการ 5", "text": "ขอเพิ่มพื้นที่"},
     ]
-    consultations.keep_opinions(session, consultation, rows, channel="before", now=NOW)
+    round_ = Round(consultation, lampang)
+    keep_spoken(session, round_, rows, NOW)
     first, second = consultations.opinions_of(session, consultation)
     answers = [{"id": first.id, "disposition": "accepted", "reason": "เพิ่มแล้วในบทที่ 2"}]
 
+    keep_rows(session, round_, answers, by=PLANNER.id, now=NOW)
+    with pytest.raises(OpinionsUnanswered):
+        ensure_answered(session, round_)
     with pytest.raises(ReasonRequired):
-        consultations.keep_answers(session, consultation, answers, actor=PLANNER, now=NOW)
+        keep_rows(session, round_, [{"id": second.id, "disposition": "declined"}], by=PLANNER.id, now=NOW)
     answers.append({"id": second.id, "disposition": "declined", "reason": "เกินกรอบวงเงิน"})
-    must_amend = consultations.keep_answers(session, consultation, answers, actor=PLANNER, now=NOW)
+    keep_rows(session, round_, answers, by=PLANNER.id, now=NOW)
 
-    assert must_amend
+    assert ensure_answered(session, round_).taken == 1
+    assert len({first.group_id, second.group_id} - {None}) == 2
     assert {row.disposition for row in consultations_of(session, lampang)[0].opinions} == {"accepted", "declined"}
 
 

@@ -58,6 +58,7 @@ class Settings:
     governor_reads_drafts: bool = True  # else who signs a plan reads it only once it is sent on
     public_site: bool = True  # the pages under /p, which anybody reads
     substance_kinds: tuple[str, ...] = ("target", "issue", "indicator", "project_set")  # any change of one is substance
+    least_window_days: int = 0  # a shorter time for the opinions of the public is asked about
     substance_money: int = 10  # per cent of a plan's money that its projects may gain, or lose, before it is
     substance_projects: int = 10  # per cent of its projects that may come or go
     upload_limit: int = 50 * 1024 * 1024  # bytes of one request

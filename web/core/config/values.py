@@ -199,6 +199,7 @@ READERS: dict[str, Callable[[str], object]] = {
     "governor_reads_drafts": _flag,
     "public_site": _flag,
     "substance_kinds": _object_kinds,
+    "least_window_days": _count,
     "substance_money": _count,
     "substance_projects": _count,
     "upload_limit": _count,

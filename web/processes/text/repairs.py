@@ -11,9 +11,11 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from engine import Obstacle, ObstacleCode, RepairAct, RepairPlan
+from web.core.refusal_rules import RULES
 from web.text.areas import area_name
 from web.text.formatting import short_date
 from web.text.labels import label
+from workflows.opinions.errors import EffectsMissing, OpinionsUnanswered, WindowOpen
 from workflows.organization.geography import clusters, provinces, regions
 
 ACTS: Final[Mapping[RepairAct, tuple[LazyString, LazyString]]] = {
@@ -70,6 +72,8 @@ OBSTACLES: Final[Mapping[ObstacleCode, LazyString]] = {
     ObstacleCode.NO_BASIS: _l("Write the law or rule by which the plan goes on without “%(step)s”."),
     ObstacleCode.NOT_ALONE: _l("Ending the matter goes with nothing else."),
 }
+_OF_THE_GATE: Final = {one.__name__: one.code for one in (EffectsMissing, OpinionsUnanswered, WindowOpen)}
+"""By the word with which the message of failed work begins."""
 _KINDS: Final[dict[str, LazyString]] = {
     "user_task": _l("task"),
     "job": _l("work of the system"),
@@ -89,6 +93,8 @@ Say = Callable[[Mapping[str, object]], str]
 def obstacle_words(obstacle: Obstacle, names: Names) -> str:
     """Return why a repair cannot be done, and what can be done instead."""
     element = obstacle.element_id or obstacle.to
+    if refusal := _OF_THE_GATE.get(obstacle.message.partition(":")[0]):
+        return str(RULES[refusal])
     return str(OBSTACLES[obstacle.code]) % {"step": names.get(element, element)}
 
 

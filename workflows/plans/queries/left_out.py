@@ -16,7 +16,7 @@ from workflows.plans.states import Outcome
 CONSULTING: Final = "consult"  # the step of a plan that calls its consultation
 CONSULTATION: Final = "consultation"  # its stage
 _MEETING: Final = "hold_meeting"
-_OF_A_ROUND: Final = frozenset({"sign_invitation", _MEETING})  # what the law asks for inside of it
+_OF_A_ROUND: Final = frozenset({"sign_invitation", _MEETING, "answer", "publish_answers"})  # what the law asks for
 
 
 @dataclass(frozen=True, slots=True)

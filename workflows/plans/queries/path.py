@@ -316,7 +316,8 @@ def _standing(
         return _inputs(document)
     mine = [step for step in steps if step.stage == stage.code]
     started = min((step.opened_at for step in mine), default=None)
-    if any(step.state == StepState.OPEN for step in mine):
+    hears_public = stage.code == "consultation" and cell.state in ACTIVE
+    if hears_public or any(step.state == StepState.OPEN for step in mine):
         return _Standing(StageState.CURRENT, started)
     if cell.left_out is not None:
         return _Standing(StageState.LEFT_OUT, started, left_out=cell.left_out)

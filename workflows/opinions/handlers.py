@@ -1,0 +1,236 @@
+"""The service tasks of a consultation, and what takes their work back; the run gets ids and counts."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
+from functools import partial
+from typing import Final
+
+from engine import BpmnError, HandlerContext, Inverse, TaskHandler
+from workflows.errors import DomainError
+from workflows.opinions import answers_form, from_tasks
+from workflows.opinions.errors import OpinionsUnanswered, WindowOpen
+from workflows.opinions.gate import tally
+from workflows.opinions.rounds import Round, lock, round_of
+from workflows.opinions.settling import close_answers, open_rounds, publish_answers
+from workflows.opinions.waivers import goes_unpublished
+from workflows.opinions.window import end_window, end_with_meeting, open_until, open_window
+from workflows.plans import consultations, documents
+from workflows.plans.answered import tell_answered, withdraw_answered
+from workflows.plans.handlers import Answer
+from workflows.plans.parties import Parties
+from workflows.plans.sendings import has_newer_draft
+from workflows.plans.sources import ensure_once, has_invited
+from workflows.plans.states import EditionState, Presence, Sector
+from workflows.plans.undo_handlers import only_reads
+from workflows.plans.values import day, mapping, number, text
+
+_IN_ONE_FORM: Final = "consultation.keep_answers"  # only diagrams from before the register have it
+
+
+class ConsultationHandlers:
+    """The handlers of a consultation; `table` gives them their names."""
+
+    def __init__(self, parties: Parties) -> None:
+        self._parties = parties
+
+    def table(self) -> dict[str, TaskHandler]:
+        """Return every handler by the type that diagrams use."""
+        return {
+            "consultation.open": self.open_consultation,
+            "consultation.invite": self.invite,
+            "consultation.keep_opinions": _keep_opinions,
+            "consultation.keep_minutes": _keep_minutes,
+            "consultation.count_opinions": _count_opinions,
+            _IN_ONE_FORM: _keep_answers,
+            "consultation.close_answers": _close_answers,
+            "consultation.publish": _publish,
+            "consultation.close": _close,
+        }
+
+    def open_consultation(self, context: HandlerContext) -> Answer:
+        """Open a round on an edition, which does not change any more, and propose whom to invite."""
+        document = documents.get_document(context.session, text(context.variables, "plan_key"))
+        for earlier in open_rounds(context.session, document.plan_key):
+            end_window(earlier, context.now)
+        wanted = number(context.variables, "edition")
+        if wanted is not None:
+            edition = documents.get_edition(context.session, document, wanted)
+            documents.seal(context.session, edition, EditionState.SUBMITTED, now=context.now)
+        opened = consultations.open_consultation(
+            context.session, document, edition=wanted, instance_id=context.instance_id, now=context.now
+        )
+        parties = self._parties.of_consultation(context.session, document.unit, context.now)
+        return {
+            "consultation": opened.id,
+            "suggested": [{"sector": party.sector, "name": party.name} for party in parties],
+        }
+
+    def invite(self, context: HandlerContext) -> Answer:
+        """Invite; who has an inbox here may give opinions before the meeting."""
+        round_ = _locked(context)
+        consultation, document = round_.consultation, round_.document
+        ensure_once(context, document, partial(has_invited, context.session))
+        known = [party.row() for party in self._parties.of_consultation(context.session, document.unit, context.now)]
+        invited = consultations.invite(
+            context.session,
+            consultation,
+            context.variables.get("meeting"),
+            context.variables.get("invitation"),
+            known=known,
+            now=context.now,
+        )
+        if context.headers.get("public") == "window":
+            last_day = day(mapping(context.variables.get("meeting")), "last_day")
+            open_window(context.session, round_, last_day, now=context.now)
+        names = consultations.SECTOR_NAMES
+        return {
+            "participants": [
+                {"unit": row.unit, "role": row.role, "name": row.name, "sector": row.sector}
+                for row in invited
+                if row.unit and row.role
+            ],
+            "invited": [
+                {
+                    "id": row.id,
+                    "sector_name": names[Sector(row.sector)],
+                    "name": row.name,
+                    "status": Presence.ATTENDED,
+                }
+                for row in invited
+            ],
+        }
+
+
+def _keep_opinions(context: HandlerContext) -> Answer:
+    given, party = mapping(context.variables.get("given")), mapping(context.variables.get("participant"))
+    from_tasks.keep_written(context.session, _locked(context), given.get("opinions"), party, context.now)
+    return None
+
+
+def _keep_minutes(context: HandlerContext) -> Answer:
+    """Keep the minutes, and hand them back without their opinions."""
+    round_, minutes = _locked(context), dict(mapping(context.variables.get("minutes")))
+    consultations.keep_minutes(context.session, round_.consultation, minutes)
+    from_tasks.keep_spoken(context.session, round_, minutes.pop("opinions", None), context.now)
+    kept = {"minutes": minutes, "was_open_until": open_until(round_, context.now)}
+    end_with_meeting(round_, context.now)
+    if context.headers.get("opinions") == "register":
+        return kept
+    return {**kept, "unanswered": answers_form.rows_to_answer(context.session, round_)}
+
+
+def _count_opinions(context: HandlerContext) -> Answer:
+    round_ = _locked(context)
+    found = tally(context.session, round_)
+    return {
+        "open_until": open_until(round_, context.now),
+        "opinion_count": found.to_account_for,
+        "unanswered": found.held + found.unanswered,
+    }
+
+
+def _keep_answers(context: HandlerContext) -> Answer:
+    round_, session = _locked(context), context.session
+    answers_form.keep_rows(session, round_, context.variables.get("answers"), by=context.actor.id, now=context.now)
+    closed = _close_answers(context)
+    tell_answered(session, round_.consultation, round_.document, now=context.now)
+    return closed
+
+
+def _close_answers(context: HandlerContext) -> Answer:
+    """Close the answers; the draft is sent anew where they ask for it, or where a newer one would stay behind."""
+    round_, session = _locked(context), context.session
+    with _or_back_to_the_task(context):
+        close_answers(session, round_, context.now)
+    found, heard = tally(session, round_), round_.consultation.edition_number
+    must_amend = bool(found.taken) or has_newer_draft(session, round_.document, heard)
+    return {"must_amend": must_amend, "opinion_count": found.to_account_for}
+
+
+def _publish(context: HandlerContext) -> Answer:
+    round_, edition = _locked(context), number(context.variables, "edition")
+    if not goes_unpublished(context.session, round_):
+        with _or_back_to_the_task(context):
+            publish_answers(context.session, round_, edition, actor=context.actor, now=context.now)
+    return None
+
+
+def _close(context: HandlerContext) -> Answer:
+    """Close a round, an empty one with its report; one that owes something stays at work, and holds its plan up."""
+    round_, session, edition = _locked(context), context.session, number(context.variables, "edition")
+    held = round_.consultation
+    held.amended_number = edition if edition != held.edition_number else None
+    try:
+        close_answers(session, round_, context.now)
+    except (OpinionsUnanswered, WindowOpen):
+        return None
+    is_public = held.window_opens_at is not None
+    is_owed = not held.published_at and (is_public or not _has_one_form(context))
+    is_owed = is_owed and not goes_unpublished(session, round_)
+    if is_owed and tally(session, round_).to_account_for:
+        return None
+    if is_owed and is_public:
+        publish_answers(session, round_, edition, actor=context.actor, now=context.now)
+    held.closed_at = context.now
+    return None
+
+
+def _drop_minutes(context: HandlerContext) -> None:
+    round_ = _locked(context)
+    consultations.drop_minutes(context.session, round_.consultation)
+    from_tasks.drop_spoken(context.session, round_)
+    if isinstance(promised := context.variables.get("was_open_until"), dt.datetime):
+        round_.consultation.window_closes_at = promised
+
+
+def _drop_answers(context: HandlerContext) -> None:
+    round_ = _locked(context)
+    withdraw_answered(context.session, round_.consultation, now=context.now)
+    answers_form.drop_rows(context.session, round_, context.variables.get("answers"))
+    _answer_again(context)
+
+
+def _answer_again(context: HandlerContext) -> None:
+    _locked(context).consultation.answered_at = None
+
+
+def _consult_again(context: HandlerContext) -> None:
+    round_ = _locked(context)
+    round_.consultation.amended_number = round_.consultation.closed_at = None
+    if not tally(context.session, round_).to_account_for:  # its report has told nobody anything
+        round_.consultation.published_at = None
+
+
+def _locked(context: HandlerContext) -> Round:
+    round_ = round_of(context.session, number(context.variables, "consultation") or 0)
+    lock(context.session, round_)
+    return round_
+
+
+def _has_one_form(context: HandlerContext) -> bool:
+    steps = context.process.elements.values() if context.process is not None else ()
+    return any(one.work is not None and one.work.type.text == _IN_ONE_FORM for one in steps)
+
+
+@contextmanager
+def _or_back_to_the_task(context: HandlerContext) -> Iterator[None]:
+    """Let a refusal take the way that the diagram has for it."""
+    try:
+        yield
+    except DomainError as refused:
+        if context.process is None or not context.process.elements[context.element_id].boundary:
+            raise
+        raise BpmnError("round_unsettled", str(refused)) from refused
+
+
+CONSULTATION_INVERSES: Final[Mapping[str, Inverse]] = {
+    "consultation.keep_minutes": _drop_minutes,
+    "consultation.count_opinions": only_reads,
+    _IN_ONE_FORM: _drop_answers,
+    "consultation.close_answers": _answer_again,
+    "consultation.close": _consult_again,
+}
+"""Publishing has none: people have been told."""

@@ -1,0 +1,36 @@
+"""What drafters do in the register of opinions before a script finishes their tasks."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import TYPE_CHECKING
+
+from sqlalchemy import select
+
+from workflows.opinions import groups
+from workflows.opinions.effects import without_effect
+from workflows.opinions.models import Effect
+from workflows.opinions.rounds import get_round
+from workflows.plans.models import IS_IN, Opinion
+from workflows.plans.states import Disposition
+from workflows.plans.values import code, text
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+
+def answer_rest(uow: UnitOfWork, key: str, said: Mapping[str, object]) -> None:
+    """Group the unanswered opinions of a round by what they are on, and give each group this answer."""
+    round_, waits = get_round(uow.session, key), Opinion.disposition.is_(None)
+    topics = select(Opinion.on_what).where(Opinion.consultation_id == round_.id, IS_IN, waits).distinct()
+    for topic in sorted(uow.session.scalars(topics)):
+        group = groups.make_group(uow, round_, topic or "ร่างแผนโดยรวม").id
+        groups.sort_into(uow, round_, group, waits, Opinion.on_what == topic)
+        answer = groups.Answer(code(Disposition, said.get("disposition")), text(said, "reason"))
+        groups.answer(uow, round_, group, answer)
+
+
+def show_effects(uow: UnitOfWork, key: str) -> None:
+    """Name an effect for each accepted group of a round that has none."""
+    lacking = without_effect(uow.session, get_round(uow.session, key))
+    uow.session.add_all(Effect(group_id=group, kind="changed", text="บทที่ 3") for group in lacking)
