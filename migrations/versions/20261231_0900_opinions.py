@@ -34,6 +34,7 @@ def upgrade() -> None:
     _forums()
     _receipts()
     _effects()
+    _reason_templates()
     _acts()
     _assignments()
 
@@ -41,6 +42,7 @@ def upgrade() -> None:
 def downgrade() -> None:
     op.drop_table("opinion_assignment")
     op.drop_table("opinion_act")
+    op.drop_table("opinion_reason_template")
     op.drop_table("opinion_effect")
     op.drop_table("opinion_receipt")
     op.drop_table("opinion_forum")
@@ -64,7 +66,7 @@ def _optional(*names: str) -> list[sa.Column]:
     return [sa.Column(name, sa.Text()) for name in names]
 
 
-def _table(name: str, parent: str, of: str, *columns: sa.schema.SchemaItem) -> None:
+def _table(name: str, parent: str, of: str, *columns: sa.schema.SchemaItem, **options: bool) -> None:
     op.create_table(
         name,
         sa.Column("id", BIG, nullable=False),
@@ -72,6 +74,7 @@ def _table(name: str, parent: str, of: str, *columns: sa.schema.SchemaItem) -> N
         *columns,
         sa.ForeignKeyConstraint([parent], [f"{of}.id"], name=f"fk_{name}_{parent}"),
         sa.PrimaryKeyConstraint("id", name=f"pk_{name}"),
+        **options,
     )
     op.create_index(f"ix_{name}_{parent}", name, [parent])
 
@@ -98,6 +101,7 @@ def _groups() -> None:
         *_optional("about", "disposition", "answered_by"),
         sa.Column("answered_at", MOMENT),
         sa.Column("revision", sa.Integer(), nullable=False, server_default="1"),
+        sqlite_autoincrement=True,
     )
     op.create_index("ix_plan_opinion_group_owner", "plan_opinion_group", ["owner"])
 
@@ -176,3 +180,9 @@ def _assignments() -> None:
         sa.PrimaryKeyConstraint("consultation_id", "position", name="pk_opinion_assignment"),
     )
     op.create_index("ix_opinion_assignment_run", "opinion_assignment", ["run"])
+
+
+def _reason_templates() -> None:
+    key = sa.PrimaryKeyConstraint("id", name="pk_opinion_reason_template")
+    op.create_table("opinion_reason_template", sa.Column("id", BIG, nullable=False), *_texts("unit", "text"), key)
+    op.create_index("ix_opinion_reason_template_unit", "opinion_reason_template", ["unit"])

@@ -228,6 +228,8 @@ def form_of(world: Walls, who: Identity, endpoint: str, thing: str) -> Mapping[s
         "notifications.read_all": {"upto": UNKNOWN_ID},
         "findings.pin": {"uid": "none", "text": "x"},
         "findings.align": {"node": "none:none"},
+        "opinions.change_reasons": {"text": "x"},
+        "opinions.remove": {"revision": "1"},
         "ladders.assign": {"v:ladder": "invited", "v:role": "agency", "v:reason": "x"},
         "ladders.save": A_LADDER,
         "substitutes.change": NEW_SUBSTITUTES,

@@ -54,6 +54,7 @@ PLACES: Final = (
     Place(
         "deadlines.index", _l("Deadlines"), "calendar-check", "KeyT", _l("What is late, why, and what may become late")
     ),
+    Place("opinions.index", _l("Hearings"), "megaphone", "KeyY", _l("Opinions on drafts, and their answers")),
     Place("project_search.index", _l("Projects"), "geo-alt", "KeyC", _l("Find projects by name, place and money")),
     Place(
         "holidays.index",

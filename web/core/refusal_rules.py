@@ -28,6 +28,9 @@ RULES: Final[Mapping[str, LazyString]] = {
     "answer_refused": _l(
         "An answer needs its result, a reason of at most 5,000 signs and, where it is passed on, the office."
     ),
+    "only_a_template": _l("A template only begins a reason. Go on in your own words about these opinions."),
+    "reason_template_refused": _l("A template has at most 500 signs, and a unit at most 30. Correct it or remove one."),
+    "opinions_not_chosen": _l("Choose the opinions, and choose or name the topic that they go into."),
     "group_changed": _l("Somebody has changed this topic or its opinions meanwhile. Look at it, and save again."),
     "opinions_unanswered": _l("Some opinions are held or have no answer yet. Settle them in the register first."),
     "nothing_sent": _l("No edition has been sent to be decided on. Return the plan, so that its writers send one."),

@@ -4,6 +4,10 @@ from __future__ import annotations
 
 from web.opinions import (  # noqa: F401  # each adds its pages
     announce,
+    answers,
+    reasons,
+    register,
+    topic_acts,
     views,
 )
 from web.opinions.blueprint import blueprint

@@ -2,24 +2,27 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
 
 from flask import render_template, url_for
 from flask_login import current_user
-from sqlalchemy import select
+from sqlalchemy import ColumnElement, select
 
-from engine import NotAuthorized
+from engine import NotAuthorized, UnitOfWork
 from web.core.composition import Reading
 from web.opinions import words
 from web.plans.page import may_draft, visible
 from web.plans.workspace import place_of
 from workflows.opinions.errors import AnswersFinal
-from workflows.opinions.rounds import Round, get_round
+from workflows.opinions.listing import progress
+from workflows.opinions.rounds import Round, get_round, round_of
 from workflows.organization.roles import split_group
 from workflows.plans.cycles import plan_key
 from workflows.plans.models import OpinionGroup
 from workflows.plans.reach import Reader, reader_of
+from workflows.plans.speakers import veil_of
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,11 +40,33 @@ class Opened:
         return self.is_drafter and not self.round.is_final
 
     @property
+    def may_answer(self) -> bool:
+        """Whether they answer the groups that they read: an owner until the answers are closed."""
+        return self.round.takes_opinions if self.owner else self.may_work
+
+    @property
+    def own_groups(self) -> list[ColumnElement[bool]]:
+        """Which groups they read."""
+        return [OpinionGroup.owner == self.owner] if self.owner else []
+
+    @property
     def place(self) -> dict[str, Any]:
         """The `cycle`, `unit` and `number` of its addresses."""
         return {**place_of(self.round.document.plan_key), "number": self.round.consultation.round}
 
-    def url(self, page: str, **more: Any) -> str:
+    def within(self, uow: UnitOfWork) -> Round:
+        """Return the round as a transaction has it."""
+        return round_of(uow.session, self.round.id)
+
+    def veil(self, read: Reading) -> Callable[[str], str]:
+        """Return what makes of a typed text that which they read: an owner is a partner of the plan."""
+        return veil_of(read.session, self.round.document.id).over if self.owner else str
+
+    def progress(self, read: Reading) -> tuple[int, int]:
+        """Return how many of the opinions that they read are answered, and how many there are."""
+        return progress(read.session, [self.round.id], [self.owner] if self.owner else [])[self.round.id]
+
+    def url(self, page: str, /, **more: Any) -> str:
         """Return the address of a page of this room for the round."""
         return url_for(f"opinions.{page}", **self.place, **more)
 

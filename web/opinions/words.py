@@ -13,3 +13,12 @@ STATES: Final = {
     "withdrawn": _l("withdrawn by its sender"),
     "next": _l("waits for the next round"),
 }
+TOPIC_ACTS: Final = {
+    "sorted": _l("put opinions into it"),
+    "renamed": _l("renamed it"),
+    "merged": _l("merged a topic into it"),
+    "given": _l("gave it to an office"),
+    "taken_back": _l("took it back from an office"),
+    "replied": _l("recorded the office's reply"),
+}
+"""What was done to a topic beside answering it."""

@@ -57,3 +57,9 @@ class EffectsMissing(DomainError):
     """Expected an effect for all that is accepted, but some has none; name it, or change the answer."""
 
     code = "effects_missing"
+
+
+class NothingChosen(DomainError):
+    """Expected opinions and the topic that they go into, but one of the two was not chosen; choose both."""
+
+    code = "opinions_not_chosen"

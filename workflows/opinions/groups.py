@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 
 from workflows.content.working_copy import POLICY
 from workflows.opinions.errors import AnswerRefused, AnswersFinal, GroupChanged, GroupRefused
+from workflows.opinions.reasons import ensure_own_words
 from workflows.opinions.register import LONGEST
 from workflows.opinions.rounds import Round, begin_work, check_drafter, lock, note
 from workflows.plans.errors import PlanNotFound
@@ -47,16 +48,21 @@ def get_group(session: Session, round_: Round, group_id: int) -> OpinionGroup:
     return found
 
 
-def make_group(uow: UnitOfWork, round_: Round, topic: str, *, about: str | None = None) -> OpinionGroup:
-    """Return the group of this name and object, new where there is none; raises also what `begin_work` raises.
+def as_topic(typed: str) -> str:
+    """Return the name of a group as it is kept.
 
     Raises:
-        GroupRefused: The name is empty or too long.
+        GroupRefused: It is empty or too long.
     """
-    begin_work(uow, round_)
-    if not 0 < len(name := tidy(topic)) <= LONGEST_NAME:
+    if not 0 < len(name := tidy(typed)) <= LONGEST_NAME:
         raise GroupRefused(field="topic")
-    said = {"consultation_id": round_.id, "topic": name, "about": about}
+    return name
+
+
+def make_group(uow: UnitOfWork, round_: Round, topic: str, *, about: str | None = None) -> OpinionGroup:
+    """Return the group of this name and object, new where there is none; raises as `begin_work` and `as_topic` do."""
+    begin_work(uow, round_)
+    said = {"consultation_id": round_.id, "topic": as_topic(topic), "about": about}
     group = uow.session.scalar(select(OpinionGroup).filter_by(**said).limit(1)) or OpinionGroup(**said)
     uow.session.add(group)
     uow.session.flush()
@@ -108,6 +114,9 @@ def answer(uow: UnitOfWork, round_: Round, group_id: int, said: Answer, *, revis
     if is_new:
         if revision not in {None, group.revision}:
             raise GroupChanged
+        ensure_own_words(uow.session, round_, reason)
+        if passed_to != group.passed_to:
+            group.reply = ""  # it was another office's; the history keeps it
         group.disposition, group.reason, group.passed_to = said.disposition, reason, passed_to
         group.answered_at, group.answered_by, group.revision = uow.now, uow.actor.id, group.revision + 1
     reached = _write(uow.session, _answer_of(group), Opinion.group_id == group.id)

@@ -74,3 +74,13 @@ class ForumNotes(Base):
     other_ways: Mapped[Txt]  # of giving an opinion
     revision: Mapped[int]
     saved_by: Mapped[Txt]
+
+
+class ReasonTemplate(Base):
+    """Words with which a unit often begins a reason."""
+
+    __tablename__ = "opinion_reason_template"
+
+    id: Mapped[Key]
+    unit: Mapped[Txt] = mapped_column(index=True)  # offered beside each answer
+    text: Mapped[Txt]

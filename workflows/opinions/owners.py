@@ -6,7 +6,7 @@ import datetime as dt
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
-from sqlalchemy import exists, func, select, update
+from sqlalchemy import func, select, update
 from sqlalchemy.orm import Session
 
 import engine
@@ -16,13 +16,14 @@ from workflows.content.handing_in import tell_of_part
 from workflows.duties import TimedDuty
 from workflows.errors import DomainError
 from workflows.opinions.groups import get_group
+from workflows.opinions.listing import WAITS
 from workflows.opinions.models import OpinionAssignment
 from workflows.opinions.rounds import Round, begin_work, note, round_of
 from workflows.organization.doers import ANSWERS_OF_AN_OFFICE
 from workflows.organization.roles import split_group
 from workflows.organization.units import get_unit
 from workflows.plans.documents import drafters_of
-from workflows.plans.models import IS_IN, Consultation, Opinion, OpinionGroup
+from workflows.plans.models import Consultation, OpinionGroup
 from workflows.plans.values import as_day
 
 if TYPE_CHECKING:
@@ -34,7 +35,6 @@ _TAKEN_BACK: Final = "ผู้จัดทำแผนเรียกเรื�
 _GIVEN_ANEW: Final = "ผู้จัดทำแผนมอบหมายใหม่ โดยปรับวันครบกำหนดหรือข้อความ"
 _OVER: Final = "การตอบความเห็นของการรับฟังครั้งนี้สิ้นสุดแล้ว"
 _OVER_SINCE: Final = func.coalesce(OpinionAssignment.stopped_at, Consultation.answered_at, Consultation.closed_at)
-_WAITS: Final = OpinionGroup.disposition.is_(None) & exists().where(Opinion.group_id == OpinionGroup.id, IS_IN)
 
 
 class GivingRefused(DomainError):
@@ -62,7 +62,7 @@ class Owner:
 def owners_of(read: UnitOfWork, round_: Round) -> dict[str, Owner]:
     """Return the offices that have groups, by position."""
     given = (OpinionGroup.consultation_id == round_.id, OpinionGroup.owner != "")
-    counted = select(OpinionGroup.owner, func.count(), func.count().filter(_WAITS)).where(*given)
+    counted = select(OpinionGroup.owner, func.count(), func.count().filter(WAITS)).where(*given)
     return {
         position: Owner(_name_of(read.session, position), _task_of(read, round_.id, position), groups, unanswered)
         for position, groups, unanswered in read.session.execute(counted.group_by(OpinionGroup.owner)).all()
@@ -132,7 +132,7 @@ def follow_owners(session: Session, event: object, now: dt.datetime) -> None:
         return
     round_, why = round_of(session, row.consultation_id), str(event.variables.get("comment") or "").strip()
     own = update(OpinionGroup).filter_by(consultation_id=round_.id, owner=row.position)
-    left = len(session.scalars(own.where(_WAITS).values(owner="").returning(OpinionGroup.id)).all())
+    left = len(session.scalars(own.where(WAITS).values(owner="").returning(OpinionGroup.id)).all())
     if left and not (why and event.variables.get("gives_back")):
         raise GroupsUnanswered(count=left)
     facts = {"office": _name_of(session, row.position), "reason": why, "round": round_.key, "left": str(left)}

@@ -70,8 +70,13 @@ def reader_of(capacity: str, document: OfAUnit) -> Reader:
         return Reader.OWN
     if role in _WATCHERS:
         return Reader.WATCHER
-    known = ROLES.get(role)
-    return Reader.REVIEWER if known and known.level in (UnitKind.NATION, UnitKind.REGION) else Reader.PARTNER
+    return Reader.REVIEWER if looks_from_above(capacity) else Reader.PARTNER
+
+
+def looks_from_above(capacity: str) -> bool:
+    """Tell whether a position is of a region or the nation, and so a partner of no plan."""
+    known = ROLES.get(split_group(capacity)[0])
+    return known is not None and known.level in (UnitKind.NATION, UnitKind.REGION)
 
 
 def reads_file(reader: Reader, role: str, *, withheld: bool) -> bool:

@@ -25,6 +25,7 @@ TABLES: Final = (
     ),
     table("opinion_receipt", Way.NONE, "plain:code_hash", NOTHING),
     table("opinion_effect", Way.REPLACED, "plain:kind,uid text:text", RECORD),
+    table("opinion_reason_template", Way.REPLACED, "plain:unit text:text", RECORD),
     table("opinion_act", Way.REPLACED, "plain:act,capacity text:text person:actor", RECORD),
     table("opinion_assignment", Way.NONE, "plain:position,run", NOTHING),
 )

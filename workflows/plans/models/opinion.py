@@ -16,6 +16,7 @@ class OpinionGroup(Base):
     """Opinions that get one answer."""
 
     __tablename__ = "plan_opinion_group"
+    __table_args__ = ({"sqlite_autoincrement": True},)  # the page of a removed group never becomes that of another
 
     id: Mapped[Key]
     consultation_id: Mapped[Ref] = mapped_column(ForeignKey("plan_consultation.id"), index=True)  # read together

@@ -1,0 +1,51 @@
+"""Opinions are sorted and answered by keyboard, at a desk and on a phone."""
+
+from contextlib import closing
+
+import pytest
+from playwright.sync_api import expect
+
+from tests.support.browser import look, sign_in
+from tests.support.opinion_pages import DESK
+from tests.support.opinions import WEIR, grouped, open_hearing, said
+from tests.support.writing import WRITERS
+
+pytestmark = [pytest.mark.browser, pytest.mark.slow]
+
+
+@pytest.fixture
+def product(sqlite_url, tmp_path):
+    with closing(open_hearing(sqlite_url, tmp_path)) as opened:
+        yield opened
+
+
+def test_a_topic_is_filled_and_answered_by_keys(product, address, desk, phone):
+    (alone, _other) = said(product, "หน้าแล้งน้ำประปาไม่ไหล ขอถังเก็บน้ำที่หมู่ 6", "<b>" + "w" * 90, on_what=WEIR)
+    dust = grouped(product, "ห้องปลอดฝุ่นในศูนย์เด็กเล็ก", said(product, *["ขอห้องปลอดฝุ่น"] * 3, "ลูกไอทั้งเดือน"), "partly")
+    road = grouped(product, "ไฟถนนดับ", said(product, *(f"ไฟถนนดับที่หมู่ {n}" for n in range(21))))
+    for page in (phone, desk):
+        sign_in(page, address, person=product.holder(WRITERS).actor.id)
+        for name, path in (("desk", ""), ("topic", f"/topics/{dust}"), ("register", "/register?group=-")):
+            page.goto(address + DESK + path)
+            look(page, f"opinions-{name}")
+    for name, path in (("rounds", "/opinions"), ("single", f"{DESK}/register/{alone}"), ("reasons", f"{DESK}/reasons")):
+        phone.goto(address + path)
+        look(phone, f"opinions-{name}")
+
+    for key in ("j", "Space", "j", "Space"):
+        desk.keyboard.press(key)
+    desk.fill("#into-named", "น้ำ")
+    desk.keyboard.press("Enter")
+    expect(desk.locator("#messages")).to_contain_text("จัด 2 ความเห็นเข้าเรื่อง “น้ำ”")
+    desk.goto(f"{address}{DESK}/topics/{road}")
+    desk.keyboard.press("3")
+    desk.press("#answer summary", "Enter")
+    desk.press("[data-template=passed_on]", "Enter")
+    desk.keyboard.insert_text("ซ่อมโดยเร็ว")
+    desk.press("[rel=next]", "Enter")
+    expect(desk.locator("#wordings li")).to_have_count(1)
+    expect(desk.locator("#reason")).to_have_value("เรื่องนี้มีหน่วยงานดูแลโดยตรง จึงส่งต่อเพื่อให้ ซ่อมโดยเร็ว")
+    desk.fill("#passed_to", "แขวงทางหลวง")
+    desk.keyboard.press("Enter")
+    expect(desk.locator("#topic-title")).to_have_text("น้ำ")
+    expect(desk.locator("[data-done]")).to_have_text("ตอบแล้ว 25 จาก 27 ความเห็น")

@@ -1,0 +1,15 @@
+// A template goes before what is typed as a reason without asking the server, which does the same where no script runs.
+
+export function startReasonTemplates() {
+  document.addEventListener("click", (event) => {
+    const button = event.target.closest("button[data-template]");
+    if (!button) return;
+    event.preventDefault();
+    const { reason, disposition } = button.form.elements;
+    if (!reason.value.startsWith(button.value)) reason.value = `${button.value} ${reason.value}`;
+    disposition.value ||= button.dataset.template;
+    button.closest("details").open = false;
+    reason.focus();
+    reason.dispatchEvent(new Event("input", { bubbles: true }));
+  });
+}

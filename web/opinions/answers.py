@@ -1,0 +1,187 @@
+"""The page of a topic with the one answer for all its opinions, and the same for an opinion that has no topic."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Final
+
+from flask import flash, make_response, redirect, request
+from flask_babel import gettext as _
+from werkzeug.wrappers import Response
+
+from engine import NotAuthorized, UnitOfWork
+from web.core.composition import Reading, directory, reading, transact
+from web.core.refusal_words import own_words
+from web.core.route_guards import signed_in
+from web.opinions.blueprint import ROUND, blueprint
+from web.opinions.opened import Opened, open_round, open_to_work
+from web.opinions.topic_forms import AnswerForm, giving_form, sent_number, topic_choices
+from web.opinions.views import by_when, task_of, topics_left
+from web.staffing.paging import part_of
+from web.task_forms import BoundForm
+from web.writing.offices import office_names
+from workflows.opinions import groups, listing, reasons
+from workflows.opinions.arranging import group_of_one, proposed_topic
+from workflows.opinions.errors import AnswerRefused, AnswersFinal, GroupChanged
+from workflows.opinions.listing import WAITS
+from workflows.plans.errors import PlanNotFound
+from workflows.plans.models import IS_IN, Opinion, OpinionGroup
+from workflows.plans.speakers import veil_of
+
+GROUP: Final = f"{ROUND}/topics/<int:group_id>"
+_SINGLE: Final = f"{ROUND}/register/<int:opinion_id>"
+_BESIDE: Final = 8
+_LINES: Final = 20
+_ACTS: Final = 20
+
+
+@blueprint.get(GROUP)
+@signed_in
+def group(cycle: str, unit: str, number: int, group_id: int) -> str:
+    """Show the opinions of a topic above its answer."""
+    with reading() as read:
+        return group_page(read, open_round(read, cycle, unit, number, or_owner=True), group_id)
+
+
+@blueprint.post(GROUP)
+@signed_in
+def answer(cycle: str, unit: str, number: int, group_id: int) -> Response:
+    """Answer all opinions of a topic, and go on to the next that waits."""
+    with reading() as read:
+        opened = open_round(read, cycle, unit, number, or_owner=True)
+        _group(read, opened, group_id)
+        if not opened.may_answer:
+            raise AnswersFinal if opened.is_drafter or opened.owner else NotAuthorized
+
+    def act(uow: UnitOfWork, said: groups.Answer) -> int:
+        return groups.answer(uow, opened.within(uow), group_id, said, revision=sent_number("revision"))
+
+    status = _save(opened, form := AnswerForm.sent(), act)
+    with reading() as read:
+        if status:
+            return make_response(group_page(read, opened, group_id, form), status)
+        if "stay" in request.form:
+            return redirect(opened.url("group", group_id=group_id), 303)
+        following = listing.topics(read.session, opened.round, WAITS, OpinionGroup.owner == opened.owner, limit=1)
+        return redirect(opened.url("group", group_id=following[0].id) if following else opened.url("desk"), 303)
+
+
+@blueprint.get(_SINGLE)
+@signed_in
+def single(cycle: str, unit: str, number: int, opinion_id: int) -> Response:
+    """Show one opinion above the form of its answer; one that has a topic is answered there."""
+    with reading() as read:
+        opened = open_to_work(read, cycle, unit, number)
+        opinion = _opinion(read, opened, opinion_id)
+        if opinion.group_id:
+            return redirect(opened.url("group", group_id=opinion.group_id), 303)
+        return make_response(_single_page(read, opened, opinion, AnswerForm(topic=proposed_topic(opinion.on_what))))
+
+
+@blueprint.post(_SINGLE)
+@signed_in
+def answer_single(cycle: str, unit: str, number: int, opinion_id: int) -> Response:
+    """Answer one opinion as a topic of its own, and go on to the next that has none."""
+    with reading() as read:
+        opened, form = open_to_work(read, cycle, unit, number), AnswerForm.sent()
+        _opinion(read, opened, opinion_id)
+
+    def act(uow: UnitOfWork, said: groups.Answer) -> int:
+        round_ = opened.within(uow)
+        return groups.answer(uow, round_, group_of_one(uow, round_, opinion_id, form.topic).id, said)
+
+    status = _save(opened, form, act, with_topic=True)
+    with reading() as read:
+        opinion = _opinion(read, opened, opinion_id)
+        if opinion.group_id is None:
+            return make_response(_single_page(read, opened, opinion, form), status)
+        if status and (opinion.disposition, opinion.reason) != (form.disposition, form.reason):  # else sent twice
+            return make_response(group_page(read, opened, opinion.group_id, form), status)
+        if "stay" in request.form:
+            return redirect(opened.url("group", group_id=opinion.group_id), 303)
+        later = (IS_IN, Opinion.group_id.is_(None), Opinion.id > opinion_id)
+        following = [one.id for one, _topic in listing.opinions(read.session, opened.round, *later, limit=1)]
+        return redirect(opened.url("single", opinion_id=following[0]) if following else opened.url("desk"), 303)
+
+
+def group_page(
+    read: Reading, opened: Opened, group_id: int, sent: AnswerForm | None = None, giving: BoundForm | None = None
+) -> str:
+    """Return the page of a topic; with a form that was `sent`, also what has changed since that was shown."""
+    session, round_, found, veiled = read.session, opened.round, _group(read, opened, group_id), opened.veil(read)
+    counted = listing.count_members(session, group_id)
+    is_overtaken = sent is not None and sent_number("revision") != found.revision
+    seen = sent_number("newest") if is_overtaken else 0
+    part = part_of("page", counted.wordings, at_once=_LINES, of=opened.url("group", group_id=group_id))
+    left = listing.count_topics(session, round_, WAITS, *opened.own_groups) if opened.may_answer else 0
+    acts = () if opened.owner else listing.acts_on(session, round_, group_id, limit=_ACTS)
+    may_give = opened.may_work and round_.takes_opinions
+    return opened.render(
+        "group.html",
+        tab="desk",
+        heading=by_when(topics_left(left), opened, task_of(read, opened)) if left else "",
+        done=opened.progress(read),
+        group=found,
+        counted=counted,
+        lines=listing.wordings(session, group_id, after=seen, skip=part.skip, limit=_LINES),
+        part=part,
+        beside=listing.topics(session, round_, *opened.own_groups, limit=_BESIDE),
+        form=sent or AnswerForm(found.disposition or "", veiled(found.reason), veiled(found.passed_to)),
+        is_overtaken=is_overtaken,
+        seen=seen,
+        joined=counted.opinions - sent_number("size"),
+        veiled=veiled,
+        acts=acts,
+        names=directory().names_of(session, {one.actor for one in acts} | {found.answered_by or ""}),
+        owner=directory().group_title(session, found.owner) if found.owner else "",
+        choices=topic_choices(read, opened) if opened.may_work else [],
+        giving=(giving or giving_form(read, opened).open({})) if may_give else None,
+        **_offered(read, opened),
+    )
+
+
+def _single_page(read: Reading, opened: Opened, opinion: Opinion, form: AnswerForm) -> str:
+    return opened.render("single.html", tab="register", opinion=opinion, form=form, **_offered(read, opened))
+
+
+def _offered(read: Reading, opened: Opened) -> dict[str, object]:
+    """Return what the form of an answer offers; the unit's own templates are not for other offices."""
+    own = reasons.own_templates(read.session, opened.round) if opened.may_work else []
+    offices = office_names(read, opened.round.document.unit) if opened.may_answer else []
+    return {"templates": {**dict.fromkeys(own, ""), **reasons.SHIPPED}, "offices": offices}
+
+
+def _save(
+    opened: Opened, form: AnswerForm, act: Callable[[UnitOfWork, groups.Answer], int], *, with_topic: bool = False
+) -> int | None:
+    """Save an answer; where it is not saved, return the status with which its form comes back."""
+    if "template" in request.form:
+        return 200
+    if (said := form.checked(with_topic=with_topic)) is None:
+        return 422
+    try:
+        reached = transact(lambda uow: act(uow, said))
+    except GroupChanged:
+        return 409
+    except (AnswerRefused, reasons.OnlyATemplate) as refused:
+        form.errors[str(refused.facts["field"])] = own_words(refused)
+        return 422
+    flash(_("The answer is saved. Opinions that it reaches: %(count)s.", count=f"{reached:,}"), "done")
+    if not opened.owner:  # a partner is not told whether a name is on record
+        with reading() as read:
+            if veil_of(read.session, opened.round.document.id).found(f"{form.topic}\n{said.reason}"):
+                flash(_("That answer holds the name or number of a person. Look at it again before publishing."), "due")
+    return None
+
+
+def _group(read: Reading, opened: Opened, group_id: int) -> OpinionGroup:
+    found = groups.get_group(read.session, opened.round, group_id)
+    if opened.owner and found.owner != opened.owner:
+        raise PlanNotFound(f"Expected a group {group_id} of this office, but it has none such.")
+    return found
+
+
+def _opinion(read: Reading, opened: Opened, opinion_id: int) -> Opinion:
+    for opinion, _topic in listing.opinions(read.session, opened.round, IS_IN, Opinion.id == opinion_id, limit=1):
+        return opinion
+    raise PlanNotFound(f"Expected an opinion {opinion_id} to answer in {opened.round.key}, but there is none.")
