@@ -317,7 +317,7 @@ def _is_running(round_: Round) -> bool:
 
 def _is_open(round_: Round, now: dt.datetime) -> bool:
     opens, closes = round_.consultation.window_opens_at, round_.consultation.window_closes_at
-    return bool(_is_running(round_) and opens and closes and opens <= now <= closes)
+    return bool(_is_running(round_) and opens and closes and opens <= now < closes)
 
 
 def _shown_edition(round_: Round) -> int | None:
