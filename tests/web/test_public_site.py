@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import datetime as dt
 import gzip
 import io
 import struct
@@ -24,7 +25,7 @@ from web.core.people_directory import OrganizationDirectory
 from web.public import notices
 from workflows.content.kinds import Activity, Project
 from workflows.content.tree import Item
-from workflows.content.values import Money, Place, Typed
+from workflows.content.values import Answer, Money, Place
 from workflows.content.working_copy import uid_of as made_uid
 from workflows.files.store import DirectoryStore
 from workflows.install import open_engine
@@ -76,7 +77,7 @@ def test_the_first_page_says_whose_turn_it_is_and_until_when(database_url, tmp_p
             for page in ("draft?topic=projects&", "opinions?"):
                 assert get(product, f"{ROUND}/{page}{odd}").status_code == 200
         unknown = ("/p/%00", "/p/TH", f"{HOME}/%00/1", f"{YEAR}/{10**30}", f"{YEAR}/2/draft", f"{ROUND}/a/b/c")
-        for address in (*unknown, f"{ROUND}/opinions?about=%00", f"{HOME}/poster.pdf?year=%00"):
+        for address in (*unknown, f"{ROUND}/opinions?about=%00", f"{HOME}/share/poster.pdf?year=%00"):
             answer = get(product, address)
             assert (answer.status_code, "<h1>ไม่พบหน้านี้" in answer.text) == (404, True), address
 
@@ -132,7 +133,11 @@ def test_a_skip_is_said_openly_and_a_round_that_was_never_opened_shows_nothing_e
         why = {"reason": "อุทกภัยใหญ่", "legal_basis": "มติ ครม.", "at": uow.now}
         run = {"business_key": LAMPANG, "instance_id": round_.consultation.process_instance_id}
         uow.session.add(LeftOutStep(element_id="answer", name="ตอบความเห็น", **run, **why, **people))
-    told = ["เมื่อวันที่ 2 มีนาคม 2569 แผนนี้ข้ามขั้นตอน “ตอบความเห็น” เป็นกรณีพิเศษ", "เหตุผล: อุทกภัยใหญ่", "กฎหมายหรือระเบียบที่ใช้: มติ ครม."]
+    told = [
+        "เมื่อวันที่ 2 มีนาคม 2569 แผนนี้ข้ามขั้นตอน “ตอบความเห็น” เป็นกรณีพิเศษ",
+        "เหตุผล: อุทกภัยใหญ่",
+        "กฎหมายหรือระเบียบที่ใช้: มติ ครม.",
+    ]
     assert read(hearing, HOME, "//main/div/p") == read(hearing, ROUND, "//main/div/p") == told
 
     with at_work(hearing) as (_uow, round_):
@@ -172,7 +177,10 @@ def test_of_an_uploaded_plan_only_the_book_is_public_and_nothing_that_is_for_the
     attach(FileRole.PLAN, b"later")
 
     assert served() == [(PDF + b"plan", False)]
-    assert read(product, f"{ROUND}/draft", "//li//strong | //main/p[last()]") == ["ดาวน์โหลดแผนทั้งเล่ม", "เขียนความเห็น เรื่องใดก็ได้"]
+    assert read(product, f"{ROUND}/draft", "//li//strong | //main/p[last()]") == [
+        "ดาวน์โหลดแผนทั้งเล่ม",
+        "เขียนความเห็น เรื่องใดก็ได้",
+    ]
     assert read(product, f"{ROUND}/forum", "//dd") == ["วันพฤหัสบดีที่ 12 มีนาคม 2569 09:30 น.", "หอประชุม · ประชุมทางออนไลน์ได้"]
     with at_work(product) as (_uow, round_):
         round_.consultation.place = "หอประชุม และ meet.example.org/987"
@@ -202,27 +210,32 @@ def test_posters_are_one_page_and_nobody_makes_the_server_set_many(hearing, monk
         forums.save_notes(uow, round_, dict.fromkeys(forums.FIELDS, "รถรับส่ง " * 54 + "#panic()"), revision=0)
     (picture,) = read(hearing, HOME, "//meta[@property='og:image']/@content")
 
-    assert picture == f"{SITE}{HOME}/preview.png?year=FY2571-NEW"
+    assert picture == f"{SITE}{HOME}/share/preview.png?year=FY2571-NEW"
     assert struct.unpack(">II", get(hearing, picture.removeprefix(SITE)).data[16:24]) == (1200, 630)
     for sheet, own in (("poster", "หอประชุม"), ("summary", "4 ล้านบาท")):
-        made = get(hearing, f"{HOME}/{sheet}.pdf").data
+        made = get(hearing, f"{HOME}/share/{sheet}.pdf").data
         assert b"/Count 1" in made
         assert all(bare(one) in bare_text_of(made) for one in (own, "12 มีนาคม 2569", "#panic()", SITE + HOME))
-    assert get(hearing, f"{HOME}/poster.pdf?anew=1").status_code == 200
-    assert get(hearing, "/p/NU1/poster.pdf").status_code == 503
+    assert get(hearing, f"{HOME}/share/poster.pdf?anew=1").status_code == 200
+    assert get(hearing, "/p/NU1/share/poster.pdf").status_code == 503
     hearing.clock.advance(minutes=1)
-    assert get(hearing, "/p/NU1/poster.pdf").status_code == 200
+    assert get(hearing, "/p/NU1/share/poster.pdf").status_code == 200
 
 
 def test_approved_projects_are_summed_by_district(unstaffed):
     def project(at, name, millions, *areas):
-        uid, kept = made_uid("test", "project", at), (Typed(field="first_year", text="ถามหัวหน้า"),)
-        yield Item(uid=uid, body=Project(name=name, places=tuple(Place(area=one) for one in areas), typed=kept))
+        uid, kept = (
+            made_uid("test", "project", at),
+            (Answer(code="no_place", reason="ถามหัวหน้า", by="x", on=dt.date(2026, 3, 2)),),
+        )
+        yield Item(uid=uid, body=Project(name=name, places=tuple(Place(area=one) for one in areas), answers=kept))
         money = (Money(year=2028, satang=int(millions * 10**8)),)
         yield Item(uid=made_uid("test", "activity", at), parent=uid, body=Activity(name="สร้าง", money=money))
 
     office = Office(unstaffed.engine)
-    office.announce(office.plan([*project(1, WEIR, 10, "520501"), *project(2, ROAD, 2.5, "5205", "5208"), *project(3, "อบรม", 0.5)]))
+    office.announce(
+        office.plan([*project(1, WEIR, 10, "520501"), *project(2, ROAD, 2.5, "5205", "5208"), *project(3, "อบรม", 0.5)])
+    )
     office.plan()
 
     assert YEAR in read(unstaffed, HOME, "//a/@href")
@@ -238,15 +251,21 @@ def test_approved_projects_are_summed_by_district(unstaffed):
 def test_no_first_view_weighs_more_than_60_kb_and_pages_leave_out_nothing(unstaffed):
     pages = put_before_public(unstaffed.engine, 100, 1)
 
-    sizes = [first_view(lambda one: get(unstaffed, one, **{"Accept-Encoding": "gzip"}).data, page).size for page in pages]
+    sizes = [
+        first_view(lambda one: get(unstaffed, one, **{"Accept-Encoding": "gzip"}).data, page).size for page in pages
+    ]
 
     assert 30_000 < min(sizes) <= max(sizes) <= 60_000  # the fonts are among them
     (listed,) = (one for one in pages if one.endswith("topic=projects"))
-    buttons = [one for at in range(1, 7) for one in read(unstaffed, f"{listed}&page={at}", "//div//a[@class='btn']/@href")]
+    buttons = [
+        one for at in range(1, 7) for one in read(unstaffed, f"{listed}&page={at}", "//div//a[@class='btn']/@href")
+    ]
     assert len(buttons) == len(set(buttons)) == 100 + 10  # with their sets
 
 
 def test_an_installation_can_do_without_it(sqlite_url, tmp_path):
     with closing(open_hearing(sqlite_url, tmp_path, public_site=False)) as product:
-        assert {get(product, one).status_code for one in ("/p", HOME, f"{ROUND}/draft", f"{HOME}/poster.pdf")} == {404}
+        assert {
+            get(product, one).status_code for one in ("/p", HOME, f"{ROUND}/draft", f"{HOME}/share/poster.pdf")
+        } == {404}
         assert 'href="/p/"' not in get(product, "/sign-in").text

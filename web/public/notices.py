@@ -50,7 +50,7 @@ class _Shelf:
             return self._kept[notice]
 
 
-@blueprint.get("/<unit>/<any('poster.pdf', 'summary.pdf', 'preview.png'):sheet>")
+@blueprint.get("/<unit>/share/<any('poster.pdf', 'summary.pdf', 'preview.png'):sheet>")
 @public
 def notice(unit: str, sheet: str) -> Response:
     """Answer one of them, of the present plan or that of `?year=`."""

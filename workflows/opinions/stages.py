@@ -49,7 +49,7 @@ def stations_of(session: Session, document: Document, last: Consultation | None,
     """Return the six stages of a plan with its last round; none where it has ended without a new edition in force."""
     if document.state in {DocumentState.UNCHANGED, DocumentState.REJECTED}:
         return []
-    steps = select(Step.stage, func.min(Step.opened_at)).filter_by(document_id=document.id)
+    steps = select(Step.stage, func.min(Step.opened_at)).where(Step.document_id == document.id)
     begun = {
         row[0]: row[1] for row in session.execute(steps.where(Step.state != StepState.CANCELLED).group_by(Step.stage))
     }
