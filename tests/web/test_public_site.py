@@ -77,7 +77,7 @@ def test_the_first_page_says_whose_turn_it_is_and_until_when(database_url, tmp_p
             for page in ("draft?topic=projects&", "opinions?"):
                 assert get(product, f"{ROUND}/{page}{odd}").status_code == 200
         unknown = ("/p/%00", "/p/TH", f"{HOME}/%00/1", f"{YEAR}/{10**30}", f"{YEAR}/2/draft", f"{ROUND}/a/b/c")
-        for address in (*unknown, f"{ROUND}/opinions?about=%00", f"{HOME}/share/poster.pdf?year=%00"):
+        for address in (*unknown, f"{ROUND}/opinions?about=x%00", f"{HOME}/share/poster.pdf?year=x%00"):
             answer = get(product, address)
             assert (answer.status_code, "<h1>ไม่พบหน้านี้" in answer.text) == (404, True), address
 
@@ -215,7 +215,8 @@ def test_posters_are_one_page_and_nobody_makes_the_server_set_many(hearing, monk
     for sheet, own in (("poster", "หอประชุม"), ("summary", "4 ล้านบาท")):
         made = get(hearing, f"{HOME}/share/{sheet}.pdf").data
         assert b"/Count 1" in made
-        assert all(bare(one) in bare_text_of(made) for one in (own, "12 มีนาคม 2569", "#panic()", SITE + HOME))
+        text = bare_text_of(made)
+        assert [one for one in (own, "12 มีนาคม 2569", "#panic()", SITE + HOME) if bare(one) not in text] == []
     assert get(hearing, f"{HOME}/share/poster.pdf?anew=1").status_code == 200
     assert get(hearing, "/p/NU1/share/poster.pdf").status_code == 503
     hearing.clock.advance(minutes=1)

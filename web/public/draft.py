@@ -9,7 +9,7 @@ from web.core.composition import reading
 from web.core.route_guards import public
 from web.public.blueprint import ROUND, blueprint, shared
 from web.public.outline import Topic, outline_of
-from web.public.paging import MOST_ROWS, Page, page_asked, paged
+from web.public.paging import paged
 from web.text.content import KINDS
 from workflows.content.tree import Content
 from workflows.opinions import public as seen
@@ -27,7 +27,7 @@ def draft(unit: str, cycle: str, number: int) -> Response:
             books, outline = seen.draft_books(read.session, heard), content and outline_of(content)
             return shared(render_template("public/draft.html", heard=heard, outline=outline, books=books))
         page = paged(topic.entries, lambda one: len(one.said))
-        said = seen.released_counts(read.session, heard, {one.uid for one in page.rows})
+        said = seen.spoken_of(read.session, heard, {one.uid for one in page.rows})
         return shared(render_template("public/topic.html", heard=heard, topic=topic, page=page, said=said, kinds=KINDS))
 
 
@@ -41,13 +41,12 @@ def opinions(unit: str, cycle: str, number: int) -> Response:
         objects = content.items if content else {}
         if about and about not in objects:
             abort(404)
-        totals = seen.totals_of(read.session, heard)
-        count = seen.released_counts(read.session, heard, {about}).get(about, 0) if about else totals.shown
-        last = -(-count // MOST_ROWS)
-        at = page_asked(last)
-        rows = seen.released(read.session, heard, about=about, skip=(at - 1) * MOST_ROWS, limit=MOST_ROWS)
-        told = {"totals": totals, "page": Page(rows, at, last, count), "objects": objects, "about": about}
-        return shared(render_template("public/opinions.html", heard=heard, **told))
+        lengths = seen.released_lengths(read.session, heard, about=about)
+        page = paged(list(lengths), lambda one: lengths[one])
+        told = {"totals": seen.totals_of(read.session, heard), "texts": seen.released(read.session, page.rows)}
+        return shared(
+            render_template("public/opinions.html", heard=heard, page=page, objects=objects, about=about, **told)
+        )
 
 
 def _chosen(content: Content) -> Topic | None:

@@ -157,7 +157,7 @@ def _brief(body: Body) -> Iterator[tuple[str, str]]:
         yield _("Counted in"), body.unit
         yield _("It begins at"), number(body.baseline.value) if body.baseline else ""
         aims = (f"{number(one.target)} ({_year(one.year)})" for one in body.values if one.target is not None)
-        yield _("It is to reach"), " · ".join(aims)
+        yield _("It is to reach"), " · ".join(one.replace(" ", "\u00a0") for one in aims)
 
 
 def _year(year: int) -> str:

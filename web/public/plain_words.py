@@ -45,14 +45,15 @@ def headline(plan: PublicPlan | None) -> str:
     if plan is None:
         return str(_("No plan has been begun here yet"))
     if plan.open_round:
-        day = weekday_date(plan.open_round.consultation.window_closes_at).replace(" ", "\u00a0")
+        day = weekday_date(plan.open_round.consultation.window_closes_at)
+        day = "\u00a0".join(day.rsplit(" ", 2))  # day, month and year stay on one line
         return str(_("Have your say on the draft until %(day)s", day=day))
     return str(_IN_STATE.get(DocumentState(plan.document.state)) or _AT_STAGE[plan.stage or Stage.ANNOUNCING])
 
 
 def day_words(plan: PublicPlan, station: Station) -> str:
     """Say when a stage ended, or is to end."""
-    day = short_date(station.day)
+    day = short_date(station.day) if station.day else ""
     if plan.is_left_out(station):
         return str(_("was left out"))
     if station.is_done or not day:

@@ -283,17 +283,23 @@ def totals_of(session: Session, round_: Round) -> Totals:
     return Totals(shown, all_.admitted - shown, all_.held, all_.withheld, all_.withdrawn)
 
 
-def released_counts(session: Session, round_: Round, uids: Collection[str]) -> dict[str | None, int]:
-    """Count the released opinions about each of some objects that has any."""
-    wanted = select(Opinion.about, func.count()).where(Opinion.consultation_id == round_.id, _RELEASED)
-    return {row[0]: row[1] for row in session.execute(wanted.where(Opinion.about.in_(uids)).group_by(Opinion.about))}
+def spoken_of(session: Session, round_: Round, uids: Collection[str]) -> set[str | None]:
+    """Return those of some objects about which an opinion is released."""
+    wanted = select(Opinion.about).where(Opinion.consultation_id == round_.id, _RELEASED, Opinion.about.in_(uids))
+    return set(session.scalars(wanted.distinct()))
 
 
-def released(session: Session, round_: Round, *, about: str | None, skip: int, limit: int) -> list[Released]:
-    """Return some of the released opinions, the newest first."""
-    wanted = select(Opinion.public_text, Opinion.about, Opinion.given_at).filter_by(consultation_id=round_.id)
-    wanted = wanted.where(_RELEASED, *([Opinion.about == about] if about else []))
-    return [*map(Released._make, session.execute(wanted.order_by(Opinion.id.desc()).offset(skip).limit(limit)))]
+def released_lengths(session: Session, round_: Round, *, about: str | None) -> dict[int, int]:
+    """Return how long each released text is, by id and the newest first: what pages are made of."""
+    wanted = select(Opinion.id, func.length(Opinion.public_text)).where(Opinion.consultation_id == round_.id, _RELEASED)
+    wanted = wanted.where(Opinion.about == about) if about else wanted
+    return {row[0]: row[1] for row in session.execute(wanted.order_by(Opinion.id.desc()))}
+
+
+def released(session: Session, ids: Collection[int]) -> list[Released]:
+    """Return some of these."""
+    wanted = select(Opinion.public_text, Opinion.about, Opinion.given_at).where(Opinion.id.in_(ids), _RELEASED)
+    return [*map(Released._make, session.execute(wanted.order_by(Opinion.id.desc())))]
 
 
 def _rounds_of(session: Session, document: Document) -> Sequence[Consultation]:

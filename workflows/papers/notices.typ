@@ -7,7 +7,7 @@
 
 // Each Thai word stands between two U+200B, and stays together.
 #let kept(words) = for (at, part) in words.split("\u{200b}").enumerate() { if calc.odd(at) { box(part) } else { part } }
-#let headline = said.headline.split(" ").map(part => box(kept(part))).join(" ")
+#let headline = kept(said.headline.replace(" ", "\n", count: 1))
 #let qr(width) = image(bytes(said.qr), format: "png", scaling: "pixelated", width: width)
 #let parts = for (heading, is-labelled, cells) in said.parts {
   block(above: 1.2em, text(1.2em, brand, weight: "bold", heading))
@@ -19,12 +19,13 @@
   let whole = block(width: room.width, breakable: false, body)
   let height = measure(whole).height
   let share = calc.min(1, room.height / height)
-  place(top + center, scale(share * 100%, origin: top, block(height: height, whole)))
+  place(top + left, scale(share * 100%, origin: top, block(height: height, whole)))
 })
 
 #if said.kind == "preview" {
   set text(white)
   page(width: 600pt, height: 315pt, margin: 36pt, fill: brand, fitted({
+    set align(center)
     par(text(21pt, kept(said.title)))
     block(above: 22pt, below: 22pt, text(34pt, weight: "bold", headline))
     par(text(19pt, said.invitation))
