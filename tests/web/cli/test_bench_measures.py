@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 
 from tests.support.turns import IN_FULL
+from web.cli.bench import opinions
 from web.cli.bench.measures import MEASURES
 from web.cli.bench.run import Run
 from web.cli.bench.stores import SqliteStore, sqlite_store
@@ -27,7 +28,7 @@ def store(sqlite_template: Path) -> Iterator[SqliteStore]:
 
 @pytest.mark.slow
 @pytest.mark.usefixtures("warm_starts")
-@pytest.mark.parametrize("name", [name for name in MEASURES if name not in ONLY_IN_FULL])
+@pytest.mark.parametrize("name", [name for name in MEASURES if name not in {*ONLY_IN_FULL, "opinions"}])
 def test_a_measure_tells_its_figure(name: str, store: SqliteStore) -> None:
     measure = importlib.import_module(f"web.cli.bench.{name.replace('-', '_')}").measure
 
@@ -38,3 +39,13 @@ def test_a_measure_tells_its_figure(name: str, store: SqliteStore) -> None:
     assert all(found.partition("/")[0] == name for found in names)
     assert name in names or name == "instances"  # it has shapes, and no figure for all of them
     assert all(math.isfinite(row.value) and math.isfinite(row.floor or 0) for row in rows)
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("warm_starts")
+def test_opinions_are_settled_in_few_acts_and_neither_pass_the_gate_nor_grow_the_state(store: SqliteStore) -> None:
+    rows = {row.name.removeprefix("opinions/"): row for row in opinions.measure(Run(store, quick=True))}
+
+    assert [rows[name].value for name in ("day/answers", "day", "gate", "gate/miscounted")] == [10, 62, 0, 0]
+    assert abs(rows["state"].value - rows["state"].floor) < 60, "a byte for each further opinion"
+    assert rows["opinions"].value == max(row.value for name, row in rows.items() if name.startswith("list/"))

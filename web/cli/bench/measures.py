@@ -37,6 +37,7 @@ MEASURES: Final = {
     "decision": "decision tables a second: 20 rules over three inputs",
     "public": "the public site with 1,000 projects: the weight of a first view, and its time on a slow line",
     "lists": "reading a list of staff from a workbook: 1,000 and 10,000 people",
+    "opinions": "5,000 in a round: pages (p95), one answer to 500, process state, 50 at the gate; acts to settle 300",
     "content": "a plan's saves, last year's plan, sealing, comparing, similar names, findings, forms, large plans",
 }
 """What is measured, in the order of a whole run; a row that bears the name alone is the figure that it is about."""

@@ -80,6 +80,13 @@ _BARS: Final = {
     ("storage", ""): Bar(8_000, 5_000, of_ratio=False),
     ("memory", ""): Bar(160, 110, of_ratio=False),
     ("memory/growth", ""): Bar(10, 3, of_ratio=False),
+    ("opinions", ""): Bar(200, 100, of_ratio=False),
+    ("opinions/list", ""): Bar(200, 100, of_ratio=False),
+    ("opinions/answer", ""): Bar(1_000, 300, of_ratio=False),
+    ("opinions/state", ""): Bar(1.05, 1.02),
+    ("opinions/day", ""): Bar(420, 300, of_ratio=False),  # an act a minute, for seven hours
+    ("opinions/gate", ""): Bar(0, 0, of_ratio=False),
+    ("opinions/gate/miscounted", ""): Bar(0, 0, of_ratio=False),
     ("content", ""): Bar(100, 50, of_ratio=False),
     ("content/save", ""): Bar(100, 50, of_ratio=False),
     ("content/save-project", ""): Bar(100, 50, of_ratio=False),

@@ -157,9 +157,9 @@ class Browser:
         """Ask for a page."""
         return self._ask("GET", path, None, {})
 
-    def post(self, path: str, fields: Mapping[str, str]) -> Answer:
+    def post(self, path: str, fields: Mapping[str, Sequence[str]]) -> Answer:
         """Send a form; the token of the last page goes along."""
-        return self._ask("POST", path, urlencode({"csrf_token": self.token, **fields}).encode(), _AS_FORM)
+        return self._ask("POST", path, urlencode({"csrf_token": self.token, **fields}, doseq=True).encode(), _AS_FORM)
 
     def post_by_script(self, path: str, fields: Mapping[str, str]) -> Answer:
         """Send a form as the script of a page does: in parts, and for an answer in JSON."""

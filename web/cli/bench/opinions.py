@@ -1,0 +1,116 @@
+"""A round of 5,000 opinions: its pages, one answer to 500, the state of its run, the gate; and a day with 300.
+
+Pages are asked over HTTP, of one process as `saanphaen serve` runs it; `opinions` is the slowest of them (p95).
+"""
+
+from __future__ import annotations
+
+import threading
+from collections.abc import Iterator, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing, suppress
+from functools import partial
+from typing import Final
+
+from engine import SystemClock
+from web.cli.bench import content_plans as plans
+from web.cli.bench.bulk import settle
+from web.cli.bench.inbox import signed_in
+from web.cli.bench.opinions_day import CAMPAIGNS, Drafter, made_up
+from web.cli.bench.opinions_round import Hearings
+from web.cli.bench.rows import Row
+from web.cli.bench.run import Run
+from web.cli.bench.timing import Act, Times
+from workflows.content.values import Kind
+from workflows.opinions.errors import OpinionsUnanswered, RoundNotOpen
+from workflows.opinions.gate import tally
+from workflows.opinions.register import NewOpinion, enter
+
+_FILTERS: Final = (
+    {"way": "paper"},
+    {"sector": "civil", "disposition": "-"},
+    {"about": plans.uid(Kind.PROJECT, 0)},
+    {"group": "-"},
+    {"state": "held"},
+)
+
+
+def measure(run: Run) -> Iterator[Row]:
+    """Hear two plans, and work in their registers."""
+    many, few, projects, at_once = run.size((5_000, 300, 150, 50), (90, 30, 2, 4))
+    now = SystemClock().now()
+    with run.database() as url, closing(Hearings(url, now, projects)) as hearings:
+        day, large = hearings.hear(made_up(few, min(projects, 25), now)), hearings.hear(made_up(many, projects, now))
+        sizes = [(hearings.state_size(large), hearings.state_size(day))]
+        settle(url)
+        with signed_in(run, url, {"planner": hearings.drafter.id}) as (browsers, _clock):
+            yield from _pages(run, Drafter(browsers["planner"], large), large, hearings.task(large, "answer").id)
+            (drafter := Drafter(browsers["planner"], day)).settle()
+        hearings.do(day, "answer")  # refused, had the day left one out
+        yield run.row("opinions/day", drafter.acts, unit="acts")
+        yield run.row("opinions/day/answers", drafter.answers, unit="answers")
+        past, miscounted = _crowd_the_gate(hearings, large, made_up(at_once, projects, now))
+        yield run.row("opinions/gate", past, unit="opinions")
+        yield run.row("opinions/gate/miscounted", miscounted, unit="opinions")
+        sizes.append((hearings.state_size(large), hearings.state_size(day)))
+    yield run.row("opinions/state", *max(sizes, key=lambda pair: pair[0] / pair[1]), unit="bytes")
+
+
+def _pages(run: Run, drafter: Drafter, plan: str, task: str) -> Iterator[Row]:
+    drafter.sort_in_bulk()
+    campaign, register = drafter.found("//*[@data-opinion]//@href")[0], f"{drafter.desk}/register"
+    pages: dict[str, list[Act]] = {
+        "desk": [partial(drafter.open, drafter.desk)],
+        "register": [partial(drafter.open, register, page=page) for page in ("1", "100")],
+        "filters": [partial(drafter.open, register, **one) for one in _FILTERS],
+        "words": [partial(drafter.open, register, q=one) for one in (CAMPAIGNS[0], "น้ำ 12", "PM2.5")],
+        "topic": [partial(drafter.open, campaign)],
+        "plan": [partial(drafter.open, f"/plans/{plan}", tab="consultations"), partial(drafter.open, f"/plans/{plan}")],
+        "task": [partial(drafter.open, f"/tasks/{task}")],
+    }
+    slowest = {name: _p95(run, acts) for name, acts in pages.items()}
+    yield from (run.row(name, max(slowest.values())) for name in ("opinions", "opinions/list"))
+    yield from (run.row(f"opinions/list/{name}", value) for name, value in slowest.items())
+    drafter.open(campaign)
+    yield run.row("opinions/answer", _p95(run, [partial(drafter.answer, stay="1")]))
+
+
+def _p95(run: Run, acts: Sequence[Act]) -> float:
+    for act in () if run.quick else acts:  # the first time, templates are made
+        act()
+    times = Times()
+    with run.profiled():
+        for turn in range(run.size(40, 1)):
+            times.take(acts[turn % len(acts)])
+    return times.p95
+
+
+def _crowd_the_gate(hearings: Hearings, key: str, crowd: Sequence[NewOpinion]) -> tuple[int, int]:
+    """Let a crowd enter while the step is finished, half as many each time until it is.
+
+    Returns how many got past without an answer, and by how many the register differs from what senders were told.
+    """
+
+    def send(start: threading.Barrier, one: NewOpinion) -> int:
+        start.wait()
+        with suppress(RoundNotOpen), hearings.at_work(key) as (uow, round_):
+            return len(enter(uow.session, round_, [one]))
+        return 0
+
+    with hearings.at_work(key) as (uow, round_):
+        told = tally(uow.session, round_).admitted
+    task = hearings.task(key, "answer").id
+    while True:
+        hearings.answer_rest(key)
+        start = threading.Barrier(len(crowd) + 1)
+        with ThreadPoolExecutor(start.parties) as senders:
+            taken = senders.map(partial(send, start), crowd)
+            start.wait()
+            with suppress(OpinionsUnanswered):
+                hearings.engine.complete(task, {}, hearings.drafter)
+            told += sum(taken)
+        with hearings.at_work(key) as (uow, round_):
+            if not (round_.takes_opinions and crowd):
+                found = tally(uow.session, round_)
+                return found.unanswered, abs(found.admitted - told)
+        crowd = crowd[: len(crowd) // 2]
