@@ -21,7 +21,7 @@ from web.staffing.paging import part_of
 from web.task_forms import BoundForm
 from web.writing.offices import office_names
 from workflows.opinions import groups, listing, reasons
-from workflows.opinions.arranging import group_of_one, proposed_topic
+from workflows.opinions.arranging import group_of_one, proposed_topic, rename
 from workflows.opinions.errors import AnswerRefused, AnswersFinal, GroupChanged
 from workflows.opinions.listing import WAITS
 from workflows.plans.errors import PlanNotFound
@@ -48,15 +48,18 @@ def group(cycle: str, unit: str, number: int, group_id: int) -> str:
 def answer(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Answer all opinions of a topic, and go on to the next that waits."""
     with reading() as read:
-        opened = open_round(read, cycle, unit, number, or_owner=True)
+        opened, form = open_round(read, cycle, unit, number, or_owner=True), AnswerForm.sent()
         _group(read, opened, group_id)
         if not opened.may_answer:
             raise AnswersFinal if opened.is_drafter or opened.owner else NotAuthorized
 
     def act(uow: UnitOfWork, said: groups.Answer) -> int:
-        return groups.answer(uow, opened.within(uow), group_id, said, revision=sent_number("revision"))
+        round_ = opened.within(uow)
+        if form.renames:
+            rename(uow, round_, group_id, form.topic)
+        return groups.answer(uow, round_, group_id, said, revision=sent_number("revision"))
 
-    status = _save(opened, form := AnswerForm.sent(), act)
+    status = _save(opened, form, act)
     with reading() as read:
         if status:
             return make_response(group_page(read, opened, group_id, form), status)

@@ -28,19 +28,16 @@ def rename(cycle: str, unit: str, number: int, group_id: int) -> Response:
     opened = _opened(cycle, unit, number)
     transact(lambda uow: arranging.rename(uow, opened.within(uow), group_id, sent_text("topic")))
     flash(_("The topic has its new name."), "done")
-    return _to(opened, group_id)
+    return _with_what_is_typed(opened, group_id)
 
 
 @blueprint.post(f"{GROUP}/out")
 @signed_in
 def take_out(cycle: str, unit: str, number: int, group_id: int) -> Response:
-    """Take the opinions of one wording out of a topic; an answer that is being typed stays on the page."""
+    """Take the opinions of one wording out of a topic."""
     opened, which = _opened(cycle, unit, number), (Opinion.group_id == group_id, Opinion.digest == sent_text("same"))
     tell_joined(transact(lambda uow: groups.sort_into(uow, opened.within(uow), None, *which)), None)
-    if not (form := AnswerForm.sent()).reason:
-        return _to(opened, group_id)
-    with reading() as read:
-        return make_response(group_page(read, opened, group_id, form))
+    return _with_what_is_typed(opened, group_id)
 
 
 @blueprint.post(f"{GROUP}/merge")
@@ -109,6 +106,13 @@ def reply(cycle: str, unit: str, number: int, group_id: int) -> Response:
 def _opened(cycle: str, unit: str, number: int, *, or_ended: bool = False) -> Opened:
     with reading() as read:
         return open_to_work(read, cycle, unit, number, or_ended=or_ended)
+
+
+def _with_what_is_typed(opened: Opened, group_id: int) -> Response:
+    if not (form := AnswerForm.sent()).reason:
+        return _to(opened, group_id)
+    with reading() as read:
+        return make_response(group_page(read, opened, group_id, form))
 
 
 def _to(opened: Opened, group_id: int) -> Response:

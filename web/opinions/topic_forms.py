@@ -36,13 +36,15 @@ class AnswerForm:
     disposition: str = ""
     reason: str = ""
     passed_to: str = ""
-    topic: str = ""  # asked of a single opinion only
+    topic: str = ""
+    renames: bool = False  # the name of a group is not that which its page showed
     errors: dict[str, str] = field(default_factory=dict)
 
     @classmethod
     def sent(cls) -> AnswerForm:
         """Read the request; a template that was pressed comes before what was typed."""
         form = cls(sent_text("disposition"), sent_text("reason"), sent_text("passed_to"), sent_text("topic"))
+        form.renames = "was" in request.form and form.topic != sent_text("was")
         if (template := sent_text("template")) and not form.reason.startswith(template):
             form.reason = f"{template} {form.reason}"
         return form
@@ -54,7 +56,7 @@ class AnswerForm:
             self.errors["disposition"] = _("Choose one of the five answers.")
         if self.disposition == Disposition.PASSED_ON:
             needed.append(("passed_to", LONGEST_NAME, _("Name the office to which it is passed on.")))
-        if with_topic:
+        if with_topic or self.renames:
             needed.append(("topic", LONGEST_NAME, _("Name the topic in a few words.")))
         for name, longest, lacking in needed:
             if not 0 < (length := len(getattr(self, name))) <= longest:

@@ -1,7 +1,9 @@
 """Drafters sort and answer through the pages; others read what is theirs; nothing typed is lost."""
 
+from functools import partial
+
 import pytest
-from sqlalchemy import select
+from sqlalchemy import Engine, event, select
 
 from tests.support.by_forms import words
 from tests.support.opinion_pages import DESK, AtDesk
@@ -115,7 +117,10 @@ def test_topics_are_renamed_merged_and_removed_and_a_reply_comes_after_the_end(h
     me, road = AtDesk(hearing), grouped(hearing, "ถนน", said(hearing, "ขอถนน"), "passed_on")
     lane, weir = (me.open(f"/topics/{grouped(hearing, one, said(hearing, one), 'noted')}") for one in ("ซอย", "ฝาย"))
 
-    page = me.send(me.send(lane, "/merge", into=road), "/name", topic="ถนนและซอย")
+    at = f"/topics/{road}"
+    page = me.send(me.send(lane, "/merge", into=road), at, action=f"{DESK}{at}/name", topic="ทาง", reason="เป็นของแขวง")
+    assert words(page, "//*[@id='topic-title' or @id='reason']") == "ทาง เป็นของแขวง"
+    page = me.send(page, at, was="ทาง", topic="ถนนและซอย", stay="1")
     me.send(weir, "/remove", 409, revision="1")
     me.send(weir, "/remove")
     grouped(hearing, "ตลาด", said(hearing, "ขอตลาด"), "noted")
@@ -123,7 +128,7 @@ def test_topics_are_renamed_merged_and_removed_and_a_reply_comes_after_the_end(h
     assert NO["reason"] in words(me.send(lane, "/topics/2", 404, **NO), "//body")
     with at_work(hearing) as (uow, round_):
         round_.consultation.published_at = uow.now
-    me.send(page, f"/topics/{road}", 409, **NO)
+    me.send(page, at, 409, **NO)
     assert standing(hearing) == [("ถนนและซอย", "passed_on")] * 2 + [(None, None), ("ตลาด", "noted")]
     assert words(me.send(page, "/reply", reply="ซ่อมแล้ว"), "//*[@id='reply']") == "ซ่อมแล้ว"
     me.send(page, "/reply", 409, reply="ยังไม่ซ่อม")
@@ -152,3 +157,33 @@ def test_an_owner_reads_its_topics_veiled_and_reviewers_nothing_that_is_held(hea
     assert agency.status(own) == 403
     readers = {"governor@TH-52": 200, "auditor@TH": 200, "nesdc@TH": 403, "system_admin@TH": 403, "governor@TH-51": 404}
     assert {one: AtDesk(hearing, one).status("/register?state=withheld") for one in readers} == readers
+
+
+@pytest.mark.repeats_sql
+def test_ten_times_the_opinions_cost_no_more_statements_rows_or_bytes(hearing):
+    me, costs = AtDesk(hearing), []
+
+    def cost_of(act):
+        statements, rows = [], []
+        ears = (
+            (Engine, "before_cursor_execute", lambda *told: statements.append(told[2])),
+            (Opinion, "load", lambda row, _context: rows.append(row)),
+        )
+        for ear in ears:
+            event.listen(*ear)
+        size = len(words(act()))
+        for ear in ears:
+            event.remove(*ear)
+        return sum("opinion" in one for one in statements), len(rows), size
+
+    for more in (55, 500):
+        at = f"/topics/{grouped(hearing, 'ฝาย', said(hearing, *(f'ขอฝาย {more + n}' for n in range(more))), 'noted')}"
+        acts = [partial(me.open, path) for path in ("", "/register", at)]
+        acts += [partial(me.open, "/register", q="ฝาย", way="public"), partial(me.send, me.open(at), at, **NO)]
+        costs.append([cost_of(act) for act in acts])
+
+    few, many = costs
+    assert [one[:2] for one in many] == [one[:2] for one in few]
+    assert [rows for _statements, rows, _size in many] == [0, 50, 20, 50, 0]
+    assert all(large[2] - small[2] < 500 for small, large in zip(few, many, strict=True))
+    assert standing(hearing) == [("ฝาย", "declined")] * 555
