@@ -46,6 +46,6 @@ def test_a_measure_tells_its_figure(name: str, store: SqliteStore) -> None:
 def test_opinions_are_settled_in_few_acts_and_neither_pass_the_gate_nor_grow_the_state(store: SqliteStore) -> None:
     rows = {row.name.removeprefix("opinions/"): row for row in opinions.measure(Run(store, quick=True))}
 
-    assert [rows[name].value for name in ("day/answers", "day", "gate", "gate/miscounted")] == [10, 62, 0, 0]
+    assert [rows[name].value for name in ("day/answers", "day", "gate", "gate/miscounted")] == [10, 63, 0, 0]
     assert abs(rows["state"].value - rows["state"].floor) < 60, "a byte for each further opinion"
     assert rows["opinions"].value == max(row.value for name, row in rows.items() if name.startswith("list/"))

@@ -46,7 +46,7 @@ class Bar:
         """Return how much of what may be used is used: 1 stands exactly at what must be reached."""
         if self.higher_is_better:
             return self.must / number if number else float("inf")
-        return number / self.must
+        return number / self.must if self.must else float("inf") if number else 0
 
 
 def bar_of(row: Row) -> Bar | None:
