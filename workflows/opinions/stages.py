@@ -54,9 +54,9 @@ def stations_of(session: Session, document: Document, last: Consultation | None,
         row[0]: row[1] for row in session.execute(steps.where(Step.state != StepState.CANCELLED).group_by(Step.stage))
     }
     reached, cycle = _reached(document, last, begun, now), session.get_one(Cycle, document.cycle_id)
-    heard = last and (last.window_closes_at or last.held_on or last.meeting_date)
+    heard = (last.window_closes_at or last.held_on or last.meeting_date) if last else None
     ends = (
-        begun.get("draft"), last and last.opened_at, heard, document.submitted_at, begun.get("announcement"),
+        begun.get("draft"), last.opened_at if last else None, heard, document.submitted_at, begun.get("announcement"),
         document.announced_on,
     )  # fmt: skip
     stations, earliest = [], day_of(now)
