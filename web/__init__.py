@@ -105,7 +105,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
         app.register_blueprint(shared)
     accounts.install_accounts(app)
     of_content = (findings, papers, writing)
-    for room in (*of_content, projects, plans, processes):
+    for room in (*of_content, projects, plans, processes, opinions):
         room.install_panels(parts.panels)
     rooms = (processes, operations, cycles, holidays, deadlines, clocks, ladders, enclosures, staffing, substitutes)
     for room in (tasks, plans, *rooms, audit, rights, privacy, first_steps, healthz, metrics, *of_content, projects):

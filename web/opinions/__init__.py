@@ -10,6 +10,7 @@ from web.opinions import (  # noqa: F401  # each adds its pages
     topic_acts,
     views,
 )
+from web.opinions.beside_task import install_panels
 from web.opinions.blueprint import blueprint
 
-__all__ = ["blueprint"]
+__all__ = ["blueprint", "install_panels"]

@@ -74,7 +74,7 @@ def desk(cycle: str, unit: str, number: int) -> str:
         opened = open_round(read, cycle, unit, number, or_owner=True)
         session, round_ = read.session, opened.round
         counted, task = None if opened.owner else tally(session, round_), task_of(read, opened)
-        steps = _steps(read, opened, counted)
+        steps = steps_left(read, opened, counted)
         part = part_of("page", listing.count_topics(session, round_, *opened.own_groups))
         is_offered = task and task.is_offered_to(current_user.person_id, current_user.actor.groups)
         return opened.render(
@@ -122,7 +122,7 @@ def _to(opened: Opened, page: str) -> str:
     return opened.url(page if opens(f"opinions.{page}") else "register")
 
 
-def _steps(read: Reading, opened: Opened, counted: Tally | None) -> list[Step]:
+def steps_left(read: Reading, opened: Opened, counted: Tally | None) -> list[Step]:
     """Return what is left, in the order in which it is done; an owner has no tally, and only answers."""
     session, round_, steps = read.session, opened.round, []
     if not round_.is_final:

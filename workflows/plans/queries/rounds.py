@@ -71,7 +71,6 @@ class ConsultationView:
     answers: Mapping[str | None, int]  # all that are in, however they came, by what became of them
     offices: Mapping[str, str]  # the positions of the invited that have an inbox, by name
     is_answered: bool
-    is_public: bool  # the public was asked
     is_published: bool
     left_out: RoundLeftOut
     notice: MeetingNotice | None = None
@@ -132,7 +131,6 @@ def _consultation(
         answers={disposition: count for disposition, count, _spoken in counted},
         offices=offices,
         is_answered=bool(row.answered_at or row.closed_at),
-        is_public=row.window_opens_at is not None,
         is_published=row.published_at is not None,
     )
 

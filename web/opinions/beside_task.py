@@ -1,0 +1,66 @@
+"""The way to a round's register from its tasks and from the page of its plan."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import gettext as _
+
+from engine import NotAuthorized, Task
+from web.core.composition import Reading, reading_at_hand
+from web.core.panels import Panel, Panels
+from web.opinions.blueprint import blueprint
+from web.opinions.opened import Opened, open_round
+from web.opinions.views import steps_left
+from workflows.opinions.gate import tally
+from workflows.opinions.rounds import find_round_of_run
+from workflows.organization.doers import ANSWERS_OF_AN_OFFICE
+from workflows.plans.enclosures import AMENDING, ANSWERING, MINUTES, PUBLISHING
+from workflows.plans.errors import PlanNotFound
+from workflows.plans.values import text
+
+_IN_A_ROUND: Final = frozenset({MINUTES, ANSWERING, AMENDING, PUBLISHING})
+
+
+def install_panels(panels: Panels) -> None:
+    """Offer to the task page what this room knows of a task."""
+    panels.add_panel(register_panel, order=1)
+
+
+def register_panel(read: Reading, task: Task) -> Panel | None:
+    """How far the answers are and what is left, above the form."""
+    step = (task.process_id, task.element_id)
+    key = text(task.variables, "round") if task.process_id == ANSWERS_OF_AN_OFFICE else ""
+    if step in _IN_A_ROUND and (round_ := find_round_of_run(read.session, task.instance_id)):
+        key = round_.key
+    if (opened := _find(read, key)) is None:
+        return None
+    is_due = task.ended_at is None and step != MINUTES and (opened.is_drafter or opened.may_answer)
+    context = {
+        "opened": opened,
+        "done": opened.progress(read),
+        "steps": steps_left(read, opened, None if opened.owner else tally(read.session, opened.round))
+        if is_due
+        else [],
+        "request": text(task.variables, "request"),
+        "announces": step == MINUTES and opened.may_work and opened.round.consultation.window_opens_at,
+        "publishes": step == PUBLISHING and not opened.owner,
+    }
+    return Panel("register", _("Register of opinions"), "opinions/_panel.html", context, first=True)
+
+
+@blueprint.app_template_global()
+def register_of(plan_key: str, number: int) -> Opened | None:
+    """Return a round where the signed-in person may open its register."""
+    with reading_at_hand() as read:
+        return _find(read, f"{plan_key}/{number}")
+
+
+def _find(read: Reading, key: str) -> Opened | None:
+    match key.split("/"):
+        case [cycle, unit, number] if number.isdecimal():
+            try:
+                return open_round(read, cycle, unit, int(number), or_owner=True)
+            except (NotAuthorized, PlanNotFound):
+                return None
+    return None
