@@ -28,7 +28,8 @@ def test_the_desk_leads_from_unsorted_opinions_to_the_task(hearing):
     said(hearing, "หลุมมาก", on_what="ถนน หมู่ ๖")
     said(hearing, "ไฟดับ", on_what="ถนนหมู่ 6")
     (alone,) = said(hearing, "ขอบคุณ")
-    assert words(desk := me.open(), "//h1") == "6 opinions left to sort"
+    desk = me.open()
+    assert words(desk, "//h1") == "6 opinions left to sort"
 
     assert words(me.send(desk, "/by-object"), "//h1") == "1 opinion left to sort"
     single = me.open(f"/register/{alone}")
@@ -101,7 +102,8 @@ def test_templates_begin_a_reason_and_are_none(hearing):
     own = "จังหวัดสำรวจแล้ว พบว่า"
     kept = me.send(me.open("/reasons"), "/reasons", text=own)
     me.send(kept, "/reasons", 422, text="ก" * 501)
-    assert (page := me.open(at)).xpath("//*[@name='template']/@value") == [own, *SHIPPED]
+    page = me.open(at)
+    assert page.xpath("//*[@name='template']/@value") == [own, *SHIPPED]
     for reason in (own, f"{own} ... ครับ", "".join(SHIPPED)):
         assert "only begins a reason" in words(me.send(page, at, 422, disposition="noted", reason=reason))
 
