@@ -44,7 +44,7 @@ def test_a_topic_is_filled_and_answered_by_keys(product, address, desk, phone):
     desk.keyboard.insert_text("ซ่อมโดยเร็ว")
     desk.press("[rel=next]", "Enter")
     expect(desk.locator("#wordings li")).to_have_count(1)
-    expect(desk.locator("#reason")).to_have_value("เรื่องนี้มีหน่วยงานดูแลโดยตรง จึงส่งต่อเพื่อให้ ซ่อมโดยเร็ว")
+    expect(desk.locator("#reason")).to_have_value("เรื่องนี้มีหน่วยงานดูแลโดยตรง จึงส่งเรื่องไปเพื่อให้ ซ่อมโดยเร็ว")
     desk.fill("#passed_to", "แขวงทางหลวง")
     desk.keyboard.press("Enter")
     expect(desk.locator("#topic-title")).to_have_text("น้ำ")

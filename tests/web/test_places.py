@@ -31,7 +31,7 @@ def test_an_officer_sees_their_own_places_without_groups(office: Office) -> None
 
     assert "<details" not in shown
     assert all(f'data-goto="{place.key}"' in shown for place in OTHERS if place.group is None)
-    assert len(re.findall("data-goto", shown)) <= 7
+    assert len(re.findall("data-goto", shown)) <= 8
     assert "งานของฉัน" in shown
     in_english = office.browser("somchai")
     in_english.post("/preferences/language", {"language": "en"})

@@ -18,10 +18,9 @@ from web.plans.workspace import place_of
 from workflows.opinions.errors import AnswersFinal
 from workflows.opinions.listing import progress
 from workflows.opinions.rounds import Round, get_round, round_of
-from workflows.organization.roles import split_group
 from workflows.plans.cycles import plan_key
 from workflows.plans.models import OpinionGroup
-from workflows.plans.reach import Reader, reader_of
+from workflows.plans.reach import Reader, reader_of, reads_held_opinions
 from workflows.plans.speakers import veil_of
 
 
@@ -92,8 +91,7 @@ def open_round(read: Reading, cycle: str, unit: str, number: int, *, or_owner: b
         visible(read, current_user, document)
         if reader is Reader.PARTNER:
             raise NotAuthorized
-    reads_held = reader is Reader.OWN or split_group(actor.capacity)[0] == "auditor"
-    return Opened(round_, may_draft(current_user, document), reads_held, owner)
+    return Opened(round_, may_draft(current_user, document), reads_held_opinions(actor.capacity, document), owner)
 
 
 def open_to_work(read: Reading, cycle: str, unit: str, number: int, *, or_ended: bool = False) -> Opened:

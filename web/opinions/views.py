@@ -21,16 +21,14 @@ from web.staffing.paging import AT_ONCE, part_of
 from web.text.formatting import weekday_date
 from workflows.opinions import listing
 from workflows.opinions.arranging import BY_OBJECT
+from workflows.opinions.effects import without_effect
 from workflows.opinions.gate import Tally, tally
 from workflows.opinions.listing import WAITS
-from workflows.opinions.models import Effect
 from workflows.opinions.owners import owners_of
-from workflows.plans.consultations import TAKEN
 from workflows.plans.documents import drafters_of
 from workflows.plans.models import Consultation, CycleUnit, Document, OpinionGroup
 from workflows.plans.reach import looks_from_above
 
-_LACKING: Final = OpinionGroup.disposition.in_(TAKEN) & OpinionGroup.id.not_in(select(Effect.group_id))
 _SETTLING: Final = frozenset({"answer", "amend_draft", "publish_answers"})
 """The steps by whose due date the register has to be in order."""
 
@@ -135,7 +133,7 @@ def steps_left(read: Reading, opened: Opened, counted: Tally | None) -> list[Ste
         for first in listing.topics(session, round_, WAITS, *opened.own_groups, limit=1):
             left = topics_left(listing.count_topics(session, round_, WAITS, *opened.own_groups))
             steps.append(Step(left, _("Answer the next topic"), opened.url("group", group_id=first.id)))
-        if counted and counted.taken and (n := listing.count_topics(session, round_, _LACKING)):
+        if counted and counted.taken and (n := len(without_effect(session, round_))):
             left = ngettext("%(num)d accepted topic shows no effect", "%(num)d accepted topics show no effect", n)
             steps.append(Step(left, _("Name the effects"), _to(opened, "effects")))
     if counted and round_.consultation.window_opens_at and (n := counted.unreleased):

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 SHIPPED: Final = {
     "เห็นด้วย และแก้ร่างแผนตามที่เสนอ โดย": Disposition.ACCEPTED,
     "รับไว้บางส่วน ส่วนที่ทำได้ในแผนนี้คือ": Disposition.PARTLY,
-    "เรื่องนี้มีหน่วยงานดูแลโดยตรง จึงส่งต่อเพื่อให้": Disposition.PASSED_ON,
+    "เรื่องนี้มีหน่วยงานดูแลโดยตรง จึงส่งเรื่องไปเพื่อให้": Disposition.PASSED_ON,
     "ยังทำไม่ได้ในแผนนี้ เพราะ": Disposition.DECLINED,
     "เรื่องนี้มีโครงการรองรับอยู่แล้ว คือ": Disposition.DECLINED,
     "ขอบคุณสำหรับความเห็น จะนำไปใช้ประกอบ": Disposition.NOTED,

@@ -79,6 +79,11 @@ def looks_from_above(capacity: str) -> bool:
     return known is not None and known.level in (UnitKind.NATION, UnitKind.REGION)
 
 
+def reads_held_opinions(capacity: str, document: OfAUnit) -> bool:
+    """Tell whether somebody reads the opinions that are not taken in: the plan's unit, and auditors."""
+    return reader_of(capacity, document) is Reader.OWN or split_group(capacity)[0] == "auditor"
+
+
 def reads_file(reader: Reader, role: str, *, withheld: bool) -> bool:
     """Tell whether somebody reads a file, and its name, in an edition that is open to them."""
     return reader in KNOWS_SPEAKERS or not (role in NAMING_PEOPLE or (withheld and role in WITHHOLDABLE))

@@ -69,6 +69,7 @@ def test_the_list_names_every_measure() -> None:
         "feel",
         "decision",
         "lists",
+        "opinions",
         "content",
     }
 
