@@ -15,10 +15,10 @@ from tests.acceptance.test_left_out_decisions import ANN, BOB, WHY, leave_out
 from tests.acceptance.test_nobody_decides_for_a_body import Station, deploy_again
 from tests.acceptance.test_nobody_is_stranded import stuck
 from tests.soak.harness.site import wait_for
-from tests.support.answers import answer_all, in_one_form, with_effects
+from tests.support.answers import answer_all, in_one_form, with_effects, without_the_steps
 from workflows.calendar import day_of, end_of
-from workflows.definitions import bundle
 from workflows.opinions.errors import EffectsMissing, OpinionsUnanswered, RoundNotOpen, WindowOpen
+from workflows.opinions.public import skips_of
 from workflows.opinions.register import NewOpinion, enter
 from workflows.opinions.rounds import get_round
 from workflows.opinions.waivers import waiver_of
@@ -208,10 +208,7 @@ def test_no_repair_and_no_migration_leads_past_it(story: Story) -> None:
 @pytest.mark.parametrize("way", ["broken off", "drawn without the steps"])
 def test_the_plan_asks_for_what_its_round_has_not(story: Story, way: str) -> None:
     if way != "broken off":
-        files = bundle("consultation")
-        drawn = files["consultation.bpmn"].replace(b"=opinion_count = 0", b"=opinion_count != null")
-        drawn = drawn.replace(b">=must_amend<", b">=must_amend = true<")
-        story.engine.deploy(files | {"consultation.bpmn": drawn.replace(b".close_answers", b".count_opinions")})
+        story.engine.deploy(without_the_steps())
     invite(story)
     meet(story, "ขอฝาย")
     if way == "broken off":
@@ -252,6 +249,8 @@ def test_an_emergency_passes_it_and_stands_on_record(story: Story, steps: list[s
 
     with story.engine.reading() as read:
         waiver = waiver_of(read.session, get_round(read.session, PLAN))
+        public = [(one.reason, one.round) for one in skips_of(read.session, story.document(UNIT))]
+    assert public == [(WHY, 1)] * len(steps)
     assert (waiver.element_id, waiver.reason, waiver.people) == (steps[-1], WHY, (ANN.id, BOB.id))
     assert (story.document(UNIT).state, bool(of_round(story, "published_at"))) == ("announced", is_published)
 

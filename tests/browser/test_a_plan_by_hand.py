@@ -11,7 +11,8 @@ from lxml import html
 from playwright.sync_api import Locator, Page, expect
 from sqlalchemy import select
 
-from tests.support.browser import Complaints, overflow, served, sign_in, violations
+from tests.support.answers import with_effects
+from tests.support.browser import Complaints, look, overflow, served, sign_in, violations
 from tests.support.product import Product
 from tests.support.turns import has_turn
 from workflows.plans.models import Decision, Document, Edition, Opinion
@@ -52,7 +53,9 @@ class Desk:
         if has_turn(task, every=3):
             self.page.goto(f"{self._address}{link}")
             self.page.get_by_role("button", name="รับงานนี้").click()
-            expect(form.locator(":is(input, select, textarea):visible").first).to_be_focused()
+            expect(form).to_be_visible()
+            if (fields := form.locator(":is(input, select, textarea):visible")).count():
+                expect(fields.first).to_be_focused()
         else:
             (taking,) = html.fromstring(self.page.request.get(f"{self._address}{link}").text()).xpath(
                 "//form[@data-claim]"
@@ -189,16 +192,28 @@ def _consult(product: Product, desk: Desk) -> None:
     form.get_by_label("สรุปผลการประชุม").fill("ที่ประชุมเห็นพ้องกับประเด็นการพัฒนา")
     desk.send("บันทึกและปิดรับความเห็น")
 
-    form = desk.take("ตอบความเห็นทุกข้อ")
-    expect(form).to_contain_text("ขอให้ลำดับพื้นที่แล้งซ้ำซากก่อน")
-    form.get_by_role("radio", name="รับ", exact=True).check()
-    form.get_by_role("textbox", name="เหตุผล").fill("ปรับลำดับโครงการในบทที่ 3 แล้ว")
+    desk.take("ตอบความเห็นทุกข้อ")
+    page, task = desk.page, desk.page.url
+    look(page, "gate")
+    page.get_by_role("link", name="เปิดทะเบียนความเห็น").click()
+    page.goto(f"{page.url}/register/1")
+    expect(page.locator("main")).to_contain_text("ขอให้ลำดับพื้นที่แล้งซ้ำซากก่อน")
+    page.locator("label:has([value=accepted])").click()
+    page.fill("#reason", "ปรับลำดับโครงการในบทที่ 3 แล้ว")
+    with page.expect_navigation():
+        page.locator("#answer .btn-primary").click()
+    page.goto(task)
     desk.send("ตอบทุกความเห็นแล้ว")
 
     form = desk.take("ปรับร่างแผน")
     desk.upload("ร่างที่ปรับแล้ว.pdf")
     expect(form.get_by_label("ฉบับที่ปรับแล้ว")).to_have_value("2")
     desk.send("ส่งร่างที่ปรับ")
+
+    desk.take("เผยแพร่คำตอบต่อความเห็น")
+    with_effects(product.engine, product.engine.tasks(element_id="publish_answers")[0].business_key)
+    look(page, "publish")
+    desk.send("เผยแพร่คำตอบ")
 
 
 def _return(product: Product, desk: Desk) -> None:

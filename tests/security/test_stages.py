@@ -21,10 +21,12 @@ from engine import SYSTEM, Actor, NotAuthorized
 from tests.support.turns import in_turn, one_of_each
 from tests.support.walls import CYCLE, LAMPANG, PDF, Walls
 from workflows.clocks.shipped_ladders import DEFAULT
+from workflows.opinions.from_tasks import keep_spoken
+from workflows.opinions.rounds import Round
 from workflows.organization.authority import Authority
 from workflows.organization.capacities import Directory
 from workflows.plans.commands import attach_file
-from workflows.plans.consultations import invite, keep_opinions, open_consultation
+from workflows.plans.consultations import invite, open_consultation
 from workflows.plans.documents import get_edition, seal
 from workflows.plans.models import DataReturn, Document, PlanFile, Withholding
 from workflows.plans.states import NAMING_PEOPLE, EditionState, FileRole, Sector
@@ -61,8 +63,8 @@ def send_on(session: Session, document: Document, now: dt.datetime) -> None:
 def consult(session: Session, document: Document, now: dt.datetime) -> None:
     send_on(session, document, now)
     held = open_consultation(session, document, edition=1, instance_id=str(document.process_instance_id), now=now)
-    said = [{"text": "ขอเพิ่มพื้นที่สีเขียว"}]
-    keep_opinions(session, held, said, channel="meeting", now=now, speaker=SPEAKER, sector=Sector.CIVIL)
+    said = [{"text": "ขอเพิ่มพื้นที่สีเขียว", "speaker": SPEAKER, "sector": Sector.CIVIL}]
+    keep_spoken(session, Round(held, document), said, now)
 
 
 def hand_in(session: Session, document: Document, now: dt.datetime) -> None:

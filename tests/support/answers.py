@@ -5,12 +5,11 @@ from __future__ import annotations
 from itertools import cycle
 from pathlib import Path
 
-from workflows.replay.answering import show_effects
-
 from engine import ProcessEngine
 from workflows.definitions import bundle
 from workflows.opinions.answers_form import keep_rows, rows_to_answer
 from workflows.opinions.rounds import get_round
+from workflows.replay.answering import show_effects
 
 FIXTURES = Path(__file__).parents[1] / "fixtures"
 
@@ -37,3 +36,11 @@ def in_one_form() -> dict[str, bytes]:
         "consultation.bpmn": (FIXTURES / "releases/1a77777/files/consultation-1/consultation.bpmn").read_bytes(),
         "consultation-answers.form": (FIXTURES / "answers-in-rows.form").read_bytes(),
     }
+
+
+def without_the_steps() -> dict[str, bytes]:
+    """Return a consultation whose ways lead around answering and publishing."""
+    files = bundle("consultation")
+    drawn = files["consultation.bpmn"].replace(b"=opinion_count = 0", b"=opinion_count != null")
+    drawn = drawn.replace(b">=must_amend<", b">=must_amend = true<")
+    return files | {"consultation.bpmn": drawn.replace(b".close_answers", b".count_opinions")}

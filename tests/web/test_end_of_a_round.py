@@ -6,10 +6,10 @@ from contextlib import closing
 
 from lxml import html
 
-from tests.support.answers import answer_all
+from tests.support.answers import answer_all, without_the_steps
 from tests.support.product import Product
-from tests.web.test_data_and_invitation import PLANNER, begin, filled, to_the_draft, words
-from tests.web.test_holiday_pages import as_
+from tests.web.test_data_and_invitation import PLANNER, begin, filled, to_the_draft, to_the_minutes, words
+from tests.web.test_what_partners_read import as_
 
 
 def test_the_pages_say_what_a_round_waits_for(sqlite_url: str, tmp_path) -> None:
@@ -54,3 +54,16 @@ def test_the_pages_say_what_a_round_waits_for(sqlite_url: str, tmp_path) -> None
         assert "ตอบความเห็นของท่าน" not in as_(product, office).get("/notifications").text
         assert planner.post(f"/tasks/{task}/complete", {"v:outcome": "publish"}).status_code == 303
         assert "ตอบความเห็นของท่าน" in as_(product, office).get("/notifications").text
+
+
+def test_a_committee_is_told_which_round_holds_its_plan_up(sqlite_url: str, tmp_path) -> None:
+    with closing(Product(sqlite_url, tmp_path)) as product:
+        product.engine.deploy(without_the_steps())
+        key = to_the_minutes(product)
+        product.act(key, "hold_meeting", {"held_on": product.day(), "opinions": [{"sector": "civil", "text": "ขอฝาย"}]})
+        (seat,) = product.task(key, "committee_resolution").candidate_groups
+        secretary, task = begin(product, key, "committee_resolution", seat)
+
+        page = html.fromstring(secretary.get(f"/tasks/{task}").text)
+
+        assert page.xpath("//*[@data-register]//a/@href") == [f"/plans/{key}/opinions/1"]

@@ -71,12 +71,13 @@ def own_words(refused: DomainError | EngineError) -> str:
     if refused.code == "notice_too_short":
         return told_notice(int(str(refused.facts["days"])), as_day(refused.facts["first"]))
     if refused.code == "opinions_unanswered" and "round" in refused.facts:
-        return _(
+        counted = _(
             "Round %(number)s of the consultation has %(unanswered)s opinions without result or reason, and %(held)s "
             "that are held. The plan's drafters settle them in the register of opinions first.",
             number=str(refused.facts["round"]).rpartition("/")[2],
             **{name: f"{refused.facts[name]:,}" for name in ("unanswered", "held")},
         )
+        return str(counted)
     if refused.code == "administrator_needed":
         return last_administrator_words()
     if refused.code == "not_the_ending_body":

@@ -7,15 +7,18 @@ from typing import Final
 from flask_babel import gettext as _
 
 from engine import NotAuthorized, Task
-from web.core.composition import Reading, reading_at_hand
+from web.core.composition import Reading, composition, reading_at_hand
 from web.core.panels import Panel, Panels
 from web.opinions.blueprint import blueprint
 from web.opinions.opened import Opened, open_round
 from web.opinions.views import steps_left
 from workflows.opinions.gate import tally
+from workflows.opinions.guards import GATED
 from workflows.opinions.rounds import find_round_of_run
+from workflows.opinions.settling import open_rounds
+from workflows.opinions.waivers import goes_unpublished
 from workflows.organization.doers import ANSWERS_OF_AN_OFFICE
-from workflows.plans.enclosures import AMENDING, ANSWERING, MINUTES, PUBLISHING
+from workflows.plans.enclosures import AMENDING, ANSWERING, MEETING, MINUTES, PUBLISHING
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.values import text
 
@@ -25,6 +28,7 @@ _IN_A_ROUND: Final = frozenset({MINUTES, ANSWERING, AMENDING, PUBLISHING})
 def install_panels(panels: Panels) -> None:
     """Offer to the task page what this room knows of a task."""
     panels.add_panel(register_panel, order=1)
+    panels.add_news(*MEETING, lambda _read, _task: {"least_window": composition().settings.least_window_days})
 
 
 def register_panel(read: Reading, task: Task) -> Panel | None:
@@ -33,6 +37,8 @@ def register_panel(read: Reading, task: Task) -> Panel | None:
     key = text(task.variables, "round") if task.process_id == ANSWERS_OF_AN_OFFICE else ""
     if step in _IN_A_ROUND and (round_ := find_round_of_run(read.session, task.instance_id)):
         key = round_.key
+    elif task.element_id in GATED and task.ended_at is None:
+        key = _holding_up(read, task.business_key or "")
     if (opened := _find(read, key)) is None:
         return None
     is_due = task.ended_at is None and step != MINUTES and (opened.is_drafter or opened.may_answer)
@@ -54,6 +60,14 @@ def register_of(plan_key: str, number: int) -> Opened | None:
     """Return a round where the signed-in person may open its register."""
     with reading_at_hand() as read:
         return _find(read, f"{plan_key}/{number}")
+
+
+def _holding_up(read: Reading, plan_key: str) -> str:
+    """Return the key of the unfinished round for which the gate is likeliest to refuse a plan; empty where none."""
+    rounds = (one for one in open_rounds(read.session, plan_key) if not goes_unpublished(read.session, one))
+    counted = {one.key: tally(read.session, one) for one in rounds}
+    owing = [key for key, found in counted.items() if found.to_account_for]
+    return max(owing, key=lambda key: counted[key].held + counted[key].unanswered, default="")
 
 
 def _find(read: Reading, key: str) -> Opened | None:

@@ -67,7 +67,6 @@ def register(panels: Panels) -> None:
     panels.add_news(*MINUTES, _sent_online)
     panels.add_news(*AMENDING, _unamended_now)
     panels.add_news(MEETING.process_id, MEETING.element_id, _newer_now)
-    panels.add_news(*MEETING, lambda _read, _task: {"least_window": composition().settings.least_window_days})
     for step in SENDING_STEPS:
         panels.add_news(step.process_id, step.element_id, _remarks_now)
     for process_id in ("provincial-plan", "cluster-plan"):

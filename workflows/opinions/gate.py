@@ -44,7 +44,7 @@ def tally(session: Session, round_: Round) -> Tally:
         IS_IN & Opinion.public_text.is_(None),
     )
     wanted = select(*(func.count().filter(one) for one in counted)).where(Opinion.consultation_id == round_.id)
-    return Tally(*session.execute(wanted).one())
+    return Tally(*map(int, session.execute(wanted).one()))
 
 
 def ensure_answered(session: Session, round_: Round, *, accepts_bare: bool = False) -> Tally:

@@ -25,6 +25,8 @@ from workflows.plans.sendings import sent_last
 from workflows.plans.states import Outcome, Subject
 from workflows.plans.values import mapping, rows, text
 
+GATED: Final = frozenset({COMMITTEE, SIGNING, ANNOUNCING})
+"""The tasks of a plan itself at which its rounds are asked."""
 _ANNOUNCES: Final = {"plan.record_decision": False, "plan.submit": False, "plan.announce": True}
 _STAYS: Final = frozenset({Outcome.RETURN, Outcome.DEFER})
 _AMEND_AGAIN: Final = "amend"
@@ -61,7 +63,7 @@ def _pass(handler: TaskHandler, context: HandlerContext, *, announces: bool) -> 
 
 def _check(session: Session, event: engine.events.TaskCompleted, now: dt.datetime) -> None:
     step, outcome = (event.process_id, event.element_id), text(event.variables, "outcome") or event.outcome
-    if event.element_id in {COMMITTEE, SIGNING, ANNOUNCING} and outcome not in _STAYS:
+    if event.element_id in GATED and outcome not in _STAYS:
         actor, announces = Actor(event.actor, event.capacity), event.element_id == ANNOUNCING
         settle_plan(session, event.business_key or "", announces=announces, actor=actor, now=now)
     elif step in {MINUTES, OPINING}:

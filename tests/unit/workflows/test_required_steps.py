@@ -230,11 +230,15 @@ def test_a_consultation_cannot_end_before_its_meeting() -> None:
     old = shipped("consultation")
 
     assert found(add('<bpmn:endEvent id="e"/>' + flow("invitation_signed", "e", "=no"))(old), old) == {
-        "hold_meeting": "avoided"
+        "hold_meeting": "avoided",
+        "answer": "avoided",
+        "publish_answers": "avoided",
     }
     assert found(add('<bpmn:endEvent id="e"/>' + line("open", "e"))(old), old) == {
         "sign_invitation": "avoided",
         "hold_meeting": "avoided",
+        "answer": "avoided",
+        "publish_answers": "avoided",
     }
 
 
