@@ -7,7 +7,7 @@ import unicodedata
 import zlib
 from contextlib import suppress
 
-_SHOWN = re.compile(rb"\(((?:\\.|[^\\)])*)\)|<([0-9A-Fa-f]+)>", re.DOTALL)
+_SHOWN = re.compile(rb"\(((?:\\.|[^\\()]|\((?:\\.|[^\\()])*\))*)\)|<([0-9A-Fa-f]+)>", re.DOTALL)  # pairs go unescaped
 
 
 def bare(text: str) -> str:
