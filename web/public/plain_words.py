@@ -48,14 +48,16 @@ def headline(plan: PublicPlan | None) -> str:
         day = weekday_date(plan.open_round.consultation.window_closes_at)
         day = "\u00a0".join(day.rsplit(" ", 2))  # day, month and year stay on one line
         return str(_("Have your say on the draft until %(day)s", day=day))
+    if plan.stage is Stage.ANSWERING and not plan.rounds:
+        return str(_("The draft is being considered"))
     return str(_IN_STATE.get(DocumentState(plan.document.state)) or _AT_STAGE[plan.stage or Stage.ANNOUNCING])
 
 
 def day_words(plan: PublicPlan, station: Station) -> str:
     """Say when a stage ended, or is to end."""
     day = short_date(station.day) if station.day else ""
-    if plan.is_left_out(station):
-        return str(_("was left out"))
+    if station.is_left_out:
+        return str(_("not held this time"))
     if station.is_done or not day:
         return day
     if station.is_now and plan.open_round:

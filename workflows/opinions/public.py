@@ -65,7 +65,6 @@ class Skip(NamedTuple):
     legal_basis: str
     at: dt.datetime
     round: int | None
-    is_whole: bool
 
 
 @dataclass(frozen=True, slots=True)
@@ -88,11 +87,6 @@ class PublicPlan:
     def stage(self) -> Stage | None:
         """Where it stands; None once it has ended."""
         return next((one.stage for one in self.stations if one.is_now), None)
-
-    def is_left_out(self, station: Station) -> bool:
-        """Tell whether a stage was passed without having taken place."""
-        is_unheard = station.stage is Stage.HEARING and station.is_done and station.day is None
-        return is_unheard and any(one.is_whole for one in self.skips)
 
 
 class Forum(NamedTuple):
@@ -188,10 +182,10 @@ def skips_of(session: Session, document: Document) -> list[Skip]:
     rounds = {one.process_instance_id: one for one in _rounds_of(session, document)} if left_out else {}
     skips = []
     for one in left_out:
-        held, is_whole = rounds.get(one.run), one.element_id == CONSULTING
-        if held or is_whole:
+        held = rounds.get(one.run)
+        if held or one.element_id == CONSULTING:
             reason = one.reason if held and _is_public(held) else ""
-            skips.append(Skip(one.name, reason, one.legal_basis, one.at, held.round if held else None, is_whole))
+            skips.append(Skip(one.name, reason, one.legal_basis, one.at, held.round if held else None))
     return skips
 
 

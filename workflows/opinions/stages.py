@@ -44,6 +44,11 @@ class Station:
     day: dt.date | None
     is_outdated: bool  # that day cannot be kept any more
 
+    @property
+    def is_left_out(self) -> bool:
+        """Whether the plan has gone past the hearing without one."""
+        return self.stage is Stage.HEARING and self.is_done and self.day is None
+
 
 def stations_of(session: Session, document: Document, last: Consultation | None, *, now: dt.datetime) -> list[Station]:
     """Return the six stages of a plan with its last round; none where it has ended without a new edition in force."""
@@ -56,8 +61,8 @@ def stations_of(session: Session, document: Document, last: Consultation | None,
     reached, cycle = _reached(document, last, begun, now), session.get_one(Cycle, document.cycle_id)
     heard = (last.window_closes_at or last.held_on or last.meeting_date) if last else None
     ends = (
-        begun.get("draft"), last.opened_at if last else None, heard, document.submitted_at, begun.get("announcement"),
-        document.announced_on,
+        begun.get("draft"), last.opened_at if last else begun.get("committee"), heard, document.submitted_at,
+        begun.get("announcement"), document.announced_on,
     )  # fmt: skip
     stations, earliest = [], day_of(now)
     for stage, ended, step in zip(Stage, ends, _DUE_STEPS[Level(document.level)], strict=True):
