@@ -32,7 +32,9 @@ def upgrade() -> None:
         op.create_index(f"ix_plan_opinion_{name}", "plan_opinion", columns, unique=name == "once")
     _move_over()
     _forums()
+    _counters()
     _receipts()
+    _contacts()
     _effects()
     _reason_templates()
     _acts()
@@ -44,7 +46,9 @@ def downgrade() -> None:
     op.drop_table("opinion_act")
     op.drop_table("opinion_reason_template")
     op.drop_table("opinion_effect")
+    op.drop_table("opinion_contact")
     op.drop_table("opinion_receipt")
+    op.drop_table("opinion_counter")
     op.drop_table("opinion_forum")
     op.execute("DELETE FROM plan_opinion WHERE state <> 'in'")  # earlier versions would show them to all partners
     for name in INDEXES:
@@ -138,8 +142,42 @@ def _forums() -> None:
     )
 
 
+def _counters() -> None:
+    op.create_table(
+        "opinion_counter",
+        *_texts("label", "key"),
+        sa.Column("sent", sa.Integer(), nullable=False),
+        sa.Column("ends_at", MOMENT, nullable=False),
+        sa.PrimaryKeyConstraint("label", name="pk_opinion_counter"),
+    )
+    for name in ("key", "ends_at"):
+        op.create_index(f"ix_opinion_counter_{name}", "opinion_counter", [name], unique=name == "key")
+
+
+def _contacts() -> None:
+    op.create_table(
+        "opinion_contact",
+        sa.Column("opinion_id", BIG, nullable=False),
+        *_texts("sealed", "mailbox"),
+        sa.Column("attempts", sa.Integer(), nullable=False),
+        sa.Column("given_at", MOMENT, nullable=False),
+        sa.Column("next_at", MOMENT),
+        sa.Column("told_at", MOMENT),
+        sa.ForeignKeyConstraint(
+            ["opinion_id"], ["plan_opinion.id"], name="fk_opinion_contact_opinion_id", ondelete="CASCADE"
+        ),
+        sa.PrimaryKeyConstraint("opinion_id", name="pk_opinion_contact"),
+    )
+    for name in ("mailbox", "next_at"):
+        op.create_index(f"ix_opinion_contact_{name}", "opinion_contact", [name])
+
+
 def _receipts() -> None:
-    _table("opinion_receipt", "opinion_id", "plan_opinion", *_texts("code_hash"))
+    counted = sa.ForeignKeyConstraint(
+        ["counter"], ["opinion_counter.label"], name="fk_opinion_receipt_counter", ondelete="SET NULL"
+    )
+    _table("opinion_receipt", "opinion_id", "plan_opinion", *_texts("code_hash"), *_optional("counter"), counted)
+    op.create_index("ix_opinion_receipt_counter", "opinion_receipt", ["counter"])
     op.create_index("ix_opinion_receipt_code_hash", "opinion_receipt", ["code_hash"], unique=True)
 
 

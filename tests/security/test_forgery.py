@@ -20,8 +20,9 @@ from web.rights.table import ROUTES
 from workflows.plans.models import FileRead
 
 MOST_ABLE: Final = ("province_strategy", "system_admin", "nesdc", "cluster_office", "auditor")
-SIGNED_OTHERWISE: Final = {"own_addresses.line_events"}
-"""Sent by machines, which have no session: each request is signed (tests/web/test_own_addresses.py)."""
+SIGNED_OTHERWISE: Final = {"own_addresses.line_events", "public.send", "public.open_receipt", "public.change"}
+"""Without a session: machines sign each request (tests/web/test_own_addresses.py), and the public has tickets and
+receipts (tests/web/test_sending_opinions.py)."""
 
 WRITES: Final = [route for route in ROUTES if route.method != "GET" and route.endpoint not in SIGNED_OTHERWISE]
 READS: Final = [route for route in ROUTES if route.method == "GET"]

@@ -154,6 +154,8 @@ def _parts(world: Walls, who: Identity, address: str, thing: str) -> Iterator[tu
     yield "<int:clock_id>", world.deadlines.get(PLANS.get(thing, ""), UNKNOWN_ID)
     yield "<int:sent_id>", UNKNOWN_ID
     yield "/projects/<uid>", "/projects/none"
+    yield "/p/receipt/<code>", f"/p/receipt/{world.receipt if known else UNKNOWN_ID}"
+    yield "<any(correct, withdraw, tell, forget):act>", "withdraw"
     yield "<code>", CYCLES.get(thing, "")
     yield "<int:account_id>", world.account if known else UNKNOWN_ID
     yield "<int:incident_id>", world.case if known else UNKNOWN_ID
@@ -222,6 +224,7 @@ def form_of(world: Walls, who: Identity, endpoint: str, thing: str) -> Mapping[s
             "session": {"own_record": world.sessions[who.name], "foreign_record": foreign}.get(thing, UNKNOWN_ID)
         },
         "accounts.sign_in_submit": {"login": "nobody", "password": "nothing at all"},
+        "public.send": {"text": "ขอฝายที่บ้านป่าตาล"},
         "cycles.create": NEW_CYCLE,
         "cycles.reissue_submit": ANOTHER_DATE,
         "deadlines.give_cause": {"cause": "quorum", "note": "x"},  # in time, so that there is no cause

@@ -33,6 +33,7 @@ from workflows.lists.staff import StaffLine, StaffList
 from workflows.notifications import MessageKind, Notice, notify
 from workflows.notifications.models import Notification
 from workflows.notifications.own_settings import add_address
+from workflows.opinions import receipts
 from workflows.organization.acting import ActingKind, make_order
 from workflows.organization.appointments import appoint, end_holding, register_person
 from workflows.organization.models import Absence, Holding
@@ -73,6 +74,7 @@ class Walls:
     remarks: dict[str, int] = field(default_factory=dict)
     deadlines: dict[str, int] = field(default_factory=dict)  # the clock of a plan's open step, by the plan's key
     rounds: dict[str, int] = field(default_factory=dict)  # the id of a round, its group and its opinion, by plan
+    receipt: str = ""  # the code for one of these opinions
     mark: str = ""  # on the papers of the finished plan
     case: int = 0
     absence: int = 0  # somebody's
@@ -322,6 +324,7 @@ def _rounds(world: Walls) -> None:
             ):
                 uow.session.add(row)
                 uow.session.flush()
+        world.receipt = receipts.issue(uow.session, uow.session.get_one(Opinion, world.rounds[LAMPANG]))
 
 
 def _deadlines(world: Walls) -> None:

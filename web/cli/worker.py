@@ -10,6 +10,7 @@ import signal
 import sys
 import threading
 import time
+from functools import cache
 from typing import TYPE_CHECKING, Final
 
 import click
@@ -18,6 +19,7 @@ from web.cli.lean_log import load_lean_log
 
 if TYPE_CHECKING:
     from engine import Duty
+    from web.core.config.settings import Settings
 
 _LONGEST_GOODBYE: Final = 9.0  # seconds that the job in hand has when the worker is stopped
 _FOR_LETTERS: Final = 5.0  # of them for messages that are just being handed over
@@ -31,11 +33,9 @@ def command(*, with_parent: bool) -> None:
     As many workers as wanted may run on one database. Started by root, it works as the account of the service.
     """
     load_lean_log()
-    from engine import SigningKey, Worker
+    from engine import Worker
     from web import create_app
-    from web.accounts.worker import PasswordRequests
     from web.audit.anchors.delivery import Deliveries
-    from web.audit.anchors.worker import Anchoring
     from web.cli.context import begin_service, opened, read_settings
     from web.cli.exit_process import leave
     from web.core.composition import file_store
@@ -46,6 +46,7 @@ def command(*, with_parent: bool) -> None:
     from web.notifications.worker import Courier
     from web.operations.worker import LifeSign
     from web.privacy.worker import DailySweep
+    from web.public.worker import Teller
     from workflows.content import duplicates, seal_watch
     from workflows.papers.books import presses_of
 
@@ -53,9 +54,7 @@ def command(*, with_parent: bool) -> None:
     begin_service(settings)
     # It signs nothing: the pages are only asked for the words of letters.
     pages = settings.with_secret(settings.secret_key or secrets.token_urlsafe(48))
-    duties: list[Duty] = [PasswordRequests(pages)]
-    if settings.audit_key is not None:
-        duties.append(Anchoring(SigningKey.read(settings.audit_key), every=settings.audit_interval))
+    duties = _duties(pages)
     asked = {signal.SIGTERM, signal.SIGINT}
     # Before any thread is there: threads inherit the mask, so that the signals wait for this one.
     signal.pthread_sigmask(signal.SIG_BLOCK, asked)
@@ -65,15 +64,12 @@ def command(*, with_parent: bool) -> None:
         sign, deliveries = LifeSign(engine), Deliveries(engine, settings)
         jobs = (*presses_of(engine, site=settings.site_on_paper), duplicates.Seeker(engine))
         sweep, seals = DailySweep(engine, settings, file_store(settings)), seal_watch.SealWatch(engine)
-        courier = Courier(
-            engine,
-            transports_of(settings),
-            lambda: create_app(pages, engine=engine, people=OrganizationDirectory()),
-            site=settings.site_url,
-        )
+        app = cache(lambda: create_app(pages, engine=engine, people=OrganizationDirectory()))
+        courier = Courier(engine, transports_of(settings), app, site=settings.site_url)
+        teller = Teller(engine, pages, app)
 
         def after_beat(now: dt.datetime) -> None:
-            for part in (sign, deliveries, courier, *jobs, sweep, seals):
+            for part in (sign, deliveries, courier, teller, *jobs, sweep, seals):
                 part(now)
 
         worker, ended = Worker(engine, after_beat=after_beat), threading.Event()
@@ -87,9 +83,22 @@ def command(*, with_parent: bool) -> None:
         for job in jobs:
             job.stop()
         courier.stop(patience=_FOR_LETTERS)
+        teller.stop(patience=_FOR_LETTERS / 2)
         keeper.join()  # what it is writing would outlive the sign, and keep the database open
         sign.withdraw()
     leave()
+
+
+def _duties(settings: Settings) -> list[Duty]:
+    from engine import SigningKey
+    from web.accounts.worker import PasswordRequests
+    from web.audit.anchors.worker import Anchoring
+    from workflows.opinions.floods import Forgetting
+
+    duties: list[Duty] = [PasswordRequests(settings), Forgetting()]
+    if settings.audit_key is not None:
+        duties.append(Anchoring(SigningKey.read(settings.audit_key), every=settings.audit_interval))
+    return duties
 
 
 def _give_up() -> None:

@@ -17,6 +17,7 @@ from web.privacy.models import PrivacyAct
 from web.privacy.tables import table
 from web.staffing.import_store import KEPT_FOR
 from workflows.files.store import DirectoryStore
+from workflows.opinions.contacts import over_their_time
 from workflows.papers.books import DRAFTS_KEPT
 from workflows.plans.files import unused_of
 
@@ -60,6 +61,8 @@ def rules(settings: Settings, now: dt.datetime) -> list[Rule]:
         _ended_sessions(now - settings.keep_sessions),
         _rule("web_one_time_link", "ends_at", now - settings.keep_sessions),
         _rule("web_throttle", "free_at", now - dt.timedelta(days=1)),
+        _rule("opinion_counter", "ends_at", now),
+        Rule("opinion_contact", now - settings.keep_contacts, over_their_time(now - settings.keep_contacts)),
         _rule("bpm_outbox", "at", now - settings.keep_outbox),
         _rule("plan_file_read", "at", now - settings.keep_reads),
     ]

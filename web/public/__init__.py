@@ -7,6 +7,8 @@ from web.public import (  # noqa: F401 (they add their pages)
     draft,
     notices,
     projects,
+    receipt,
+    say,
     views,
 )
 from web.public.blueprint import blueprint

@@ -10,6 +10,7 @@ from web.core.access_terms import EVERYBODY, Answer, Route, Thing, line, page_li
 
 _UNKNOWN: Final = line(Thing.UNKNOWN, EVERYBODY, Answer.UNKNOWN, answer=Answer.UNKNOWN)
 _OPEN: Final = (line(Thing.OWN_PLAN, EVERYBODY, Answer.UNKNOWN), _UNKNOWN)
+_BY_CODE: Final = (line(Thing.KNOWN, EVERYBODY, Answer.UNKNOWN), _UNKNOWN)
 
 ROUTES: Final = under(
     "everybody",
@@ -17,6 +18,13 @@ ROUTES: Final = under(
     Route("GET", "public.status", _l("How far the plan has come"), _OPEN),
     Route("GET", "public.year", _l("Other rounds and years"), _OPEN),
     Route("GET", "public.hearing", _l("Hear the people"), _OPEN),
+    Route("GET", "public.say", _l("Have your say on the draft"), _OPEN),
+    Route("POST", "public.send", _l("Send my opinion"), _OPEN),
+    Route("GET", "public.privacy", _l("How we use your data"), page_lines(EVERYBODY)),
+    Route("GET", "public.find_receipt", _l("See your answer by the code of your receipt"), page_lines(EVERYBODY)),
+    Route("POST", "public.open_receipt", _l("Open the receipt"), page_lines(EVERYBODY, answer=Answer.CHECKED)),
+    Route("GET", "public.receipt", _l("Receipt for your opinion"), _BY_CODE),
+    Route("POST", "public.change", _l("Correct or withdraw an opinion by its receipt"), _BY_CODE),
     Route("GET", "public.forum", _l("The forum"), _OPEN),
     Route("GET", "public.opinions", _l("Read what others have said"), _OPEN),
     Route("GET", "public.projects", _l("Projects of the plan"), _OPEN),

@@ -28,6 +28,11 @@ def shared(body: str | Response) -> Response:
     return answer
 
 
+def personal(page: str, status: HTTPStatus = HTTPStatus.OK) -> Response:
+    """Answer with a page of one sender: nobody keeps or lists it, and no further request names its address."""
+    return make_response(page, status, {"Referrer-Policy": "no-referrer", "X-Robots-Tag": "noindex"})
+
+
 @blueprint.app_template_global()
 def full_address(path: str) -> str:
     """Return an address of this site as it is printed, or sent by LINE."""

@@ -242,6 +242,11 @@ DISPOSITIONS: dict[str, LazyString] = {
     "declined": _l("not accepted"),
     "noted": _l("noted with thanks"),
 }
+GROUNDS: dict[str, LazyString] = {
+    "personal": _l("It holds personal data of somebody"),
+    "threat": _l("It threatens somebody"),
+    "spam": _l("It is advertising, or was sent by a program"),
+}
 WAYS: dict[str, LazyString] = {
     "public": _l("Public website"),
     "invited": _l("Reply of an invited party"),

@@ -17,6 +17,33 @@ class Receipt(Base):
     id: Mapped[Key]
     opinion_id: Mapped[Ref] = mapped_column(ForeignKey("plan_opinion.id"), index=True)  # whether it has one
     code_hash: Mapped[Txt] = mapped_column(index=True, unique=True)
+    # That let it in, until the day ends; a flood finds its beginning by it.
+    counter: Mapped[Txt | None] = mapped_column(ForeignKey("opinion_counter.label", ondelete="SET NULL"), index=True)
+
+
+class Counter(Base):
+    """How many opinions have come today from one sender or network, or with the same words."""
+
+    __tablename__ = "opinion_counter"
+
+    label: Mapped[Txt] = mapped_column(primary_key=True)  # drawn by lot, so that it may outlast the key
+    key: Mapped[Txt] = mapped_column(index=True, unique=True)
+    sent: Mapped[int]
+    ends_at: Mapped[Moment] = mapped_column(index=True)  # the worker removes it then
+
+
+class Contact(Base):
+    """Where the sender of an opinion wants to hear of its answer."""
+
+    __tablename__ = "opinion_contact"
+
+    opinion_id: Mapped[Ref] = mapped_column(ForeignKey("plan_opinion.id", ondelete="CASCADE"), primary_key=True)
+    sealed: Mapped[Txt]  # the address, and the code of the receipt
+    mailbox: Mapped[Txt] = mapped_column(index=True)  # a keyed mark: one letter for all opinions of a mailbox
+    attempts: Mapped[int]
+    given_at: Mapped[Moment]
+    next_at: Mapped[Moment | None] = mapped_column(index=True)  # the worker looks for those that are untold
+    told_at: Mapped[Moment | None]  # or refused for good
 
 
 class Effect(Base):

@@ -70,7 +70,9 @@ def carry_in(session: Session, round_: Round) -> None:
     of_unit = select(Consultation.id).join(Document).where(Document.unit == round_.document.unit)
     waiting = (Opinion.consultation_id.in_(of_unit), Opinion.state == OpinionState.NEXT)
     state = case((Opinion.held_for == "", OpinionState.IN.value), else_=OpinionState.HELD.value)
-    session.execute(update(Opinion).where(*waiting).values(consultation_id=round_.id, state=state, passage=None))
+    once = case((Opinion.channel != "site", Opinion.once))  # the ticket of a form is that of one round
+    moved = {"consultation_id": round_.id, "state": state, "passage": None, "once": once}
+    session.execute(update(Opinion).where(*waiting).values(moved))
 
 
 def compared(text: str) -> str:

@@ -43,6 +43,12 @@ server {{
         # a machine that is stopped refuses, another one answers
         proxy_next_upstream error timeout;
         proxy_read_timeout 120s;
+        # the public site: neither the address of a sender nor the code of a receipt is written down
+        location /p/ {{
+            proxy_pass http://saanphaen;
+            access_log off;
+            error_log /dev/null;
+        }}
     }}
     # what is larger reaches no page
     error_page 413 @large;
@@ -58,6 +64,8 @@ server {{
     # while no page answers, such as in the minute after a crash
     error_page 502 504 @away;
     location @away {{
+        # it may have been a receipt; all else stands in the log of errors
+        access_log off;
         default_type "text/html; charset=utf-8";
         add_header Cache-Control no-store always;
         return 502 '<!doctype html><html lang="th"><meta name="viewport" content="width=device-width">
@@ -70,6 +78,7 @@ server {{
 }}
 server {{
     listen 80;
+    access_log off;
     server_name {name};
     return 301 https://$host{port_typed}$request_uri;
 }}

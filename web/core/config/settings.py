@@ -57,6 +57,10 @@ class Settings:
     single_administrator: bool = False  # who changes a process may put it in force without a second person
     governor_reads_drafts: bool = True  # else who signs a plan reads it only once it is sent on
     public_site: bool = True  # the pages under /p, which anybody reads
+    opinion_grace: timedelta = timedelta(minutes=30)  # after a round has closed, for who was typing
+    opinions_a_day: int = 30  # of one kind of browser in one network, in a round; more are held
+    opinions_alike: int = 10  # with the same words on the same thing in a day; more are held
+    release_days: int = 2  # working days in which a person reads what the public has sent
     substance_kinds: tuple[str, ...] = ("target", "issue", "indicator", "project_set")  # any change of one is substance
     least_window_days: int = 0  # a shorter time for the opinions of the public is asked about
     substance_money: int = 10  # per cent of a plan's money that its projects may gain, or lose, before it is
@@ -70,6 +74,7 @@ class Settings:
     keep_drafts: timedelta = timedelta(days=365)  # that nobody has changed since
     keep_sessions: timedelta = timedelta(days=90)  # after their end
     keep_reads: timedelta = timedelta(days=730)  # who read which file
+    keep_contacts: timedelta = timedelta(days=30)  # of senders of opinions, after they were told
     keep_outbox: timedelta = timedelta(days=30)
     virus_scanner: str = ""  # ClamAV's socket: unix:///path or tcp://host:port; none, unless given
     virus_scanner_limit: int = 25 * 1024 * 1024  # bytes of a file that it looks through: clamd's MaxFileSize

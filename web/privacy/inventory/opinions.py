@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from web.privacy.inventory.terms import ARCHIVED, NOTHING, OFFICE, RECORD, table
+from web.privacy.inventory.terms import ARCHIVED, NOBODY, NOTHING, OFFICE, RECORD, SAFETY, table
 from web.privacy.kept import Way
 
 _READERS: Final = "who sees the plan; everybody what was released or published"
@@ -23,7 +23,19 @@ TABLES: Final = (
         "plain:about,owner,disposition text:topic,reason,passed_to,reply person:answered_by",
         ("the answer to a group of opinions", OFFICE, _READERS, ARCHIVED),
     ),
-    table("opinion_receipt", Way.NONE, "plain:code_hash", NOTHING),
+    table("opinion_receipt", Way.NONE, "plain:code_hash,counter", NOTHING),
+    table(
+        "opinion_counter",
+        Way.DELETED,
+        "plain:label trace:key",
+        ("holding floods of opinions, by a keyed mark of network and browser", SAFETY, NOBODY, "until midnight"),
+    ),
+    table(
+        "opinion_contact",
+        Way.DELETED,
+        "secret:sealed,mailbox",
+        ("telling a sender of the answers", OFFICE, NOBODY, "SAANPHAEN_KEEP_CONTACTS days after that"),
+    ),
     table("opinion_effect", Way.REPLACED, "plain:kind,uid text:text", RECORD),
     table("opinion_reason_template", Way.REPLACED, "plain:unit text:text", RECORD),
     table("opinion_act", Way.REPLACED, "plain:act,capacity text:text person:actor", RECORD),

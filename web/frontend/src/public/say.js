@@ -1,0 +1,44 @@
+// Does the work of a form's ticket while its sender types. Whatever fails here, the form is sent: it is held then.
+import { solveChallenge } from "altcha-lib";
+import { deriveKey } from "altcha-lib/algorithms/web/pbkdf2";
+
+const PATIENCE = 8000; // ms for which a tap on "send" waits for the work
+const form = document.querySelector("[data-challenge]");
+const status = form.querySelector("[role=status]");
+const { text, form_token: token, work_token: work } = form.elements;
+
+async function solve(from) {
+  const ticket = from.elements.form_token.value;
+  const { derivedKey } = await solveChallenge({ challenge: JSON.parse(from.dataset.challenge), deriveKey });
+  return { ticket, derivedKey };
+}
+
+async function solveAnother() {
+  const page = new DOMParser().parseFromString(await (await fetch(form.action)).text(), "text/html");
+  return solve(page.querySelector("[data-challenge]"));
+}
+
+let solved = solve(form).catch(() => null);
+
+// A page that "back" brings out of the browser's memory has used its ticket.
+addEventListener("pageshow", ({ persisted }) => {
+  status.textContent = "";
+  if (persisted) solved = solveAnother().catch(() => null);
+});
+
+form.addEventListener("submit", async (event) => {
+  event.preventDefault();
+  // Some browsers inside apps are wrong about being offline, so a second tap sends anyway.
+  const waits = !navigator.onLine && status.textContent !== status.dataset.offline;
+  status.textContent = waits ? status.dataset.offline : status.dataset.sending;
+  if (waits) return;
+  try {
+    // The same words after "back" go with the same ticket, and so lead to the same receipt.
+    const before = history.state?.text === text.value && history.state;
+    const proof = before || (await Promise.race([solved, new Promise((end) => setTimeout(end, PATIENCE))]));
+    if (proof) [token.value, work.value] = [proof.ticket, proof.derivedKey];
+    history.replaceState({ text: text.value, ticket: token.value, derivedKey: work.value }, "");
+  } finally {
+    form.submit();
+  }
+});

@@ -1,0 +1,75 @@
+"""What a sender is asked, and what is wrong with an answer."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from functools import lru_cache
+from typing import Final
+
+from flask import request
+from flask_babel import gettext as _
+
+from web.text.formatting import number
+from web.text.labels import SECTORS
+from web.text.typed_text import with_plain_lines
+from workflows.lists.areas import Areas, names_within
+from workflows.lists.emails import find_addresses
+
+_SHORTEST, _LONGEST = 4, 4_000
+_LONGEST_LINE: Final = 254
+
+
+@dataclass(slots=True)
+class Form:
+    """Reads the fields of the request, and notes by field what is wrong."""
+
+    errors: dict[str, str] = field(default_factory=dict)
+
+    def text(self) -> str:
+        """Return the opinion as it was written."""
+        text = with_plain_lines(request.form.get("text", "")).strip()
+        if len(text) > _LONGEST:
+            self.errors["text"] = _(
+                "This has %(length)s signs, and %(most)s fit. Shorten it, or send it in parts.",
+                length=number(len(text)),
+                most=number(_LONGEST),
+            )
+        elif sum(map(str.isprintable, "".join(text.split()))) < _SHORTEST:
+            short = _("This is too short. Say a little more of what should be done.")
+            self.errors["text"] = short if text else _("Write your opinion before you send it.")
+        return text
+
+    def sector(self) -> str:
+        """Return the sector that was chosen, if any."""
+        chosen = request.form.get("sector", "")
+        return chosen if chosen in SECTORS else ""
+
+    def area(self, provinces: tuple[str, ...]) -> str:
+        """Return the code of the tambon or district that was named."""
+        typed = request.form["area"]
+        code = _areas(provinces).in_text(typed).area if len(typed) <= _LONGEST_LINE else None
+        if code and code.isdecimal():
+            return code
+        self.errors["area"] = _("We cannot tell which tambon this is. Add its district, or leave it empty.")
+        return ""
+
+    def email(self, *, is_needed: bool = False) -> str:
+        """Return the one address that was given, if any."""
+        typed = request.form.get("email", "").strip()
+        found = find_addresses(typed) if 0 < len(typed) <= _LONGEST_LINE else []
+        if len(found) == 1:
+            return found[0]
+        if typed or is_needed:
+            self.errors["email"] = _("Give one e-mail address, such as somchai@example.com.")
+        return ""
+
+
+@lru_cache(maxsize=128)
+def places_in(provinces: tuple[str, ...]) -> list[str]:
+    """Return the districts and tambons that are proposed while somebody types."""
+    return names_within(provinces)
+
+
+@lru_cache(maxsize=16)
+def _areas(provinces: tuple[str, ...]) -> Areas:
+    return Areas("", provinces)

@@ -1,0 +1,135 @@
+"""The receipt: whoever has its code reads, follows, corrects and withdraws one opinion."""
+
+from __future__ import annotations
+
+import datetime as dt
+from http import HTTPStatus
+from typing import TYPE_CHECKING, Final
+
+from flask import redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from werkzeug import Response
+
+from engine import SYSTEM
+from web.accounts.link_mail import has_mail
+from web.core.composition import Reading, composition, reading, transact
+from web.core.extensions import csrf
+from web.core.route_guards import public
+from web.public.blueprint import blueprint, personal
+from web.public.forms import Form
+from web.public.say import find_entry, form_page
+from web.public.worker import sealed_contact
+from workflows.lists.areas import full_name
+from workflows.opinions import contacts, sending
+from workflows.opinions import public as seen
+from workflows.opinions.errors import RoundNotOpen
+from workflows.opinions.groups import get_group
+from workflows.opinions.receipts import as_printed, find_opinion
+from workflows.opinions.rounds import Round
+from workflows.opinions.stages import Stage, stations_of
+from workflows.plans.states import FINAL_STATES
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+_LONGEST_TYPED: Final = 500
+
+
+@blueprint.get("/receipt")
+@public
+def find_receipt() -> Response:
+    """Ask for the code of a receipt."""
+    return personal(render_template("public/find_receipt.html", errors={}))
+
+
+@blueprint.post("/receipt")
+@public
+@csrf.exempt  # type: ignore[untyped-decorator]  # it changes nothing
+def open_receipt() -> Response:
+    """Lead to the receipt whose code was typed, or whose link was pasted."""
+    code = as_printed(request.form.get("code", "")[-_LONGEST_TYPED:].rpartition("/receipt/")[2].partition("?")[0])
+    with reading() as read:
+        if find_opinion(read.session, code) is None:
+            return _unknown(HTTPStatus.UNPROCESSABLE_ENTITY)
+    return redirect(url_for("public.receipt", code=code), HTTPStatus.SEE_OTHER)
+
+
+@blueprint.get("/receipt/<code>")
+@public
+def receipt(code: str) -> Response:
+    """Show an opinion to its sender, with what has become of it."""
+    with reading() as read:
+        if find_opinion(read.session, code) is None:
+            return _unknown(HTTPStatus.NOT_FOUND)
+        return personal(_page(read, code, Form()))
+
+
+@blueprint.post("/receipt/<code>/<any(correct, withdraw, tell, forget):act>")
+@public
+@csrf.exempt  # type: ignore[untyped-decorator]  # the code is the token: no other site knows it
+def change(code: str, act: str) -> Response:
+    """Correct or withdraw an opinion, or give or take back an address; a late correction is offered as a new one."""
+    form = Form()
+    try:
+        transact(lambda uow: _change(uow, as_printed(code), act, form), actor=SYSTEM)
+    except RoundNotOpen:
+        with reading() as read:
+            round_, opinion = sending.get_own(read.session, code)
+            entry = find_entry(read.session, round_, opinion.about, opinion.passage)[1]
+            heard = seen.as_public(read.session, round_, now=read.now)
+            return personal(form_page(read, heard, form, entry), HTTPStatus.CONFLICT)
+    if not form.errors:
+        return redirect(url_for("public.receipt", code=as_printed(code), done=act), HTTPStatus.SEE_OTHER)
+    with reading() as read:
+        return personal(_page(read, code, form), HTTPStatus.UNPROCESSABLE_ENTITY)
+
+
+def _change(uow: UnitOfWork, code: str, act: str, form: Form) -> None:
+    session, settings = uow.session, composition().settings
+    round_, opinion = sending.get_own(session, code, locked=True)
+    if act == "withdraw":
+        sending.withdraw(session, round_, opinion)
+    elif act == "forget":
+        contacts.forget(session, opinion)
+    elif act == "correct":
+        text = form.text()
+        if not form.errors:
+            sending.correct(session, round_, opinion, text, moment=uow.now - settings.opinion_grace)
+    elif has_mail(settings) and contacts.awaits_answer(round_, opinion) and (email := form.email(is_needed=True)):
+        contacts.keep(session, opinion, sealed_contact(settings, email, code), now=uow.now)
+
+
+def _page(read: Reading, code: str, form: Form) -> str:
+    session, settings = read.session, composition().settings
+    round_, opinion = sending.get_own(session, code)
+    held, awaits = round_.consultation, contacts.awaits_answer(round_, opinion)
+    is_answered = held.published_at and opinion.disposition
+    return render_template(
+        "public/receipt.html",
+        heard=seen.as_public(session, round_, now=read.now),
+        code=as_printed(code),
+        opinion=opinion,
+        place=full_name(opinion.area) if opinion.area else "",
+        entry=find_entry(session, round_, opinion.about, opinion.passage)[1],
+        group=get_group(session, round_, opinion.group_id) if is_answered and opinion.group_id else None,
+        is_over=round_.is_final or round_.document.state in FINAL_STATES,
+        skips=[one for one in seen.skips_of(session, round_.document) if one.round == held.round],
+        expected=_expected_day(read, round_) if awaits else None,
+        release_days=settings.release_days,
+        may_correct=sending.may_correct(round_, opinion, read.now),
+        has_contact=contacts.is_kept(session, opinion),
+        has_mail=awaits and has_mail(settings),
+        days=settings.keep_contacts.days,
+        errors=form.errors,
+    )
+
+
+def _expected_day(read: Reading, round_: Round) -> dt.date | None:
+    stations = stations_of(read.session, round_.document, round_.consultation, now=read.now)
+    ahead = (one for one in stations if not (one.is_done or one.is_outdated))
+    return next((one.day for one in ahead if one.stage is Stage.ANSWERING), None)
+
+
+def _unknown(status: HTTPStatus) -> Response:
+    errors = {"code": _("No receipt has this code. Check its 12 letters and digits.")}
+    return personal(render_template("public/find_receipt.html", errors=errors), status)

@@ -1,0 +1,130 @@
+"""The worker's part: whoever left an address gets one letter when the answers are published.
+
+Anybody can type a stranger's address, so a letter holds no word of a sender.
+"""
+
+from __future__ import annotations
+
+import datetime as dt
+import hmac
+import threading
+from collections.abc import Callable
+from email.message import EmailMessage
+from typing import Final
+
+import structlog
+from flask import Flask, url_for
+from flask_babel import force_locale
+from flask_babel import gettext as _
+
+from engine import ProcessEngine
+from web.accounts.link_mail import has_mail
+from web.core.config.settings import Settings
+from web.core.encryption import SealBroken, sealer_of
+from web.core.smtp import LONGEST_HAND_IN, MailRefused, MailUnavailable, connected, read_address, write
+from web.public.blueprint import full_address
+from workflows.opinions import contacts
+from workflows.opinions.public import as_public
+from workflows.opinions.rounds import round_of
+
+log = structlog.get_logger("web.public")
+_PURPOSE: Final = "contact for an opinion"
+_FIRST_PAUSE, _LONGEST_PAUSE = dt.timedelta(minutes=5), dt.timedelta(hours=6)
+_MOST_IN_DOUBT: Final = 3  # attempts at a letter that may have arrived each time
+
+
+def sealed_contact(settings: Settings, address: str, code: str) -> contacts.Sealed:
+    """Return an address with its receipt as they are kept; the spellings of one mailbox get one mark."""
+    name, _at, domain = address.rpartition("@")
+    name = name.partition("+")[0]
+    mailbox = f"{_PURPOSE}:{name.replace('.', '') if domain == 'gmail.com' else name}@{domain}"
+    mark = hmac.digest(settings.secret_key.encode(), mailbox.encode(), "sha256")[:16].hex()
+    return contacts.Sealed(sealer_of(settings).seal(f"{address} {code}", purpose=_PURPOSE), mark)
+
+
+class Teller:
+    """Called after every beat of a worker; as many workers as wanted may have one."""
+
+    def __init__(self, engine: ProcessEngine, settings: Settings, pages: Callable[[], Flask]) -> None:
+        self._engine, self._settings, self._pages = engine, settings, pages
+        self._thread: threading.Thread | None = None
+        self._stopping = threading.Event()
+
+    def __call__(self, now: dt.datetime) -> None:
+        """Begin to send what is due, unless that is being done."""
+        if not (has_mail(self._settings) and self._settings.public_site) or (self._thread and self._thread.is_alive()):
+            return
+        with self._engine.reading() as read:
+            is_due = contacts.find_due(read.session, now) is not None
+        if is_due:
+            self._thread = threading.Thread(target=self._run, name="teller", daemon=True)
+            self._thread.start()
+
+    def stop(self, *, patience: float) -> None:
+        """Finish the letter in hand, within so many seconds."""
+        self._stopping.set()
+        if self._thread:
+            self._thread.join(patience)
+
+    def tell(self) -> int:
+        """Send what is due for as long as the mail server answers; returns how many letters it took."""
+        told = 0
+        while not self._stopping.is_set():
+            with self._engine.unit_of_work() as uow:
+                due = contacts.take(uow.session, uow.now, lease=2 * LONGEST_HAND_IN)
+            if due is None:
+                break
+            try:
+                letter = self._letter(due)
+                with connected(read_address(self._settings.smtp_url)) as line:
+                    line.hand_in(letter)
+            except MailUnavailable as error:
+                self._settle(due, error.reason, is_final=error.over_letter and due.attempt >= _MOST_IN_DOUBT)
+                break
+            except MailRefused as error:
+                self._settle(due, error.code, is_final=error.final)
+            except SealBroken:
+                self._settle(due, "other_key", is_final=False)
+            else:
+                self._settle(due, "", is_final=True)
+                told += 1
+        return told
+
+    def _run(self) -> None:
+        try:
+            log.info("senders_told", count=self.tell())
+        except Exception:  # whatever it is, the worker goes on, and the letter comes back when its lease is over
+            log.exception("telling_failed")
+
+    def _settle(self, due: contacts.Due, trouble: str, *, is_final: bool) -> None:
+        if trouble:
+            log.warning("sender_not_told", round=due.round_id, reason=trouble, final=is_final)
+        pause = min(_FIRST_PAUSE * due.attempt**2, _LONGEST_PAUSE)
+        with self._engine.unit_of_work() as uow:
+            contacts.settle(uow.session, due, again=None if is_final else uow.now + pause, now=uow.now)
+
+    def _letter(self, due: contacts.Due) -> EmailMessage:
+        settings, sealer = self._settings, sealer_of(self._settings)
+        opened = [(sealer.unseal(sealed, purpose=_PURPOSE).split(), is_in) for sealed, is_in in due.contacts]
+        (receiver, _code), _is_in = opened[0]
+        codes = [code for (address, code), is_in in opened if is_in and address == receiver]
+        pages = self._pages().test_request_context(base_url=settings.site_url)
+        with pages, force_locale("th"), self._engine.reading() as read:
+            heard = as_public(read.session, round_of(read.session, due.round_id), now=read.now)
+            subject = _("The answers to opinions on %(plan)s are published", plan=heard.document.title)
+            lines = [
+                subject,
+                *(f"{_('Read your answer')}\n{full_address(url_for('public.receipt', code=code))}" for code in codes),
+                f"{_('See your answer by the code of your receipt')}\n{full_address(url_for('public.find_receipt'))}",
+                f"{_('What you said, what we did')}\n{full_address(url_for('public.report', **heard.at))}",
+                _(
+                    "This address was given with an opinion. If that was not you, there is nothing to do: "
+                    "we write once, and delete it after %(days)s days.",
+                    days=settings.keep_contacts.days,
+                ),
+            ]
+            return write(
+                sender=settings.mail_from, name=heard.unit.name_th, receivers=[receiver], subject=subject,
+                text="\n\n".join(lines), message_id=f"answers.{due.round_id}.{due.mailbox}",
+                headers={"Auto-Submitted": "auto-generated"},
+            )  # fmt: skip
