@@ -17,6 +17,7 @@ if TYPE_CHECKING:
     from workflows.lists.errors import FileUnreadable
     from workflows.lists.findings import Finding, Place
     from workflows.lists.indicators import IndicatorLine, IndicatorList
+    from workflows.lists.opinions import OpinionLine, OpinionList
     from workflows.lists.projects import ProjectLine, ProjectList
     from workflows.lists.staff import StaffLine, StaffList
 
@@ -76,6 +77,17 @@ def indicators(*, file: Path, province: str, **how: Any) -> None:
     _tell("indicators", file, province, read=read, fields=_indicator, show=_show_indicators, **how)
 
 
+@_kind
+def opinions(*, file: Path, province: str, **how: Any) -> None:
+    """Read a list of opinions; columns of names and numbers of persons are left out."""
+    from workflows.lists.opinions import read_opinions
+
+    def read() -> OpinionList:
+        return read_opinions(file.read_bytes())
+
+    _tell("opinions", file, province, read=read, fields=_opinion, show=_show_opinions, **how)
+
+
 @command.command()
 @click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
 @click.option("--province", help="Whose text it is: TH-52. Nothing depends on it.")
@@ -107,7 +119,7 @@ def _tell(
     file: Path,
     province: str,
     *,
-    read: Callable[[], StaffList | ProjectList | IndicatorList],
+    read: Callable[[], StaffList | ProjectList | IndicatorList | OpinionList],
     fields: Callable[[Any], Mapping[str, object]],
     show: Callable[[Any], None],
     as_json: bool,
@@ -188,6 +200,19 @@ def _show_indicators(lines: Sequence[IndicatorLine]) -> None:
         say(_("* provisional"))
 
 
+def _show_opinions(lines: Sequence[OpinionLine]) -> None:
+    from flask_babel import gettext as _
+
+    from web.text.labels import SECTORS, WAYS
+    from web.text.lists import FIELDS_OF_OPINIONS
+
+    def cells(line: OpinionLine) -> list[object]:
+        said = {**_opinion(line), "sector": SECTORS.get(line.sector or ""), "way": WAYS.get(line.way or "")}
+        return [_place(line.at), *(cell or "" for cell in said.values())]
+
+    table("", [_("Row"), *map(str, FIELDS_OF_OPINIONS.values())], map(cells, lines))
+
+
 def show_findings(count: int, findings: Sequence[Finding]) -> None:
     """Tell how many lines were read, and what is odd about them."""
     from flask_babel import gettext as _
@@ -225,6 +250,11 @@ def _indicator(line: IndicatorLine) -> Mapping[str, object]:
         "values": {str(year): _number(value) for year, value in line.values.items()},
         "status": {str(year): "provisional" for year in line.provisional},
     }
+
+
+def _opinion(line: OpinionLine) -> Mapping[str, str | None]:
+    day = str(line.received or "")
+    return _compared({"received": day, "sector": line.sector, "about": line.about, "text": line.text, "way": line.way})
 
 
 def _number(value: Decimal | None) -> int | float | None:

@@ -51,6 +51,10 @@ _NONE_FOUND: Final[Mapping[object, tuple[LazyString, LazyString]]] = {
         _l("No indicators were found in “%(file)s”."),
         _l("Check that the table names its indicators or districts, and the year of each value, and send it again."),
     ),
+    "opinions": (
+        _l("No opinions were found in “%(file)s”."),
+        _l("Check that they stand below headings such as date, sector and opinion, and send it again."),
+    ),
     "projects or indicators": (
         _l("Neither projects nor indicators were found in “%(file)s”."),
         _l("Check that it has headings such as name of the project or indicator and years, and send it again."),
@@ -91,7 +95,16 @@ FIELDS_OF_PLANS: Final[Mapping[str, LazyString]] = {
     "source": _l("Source of money"),
 }
 """Further columns of lists of projects and indicators."""
+FIELDS_OF_OPINIONS: Final[Mapping[str, LazyString]] = {
+    "received": _l("Date of receipt"),
+    "sector": _l("Sector"),
+    "about": _l("Part of the draft"),
+    "text": _l("Opinion or suggestion"),
+    "way": _l("How it came"),
+}
 _NUMBERS: Final[Mapping[str, LazyString]] = {
+    "name": _l("names of persons"),
+    "contact": _l("addresses of persons"),
     Kind.ID_NUMBER: _l("ID numbers"),
     Kind.PHONE: _l("telephone numbers"),
 }
@@ -152,6 +165,10 @@ _IN_MEASURE: Final = _l(
 _IN_TITLE: Final = _l(
     "The title of this list names %(text)s, which is outside this plan's area. Check that it is the right file."
 )
+_OF_OPINION: Final[Mapping[Code, LazyString]] = {
+    Code.PERSONAL_DATA: _l("The text seems to hold %(numbers)s; a person looks at it before it is published."),
+    Code.JOINED: _l("This row was read as the rest of the opinion in %(other)s."),
+}
 _IN_TEXT: Final = _l("“%(field)s” held %(numbers)s; they were left out.")
 
 
@@ -195,7 +212,9 @@ def finding_words(finding: Finding) -> str:
         "numbers": str(_NUMBERS.get(finding.kind or "", "")),
     }
     words = _IN_TEXT if finding.code is Code.PERSONAL_DATA and finding.field else _FINDINGS[finding.code]
-    if finding.code is Code.DUPLICATE:
+    if finding.field == "text":
+        words = _OF_OPINION.get(finding.code, words)
+    elif finding.code is Code.DUPLICATE:
         words = _TWICE.get(finding.kind, words)
     elif finding.code is Code.TOTAL_MISMATCH and finding.field:
         words = _OF_YEAR
@@ -234,7 +253,8 @@ def year_words(year: int) -> str:
 def field_words(field: str) -> str:
     """Return what a column is called."""
     year = field.partition(".")[2]  # of money.2028
-    return year_words(int(year)) if year.isdecimal() else str(FIELDS.get(field) or FIELDS_OF_PLANS.get(field, field))
+    called = FIELDS.get(field) or FIELDS_OF_PLANS.get(field) or FIELDS_OF_OPINIONS.get(field, field)
+    return year_words(int(year)) if year.isdecimal() else str(called)
 
 
 def place_words(place: Place) -> str:

@@ -52,7 +52,7 @@ def not_a_list(kind: str) -> FileUnreadable:
 
 
 def no_table(kind: str, causes: Sequence[Finding], **facts: object) -> FileUnreadable:
-    """Return the refusal of a spreadsheet without any `people`, `projects` or `indicators`."""
+    """Return the refusal of a spreadsheet without any `people`, `projects`, `indicators` or `opinions`."""
     error = FileUnreadable(
         f"Expected a list of {kind} below its headings, but there is none in the file.",
         reason=Reason.NO_TABLE,

@@ -11,6 +11,7 @@ from sqlalchemy import select, union
 from sqlalchemy.orm import Session
 
 from engine import mended
+from workflows.lists.person_names import NO_NAME, NO_PERSON, WORD_ENDS
 from workflows.lists.personal_numbers import places_of_numbers
 from workflows.lists.titles import ADDRESSED, split_title
 from workflows.organization.models import Person
@@ -19,19 +20,11 @@ from workflows.plans.models import Attendance, Consultation, Invitation, Opinion
 from workflows.plans.states import StepState
 from workflows.thai import tidy
 
-NO_NAME: Final = "[ไม่แสดงชื่อ]"
 NO_NUMBER: Final = "[ไม่แสดงหมายเลข]"
 
-_NO_PERSON: Final = re.compile(
-    "สำนัก|กระทรวง|กรมการ|องค์การ|องค์กร|เทศบาล|อบต|อบจ|อำเภอ|จังหวัด|ที่ทำการ|ศูนย์|สถานี|สถาบัน|โรงเรียน|โรงพยาบาล|"
-    "มหาวิทยาลัย|วิทยาลัย|หอการค้า|สภา|สมาคม|สหกรณ์|มูลนิธิ|บริษัท|ธนาคาร|กลุ่ม|เครือข่าย|ชมรม|ชุมชน|หน่วยงาน|ราชการ|"
-    "ภาคประชา|ภาคธุรกิจ|ภาคเอกชน|ผู้แทน|ตัวแทน|ผู้เข้าร่วม|ประชาชน|ชาวบ้าน|เกษตรกร|ไม่ระบุ|ไม่ประสงค์"
-)
-"""How the names of offices and groups begin, and what is written where nobody is named."""
-_WORD_ENDS: Final = r"(?![\u0e30-\u0e3a\u0e45-\u0e4e])"  # a vowel or a tone would make another word of it
 _SHORTEST: Final = 4  # signs of a name that is known without a title: shorter ones stand inside other words
 _MOST: Final = 5000
-_CALLED: Final = re.compile(rf"(?:(?:{ADDRESSED}){_WORD_ENDS}\s*)+")
+_CALLED: Final = re.compile(rf"(?:(?:{ADDRESSED}){WORD_ENDS}\s*)+")
 _A_PLACE: Final = re.compile(r"หมู่|ม\.|ตำบล|บ้าน|ค้า")  # what follows the title of an office, or makes a trade of it
 _TYPED: Final = frozenset({
     "comment", "reason", "note", "remarks", "correction", "proof", "text", "on_what", "summary", "needs", "source",
@@ -46,7 +39,7 @@ class Veil:
 
     def __init__(self, names: Iterable[str]) -> None:
         spellings = sorted({one for name in names for one in _spellings(name)}, key=lambda one: (-len(one), one))
-        known = rf"(?:(?:{ADDRESSED})\s*){{0,2}}(?:{'|'.join(spellings)}){_WORD_ENDS}"
+        known = rf"(?:(?:{ADDRESSED})\s*){{0,2}}(?:{'|'.join(spellings)}){WORD_ENDS}"
         self._names = re.compile(known, re.IGNORECASE) if spellings else None
 
     def found(self, text: str) -> list[str]:
@@ -116,7 +109,7 @@ def _spellings(name: str) -> Iterator[str]:
             is_first = place == 0 and tidy(name).startswith(words[0])
             if called := _CALLED.match(rest):
                 yield from _after_a_village_title(rest[called.end() :], is_first=is_first)
-            if title is None and (not is_first or _NO_PERSON.match(rest)):
+            if title is None and (not is_first or NO_PERSON.match(rest)):
                 continue
             given, *family = map(re.escape, rest.split()[:2])
             if len(rest) >= _SHORTEST and (family or title is None):
@@ -128,5 +121,5 @@ def _spellings(name: str) -> Iterator[str]:
 
 def _after_a_village_title(rest: str, *, is_first: bool) -> Iterator[str]:
     """Yield the patterns of somebody who is written down as people call them; an office like ผู้ใหญ่บ้านหมู่ 3 has none."""
-    if rest and not _NO_PERSON.match(rest) and not _A_PLACE.match(rest) and (is_first or " " in rest):
+    if rest and not NO_PERSON.match(rest) and not _A_PLACE.match(rest) and (is_first or " " in rest):
         yield from _spellings(rest if split_title(rest)[0] else f"นาย{rest}")

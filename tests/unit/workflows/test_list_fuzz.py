@@ -30,6 +30,7 @@ from web.text.areas import find_area
 from workflows.calendar.imports import decode, read_lines
 from workflows.lists.errors import FileUnreadable
 from workflows.lists.indicators import read_indicators
+from workflows.lists.opinions import read_opinions
 from workflows.lists.projects import read_projects
 from workflows.lists.staff import read_staff
 
@@ -60,13 +61,24 @@ MEASURED = [
     (None, None, "รวม", "70*", 136.1),
     ("หมายเหตุ: * ข้อมูลเบื้องต้น",),
 ]
+HEARD = [
+    ("ความคิดเห็นจากเวทีประชุม วันที่ 14 พ.ย. 2569",),
+    ("ที่", "ชื่อ - สกุล", "วันที่", "ภาคส่วน", "ข้อเสนอแนะ"),
+    ("ประเด็นที่ 1 น้ำ",),
+    (1, "นายมานะ ใจดี", "12/10/69", "อปท.", "ผมมานะ ใจดี ขอฝาย 080-000-0001"),
+    (None, None, None, None, "และถนน"),
+    (2, None, None, "เอกชน", "ขอไฟถนน"),
+    ("รวม", 2),
+]
 PACKED = (
+    workbook(*HEARD, merged=["A3:E3", "C4:C6"], hidden="B"),
     workbook(*PLANNED, merged=["A2:A3", "F2:H2", "B5:B6"], more={"ตัวชี้วัด": MEASURED}),
     workbook(*ROWS, merged=["A2:A3", "F2:G2", "A4:H4"], hidden="D", more={"อื่น": [HEADS, *PEOPLE]}),
     strict(workbook(HEADS, *PEOPLE)),
     open_document(*ROWS),
 )
 PLAIN = (
+    separated(*HEARD).encode(),
     separated(*PLANNED).encode(),
     separated(*MEASURED, by=";").encode("cp874"),
     web_page(*ROWS),
@@ -127,6 +139,8 @@ def test_a_damaged_list_is_read_or_refused_in_time(block: int) -> None:
             for read in (read_staff, read_projects, read_indicators):
                 with suppress(FileUnreadable):
                     assert read(content, province="TH-52").lines
+            with suppress(FileUnreadable):
+                assert read_opinions(content).lines
             with suppress(FileUnreadable):
                 read_lines(decode(content), area_of=find_area)
         except Exception as fault:
