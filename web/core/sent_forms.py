@@ -15,6 +15,7 @@ from wtforms import ValidationError
 from web.core.form_tokens import is_from_here, is_stale
 from web.core.oversized import Remains
 from web.core.preferences import local_address
+from web.core.public_site import is_of_public_site
 from web.text.formatting import month_names
 from workflows.thai import tidy
 
@@ -155,7 +156,8 @@ def find_sent_form() -> SentForm | None:
         return None
     if is_unread():
         return _of_remains(g.unread_form)
-    if not (is_stale() or _has_token()) or not _PASSWORDS.isdisjoint(request.form):
+    is_only_shown = is_of_public_site(request)  # there it is never sent again, and no session has a token
+    if not (is_only_shown or is_stale() or _has_token()) or not _PASSWORDS.isdisjoint(request.form):
         return None
     files = {name: [file.filename for file in sent if file.filename] for name, sent in request.files.lists()}
     return SentForm(

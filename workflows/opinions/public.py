@@ -10,7 +10,7 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-from sqlalchemy import ColumnElement, func, select
+from sqlalchemy import ColumnElement, bindparam, func, select
 from sqlalchemy.orm import Session
 
 from workflows.calendar import day_of
@@ -35,6 +35,13 @@ if TYPE_CHECKING:
 
 _MOST_LISTED: Final = 100  # years of a unit, rounds of a plan
 _RELEASED: Final = IS_IN & (Opinion.public_text != "")
+_SEALED_FILES: Final = (
+    select(PlanFile)
+    .join(Edition, Edition.id == PlanFile.edition_id)
+    .where(Edition.document_id == bindparam("document"), Edition.number == bindparam("number"))
+    .where(Edition.state != EditionState.DRAFT, PlanFile.role == bindparam("role"))
+    .order_by(PlanFile.id)
+)
 _LEADS_IN: Final = re.compile(r"://|\w\.\w+/|meeting id|passcode|password|รหัส", re.IGNORECASE)
 """Of what was typed as the place of a meeting: it may hold the way into its online room."""
 _MOST_BYTES: Final = 8_000_000
@@ -207,11 +214,12 @@ def public_round(session: Session, unit: str, cycle: str, number: int, *, now: d
     Raises:
         PlanNotFound: There is none, or it is not public.
     """
-    key = f"{cycle}/{public_unit(session, unit).code}/{number}"
+    whose = public_unit(session, unit)
+    key = f"{cycle}/{whose.code}/{number}"
     found = get_round(session, key) if key.isprintable() else None
     if found is None or not _is_public(found.consultation):
         raise PlanNotFound(f"Expected a public round {key!r}, but there is none.", plan=key)
-    return as_public(session, found, now=now)
+    return PublicRound(found.consultation, found.document, whose, _is_open(found, now))
 
 
 def as_public(session: Session, round_: Round, *, now: dt.datetime) -> PublicRound:
@@ -325,6 +333,5 @@ def _shown_edition(round_: Round) -> int | None:
 
 
 def _sealed_files(session: Session, document: Document, number: int | None, role: FileRole) -> list[PlanFile]:
-    edition = (Edition.document_id == document.id, Edition.number == number, Edition.state != EditionState.DRAFT)
-    wanted = select(PlanFile).join(Edition, Edition.id == PlanFile.edition_id).where(*edition, PlanFile.role == role)
-    return [file for file in session.scalars(wanted.order_by(PlanFile.id)) if not file.withheld]
+    found = session.scalars(_SEALED_FILES, {"document": document.id, "number": number, "role": role})
+    return [file for file in found if not file.withheld]

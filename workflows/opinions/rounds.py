@@ -6,7 +6,7 @@ import re
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
-from sqlalchemy import select
+from sqlalchemy import bindparam, select
 from sqlalchemy.orm import Session
 
 from workflows.content.working_copy import POLICY
@@ -20,6 +20,9 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 _ROUNDS: Final = select(Consultation, Document).join(Document, Document.id == Consultation.document_id)
+_OF_PLAN: Final = _ROUNDS.where(Document.plan_key == bindparam("plan"))
+_NEWEST: Final = _OF_PLAN.order_by(Consultation.round.desc()).limit(1)
+_BY_NUMBER: Final = _OF_PLAN.where(Consultation.round == bindparam("number"))
 _NUMBERED: Final = re.compile(r"(.+)/(\d{1,6})")
 
 
@@ -58,10 +61,8 @@ def get_round(session: Session, key: str) -> Round:
         PlanNotFound: There is none.
     """
     numbered = _NUMBERED.fullmatch(key)
-    wanted = _ROUNDS.where(Document.plan_key == (numbered[1] if numbered else key))
-    if numbered:
-        wanted = wanted.where(Consultation.round == int(numbered[2]))
-    found = session.execute(wanted.order_by(Consultation.round.desc()).limit(1)).first()
+    asked = {"plan": numbered[1], "number": int(numbered[2])} if numbered else {"plan": key}
+    found = session.execute(_BY_NUMBER if numbered else _NEWEST, asked).first()
     if found is None:
         raise PlanNotFound(f"Expected a round of consultation {key!r}, but there is none.", plan=key)
     return Round(*found)

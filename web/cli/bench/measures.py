@@ -35,7 +35,7 @@ MEASURES: Final = {
     "validation": "reading and checking a diagram of 50, 500 and 5,000 elements",
     "feel": "conditions a second: of a diagram, with paths and ranges, with dates, over a list of 76",
     "decision": "decision tables a second: 20 rules over three inputs",
-    "public": "the public site with 1,000 projects: the weight of a first view, and its time on a slow line",
+    "public": "the public site with 1,000 projects: a first view; 50 opinions a second for 10 minutes; a flood",
     "lists": "reading a list of staff from a workbook: 1,000 and 10,000 people",
     "opinions": "5,000 in a round: pages (p95), one answer to 500, process state, 50 at the gate; acts to settle 300",
     "content": "a plan's saves, last year's plan, sealing, comparing, similar names, findings, forms, large plans",

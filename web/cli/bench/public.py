@@ -16,6 +16,7 @@ from urllib.parse import quote, urljoin
 
 from web.cli.bench import content_plans as plans
 from web.cli.bench.content_office import Office
+from web.cli.bench.public_sending import measure_sending
 from web.cli.bench.rows import Row
 from web.cli.bench.run import Run
 from web.cli.bench.served import HOST, NotServed, product
@@ -42,15 +43,16 @@ class View(NamedTuple):
 
 def measure(run: Run) -> Iterator[Row]:
     """Ask a fresh server for each kind of page; the rows are of the heaviest, and of the slowest."""
-    with run.database() as url:
-        with closing(open_engine(url)) as engine:
-            pages = put_before_public(engine, run.size(1_000, 30), run.size(60, 2))
+    with run.database() as url, closing(open_engine(url)) as engine:
+        pages = put_before_public(engine, run.size(1_000, 30), run.size(60, 2))
         with product(url, processes=1) as server:
             first, again = ([first_view(partial(_fetch, server.port), one) for one in pages] for _turn in range(2))
+        sent = list(measure_sending(run, engine, url, next(one for one in pages if "/say" in one)))
     yield run.row("public", 1000 * max(one.seconds for one in again))
     yield run.row("public/first-view", max(one.size for one in first) / 1000, unit="kB")
     on_the_line = (one.seconds + _ROUND_TRIPS + one.before_reading / _BYTES_A_SECOND for one in first)
     yield run.row("public/first-view/readable", 1000 * max(on_the_line))
+    yield from sent
 
 
 def put_before_public(engine: ProcessEngine, projects: int, chapters: int) -> list[str]:
@@ -72,7 +74,8 @@ def put_before_public(engine: ProcessEngine, projects: int, chapters: int) -> li
     draft = f"{home}/{new.partition('/')[0]}/1/draft"
     topics = (f"{draft}?topic={key}" for key in (plans.uid(Kind.ISSUE, 0), plans.uid(Kind.SECTION, 0), "projects"))
     chosen = (f"{draft}?about={plans.uid(Kind.PROJECT, 0)}", f"{draft}?q={quote('ฝาย')}")
-    return [home, "/p", draft, *topics, *chosen, f"{home}/{old.partition('/')[0]}/projects"]
+    say = chosen[0].replace("/draft", "/say")
+    return [home, "/p", draft, *topics, *chosen, say, f"{home}/{old.partition('/')[0]}/projects"]
 
 
 def first_view(fetch: Callable[[str], bytes], page: str) -> View:

@@ -77,6 +77,12 @@ _BARS: Final = {
     ("http", ""): Bar(0.5, 0.8, higher_is_better=True),
     ("public/first-view", ""): Bar(60, 50, of_ratio=False),
     ("public/first-view/readable", ""): Bar(2_500, 1_500, of_ratio=False),
+    ("public/send", ""): Bar(150, 50, of_ratio=False),
+    ("public/send/inbox", ""): Bar(1.2, 1.1),
+    **{
+        (f"public/{name}", ""): Bar(0, 0, of_ratio=False)
+        for name in ("send/lost", "hostile", "hostile/public", "hostile/not-held", "hostile/real-kept-out")
+    },
     ("storage", ""): Bar(8_000, 5_000, of_ratio=False),
     ("memory", ""): Bar(160, 110, of_ratio=False),
     ("memory/growth", ""): Bar(10, 3, of_ratio=False),

@@ -31,7 +31,7 @@ HOST: Final = "127.0.0.1"
 _PATIENCE: Final = 60.0
 _GOODBYE: Final = 35.0
 _BACKLOG: Final = 64
-_SECRET: Final = "k" * 48  # of a database that is thrown away
+SECRET: Final = "k" * 48  # of a database that is thrown away
 _BOUNDARY: Final = "saanphaen-bench"
 _AS_FORM: Final = {"Content-Type": "application/x-www-form-urlencoded"}
 _AS_SCRIPT: Final = {"Content-Type": f"multipart/form-data; boundary={_BOUNDARY}", "Accept": "application/json"}
@@ -67,14 +67,15 @@ def _cpu_of(pid: int) -> int:
 
 
 @contextmanager
-def product(url: str, *, processes: int, threads: int = 8) -> Iterator[Server]:
+def product(url: str, *, processes: int, threads: int = 8, proxies: int = 0) -> Iterator[Server]:
     """Run `saanphaen serve` on a database."""
     with tempfile.TemporaryDirectory(prefix="saanphaen-bench-") as folder:
         settings = {
             "SAANPHAEN_DATABASE_URL": url,
             "SAANPHAEN_DATA_DIR": folder,
-            "SAANPHAEN_SECRET_KEY": _SECRET,
+            "SAANPHAEN_SECRET_KEY": SECRET,
             "SAANPHAEN_LOG_LEVEL": "WARNING",
+            "SAANPHAEN_TRUSTED_PROXIES": str(proxies),
         }
         command = ("web.cli", "serve", "--workers", str(processes), "--threads", str(threads), "--with-parent")
         with serving(command, settings, "/healthz", processes=processes) as server:
@@ -151,6 +152,7 @@ class Browser:
     port: int
     cookies: dict[str, str] = field(default_factory=dict)
     token: str = ""  # of forms
+    headers: Mapping[str, str] = field(default_factory=dict)  # of every request
     _connection: http.client.HTTPConnection | None = None
 
     def get(self, path: str) -> Answer:
@@ -226,7 +228,7 @@ class Browser:
 
     def _once(self, method: str, path: str, body: bytes | None, more: Mapping[str, str]) -> Answer:
         headers = {"Cookie": "; ".join(f"{name}={value}" for name, value in self.cookies.items())}
-        status, content, location, cookies = self._send(method, path, body, {**headers, **more})
+        status, content, location, cookies = self._send(method, path, body, {**self.headers, **headers, **more})
         for given in cookies:
             for name, morsel in SimpleCookie(given).items():
                 self.cookies[name] = morsel.value
@@ -258,7 +260,7 @@ def in_this_process(url: str) -> Iterator[Client]:
     engine = open_engine(url)
     try:
         with tempfile.TemporaryDirectory(prefix="saanphaen-bench-") as folder:
-            settings = Settings(database_url=url, data_dir=Path(folder), secret_key=_SECRET, log_level="WARNING")
+            settings = Settings(database_url=url, data_dir=Path(folder), secret_key=SECRET, log_level="WARNING")
             configure_logging(settings)
             app = create_app(settings, engine=engine, people=OrganizationDirectory())
             yield app.test_client(use_cookies=False)
