@@ -47,6 +47,8 @@ def test_a_sender_gets_in_goes_back_and_finds_the_receipt_again(product, address
     send(phone, "ขอ")
     expect(phone.get_by_role("alert")).to_contain_text("สั้นเกินไป")
     look()
+    with phone.expect_request_finished():  # as browsers do that keep the page for "back"
+        phone.evaluate("dispatchEvent(new PageTransitionEvent('pageshow', {persisted: true}))")
     phone.context.set_offline(True)
     send(phone, "ขอถนนด้วย")
     expect(phone.get_by_role("status")).to_contain_text("ไม่มีสัญญาณ")

@@ -57,6 +57,17 @@ def test_an_opinion_is_kept_as_written_with_its_paragraph_sector_and_tambon(hear
     assert shown(hearing, receipt, "//blockquote") == WISH.replace("\n", " ")
 
 
+def test_the_plan_of_a_cluster_knows_the_tambons_of_all_its_provinces(hearing):
+    fields, page = ticket(hearing) | {"text": WISH}, SAY.replace("TH-52", "NU1")
+    with at_work(hearing) as (_uow, round_):
+        round_.document.plan_key, round_.document.unit, round_.document.level = "FY2571-NEW/NU1", "NU1", "cluster"
+    proposed = shown(hearing, page, "//option[contains(@value, 'ช่างเคิ่ง')]/@value")
+
+    post(hearing, page, fields | {"area": proposed})
+
+    assert rows(hearing, Opinion.area, Opinion.state) == [("500301", "in")]
+
+
 def test_one_form_sent_many_times_at_once_is_one_opinion_and_its_work_counts_once(strict):
     same, shared = ticket(strict), ticket(strict)
 

@@ -6,7 +6,7 @@ import datetime as dt
 from http import HTTPStatus
 from typing import TYPE_CHECKING, Final
 
-from flask import abort, redirect, render_template, request, url_for
+from flask import abort, jsonify, redirect, render_template, request, url_for
 from sqlalchemy.exc import IntegrityError
 from sqlalchemy.orm import Session
 from werkzeug import Response
@@ -46,6 +46,8 @@ def say(unit: str, cycle: str, number: int) -> Response:
     """Ask for an opinion on the draft, on one of its objects or on a paragraph."""
     with reading() as read:
         heard = seen.public_round(read.session, unit, cycle, number, now=read.now)
+        if request.accept_mimetypes.best == "application/json":  # the script of a page that has used its ticket
+            return jsonify(_ticket(heard, read.now)[0].new(read.now, is_open=heard.is_open))
         entry = _asked_entry(read.session, heard)[1]
         if request.args.get("about") and entry is None:
             abort(404)

@@ -7,18 +7,17 @@ const form = document.querySelector("[data-challenge]");
 const status = form.querySelector("[role=status]");
 const { text, form_token: token, work_token: work } = form.elements;
 
-async function solve(from) {
-  const ticket = from.elements.form_token.value;
-  const { derivedKey } = await solveChallenge({ challenge: JSON.parse(from.dataset.challenge), deriveKey });
+async function solve([ticket, challenge]) {
+  const { derivedKey } = await solveChallenge({ challenge, deriveKey });
   return { ticket, derivedKey };
 }
 
 async function solveAnother() {
-  const page = new DOMParser().parseFromString(await (await fetch(form.action)).text(), "text/html");
-  return solve(page.querySelector("[data-challenge]"));
+  const answer = await fetch(form.action, { headers: { Accept: "application/json" } });
+  return solve(await answer.json());
 }
 
-let solved = solve(form).catch(() => null);
+let solved = solve([token.value, JSON.parse(form.dataset.challenge)]).catch(() => null);
 
 // A page that "back" brings out of the browser's memory has used its ticket.
 addEventListener("pageshow", ({ persisted }) => {
