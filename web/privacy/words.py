@@ -77,6 +77,7 @@ TABLE_WORDS: Final[dict[str, LazyString]] = {
     "plan_opinion_group": _l("Answers to topics of opinions"),
     "opinion_effect": _l("What accepted opinions have changed"),
     "opinion_act": _l("Work in a register of opinions"),
+    "opinion_reason_template": _l("Beginnings of reasons that a unit keeps"),
     "opinion_counter": _l("Counters against floods of opinions"),
     "opinion_contact": _l("E-mail addresses of senders of opinions"),
     "plan_consultation": _l("Minutes of consultations"),

@@ -196,7 +196,7 @@ def test_nginx_serves_by_its_file_and_says_in_thai_that_no_page_answers(tmp_path
         for written, here in (
             ("/etc/ssl/certs/saanphaen.pem", f"{tmp_path}/certificate.pem"),
             ("/etc/ssl/private/saanphaen.key", f"{tmp_path}/key.pem"),
-            (f"listen {port} ssl;", f"listen 127.0.0.1:{port} ssl;"),
+            (f"listen {port} ssl;", f"listen 127.0.0.1:{port} ssl; access_log {tmp_path}/log;"),
             ("listen 80;", f"listen 127.0.0.1:{plain};"),
         ):
             assert written in text
@@ -208,11 +208,14 @@ def test_nginx_serves_by_its_file_and_says_in_thai_that_no_page_answers(tmp_path
             secure.request("GET", "/tasks")
             answer = secure.getresponse()
             said = answer.read().decode()
+            secure.request("GET", "/p/receipt/4K7M-92PX-A3TD")
+            assert secure.getresponse().read().decode() == said
             secure.close()
             leads_to = {_leads_to(at) for at in (plain, port)}  # https:// was left out
 
     assert (answer.status, answer.headers["Content-Type"]) == (502, "text/html; charset=utf-8")
     assert '<h1 style="font-size:1.6rem">ระบบหยุดให้บริการชั่วคราว</h1>' in said
+    assert [one in (tmp_path / "log").read_text() for one in ("/tasks", "92PX")] == [True, False]
     assert leads_to == {(301, f"https://plans.example.go.th:{port}/tasks?all=1")}
 
 
