@@ -35,6 +35,7 @@ NOUNS: Final = {
     "feel": "web.cli.feel",
     "init": "web.cli.init.command",
     "layout": "web.cli.layout",
+    "opinions": "web.cli.opinions",
     "people": "web.cli.people",
     "privacy": "web.cli.privacy",
     "read": "web.cli.read",

@@ -167,6 +167,7 @@ DOMAIN_STATUS = {
     "plan_closed": 409,
     "answers_final": 409,
     "group_changed": 409,
+    "opinion_changed": 409,
     "nothing_to_pin": 409,
     "offer_changed": 409,
     "comment_settled": 409,

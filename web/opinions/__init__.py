@@ -5,6 +5,9 @@ from __future__ import annotations
 from web.opinions import (  # noqa: F401  # each adds its pages
     announce,
     answers,
+    exports,
+    imports,
+    keying,
     reasons,
     register,
     topic_acts,

@@ -49,12 +49,26 @@ _READ: Final = _lines({plan: _UNIT.get(plan, NOBODY) | (SEES[plan] & (NATION | R
 _READ_HELD: Final = _lines({plan: _UNIT.get(plan, NOBODY) | AUDITORS for plan in PLANS})
 _WORK: Final = _lines(_DRAFTERS, ends=Answer.CONFLICT)
 _WORK_CHECKED: Final = _lines(_DRAFTERS, Answer.CHECKED, ends=Answer.CONFLICT)
+_WORK_UNKNOWN: Final = _lines(_DRAFTERS, Answer.UNKNOWN, ends=Answer.CONFLICT)
 _WORK_EVER: Final = _lines(_DRAFTERS)
 
 ROUTES: Final = under(
     "plans",
     Route("GET", "opinions.announce", _l("Tell the public"), _READ),
     Route("POST", "opinions.save_forum", _l("Notes on a forum for the public"), _WORK),
+    Route("GET", "opinions.bring", _l("Bring a list"), _WORK),
+    Route("POST", "opinions.list_submit", _l("Show the list line by line"), _WORK_CHECKED),
+    Route("GET", "opinions.list_show", _l("Show the list line by line"), _WORK_UNKNOWN),
+    Route("POST", "opinions.list_take", _l("Take them into the register"), _WORK_UNKNOWN),
+    Route("GET", "opinions.template", _l("Blank list to fill in (Excel)"), _WORK_EVER),
+    Route("GET", "opinions.export", _l("The register of opinions as a file"), _READ),
+    Route("GET", "opinions.key", _l("Key in"), _WORK),
+    Route("POST", "opinions.key_in", _l("Key in"), _WORK_CHECKED),
+    Route("GET", "opinions.keyed", _l("Keyed and imported opinions"), _WORK_EVER),
+    Route("GET", "opinions.keyed_one", _l("Correct what was written down"), _WORK_UNKNOWN),
+    Route("POST", "opinions.correct_keyed", _l("Correct what was written down"), _WORK_UNKNOWN),
+    Route("POST", "opinions.give_slips", _l("Print the receipt"), _WORK_EVER),
+    Route("GET", "opinions.slips", _l("Receipts on paper"), _WORK_EVER),
     Route("GET", "opinions.index", _l("Rounds of consultation"), page_lines(SIGNED_IN)),
     Route("GET", "opinions.register", _l("Register of opinions"), _READ),
     Route("POST", "opinions.put", _l("Sort those ticked"), _WORK_CHECKED),

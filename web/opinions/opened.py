@@ -16,6 +16,7 @@ from web.opinions import words
 from web.plans.page import may_draft, visible
 from web.plans.workspace import place_of
 from workflows.opinions.errors import AnswersFinal
+from workflows.opinions.keying import ensure_open
 from workflows.opinions.listing import progress
 from workflows.opinions.rounds import Round, get_round, round_of
 from workflows.plans.cycles import plan_key
@@ -106,4 +107,11 @@ def open_to_work(read: Reading, cycle: str, unit: str, number: int, *, or_ended:
         raise NotAuthorized
     if opened.round.is_final and not or_ended:
         raise AnswersFinal
+    return opened
+
+
+def open_to_bring(read: Reading, cycle: str, unit: str, number: int) -> Opened:
+    """Return a round that takes opinions to one of its drafters; raises as `open_to_work` and `ensure_open` do."""
+    opened = open_to_work(read, cycle, unit, number)
+    ensure_open(opened.round)
     return opened

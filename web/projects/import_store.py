@@ -32,8 +32,8 @@ from workflows.organization.roles import split_group
 from workflows.plans.models import Document
 
 LONGEST_NAME: Final = 200
-_TEXT: Final = '{"text":'
-"""How a kept document begins, and no list."""
+_TEXT, _LIST = '{"text":', '{"lines"'
+"""How a kept document begins, and in as many signs a list; lists of opinions are kept in the same table."""
 _LATEST: Final = 10
 _MOST_REMEMBERED: Final = 1_000
 _FIGURE, _DAY = "decimal", "day"
@@ -83,7 +83,7 @@ def sent_list(
     sent = read.session.get(SentList, sent_id)
     if sent is None or sent.document_id != document.id or (share and sent.person_id != current_user.actor.id):
         abort(404)
-    if sent.content.startswith(_TEXT) != is_text:
+    if not sent.content.startswith(_TEXT if is_text else _LIST):
         abort(404)
     return document, share, sent
 
@@ -150,7 +150,7 @@ def latest_of(
     """Return the lists, or the documents, that came last for a plan, from anybody or from one person."""
     wanted = select(SentList).filter_by(document_id=document_id).options(defer(SentList.content))
     begins = func.substr(SentList.content, 1, len(_TEXT))
-    wanted = wanted.where(begins == _TEXT if is_text else begins != _TEXT)
+    wanted = wanted.where(begins == (_TEXT if is_text else _LIST))
     wanted = wanted.filter_by(person_id=by) if by else wanted
     return session.scalars(wanted.order_by(SentList.id.desc()).limit(_LATEST)).all()
 

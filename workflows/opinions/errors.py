@@ -63,3 +63,15 @@ class NothingChosen(DomainError):
     """Expected opinions and the topic that they go into, but one of the two was not chosen; choose both."""
 
     code = "opinions_not_chosen"
+
+
+class KeyingRefused(DomainError):
+    """Expected a way, a sector and a day of the last two years, but the fact `field` is none; correct it."""
+
+    code = "keying_refused"
+
+
+class OpinionChanged(DomainError):
+    """Expected the opinion as it was shown, but somebody has changed it; look at it again."""
+
+    code = "opinion_changed"

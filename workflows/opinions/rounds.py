@@ -68,6 +68,11 @@ def get_round(session: Session, key: str) -> Round:
     return Round(*found)
 
 
+def all_rounds(session: Session) -> list[Round]:
+    """Return the rounds of all plans, about a hundred a year; the newest first."""
+    return [Round(*found) for found in session.execute(_ROUNDS.order_by(Consultation.id.desc()))]
+
+
 def round_of(session: Session, consultation_id: int) -> Round:
     """Return the round that a row refers to."""
     return Round(*session.execute(_ROUNDS.where(Consultation.id == consultation_id)).one())

@@ -21,10 +21,15 @@ from web.cli.bench.opinions_round import Hearings
 from web.cli.bench.rows import Row
 from web.cli.bench.run import Run
 from web.cli.bench.timing import Act, Times
+from web.core.spreadsheet_writer import Sheet, as_workbook
+from workflows.calendar import day_of
 from workflows.content.values import Kind
+from workflows.lists.opinions import read_opinions
 from workflows.opinions.errors import OpinionsUnanswered, RoundNotOpen
 from workflows.opinions.gate import tally
+from workflows.opinions.importing import Fate, lines_of, take
 from workflows.opinions.register import NewOpinion, enter
+from workflows.plans.states import Way
 
 _FILTERS: Final = (
     {"way": "paper"},
@@ -49,6 +54,7 @@ def measure(run: Run) -> Iterator[Row]:
         hearings.do(day, "answer")  # refused, had the day left one out
         yield run.row("opinions/day", drafter.acts, unit="acts")
         yield run.row("opinions/day/answers", drafter.answers, unit="answers")
+        yield from _import(run, hearings, large, made_up(run.size(2_000, 20), projects, now))
         past, miscounted = _crowd_the_gate(hearings, large, made_up(at_once, projects, now))
         yield run.row("opinions/gate", past, unit="opinions")
         yield run.row("opinions/gate/miscounted", miscounted, unit="opinions")
@@ -73,6 +79,22 @@ def _pages(run: Run, drafter: Drafter, plan: str, task: str) -> Iterator[Row]:
     yield from (run.row(f"opinions/list/{name}", value) for name, value in slowest.items())
     drafter.open(campaign)
     yield run.row("opinions/answer", _p95(run, [partial(drafter.answer, stay="1")]))
+
+
+def _import(run: Run, hearings: Hearings, key: str, opinions: Sequence[NewOpinion]) -> Iterator[Row]:
+    """Take a workbook of 2,000 rows with a column of names, from its bytes to the commit; then the same again."""
+    rows = [(day_of(one.given_at), "นายสมมติ นามสมมติ", one.sector, one.on_what, one.text) for one in opinions]
+    file = as_workbook([Sheet("ความเห็น", ("วันที่", "ชื่อ - สกุล", "ภาคส่วน", "เรื่อง", "ความคิดเห็น"), rows)])
+
+    def bring(fate: Fate) -> None:
+        lines = lines_of(read_opinions(file), Way.PAPER)
+        with hearings.at_work(key) as (uow, round_):
+            fates = [one.fate for one in take(uow, round_, lines)]
+        assert fates == [fate] * len(rows)
+
+    for name, fate in (("opinions/import", Fate.NEW), ("opinions/import/again", Fate.KNOWN)):
+        (times := Times()).take(partial(bring, fate))
+        yield run.row(name, times.p95)
 
 
 def _p95(run: Run, acts: Sequence[Act]) -> float:

@@ -1,0 +1,174 @@
+"""`saanphaen opinions`: lists into the register of a round, and the register out."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import asdict
+from pathlib import Path
+from typing import TYPE_CHECKING, Final
+
+import click
+
+from web.cli.language import language_option, speaking
+from web.cli.output import say, say_json, stages, table
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from sqlalchemy.orm import Session
+
+    from web.opinions.import_review import Review
+    from workflows.opinions.exporting import Exported
+    from workflows.opinions.rounds import Round
+
+_FORMS: Final = ("csv", "xlsx", "json")
+_WAYS: Final = ("paper", "meeting", "line", "agency", "invited", "public")
+_NAMED: Final = 20
+_round = click.option("--round", "key", required=True, metavar="KEY", help="CYCLE/UNIT/NUMBER, or a plan's newest.")
+_json = click.option("--json", "as_json", is_flag=True, help="For machines.")
+
+
+@click.group("opinions")
+def command() -> None:
+    """The opinions of rounds of consultation. A round's key is FY2571-NEW/TH-50/1; without the number, the newest."""
+
+
+@command.command()
+@_json
+@language_option
+def rounds(*, as_json: bool, language: str | None) -> None:
+    """List the rounds with their keys, the newest first."""
+    from flask_babel import gettext as _
+
+    from web.cli.context import opened
+    from workflows.opinions.listing import progress
+    from workflows.opinions.rounds import all_rounds
+
+    with opened() as engine, engine.reading() as read:
+        found = all_rounds(read.session)
+        done = progress(read.session, [one.id for one in found], [])
+        rows = [(one.key, one.document.title, one.takes_opinions, *done[one.id][::-1]) for one in found]
+    if as_json:
+        say_json([dict(zip(("key", "plan", "open", "opinions", "answered"), row, strict=True)) for row in rows])
+        return
+    with speaking(language):
+        heads = ["KEY", _("Plan"), _("Takes opinions"), _("Opinions"), _("Opinions answered")]
+        table("", heads, [(*row[:2], _("yes") if row[2] else _("no"), *row[3:]) for row in rows], right=heads[3:])
+
+
+@command.command("import")
+@click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
+@_round
+@click.option("--way", type=click.Choice(_WAYS), default="paper", show_default=True, help="Of rows that name none.")
+@click.option("--dry-run", is_flag=True, help="Only tell what would be done.")
+@_json
+@language_option
+def import_(*, file: Path, key: str, way: str, dry_run: bool, as_json: bool, language: str | None) -> None:
+    """Take a list of up to 20,000 rows into a round, in one transaction.
+
+    The same file again adds only its new rows. Columns of names and numbers of persons are not kept.
+    The exit status is 1 when some rows were not taken; the rest is.
+    """
+    from flask_babel import gettext as _
+
+    from web.cli.context import opened
+    from web.cli.read import finding_as_json
+    from web.opinions.import_review import Review
+    from web.text.lists import refusal_words
+    from workflows.lists.errors import FileUnreadable
+    from workflows.lists.opinions import read_opinions
+    from workflows.lists.sheets import LARGEST
+    from workflows.opinions.importing import lines_of, preview, take
+    from workflows.plans.states import Way
+
+    with speaking(language):
+        with opened() as engine, stages() as tell, file.open("rb") as given:
+            tell(_("Reading …"), 0, 0)
+            try:
+                listed = read_opinions(given.read(LARGEST + 1))
+            except FileUnreadable as error:
+                raise click.ClickException(" ".join(refusal_words(error, file.name))) from error
+            lines = lines_of(listed, Way(way))
+            tell(_("Reading …"), 1, 1)
+            with engine.reading() if dry_run else engine.unit_of_work() as unit:
+                key = (round_ := _found(unit.session, key)).key
+                if dry_run:
+                    proposed = preview(unit.session, round_, lines)
+                else:
+                    proposed = take(unit, round_, lines, lambda done, total: tell(_("Saving …"), done, total))
+        review = Review(proposed, listed.findings)
+        if as_json:
+            told = [{"at": asdict(one.line.at), "state": one.fate, "about": one.about} for one in proposed]
+            findings = [*map(finding_as_json, listed.findings)]
+            say_json({"round": key, "done": not dry_run, "counts": review.counts, "lines": told, "findings": findings})
+        else:
+            _tell(review)
+            say(f"{key}: " + (_("Nothing has been changed.") if dry_run else _("The list is taken into the register.")))
+    click.get_current_context().exit(1 if review.counts["left"] else 0)
+
+
+@command.command()
+@click.argument("file", required=False, type=click.Path(dir_okay=False, allow_dash=True, path_type=Path))
+@_round
+@click.option("--format", "form", type=click.Choice(_FORMS), help="Default: as FILE ends; without FILE, csv.")
+@_json
+@click.option("--language", type=click.Choice(["th", "en"]), default="th", show_default=True, help="Of the table.")
+def export(*, file: Path | None, key: str, form: str | None, as_json: bool, language: str) -> None:
+    """Write all opinions of a round with their answers, to FILE or to standard output.
+
+    Names and numbers of persons are veiled; what is held, withheld or withdrawn comes without its words.
+    """
+    from flask_babel import gettext as _
+
+    from web.cli.context import opened
+    from workflows.opinions.exporting import exported
+
+    form = "json" if as_json else form or (file.suffix[1:].lower() if file else "") or "csv"
+    if form not in _FORMS:
+        raise click.UsageError(f"Expected a FILE that ends in .csv, .xlsx or .json, but got .{form}; or say --format.")
+    with speaking(language), opened() as engine, engine.reading() as read, stages() as tell:
+        round_ = _found(read.session, key)
+        tell(_("Reading …"), 0, 0)
+        content = _written(round_.key, list(exported(read.session, round_)), form)
+        tell(_("Reading …"), 1, 1)
+    with click.open_file(str(file or "-"), "wb") as out:
+        out.write(content)
+
+
+def _written(key: str, opinions: Sequence[Exported], form: str) -> bytes:
+    from web.core.spreadsheet_writer import as_file
+    from web.opinions.exports import as_sheet
+
+    if form != "json":
+        return as_file(as_sheet(key, opinions), form).get_data()
+    rows = [{name: str(said) or None for name, said in asdict(one).items()} for one in opinions]
+    return json.dumps({"round": key, "rows": rows}, ensure_ascii=False, indent=2).encode() + b"\n"
+
+
+def _found(session: Session, key: str) -> Round:
+    from contextlib import suppress
+
+    from workflows.opinions.rounds import all_rounds, get_round
+    from workflows.plans.errors import PlanNotFound
+
+    with suppress(PlanNotFound):
+        if key.isprintable():
+            return get_round(session, key.strip().rstrip("/"))
+    near = sorted(all_rounds(session), key=lambda one: one.document.unit not in key.upper())[:_NAMED]
+    there = (
+        f"`saanphaen opinions rounds` lists them: {', '.join(one.key for one in near)}" if near else "None has begun"
+    )
+    raise click.ClickException(f"Expected the key of a round of consultation, but got {key!r}. {there}.")
+
+
+def _tell(review: Review) -> None:
+    from web.opinions.import_review import COUNTS
+    from web.text.lists import place_words
+
+    for words in review.notices():
+        say(words)
+    for one in review.lines:
+        if remarks := review.remarks(one):
+            say(f"{place_words(one.line.at)}: {' '.join(remarks)}")
+    for kind, count in review.counts.items():
+        say(f"{COUNTS[kind]}: {count}")

@@ -1,0 +1,52 @@
+"""The register of a round as it may leave the office: nothing of persons, and no words that are not let in."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Iterator
+from dataclasses import dataclass
+from functools import cache
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.calendar import day_of
+from workflows.opinions.importing import mark_of
+from workflows.opinions.rounds import Round
+from workflows.plans.models import Opinion, OpinionGroup
+from workflows.plans.speakers import veil_of
+from workflows.plans.states import OpinionState
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Exported:
+    """One opinion with its answer."""
+
+    id: str
+    received: dt.date
+    sector: str
+    about: str = ""
+    text: str = ""
+    way: str
+    state: str
+    topic: str = ""
+    disposition: str
+    reason: str = ""
+    passed_to: str = ""
+    reply: str = ""
+
+
+def exported(session: Session, round_: Round) -> Iterator[Exported]:
+    """Yield all opinions in the order in which they entered; a released text comes as it was released."""
+    names = veil_of(session, round_.document.id)
+    shown = cache(names.over)
+    wanted = select(Opinion, OpinionGroup).outerjoin(OpinionGroup, OpinionGroup.id == Opinion.group_id)
+    wanted = wanted.where(Opinion.consultation_id == round_.id).order_by(Opinion.id)
+    for one, group in session.execute(wanted.execution_options(yield_per=1_000)):
+        said = {"about": one.on_what, "text": one.public_text or one.text, "reason": one.reason}
+        said |= {"topic": group.topic, "passed_to": group.passed_to, "reply": group.reply} if group else {}
+        yield Exported(
+            id=mark_of(round_, one.id), received=day_of(one.given_at), sector=one.sector, way=one.way, state=one.state,
+            disposition=one.disposition or "",
+            **{name: shown(text) for name, text in said.items() if one.state == OpinionState.IN},
+        )  # fmt: skip

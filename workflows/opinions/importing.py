@@ -1,0 +1,146 @@
+"""Takes a list of opinions into a round: what is new enters, what the round has is found again, the rest is named."""
+
+from __future__ import annotations
+
+import datetime as dt
+import hashlib
+import secrets
+from collections import Counter, defaultdict
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+from enum import StrEnum
+from functools import cache
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.lists.findings import Place
+from workflows.lists.opinions import OpinionList
+from workflows.opinions.keying import LISTED, Heard, as_new, begin_bringing, ensure_open
+from workflows.opinions.register import LONGEST, compared, digest_of, enter
+from workflows.opinions.rounds import Round, note
+from workflows.opinions.subjects import Subjects
+from workflows.plans.models import Opinion
+from workflows.plans.states import Way
+from workflows.thai import tidy
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+LONGEST_SUBJECT: Final = 1_000
+_AT_ONCE: Final = 500
+
+
+class Fate(StrEnum):
+    """What becomes of a line."""
+
+    NEW = "new"
+    KNOWN = "known"
+    NO_TEXT = "no_text"
+    TOO_LONG = "too_long"
+
+
+NOT_TAKEN: Final = frozenset({Fate.NO_TEXT, Fate.TOO_LONG})
+
+
+@dataclass(frozen=True, slots=True)
+class Line:
+    """A row of a list as it may be kept: nobody's name is in it."""
+
+    at: Place
+    heard: Heard
+    known_by: str  # hashes of its text and of each cell beside that, blanks between; "-" for an empty cell
+    mark: str
+
+
+@dataclass(frozen=True, slots=True)
+class Proposed:
+    """A line with what becomes of it, and the object that it is about."""
+
+    line: Line
+    fate: Fate
+    about: str | None
+
+
+def lines_of(read: OpinionList, way: Way) -> list[Line]:
+    """Return the lines of a file; `way` is that of those which name none."""
+    lines, subject = [], cache(compared)
+    for one in read.lines:
+        day: dt.date | None = one.received.first if one.received else None
+        heard = Heard(
+            text=one.nameless, way=one.way or way.value, day=day, sector=one.sector or "", on_what=tidy(one.about)
+        )
+        words, cells = digest_of(one.text), (day, one.sector, subject(one.about), one.way)
+        beside = (hashlib.sha256(f"{words}{cell}".encode()).hexdigest()[:8] if cell else "-" for cell in cells)
+        lines.append(Line(one.at, heard, " ".join([words, *beside]), one.mark))
+    return lines
+
+
+def mark_of(round_: Round, opinion_id: int) -> str:
+    """Return by what an exported opinion is known when its file comes back."""
+    return f"{round_.key}#{opinion_id}"
+
+
+def preview(session: Session, round_: Round, lines: Sequence[Line]) -> list[Proposed]:
+    """Tell what would become of each line.
+
+    Raises:
+        RoundNotOpen: The answers are closed.
+    """
+    ensure_open(round_)
+    known, about = _known(session, round_, lines), cache(Subjects(session, round_).find)
+    return [
+        Proposed(line, Fate.KNOWN if index in known else _fate(line.heard), about(line.heard.on_what))
+        for index, line in enumerate(lines)
+    ]
+
+
+def take(
+    uow: UnitOfWork, round_: Round, lines: Sequence[Line], tell: Callable[[int, int], None] = lambda _done, _all: None
+) -> list[Proposed]:
+    """Let the new lines enter, and tell how far that has come; raises as `begin_bringing` does."""
+    begin_bringing(uow, round_)
+    proposed = preview(uow.session, round_, lines)
+    new = [one for one in proposed if one.fate is Fate.NEW]
+    for start in range(0, len(new), _AT_ONCE):
+        part = [
+            as_new(
+                uow, one.line.heard, channel=LISTED, about=one.about, once=f"{one.line.known_by}:{secrets.token_hex(8)}"
+            )
+            for one in new[start : start + _AT_ONCE]
+        ]
+        tell(start + len(enter(uow.session, round_, part)), len(new))
+    if new:
+        note(uow, round_, "imported", count=len(new))
+    return proposed
+
+
+def _fate(heard: Heard) -> Fate:
+    if len(heard.text) > LONGEST or len(heard.on_what) > LONGEST_SUBJECT:
+        return Fate.TOO_LONG
+    return Fate.NEW if heard.text.strip() else Fate.NO_TEXT
+
+
+def _known(session: Session, round_: Round, lines: Sequence[Line]) -> set[int]:
+    """Pair lines with opinions, one with one: by their mark, by all cells, then by the cells that both have."""
+    rows = session.execute(select(Opinion.id, Opinion.channel, Opinion.once).filter_by(consultation_id=round_.id))
+    kept = {mark_of(round_, one.id): (one.once or "") if one.channel == LISTED else "" for one in rows}
+    known = {index for index, line in enumerate(lines) if kept.pop(line.mark, None) is not None}
+    free: defaultdict[str, Counter[str]] = defaultdict(Counter)
+    for once in kept.values():
+        words, _blank, cells = once.partition(":")[0].partition(" ")
+        free[words][cells] += 1
+    for is_exact in (True, False):
+        for index in sorted(set(range(len(lines))) - known):
+            words, _blank, cells = lines[index].known_by.partition(" ")
+            alike = free[words]
+            found = cells if is_exact else next((one for one in alike if alike[one] and _agree(one, cells)), "")
+            if alike[found]:
+                alike[found] -= 1
+                known.add(index)
+    return known
+
+
+def _agree(cells: str, others: str) -> bool:
+    return all(one == other or "-" in (one, other) for one, other in zip(cells.split(), others.split(), strict=True))
