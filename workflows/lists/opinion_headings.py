@@ -29,7 +29,7 @@ _WORDS: Final = (  # the first that fits tells; headings come without spaces and
     (OTHER, "^(?:หมายเหตุ|ระดับ|คะแนน|ผลการ|คำชี้แจง|คำตอบ|เหตุผล|การดำเนิน|วัน.*(?:เกิด|ชี้แจง)|ชื่อเรื่องที่ตอบ|topicofthe)"),
     (OTHER, f"^{_OPINION}(?:ของ)?(?:เจ้าหน้าที่|ฝ่ายเลขา)|^ประเภท(?:ของ)?{_OPINION}|^เห็นด้วย.*ไม่"),
     (CONTACT, "^(?:ที่อยู่|บ้านเลขที่|อีเมล|e?mail|address|ชื่อผู้ใช้|username)"),
-    (CONTACT, "^(?:lineid|idline|ไอดีไลน์|ชื่อไลน์|(?:ช่องทาง|ข้อมูล)(?:การ)?ติดต่อ)"),
+    (CONTACT, "^(?:line$|ไลน์$|lineid|idline|ไอดีไลน์|ชื่อไลน์|(?:ช่องทาง|ข้อมูล)(?:การ)?ติดต่อ)"),
     (NAME, "^(?:คำนำหน้า)?ชื่อ(?:$|.*สกุล|ผู้|ตัว$|จริง|เล่น|ของท่าน|ไม่|ถ้า)|^(?:นาม)?สกุล$|^รายชื่อ"),
     (NAME, "^(?:full|first|last|sur|your)?name$"),
     (NAME, f"^ผู้(?:เสนอ|ให้|แสดง|ตอบ|ส่ง|พูด|แจ้ง|กรอก|บันทึก)(?:{_OPINION}|ข้อมูล|แบบ.*)?$|^(?:speaker|respondent)$"),
@@ -67,11 +67,13 @@ def _is_enough(fields: Collection[str]) -> bool:
 
 
 def _is_line(row: Row) -> bool:
-    """An opinion may begin like a heading."""
+    """An opinion may begin like a heading, and a heading may be called ไลน์."""
     texts = [text for value in row.values if (text := shown(value).strip())]
     is_dated = any(isinstance(value, dt.date) for value in row.values) or any(map(read_date, texts))
     is_known = any(SECTORS.named(text) or WAYS.named(text) or is_full_name(text) for text in texts)
-    return len(texts) == 1 or is_dated or is_known or texts[0].rstrip(".").isdecimal()
+    if len(texts) == 1 or is_dated or texts[0].rstrip(".").isdecimal():
+        return True
+    return is_known and len({_field_of(plain_heading(text)) for text in texts} - {None, TEXT, ABOUT, OTHER}) <= 1
 
 
 def _one_column(sheet: Sheet) -> list[Table]:
