@@ -47,7 +47,8 @@ def key(cycle: str, unit: str, number: int) -> str:
         latest = read.session.scalars(own.order_by(Opinion.id.desc()).limit(_LATEST)).all()
         heard = Heard(text="", way=Way.PAPER, day=day_of(read.now))
         if latest and "further" in request.args:
-            heard = replace(Heard.of(latest[0]), text="", on_what="")
+            last = Heard.of(latest[0])
+            heard = replace(last, text="", on_what="", office=last.office if last.way == Way.AGENCY else "")
         return _form(read, opened, heard, one=None, seen=secrets.token_hex(12), latest=latest)
 
 

@@ -77,7 +77,7 @@ class OpinionReader:
         month_first = writes_month_first(self._of(row, RECEIVED) for row in table.rows)
         self._day = cache(lambda text: _received(text, month_first=month_first))
         self._sector, self._way, self._about = cache(SECTORS.meant), cache(WAYS.meant), cache(names.struck)
-        parts = {one.at: found[0] for one in table.columns if (found := _PART.search(one.heading))}
+        parts = {one.at: part[0] for one in table.columns if (part := _PART.search(one.heading))}
         self._parts = {} if ABOUT in self._columns else parts  # a form with a question for each part of the plan
         self._for_all = {field: said for field, said in _of_titles(table) if field not in self._columns}
         self._above: dict[int, str] = {}

@@ -44,7 +44,7 @@ def exported(session: Session, round_: Round) -> Iterator[Exported]:
     wanted = wanted.where(Opinion.consultation_id == round_.id).order_by(Opinion.id)
     for one, group in session.execute(wanted.execution_options(yield_per=1_000)):
         said = {"about": one.on_what, "text": one.public_text or one.text, "reason": one.reason}
-        said |= {"topic": group.topic, "passed_to": group.passed_to, "reply": group.reply} if group else {}
+        said |= {"topic": group.topic, "passed_to": group.passed_to, "reply": group.reply} if one.group_id else {}
         yield Exported(
             id=mark_of(round_, one.id), received=day_of(one.given_at), sector=one.sector, way=one.way, state=one.state,
             disposition=one.disposition or "",

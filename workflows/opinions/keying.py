@@ -105,7 +105,7 @@ def key_in(uow: UnitOfWork, round_: Round, heard: Heard, *, form: str) -> Opinio
     return enter(uow.session, round_, [replace(_checked(uow, round_, heard), once=once)])[0]
 
 
-def brought(round_: Round) -> Select[tuple[Opinion]]:
+def brought(round_: Round) -> Select[Opinion]:
     """Return the query of what officials have keyed or imported, unless it was withheld or withdrawn since."""
     stands = Opinion.state.in_([OpinionState.IN, OpinionState.HELD])
     return select(Opinion).where(Opinion.consultation_id == round_.id, stands, Opinion.channel.in_([KEYED, LISTED]))
@@ -145,13 +145,14 @@ def correct(uow: UnitOfWork, round_: Round, opinion_id: int, heard: Heard, *, se
     note(uow, round_, "corrected", count=1, text=str(one.id))
 
 
-def give_slips(uow: UnitOfWork, round_: Round, opinions: Sequence[Opinion], secret: str) -> list[str]:
-    """Return the codes of their receipts, the same however often they are printed; for drafters only."""
+def give_slips(uow: UnitOfWork, round_: Round, opinions: Sequence[Opinion], secret: str) -> None:
+    """Let a drafter give receipts to those that have none; that is noted, since a receipt can withdraw its opinion."""
     check_drafter(uow, round_)
     lock(uow.session, round_)
-    return [
-        slip_of(uow.session, one, secret) or receipts.issue(uow.session, one, _code(one, secret)) for one in opinions
-    ]
+    if new := [one for one in opinions if slip_of(uow.session, one, secret) is None]:
+        for one in new:
+            receipts.issue(uow.session, one, _code(one, secret))
+        note(uow, round_, "receipts", count=len(new), text=" ".join(str(one.id) for one in new))
 
 
 def slip_of(session: Session, one: Opinion, secret: str) -> str | None:
