@@ -20,7 +20,7 @@ from workflows.plans.cycles import NewCycle, UnitOfCycle
 from workflows.plans.models import Setting
 from workflows.plans.states import CycleKind
 from workflows.plans.steps import CALENDAR
-from workflows.replay import fy2570, writing
+from workflows.replay import fy2570, hearing, writing
 from workflows.replay.cast import LOCAL, NU1, PROVINCES, agency_of, district_of, office_holder, seed
 from workflows.replay.clock import ScriptClock
 from workflows.replay.fresh import holds_work
@@ -84,7 +84,7 @@ def load(
     """
     today = now.astimezone(BANGKOK).date()
     opened = at(_workday(today, -_OPENED).isoformat(), "09:00")
-    history = fy2570.script_with_content()
+    history = list(hearing.with_last_year(fy2570.script_with_content()))
     has_history = history[-1].at < opened
     clock = ScriptClock(fy2570.OPENED if has_history else opened)
     engine = install.open_engine(database_url, clock=clock, migrate=True)
@@ -164,6 +164,9 @@ def _scenes(today: dt.date) -> Iterator[Scene | Writing]:
         yield Scene(at=_moment(today, drafted), key=f"{CYCLE}/{unit}", element="draft", upload=BESIDE_CONTENT)
     yield from _content(today)
     yield from _hearings(today)
+    heard_on = [_moment(today, days) for days in range(-4, 0)]
+    yield from hearing.this_year(f"{CYCLE}/{hearing.UNIT}", heard_on, due=_workday(today, 4))
+    yield Writing(at=_moment(today, -1), key=f"{CYCLE}/TH-51", act=hearing.come_late)
 
 
 def _content(today: dt.date) -> Iterator[Writing]:

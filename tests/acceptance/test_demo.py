@@ -5,6 +5,7 @@ from __future__ import annotations
 import datetime as dt
 import re
 import shutil
+from collections import Counter
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
@@ -25,12 +26,16 @@ from workflows.content.copying import can_carry_over
 from workflows.content.kinds import Project
 from workflows.content.sealing import files_of_content
 from workflows.files.store import DirectoryStore
+from workflows.opinions.models import Effect
+from workflows.opinions.public import find_sealed, public_round
+from workflows.opinions.receipts import find_opinion
+from workflows.opinions.sending import get_own
 from workflows.organization.capacities import capacities_of_any
 from workflows.organization.geography import NATION
 from workflows.papers.models import Printing
 from workflows.plans.documents import get_document
-from workflows.plans.models import CycleDue, Document, Observation, Step
-from workflows.plans.states import StepState
+from workflows.plans.models import CycleDue, Document, Observation, Opinion, Step
+from workflows.plans.states import Disposition, Sector, StepState, Way
 from workflows.replay.cast import PROVINCES, people
 
 pytestmark = pytest.mark.usefixtures("blank_papers")
@@ -154,6 +159,37 @@ def test_no_two_open_tasks_of_a_list_read_alike(url: str, tmp_path: Path) -> Non
     lines = [line for one in asked for line in lines_of(browsers[one.candidate_groups[0]], "tab=waiting")]
     assert any(line.endswith(f"หน่วยงานที่ได้รับเชิญ ({others})") for line in lines)
     product.close()
+
+
+def test_chiang_mai_hears_the_public_and_has_opinions_of_every_kind(engine: ProcessEngine) -> None:
+    with engine.reading() as read:
+        heard = public_round(read.session, "TH-50", demo.CYCLE, 1, now=TUESDAY)
+        opinions = read.session.scalars(select(Opinion).filter_by(consultation_id=heard.id)).all()
+        assert heard.is_open
+        assert Counter(one.state for one in opinions) == {"in": 111, "held": 5, "withheld": 2, "withdrawn": 2}
+        assert {one.way for one in opinions} == set(Way)
+        assert {one.sector for one in opinions} == {"", *Sector}
+        assert {one.disposition for one in opinions} == {None, *Disposition}
+        assert all(one.about for one in opinions if one.on_what)
+        assert len({one.digest for one in opinions if "ห้องปลอดฝุ่น" in one.text and not one.group_id}) == 10
+        assert find_opinion(read.session, "DEMO-2571-0001") in opinions
+        assert len(read.session.scalars(select(Opinion).filter_by(state="next")).all()) == 1
+    (asked,) = engine.tasks(process_id="opinion-answers")
+    assert asked.candidate_groups == ("agency@TH-50-AGRI",)
+
+
+def test_a_receipt_of_last_year_leads_to_a_line_that_has_changed(engine: ProcessEngine) -> None:
+    with engine.reading() as read:
+        round_, opinion = get_own(read.session, "DEMO-2570-0001")
+        held = round_.consultation
+        before, after = (
+            find_sealed(read.session, round_.document, n) for n in (held.edition_number, held.amended_number)
+        )
+        (uid,) = read.session.scalars(select(Effect.uid).filter_by(group_id=opinion.group_id))
+        assert held.published_at
+        assert (opinion.disposition, opinion.public_text) == ("accepted", opinion.text)
+        assert uid not in before.items
+        assert "ดอยเต่า" in after.items[uid].body.name
 
 
 def test_loading_again_does_nothing(url: str, tmp_path: Path) -> None:

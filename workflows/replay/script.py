@@ -36,7 +36,7 @@ class Scene:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Writing:
-    """Do something to the content of a plan, as its writers; it is no step of the process."""
+    """Do something to the content or the opinions of a plan, as its writers; it is no step of the process."""
 
     at: dt.datetime
     key: str

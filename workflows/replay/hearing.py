@@ -1,0 +1,138 @@
+"""The invented opinions of the demo: how they come to Chiang Mai, and what its drafters do with them."""
+
+from __future__ import annotations
+
+import datetime as dt
+import secrets
+from collections.abc import Iterator, Sequence
+from functools import partial
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import ColumnElement, select
+
+from workflows.calendar import day_of
+from workflows.opinions import groups, keying, owners, receipts, sending
+from workflows.opinions.floods import Doubt, Source
+from workflows.opinions.models import Effect
+from workflows.opinions.public import find_draft
+from workflows.opinions.register import NewOpinion
+from workflows.opinions.rounds import Round, get_round
+from workflows.opinions.screening import marks_of
+from workflows.plans.enclosures import AMENDING, ANSWERING
+from workflows.plans.models import Opinion
+from workflows.plans.states import Disposition, OpinionState, Way
+from workflows.replay.cast import agency_of
+from workflows.replay.invented import Said, invented_uid, said_in
+from workflows.replay.script import Reissue, Scene, Writing
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+UNIT: Final = "TH-50"
+
+
+def with_last_year(script: Sequence[Scene | Reissue | Writing]) -> Iterator[Scene | Reissue | Writing]:
+    """Yield a script in which the public is heard too, and shown the lines that it has changed."""
+    topics = said_in(f"{UNIT}-opinions")["last_year"]
+    before = {ANSWERING[1]: _settle, AMENDING.element_id: _show_changes}
+    for scene in script:
+        if isinstance(scene, Scene) and scene.key.endswith(UNIT):
+            if scene.element == "sign_invitation":
+                yield from _arrivals(scene.key, topics, [scene.at + dt.timedelta(days=days) for days in (1, 2, 3)])
+            elif scene.element in before:
+                yield Writing(at=scene.at, key=scene.key, act=partial(before[scene.element], topics=topics))
+        yield scene
+
+
+def this_year(key: str, days: Sequence[dt.datetime], due: dt.date) -> Iterator[Writing]:
+    """Yield the opinions of some days; on the last a part is settled, and an agency is asked to answer until `due`."""
+    topics = said_in(f"{UNIT}-opinions")["this_year"]
+    yield from _arrivals(key, topics, days)
+    yield Writing(at=days[-1], key=key, act=partial(_settle, topics=topics))
+    yield Writing(at=days[-1], key=key, act=partial(_ask_agency, topics=topics, due=due))
+
+
+def come_late(uow: UnitOfWork, key: str) -> None:
+    """Send an opinion to a round that is over: it waits for the next."""
+    _send(uow, get_round(uow.session, key), {}, keying.Heard(text="ขอโรงอบลำไยของชุมชน", way=Way.PUBLIC, day=None))
+
+
+def _arrivals(key: str, topics: Sequence[Said], days: Sequence[dt.datetime]) -> Iterator[Writing]:
+    lines = [(topic, line) for topic in topics for line in _lines(topic)]
+    for number, day in enumerate(days):
+        yield Writing(at=day, key=key, act=partial(_arrive, lines=lines[number :: len(days)]))
+
+
+def _arrive(uow: UnitOfWork, key: str, lines: Sequence[tuple[Said, list[str]]]) -> None:
+    round_ = get_round(uow.session, key)
+    draft = find_draft(uow.session, round_)
+    assert draft is not None
+    for topic, (way, sector, text) in lines:
+        name = draft.items[about].body.name if (about := _about(topic)) else ""
+        heard = keying.Heard(text=text, way=way, day=day_of(uow.now), sector=sector.strip("-"), on_what=name)
+        if way == Way.PUBLIC:
+            _send(uow, round_, topic, heard, topic.get("receipt") if text == _lines(topic)[0][2] else None)
+        else:
+            keying.key_in(uow, round_, heard, form="")
+
+
+def _send(uow: UnitOfWork, round_: Round, topic: Said, heard: keying.Heard, code: str | None = None) -> None:
+    code, phone = code or receipts.code_from(secrets.token_bytes()), secrets.token_hex(8)
+    new = NewOpinion(
+        text=heard.text, way=Way.PUBLIC, channel="site", given_at=uow.now, sector=heard.sector, on_what=heard.on_what,
+        about=_about(topic), once=phone,
+    )  # fmt: skip
+    doubt = Doubt.NO_WORK if topic.get("held") and not marks_of(heard.text) else None
+    source = Source(phone, f"network of {phone}", most=1, most_alike=2)
+    envelope = sending.Envelope(
+        code=code, source=source, doubt=doubt, grace=dt.timedelta(), may_wait=True, contact=None
+    )
+    sending.send(uow.session, round_, new, envelope)
+    if topic.get("withdrawn"):
+        sending.withdraw(uow.session, *sending.get_own(uow.session, code, locked=True))
+
+
+def _settle(uow: UnitOfWork, key: str, topics: Sequence[Said]) -> None:
+    round_ = get_round(uow.session, key)
+    for topic in topics:
+        own = uow.session.scalars(select(Opinion).filter_by(consultation_id=round_.id).where(_of(topic))).all()
+        if "withheld" in topic:
+            for one in own:
+                one.state, one.ground = OpinionState.WITHHELD, topic["withheld"]
+        if "topic" in topic:
+            groups.sort_into(uow, round_, _group(uow, round_, topic), _of(topic))
+            for one in own:
+                one.public_text = one.text
+        if "answer" in topic:
+            disposition, *words = topic["answer"]
+            groups.answer(uow, round_, _group(uow, round_, topic), groups.Answer(Disposition(disposition), *words))
+
+
+def _ask_agency(uow: UnitOfWork, key: str, topics: Sequence[Said], due: dt.date) -> None:
+    round_ = get_round(uow.session, key)
+    for topic in (one for one in topics if "request" in one):
+        group = _group(uow, round_, topic)
+        owners.give(uow, round_, group, position=agency_of(UNIT), due=due, request=topic["request"])
+
+
+def _show_changes(uow: UnitOfWork, key: str, topics: Sequence[Said]) -> None:
+    round_ = get_round(uow.session, key)
+    for topic in (one for one in topics if "changed" in one):
+        uid = invented_uid(UNIT, topic["changed"])
+        uow.session.add(Effect(group_id=_group(uow, round_, topic), kind="changed", uid=uid, text=""))
+
+
+def _group(uow: UnitOfWork, round_: Round, topic: Said) -> int:
+    return groups.make_group(uow, round_, topic["topic"], about=_about(topic)).id
+
+
+def _of(topic: Said) -> ColumnElement[bool]:
+    return Opinion.text.in_([line[2] for line in _lines(topic)]) | (Opinion.on_what == topic.get("with"))
+
+
+def _lines(topic: Said) -> list[list[str]]:
+    return [line.split(" ", 2) for line in topic["said"].splitlines()]
+
+
+def _about(topic: Said) -> str | None:
+    return invented_uid(UNIT, topic["about"]) if "about" in topic else None
