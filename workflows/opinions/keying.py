@@ -133,9 +133,9 @@ def correct(uow: UnitOfWork, round_: Round, opinion_id: int, heard: Heard, *, se
     one = get_brought(uow.session, round_, opinion_id)
     if heard == (before := Heard.of(one)):
         return
+    new = _checked(uow, round_, heard, before)
     if seen != before.stamp:
         raise OpinionChanged
-    new = _checked(uow, round_, heard, before)
     if new.text != one.text:
         regroup(uow.session, round_, None, Opinion.id == one.id)
         one.text, one.digest, one.public_text = new.text, digest_of(new.text), None
