@@ -19,6 +19,8 @@ from workflows.lists.tables import Column, Table, find_tables, guessed_tables, p
 RECEIVED, SECTOR, ABOUT, TEXT, WAY = "received", "sector", "about", "text", "way"
 NUMBER, MARK, COUNT, OTHER = "number", "mark", "count", "other"
 NAME, CONTACT = "name", "contact"
+TICKED: Final = {"of a sector": SECTOR, "of a way": WAY}
+"""Columns that are ticked: their heading is what a cell of that field would say."""
 _OPINION: Final = "(?:ความ(?:คิด)?เห็น|ข้อคิดเห็น|ข้อเสนอ(?:แนะ)?|ข้อสังเกต|คำแนะนำ|ความต้องการ|ข้อกังวล)"
 _SUBJECT: Final = "เรื่อง|ประเด็น(?:การพัฒนา|ยุทธศาสตร์)?|หัวข้อ|หมวด|ด้าน|เกี่ยวกับ|(?:ชื่อ)?โครงการ|ส่วนของ(?:ร่าง)?แผน"
 _ASKED: Final = "^(?:ท่าน|คุณ|โปรด|กรุณา)"
@@ -54,7 +56,7 @@ _SENTENCE: Final = 15  # signs that opinions have on average, at least
 def tables_of(sheet: Sheet) -> list[Table]:
     """Return the lists of opinions in a sheet."""
     found = find_tables(sheet, _field_of, _is_enough, _is_line) or _one_column(sheet) or _unknown(sheet)
-    return [table for table in map(_by_content, found) if table.of_field(TEXT)]
+    return [table for table in map(_by_content, map(_with_ticks, found)) if table.of_field(TEXT)]
 
 
 def _field_of(heading: str) -> str | None:
@@ -108,6 +110,26 @@ def _unknown(sheet: Sheet) -> list[Table]:
             columns = [replace(one, field=TEXT) if one.at == longest else one for one in table.columns]
             found.append(replace(table, columns=columns))
     return found
+
+
+def _with_ticks(table: Table) -> Table:
+    """Find the columns that are ticked; their headings may stand in a row below the others."""
+    headed = {column.at: column for column in table.columns}
+    if table.rows and _offers_choices(table.rows[0]):
+        below = {at: text for at, value in enumerate(table.rows[0].values) if (text := shown(value).strip())}
+        headed |= {at: Column(at, text, None, levels=(text,)) for at, text in below.items()}
+        table = replace(table, rows=table.rows[1:])
+    for field, words in zip(TICKED, (SECTORS, WAYS), strict=True):
+        for at, column in headed.items():
+            if column.levels and words.named(column.levels[-1]) and not _most(_texts(table, at), lambda one: one[1:]):
+                headed[at] = replace(column, heading=column.levels[-1], field=field)
+    return replace(table, columns=list(headed.values()))
+
+
+def _offers_choices(row: Row) -> bool:
+    texts = [text for value in row.values if (text := shown(value).strip())]
+    is_all_known = all(SECTORS.named(text) or WAYS.named(text) or text.startswith("อื่น") for text in texts)
+    return is_all_known and any(len([*filter(words.named, texts)]) > 1 for words in (SECTORS, WAYS))
 
 
 def _by_content(table: Table) -> Table:

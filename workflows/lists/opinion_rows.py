@@ -15,7 +15,7 @@ from workflows.lists.emails import find_addresses
 from workflows.lists.findings import Code, Finding, Place
 from workflows.lists.left_out import columns_left_out, row_findings
 from workflows.lists.merging import across, filled_down
-from workflows.lists.opinion_headings import ABOUT, CONTACT, MARK, NAME, NUMBER, RECEIVED, SECTOR, TEXT, WAY
+from workflows.lists.opinion_headings import ABOUT, CONTACT, MARK, NAME, NUMBER, RECEIVED, SECTOR, TEXT, TICKED, WAY
 from workflows.lists.opinion_names import Names, names_somebody
 from workflows.lists.opinion_words import SECTORS, WAYS
 from workflows.lists.other_rows import TOTAL, is_note, is_signature
@@ -73,6 +73,7 @@ class OpinionReader:
         self._table, self._names = table, names
         self._texts = table.of_field(TEXT)
         self._columns = {field: found[0] for field in (*_BESIDE, MARK, NUMBER) if (found := table.of_field(field))}
+        self._ticked = {one.at: (TICKED[one.field], one.heading) for one in table.columns if one.field in TICKED}
         self._merged, self._across = filled_down(table.sheet), across(table.sheet)
         month_first = writes_month_first(self._of(row, RECEIVED) for row in table.rows)
         self._day = cache(lambda text: _received(text, month_first=month_first))
@@ -158,6 +159,7 @@ class OpinionReader:
 
     def _read(self, at: Place, row: Row) -> Iterator[OpinionLine]:
         said = {one: self._value(row, self._columns.get(one)) or self._for_all.get(one, "") for one in _BESIDE}
+        said |= dict(told for column, told in self._ticked.items() if _cell(row, column).strip("-–0☐□"))
         received, sector, way = self._day(said[RECEIVED]), self._sector(said[SECTOR]), self._way(said[WAY])
         for field, found in ((RECEIVED, received), (SECTOR, sector), (WAY, way)):
             if said[field] and found is None:
@@ -177,7 +179,7 @@ class OpinionReader:
             )  # fmt: skip
 
     def _of_columns(self) -> Iterator[Finding]:
-        table, used = self._table, {*self._texts, *self._columns.values()}
+        table, used = self._table, {*self._texts, *self._ticked, *self._columns.values()}
         left, findings = columns_left_out(table, used)
         told = {one.column for one in findings if one.code is Code.PERSONAL_DATA}
         for column in table.columns:

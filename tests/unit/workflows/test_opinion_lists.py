@@ -17,6 +17,12 @@ WATER, WEIR, JOIN = "ประเด็นที่ 1 น้ำ", "ข้อเ�
 ROWS = [(1, "13/10/2569", "ประชาชน", WATER, WEIR, "ไลน์"), (2, "๒ พ.ย. ๖๙", "อปท.", WATER, JOIN, "เวทีประชุม")]
 READ = [("2026-10-13", "citizen", WATER, WEIR, "line"), ("2026-11-02", "local", WATER, JOIN, "meeting")]
 ASKED = ("ที่", "ประทับเวลา", "1. ท่านอยู่ในภาคส่วนใด", "2. ท่านต้องการแสดงความคิดเห็นในประเด็นใด", "3. โปรดระบุข้อเสนอแนะ", "รับทาง")  # fmt: skip
+TICKS = [
+    ("วันที่", "ภาคส่วน", None, "เรื่อง", "ความเห็น", "ช่องทาง"),
+    (None, "อปท.", "ประชาชน", None, None, "ไลน์", "เวที"),
+    (ROWS[0][1], None, "✓", WATER, WEIR, 1, "-"),
+    (ROWS[1][1], "/", None, WATER, JOIN, None, "x"),
+]
 SAME = {
     "windows": lambda: quoted(HEADS, *ROWS, by=";").encode("cp874"),
     "libre": lambda: open_document(HEADS, *ROWS),
@@ -34,6 +40,8 @@ SAME = {
         ("ที่", "การรับ", None, "ความคิดเห็น", None, "ช่องทาง"), (None, "วันที่", "ภาคส่วน", "เรื่อง", "รายละเอียด"), *ROWS,
         merged=["A1:A2", "B1:C1", "D1:E1", "F1:F2"],
     ),
+    "ticks": lambda: workbook(*TICKS, merged=["A1:A2", "B1:C1", "D1:D2", "E1:E2", "F1:G1"]),
+    "ticks as text": lambda: quoted(*TICKS).encode(),
     "merged": lambda: workbook(HEADS, ROWS[0], (*ROWS[1][:3], None, *ROWS[1][4:]), merged=["D2:D3"]),
     "ditto": lambda: workbook(HEADS, ROWS[0], (*ROWS[1][:3], '"', *ROWS[1][4:])),
     "groups": lambda: workbook(
