@@ -27,7 +27,7 @@ class AtDesk:
     def send(self, page, to: str, status: int = 200, *, action: str = "", **typed):
         """Send the form of a page whose address ends in `to`, and return the page that follows."""
         form = next(one for one in page.forms if one.method == "POST" and one.action.partition("?")[0].endswith(to))
-        data = MultiDict(dict(form.form_values()) | typed)
+        data = MultiDict(MultiDict(form.form_values()).to_dict(flat=False) | typed)
         return _page(self.browser.client.post(action or form.action, data=data, follow_redirects=True), status)
 
 

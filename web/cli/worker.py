@@ -48,6 +48,7 @@ def command(*, with_parent: bool) -> None:
     from web.privacy.worker import DailySweep
     from web.public.worker import Teller
     from workflows.content import duplicates, seal_watch
+    from workflows.opinions.reminding import Reminder
     from workflows.papers.books import presses_of
 
     settings = read_settings()
@@ -66,10 +67,13 @@ def command(*, with_parent: bool) -> None:
         sweep, seals = DailySweep(engine, settings, file_store(settings)), seal_watch.SealWatch(engine)
         app = cache(lambda: create_app(pages, engine=engine, people=OrganizationDirectory()))
         courier = Courier(engine, transports_of(settings), app, site=settings.site_url)
-        teller = Teller(engine, pages, app)
+        teller, reminder = (
+            Teller(engine, pages, app),
+            Reminder(engine, settings.release_days, is_public=settings.public_site),
+        )
 
         def after_beat(now: dt.datetime) -> None:
-            for part in (sign, deliveries, courier, teller, *jobs, sweep, seals):
+            for part in (sign, deliveries, courier, teller, *jobs, sweep, seals, reminder):
                 part(now)
 
         worker, ended = Worker(engine, after_beat=after_beat), threading.Event()

@@ -21,6 +21,7 @@ RULES: Final[Mapping[str, LazyString]] = {
     ),
     "opinion_refused": _l("An opinion needs its text, of at most 5,000 signs. Correct it, and send again."),
     "keying_refused": _l("Choose way and sector, and type a day of the last two years, such as 14/11/2569."),
+    "withholding_refused": _l("To withhold, choose a ground and write a reason of at most 1,000 signs."),
     "opinion_changed": _l("Somebody has changed this opinion meanwhile. Look at it, and save again."),
     "round_not_open": _l("This round takes no more opinions: its answers are closed. Keep them for the next round."),
     "window_open": _l("The public may still send opinions. Go on when the last day that it was promised is over."),

@@ -12,11 +12,12 @@ from flask_babel import lazy_gettext as _l
 from web.notifications.new_task_texts import in_short
 from web.text import labels
 from web.text.areas import area_name
+from web.text.formatting import weekday_date
 from workflows.content.leaving import Fate
 from workflows.content.offers.queries import State
 from workflows.notifications.kinds import Loss
 from workflows.plans.agendas import WHY_UNITED
-from workflows.plans.values import mapping, number, text
+from workflows.plans.values import as_day, mapping, number, text
 
 _LOST: Final[Mapping[str, LazyString]] = {
     Loss.WITHDRAWN: _l("%(task)s was withdrawn; you need not go on with it."),
@@ -45,6 +46,15 @@ def say_answered(facts: Mapping[str, object], unit: str) -> str:
     counted = mapping(facts.get("answers"))
     answers = ", ".join(f"{word} {counted[code]}" for code, word in labels.DISPOSITIONS.items() if code in counted)
     return str(_("%(unit)s has answered your opinions on its draft: %(answers)s.", unit=unit, answers=answers))
+
+
+def say_unread(facts: Mapping[str, object], _unit: str) -> str:
+    """Return how many opinions wait for the reader, and none of their words."""
+    if threats := number(facts, "threats"):
+        return str(_("Opinions that may be threats: %(count)s. Read them now.", count=f"{threats:,}"))
+    count, day = f"{number(facts, 'count') or 0:,}", facts.get("read_by")
+    due = weekday_date(as_day(day)) if day else "–"
+    return str(_("Opinions that wait to be read: %(count)s. The oldest is due on %(day)s.", count=count, day=due))
 
 
 def say_comment(facts: Mapping[str, object], _unit: str) -> str:

@@ -207,6 +207,7 @@ def _why(read: Reading, message: Message) -> str:
         MessageKind.OPINION_ANSWERED: _("You are told because your office has given opinions on this draft."),
         MessageKind.PLAN_PART: _("You are told because your office writes this plan, or a part of it."),
         MessageKind.PLAN_OFFER: _("You are told because your office writes this plan, or a part of it."),
+        MessageKind.OPINIONS_WAIT: _("You are told because your office writes this plan, or a part of it."),
         MessageKind.PLAN_CUT: _("You are told because your office writes this plan, or a part of it."),
         MessageKind.PLAN_COMMENT: _("You are told because you have written this comment, or are to see to it."),
         MessageKind.OWN_MATTER: _("You are told because you have started this matter."),

@@ -22,6 +22,7 @@ from web.notifications.event_texts import (
     say_offer,
     say_part,
     say_taken_back,
+    say_unread,
 )
 from web.notifications.new_task_texts import name_new_task, name_new_tasks, say_new_task, say_reason
 from web.notifications.result_texts import name_result, say_result
@@ -360,6 +361,7 @@ _TEXTS: dict[MessageKind, Sentence] = {
     MessageKind.STUCK: _stuck,
     MessageKind.PLAN_PART: say_part,
     MessageKind.PLAN_OFFER: say_offer,
+    MessageKind.OPINIONS_WAIT: say_unread,
     MessageKind.PLAN_CUT: say_cut,
     MessageKind.PLAN_COMMENT: say_content_comment,
     MessageKind.OWN_MATTER: _own_matter,

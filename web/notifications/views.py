@@ -161,10 +161,19 @@ def _place_in_content(message: Message) -> str:
     return url_for("writing.comments", cycle=cycle, unit=unit, about=message.facts.get("about"))
 
 
+def _place_in_register(message: Message) -> str:
+    cycle, unit, number = str(message.facts["round"]).split("/")
+    state = "threats" if "threats" in message.facts else None
+    endpoint = "opinions.held" if state or message.facts["held"] else "opinions.release"
+    return url_for(endpoint, cycle=cycle, unit=unit, number=number, state=state)
+
+
 def _place_of_subject(message: Message) -> str:
     """Return the page of what a message is about; of several results of a meeting, the list of them."""
     if "results" in message.facts:
         return url_for("cycles.decisions", code=_key(message), body=message.facts["body"])
+    if message.kind is MessageKind.OPINIONS_WAIT and message.facts["group"] in current_user.actor.groups:
+        return _place_in_register(message)
     is_of_content = message.kind is MessageKind.PLAN_CUT or message.facts.keys() & {"part", "about", "offer"}
     if is_of_content and message.facts["group"] in current_user.actor.groups:
         return _place_in_content(message)

@@ -6,10 +6,12 @@ from web.opinions import (  # noqa: F401  # each adds its pages
     announce,
     answers,
     exports,
+    held,
     imports,
     keying,
     reasons,
     register,
+    release,
     topic_acts,
     views,
 )

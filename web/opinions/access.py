@@ -50,6 +50,7 @@ _READ_HELD: Final = _lines({plan: _UNIT.get(plan, NOBODY) | AUDITORS for plan in
 _WORK: Final = _lines(_DRAFTERS, ends=Answer.CONFLICT)
 _WORK_CHECKED: Final = _lines(_DRAFTERS, Answer.CHECKED, ends=Answer.CONFLICT)
 _WORK_UNKNOWN: Final = _lines(_DRAFTERS, Answer.UNKNOWN, ends=Answer.CONFLICT)
+_WORK_EVER_CHECKED: Final = _lines(_DRAFTERS, Answer.CHECKED, ends=Answer.CHECKED)
 _WORK_EVER: Final = _lines(_DRAFTERS)
 
 ROUTES: Final = under(
@@ -69,6 +70,10 @@ ROUTES: Final = under(
     Route("POST", "opinions.correct_keyed", _l("Correct what was written down"), _WORK_CHECKED),
     Route("POST", "opinions.give_slips", _l("Print the receipt"), _WORK_EVER),
     Route("GET", "opinions.slips", _l("Receipts on paper"), _WORK_EVER),
+    Route("GET", "opinions.held", _l("Held opinions"), _READ_HELD),
+    Route("POST", "opinions.judge", _l("Decide on those ticked"), _WORK_EVER_CHECKED),
+    Route("GET", "opinions.release", _l("Release texts"), _WORK_EVER),
+    Route("POST", "opinions.release_texts", _l("Release texts"), _WORK_EVER),
     Route("GET", "opinions.index", _l("Rounds of consultation"), page_lines(SIGNED_IN)),
     Route("GET", "opinions.register", _l("Register of opinions"), _READ),
     Route("POST", "opinions.put", _l("Sort those ticked"), _WORK_CHECKED),

@@ -36,7 +36,7 @@ _LONGEST_SEARCH: Final = 100
 def register(cycle: str, unit: str, number: int) -> str:
     """Show a page of the opinions that match."""
     with reading() as read:
-        opened, sought = open_round(read, cycle, unit, number), _sought()
+        opened, sought = open_round(read, cycle, unit, number), asked_for()
         if sought.state != OpinionState.IN and not opened.reads_held:
             raise NotAuthorized
         session, round_, which = read.session, opened.round, list(sought.conditions())
@@ -59,7 +59,7 @@ def register(cycle: str, unit: str, number: int) -> str:
 def put(cycle: str, unit: str, number: int) -> Response:
     """Put the ticked opinions, or all that match, into a group or into none."""
     with reading() as read:
-        opened, sought = open_to_work(read, cycle, unit, number), _sought()
+        opened, sought = open_to_work(read, cycle, unit, number), asked_for()
         back = opened.url("register", page=request.args.get("page"), **_query(sought))
 
     def act(uow: UnitOfWork) -> tuple[int, str | None, bool]:
@@ -86,7 +86,8 @@ def by_object(cycle: str, unit: str, number: int) -> Response:
     return redirect(opened.url("desk"), 303)
 
 
-def _sought() -> Sought:
+def asked_for() -> Sought:
+    """Return the filters that the address has."""
     asked = {one.name: request.args.get(one.name, "").replace("\0", "") for one in fields(Sought)}
     asked["q"] = whole(clean_text(asked["q"]), _LONGEST_SEARCH)
     return Sought(**{name: value for name, value in asked.items() if value})

@@ -244,6 +244,8 @@ DISPOSITIONS: dict[str, LazyString] = {
 }
 GROUNDS: dict[str, LazyString] = {
     "personal": _l("It holds personal data of somebody"),
+    "sensitive": _l("It tells of somebody's health, faith or other sensitive matters"),
+    "abuse": _l("It insults or defames somebody"),
     "threat": _l("It threatens somebody"),
     "spam": _l("It is advertising, or was sent by a program"),
 }

@@ -43,6 +43,9 @@ class MessageKind(StrEnum):
     `opinion_answered` has `business_key`, `group`, `answers` (how many of each disposition) and, where it is one
     opinion, the `reason` of its answer; `withdrawn` once the answers were taken back.
 
+    `opinions_wait` has `business_key`, `group`, the `round`, and either how many `threats` there may be, or the `count`
+    of unread opinions, how many of them are `held`, and the day `read_by`.
+
     `plan_part` has `business_key`, `group`, `name` and `reason`; of one that is handed in, the `office` and the uid
     of the `part`.
 
@@ -91,6 +94,7 @@ class MessageKind(StrEnum):
     STUCK = "stuck"  # a run cannot go on until an administrator mends it
     PLAN_RESULT = "plan_result"  # a body has decided on a plan, it has come to its end, or an input was settled
     OPINION_ANSWERED = "opinion_answered"  # what this person's office has said on a draft has its answers
+    OPINIONS_WAIT = "opinions_wait"  # opinions wait to be read by this person, or one may be a threat
     PLAN_PART = "plan_part"  # an office has handed in its part of a plan, or this person's office has it no longer
     PLAN_OFFER = "plan_offer"  # a province has offered projects to its cluster or withdrawn one, or has its answer
     PLAN_CUT = "plan_cut"  # somebody else has lowered the money of projects of this person's office

@@ -75,3 +75,9 @@ class OpinionChanged(DomainError):
     """Expected the opinion as it was shown, but somebody has changed it; look at it again."""
 
     code = "opinion_changed"
+
+
+class WithholdingRefused(DomainError):
+    """Expected a ground and a reason for withholding, but the fact `field` lacks or is too long; give both."""
+
+    code = "withholding_refused"

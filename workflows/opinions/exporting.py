@@ -13,6 +13,7 @@ from sqlalchemy.orm import Session
 from workflows.calendar import day_of
 from workflows.opinions.importing import mark_of
 from workflows.opinions.rounds import Round
+from workflows.opinions.screening import veiled
 from workflows.plans.models import Opinion, OpinionGroup
 from workflows.plans.speakers import veil_of
 from workflows.plans.states import OpinionState
@@ -43,7 +44,7 @@ def exported(session: Session, round_: Round) -> Iterator[Exported]:
     wanted = select(Opinion, OpinionGroup).outerjoin(OpinionGroup, OpinionGroup.id == Opinion.group_id)
     wanted = wanted.where(Opinion.consultation_id == round_.id).order_by(Opinion.id)
     for one, group in session.execute(wanted.execution_options(yield_per=1_000)):
-        said = {"about": one.on_what, "text": one.public_text or one.text, "reason": one.reason}
+        said = {"about": one.on_what, "text": one.public_text or veiled(one.text), "reason": one.reason}
         said |= {"topic": group.topic, "passed_to": group.passed_to, "reply": group.reply} if one.group_id else {}
         yield Exported(
             id=mark_of(round_, one.id), received=day_of(one.given_at), sector=one.sector, way=one.way, state=one.state,

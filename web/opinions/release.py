@@ -1,0 +1,87 @@
+"""The page on which a person reads texts and releases them for the public, a page in one act."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask import flash, redirect, request
+from flask_babel import gettext as _
+from sqlalchemy import select
+from werkzeug.wrappers import Response
+
+from web.core.composition import Reading, reading, transact
+from web.core.request_limits import takes_long_form
+from web.core.route_guards import signed_in
+from web.opinions.blueprint import ROUND, blueprint
+from web.opinions.held import AT_ONCE, for_reading
+from web.opinions.opened import Opened, open_to_work
+from web.opinions.register import asked_for
+from web.opinions.topic_forms import sent_number, sent_text
+from web.staffing.paging import part_of
+from workflows.opinions import listing, releasing
+from workflows.opinions.register import digest_of
+from workflows.opinions.releasing import UNREAD, Release
+from workflows.plans.models import Opinion
+
+_VIEWS: Final = {"unread": UNREAD, "shown": Opinion.public_text != "", "hidden": Opinion.public_text == ""}
+
+
+@blueprint.get(f"{ROUND}/release")
+@signed_in
+def release(cycle: str, unit: str, number: int) -> str:
+    """Show a page of texts with their marks, and the words that the public would read."""
+    with reading() as read:
+        return _page(read, open_to_work(read, cycle, unit, number, or_ended=True), {})
+
+
+@blueprint.post(f"{ROUND}/release")
+@signed_in
+@takes_long_form
+def release_texts(cycle: str, unit: str, number: int) -> Response | tuple[str, int]:
+    """Release what was read; what cannot be comes back as it was typed."""
+    with reading() as read:
+        opened = open_to_work(read, cycle, unit, number, or_ended=True)
+        back = opened.url("release", view=_view(), q=asked_for().q or None, page=request.args.get("page"))
+    said, wrong = [], {}
+    for one in filter(None, map(listing.as_id, request.form.getlist("opinion")[:AT_ONCE])):
+        choice, text = sent_text(f"do-{one}"), sent_text(f"text-{one}")
+        if choice == "hide" or (choice == "show" and text):
+            said.append(Release(one, sent_text(f"seen-{one}"), text if choice == "show" else ""))
+        elif choice == "show" or (not choice and digest_of(text) != sent_text(f"was-{one}")):
+            wrong[one] = "empty" if choice else "undecided"
+    done = transact(lambda uow: releasing.release(uow, opened.within(uow), said, Opinion.id <= sent_number("newest")))
+    told = _("Released: %(shown)s. Read and not shown: %(hidden)s.", shown=f"{done.shown:,}", hidden=f"{done.hidden:,}")
+    if done.shown or done.hidden or not (wrong or done.refused):
+        flash(told, "done")
+    if wrong := wrong | done.refused:
+        with reading() as read:
+            return _page(read, open_to_work(read, cycle, unit, number, or_ended=True), wrong), 422
+    return redirect(back, 303)
+
+
+def _view() -> str:
+    return asked if (asked := request.args.get("view", "")) in _VIEWS else "unread"
+
+
+def _page(read: Reading, opened: Opened, wrong: dict[int, str]) -> str:
+    session, round_, sought = read.session, opened.round, listing.Sought(q=asked_for().q)
+    which = [*sought.conditions(), _VIEWS[_view()]]
+    if wrong:
+        which = [Opinion.digest.in_(select(Opinion.digest).where(Opinion.id.in_(wrong)).correlate(None))]
+    newest = listing.count(session, round_)[1]
+    part = part_of("page", releasing.count_texts(session, round_, *which), at_once=AT_ONCE)
+    return opened.render(
+        "release.html",
+        tab="release",
+        view=_view(),
+        q=sought.q,
+        views={name: listing.count(session, round_, *sought.conditions(), its)[0] for name, its in _VIEWS.items()},
+        part=part,
+        newest=newest,
+        lines=releasing.texts(session, round_, *which, Opinion.id <= newest, skip=part.skip, limit=AT_ONCE),
+        wrong=wrong,
+        typed=sent_text,
+        stamp_of=releasing.stamp_of,
+        digest_of=digest_of,
+        **for_reading(read, round_),
+    )
