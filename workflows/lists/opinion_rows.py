@@ -53,7 +53,7 @@ class OpinionLine:
     """By which an exported opinion is known in its register."""
 
 
-def personal_kind(text: str) -> str | None:
+def _personal_kind(text: str) -> str | None:
     """Return what a text seems to tell of a person."""
     if number := find_number(text):
         return number[0]
@@ -110,7 +110,7 @@ class OpinionReader:
                 lines += self._read(at, row)
                 is_signed, goes_on = False, row.number + 1 if self._of(row, NUMBER) else 0
         for line in lines:
-            if kind := personal_kind(line.text) or (NAME if line.nameless != line.text else None):
+            if kind := _personal_kind(line.text) or (NAME if line.nameless != line.text else None):
                 self.findings.append(Finding(code=Code.PERSONAL_DATA, at=line.at, field=TEXT, kind=kind))
         return lines
 

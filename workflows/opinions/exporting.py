@@ -40,11 +40,12 @@ class Exported:
 def exported(session: Session, round_: Round) -> Iterator[Exported]:
     """Yield all opinions in the order in which they entered; a released text comes as it was released."""
     names = veil_of(session, round_.document.id)
-    shown = cache(names.over)
+    shown, typed = cache(names.over), cache(veiled)
     wanted = select(Opinion, OpinionGroup).outerjoin(OpinionGroup, OpinionGroup.id == Opinion.group_id)
     wanted = wanted.where(Opinion.consultation_id == round_.id).order_by(Opinion.id)
     for one, group in session.execute(wanted.execution_options(yield_per=1_000)):
-        said = {"about": one.on_what, "text": one.public_text or veiled(one.text), "reason": one.reason}
+        about = one.on_what if one.about else typed(one.on_what)
+        said = {"about": about, "text": one.public_text or veiled(one.text), "reason": one.reason}
         said |= {"topic": group.topic, "passed_to": group.passed_to, "reply": group.reply} if one.group_id else {}
         yield Exported(
             id=mark_of(round_, one.id), received=day_of(one.given_at), sector=one.sector, way=one.way, state=one.state,

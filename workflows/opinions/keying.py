@@ -12,14 +12,13 @@ from sqlalchemy import Select, select
 from sqlalchemy.orm import Session
 
 from workflows.calendar import OFFICE_OPENS, day_of, moment_of
-from workflows.lists.opinion_rows import personal_kind
 from workflows.lists.person_names import NO_NAME
 from workflows.opinions import receipts
 from workflows.opinions.errors import KeyingRefused, OpinionChanged, OpinionRefused, RoundNotOpen
 from workflows.opinions.groups import regroup
 from workflows.opinions.register import LONGEST, NewOpinion, digest_of, enter
 from workflows.opinions.rounds import Round, check_drafter, lock, note
-from workflows.opinions.screening import THREAT, marks_of
+from workflows.opinions.screening import NAME, THREAT, marks_of
 from workflows.opinions.subjects import Subjects
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Opinion
@@ -74,15 +73,14 @@ def ensure_open(round_: Round) -> None:
         raise RoundNotOpen(round=round_.key)
 
 
-def doubts_of(text: str) -> list[str]:
+def _doubts(text: str) -> list[str]:
     """Return what a person looks at before a text is released."""
-    is_named = NO_NAME in text or personal_kind(text) == "name"
-    return list(dict.fromkeys([*marks_of(text), *(["name"] if is_named else [])]))
+    return list(dict.fromkeys([*marks_of(text), *([NAME] if NO_NAME in text else [])]))
 
 
 def as_new(uow: UnitOfWork, heard: Heard, *, channel: str, about: str | None, once: str | None) -> NewOpinion:
     """Return what enters: an official vouches for it, so doubts only mark it, but a threat is held."""
-    doubts = doubts_of(heard.text)
+    doubts = _doubts(heard.text)
     given = moment_of(heard.day, OFFICE_OPENS) if heard.day and heard.day != day_of(uow.now) else uow.now
     return NewOpinion(
         text=heard.text, way=Way(heard.way), channel=channel, given_at=given, sector=heard.sector, speaker=heard.office,

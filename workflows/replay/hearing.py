@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import ColumnElement, select
 
 from workflows.calendar import day_of
-from workflows.opinions import groups, keying, owners, receipts, sending
+from workflows.opinions import admitting, groups, keying, owners, receipts, releasing, sending
 from workflows.opinions.floods import Doubt, Source
 from workflows.opinions.models import Effect
 from workflows.opinions.public import find_draft
@@ -20,7 +20,7 @@ from workflows.opinions.rounds import Round, get_round
 from workflows.opinions.screening import marks_of
 from workflows.plans.enclosures import AMENDING, ANSWERING
 from workflows.plans.models import Opinion
-from workflows.plans.states import Disposition, OpinionState, Way
+from workflows.plans.states import Disposition, Way
 from workflows.replay.cast import agency_of
 from workflows.replay.invented import Said, invented_uid, said_in
 from workflows.replay.script import Reissue, Scene, Writing
@@ -95,14 +95,12 @@ def _send(uow: UnitOfWork, round_: Round, topic: Said, heard: keying.Heard, code
 def _settle(uow: UnitOfWork, key: str, topics: Sequence[Said]) -> None:
     round_ = get_round(uow.session, key)
     for topic in topics:
-        own = uow.session.scalars(select(Opinion).filter_by(consultation_id=round_.id).where(_of(topic))).all()
+        own = uow.session.scalars(select(Opinion.id).filter_by(consultation_id=round_.id).where(_of(topic))).all()
         if "withheld" in topic:
-            for one in own:
-                one.state, one.ground = OpinionState.WITHHELD, topic["withheld"]
+            admitting.withhold(uow, round_, own, *topic["withheld"])
         if "topic" in topic:
             groups.sort_into(uow, round_, _group(uow, round_, topic), _of(topic))
-            for one in own:
-                one.public_text = one.text
+            releasing.release_as_proposed(uow, round_, own)
         if "answer" in topic:
             disposition, *words = topic["answer"]
             groups.answer(uow, round_, _group(uow, round_, topic), groups.Answer(Disposition(disposition), *words))
