@@ -187,7 +187,7 @@ def _effects() -> None:
         "group_id",
         "plan_opinion_group",
         *_texts("kind", "text"),
-        *_optional("uid"),
+        *_optional("uid", "proof"),
         sa.Column("year", sa.Integer()),
         sa.Column("observation_id", BIG),
         sa.ForeignKeyConstraint(["observation_id"], ["plan_observation.id"], name="fk_opinion_effect_observation_id"),

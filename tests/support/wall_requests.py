@@ -182,6 +182,7 @@ def _parts(world: Walls, who: Identity, address: str, thing: str) -> Iterator[tu
     yield "<instance_id>", world.run if known else UNKNOWN_ID
     yield "<any(late, calendar, map, rates, causes):part>", "late"
     yield "<any(csv, xlsx):kind>", "csv"
+    yield "<any(pdf, xlsx, csv):suffix>", "csv"
     yield "<path:name>", "note.form"
     yield "<secret>", FEED_SECRET if known else "no-such-secret"
     yield "<path:filename>", "mark.svg" if known else "none.svg"

@@ -25,7 +25,14 @@ RULES: Final[Mapping[str, LazyString]] = {
     "opinion_changed": _l("Somebody has changed this opinion meanwhile. Look at it, and save again."),
     "round_not_open": _l("This round takes no more opinions: its answers are closed. Keep them for the next round."),
     "window_open": _l("The public may still send opinions. Go on when the last day that it was promised is over."),
-    "effects_missing": _l("Something accepted has no effect to show. Name it in the register, or change the answer."),
+    "effects_missing": _l(
+        "Something accepted has no effect to show in the edition that was sent. Name it in the register, "
+        "send the amended edition, or change the answer."
+    ),
+    "effect_refused": _l(
+        "Choose what the draft really has, or write at most 1,000 signs. Only an accepted topic has effects, up to 20."
+    ),
+    "round_at_work": _l("This round is still at work. Publish it by its task."),
     "answers_final": _l("This round has ended, so its answers do not change any more."),
     "group_refused": _l("A topic needs a name of at most 300 signs. Correct it, and save again."),
     "answer_refused": _l(

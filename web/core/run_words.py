@@ -28,6 +28,7 @@ KINDS: Final[dict[str, LazyString]] = {
     "edition_sent": _l("Papers that were sent on"),
     "edition_decided": _l("Papers that were decided on"),
     "kept_files_changed": _l("Files kept with the plan changed after a decision"),
+    "answers_published": _l("The answers are published."),
     "letter_kept": _l("A letter was printed and kept"),
     "task_due_changed": _l("Due date changed"),
     "decision_made": _l("Decision made"),

@@ -48,15 +48,16 @@ def as_file(sheet: Sheet, kind: str) -> Response:
     """Return a table as a file, `csv` (written while it is sent) or `xlsx`."""
     if kind != "csv":
         return workbook_file([sheet], sheet.name)
-    return _named(Response(_csv(sheet), mimetype="text/csv"), f"{sheet.name}.csv")
+    return named(Response(_csv(sheet), mimetype="text/csv"), f"{sheet.name}.csv")
 
 
 def workbook_file(sheets: Iterable[Sheet], name: str) -> Response:
     """Return tables as one XLSX file of a name."""
-    return _named(Response(as_workbook(sheets), mimetype=XLSX), f"{name}.xlsx")
+    return named(Response(as_workbook(sheets), mimetype=XLSX), f"{name}.xlsx")
 
 
-def _named(answer: Response, name: str) -> Response:
+def named(answer: Response, name: str) -> Response:
+    """Return an answer that is saved as a file of this name."""
     answer.headers["Content-Disposition"] = f"attachment; filename*=UTF-8''{quote(name, safe='')}"
     return answer
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from web.opinions import (  # noqa: F401  # each adds its pages
     announce,
     answers,
+    effects,
     exports,
     held,
     imports,
@@ -12,6 +13,7 @@ from web.opinions import (  # noqa: F401  # each adds its pages
     reasons,
     register,
     release,
+    report,
     topic_acts,
     views,
 )

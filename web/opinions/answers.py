@@ -24,6 +24,7 @@ from workflows.opinions import groups, listing, reasons
 from workflows.opinions.arranging import group_of_one, proposed_topic, rename
 from workflows.opinions.errors import AnswerRefused, AnswersFinal, GroupChanged
 from workflows.opinions.listing import WAITS
+from workflows.plans.consultations import TAKEN
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import IS_IN, Opinion, OpinionGroup
 from workflows.plans.speakers import veil_of
@@ -64,7 +65,7 @@ def answer(cycle: str, unit: str, number: int, group_id: int) -> Response:
         if status:
             return make_response(group_page(read, opened, group_id, form), status)
         if "stay" in request.form:
-            return redirect(opened.url("group", group_id=group_id), 303)
+            return redirect(opened.url(_after(opened, form), group_id=group_id), 303)
         following = listing.topics(read.session, opened.round, WAITS, OpinionGroup.owner == opened.owner, limit=1)
         return redirect(opened.url("group", group_id=following[0].id) if following else opened.url("desk"), 303)
 
@@ -101,7 +102,7 @@ def answer_single(cycle: str, unit: str, number: int, opinion_id: int) -> Respon
         if status and (opinion.disposition, opinion.reason) != (form.disposition, form.reason):  # else sent twice
             return make_response(group_page(read, opened, opinion.group_id, form), status)
         if "stay" in request.form:
-            return redirect(opened.url("group", group_id=opinion.group_id), 303)
+            return redirect(opened.url(_after(opened, form), group_id=opinion.group_id), 303)
         later = (IS_IN, Opinion.group_id.is_(None), Opinion.id > opinion_id)
         following = [one.id for one, _topic in listing.opinions(read.session, opened.round, *later, limit=1)]
         return redirect(opened.url("single", opinion_id=following[0]) if following else opened.url("desk"), 303)
@@ -141,6 +142,10 @@ def group_page(
         giving=(giving or giving_form(read, opened).open({})) if may_give else None,
         **_offered(read, opened),
     )
+
+
+def _after(opened: Opened, form: AnswerForm) -> str:
+    return "effect" if opened.is_drafter and form.disposition in TAKEN else "group"
 
 
 def _single_page(read: Reading, opened: Opened, opinion: Opinion, form: AnswerForm) -> str:

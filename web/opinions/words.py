@@ -21,6 +21,8 @@ TOPIC_ACTS: Final = {
     "merged": _l("merged a topic into it"),
     "given": _l("gave it to an office"),
     "taken_back": _l("took it back from an office"),
+    "effect_named": _l("Name the effects"),
+    "effect_dropped": _l("Take this effect away"),
     "replied": _l("recorded the office's reply"),
 }
 """What was done to a topic beside answering it."""

@@ -8,6 +8,7 @@ from web.public import (  # noqa: F401 (they add their pages)
     notices,
     projects,
     receipt,
+    report,
     say,
     views,
 )

@@ -10,6 +10,7 @@ from web.core.access_terms import EVERYBODY, Answer, Route, Thing, line, page_li
 
 _UNKNOWN: Final = line(Thing.UNKNOWN, EVERYBODY, Answer.UNKNOWN, answer=Answer.UNKNOWN)
 _OPEN: Final = (line(Thing.OWN_PLAN, EVERYBODY, Answer.UNKNOWN), _UNKNOWN)
+_NOT_YET: Final = (line(Thing.OWN_PLAN, EVERYBODY, Answer.UNKNOWN, answer=Answer.UNKNOWN), _UNKNOWN)
 _BY_CODE: Final = (line(Thing.KNOWN, EVERYBODY, Answer.UNKNOWN), _UNKNOWN)
 
 ROUTES: Final = under(
@@ -25,6 +26,9 @@ ROUTES: Final = under(
     Route("POST", "public.open_receipt", _l("Open the receipt"), page_lines(EVERYBODY, answer=Answer.CHECKED)),
     Route("GET", "public.receipt", _l("Receipt for your opinion"), _BY_CODE),
     Route("POST", "public.change", _l("Correct or withdraw an opinion by its receipt"), _BY_CODE),
+    Route("GET", "public.report", _l("What you said, what we did"), _OPEN),
+    Route("GET", "public.answer", _l("One answer, once it is published"), _NOT_YET),
+    Route("GET", "public.report_file", _l("The report as a file, once it is published"), _NOT_YET),
     Route("GET", "public.forum", _l("The forum"), _OPEN),
     Route("GET", "public.opinions", _l("Read what others have said"), _OPEN),
     Route("GET", "public.projects", _l("Projects of the plan"), _OPEN),

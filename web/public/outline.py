@@ -18,9 +18,9 @@ from web.text.formatting import number
 from workflows.content.kinds import Activity, Body, Indicator, Issue, Need, Project, ProjectSet, Section
 from workflows.content.sums import issue_behind
 from workflows.content.tree import Content, Item
-from workflows.content.values import Kind, Place
-from workflows.lists.areas import DISTRICT, full_name
-from workflows.opinions.public import passages_of
+from workflows.content.values import Kind
+from workflows.lists.areas import DISTRICT
+from workflows.opinions.public import passages_of, places_in_words
 from workflows.thai import BUDDHIST_ERA, shortened
 
 Facts = tuple[tuple[str, str], ...]
@@ -132,7 +132,7 @@ def _work(content: Content, uid: str, body: Project | Activity, name: str) -> En
     places = [*body.places, *(place for one in content.parts(uid, Activity) for place in one.body.places)]
     money = content.money(uid)
     satang = sum(money.values())
-    brief = [(_("Where it is"), _where(places)), (_("Money in the plan"), money_words(satang))]
+    brief = [(_("Where it is"), places_in_words(places)), (_("Money in the plan"), money_words(satang))]
     details = [(_("Who does it"), ", ".join(one.name for one in body.parties if one.name))]
     if isinstance(body, Project):
         details = [
@@ -152,7 +152,7 @@ def _brief(body: Body) -> Iterator[tuple[str, str]]:
     if isinstance(body, Issue):
         yield _("What it is for"), body.objectives
     elif isinstance(body, Need) and body.place:
-        yield _("Where it is"), _where([body.place])
+        yield _("Where it is"), places_in_words([body.place])
     elif isinstance(body, Indicator):
         yield _("Counted in"), body.unit
         yield _("It begins at"), number(body.baseline.value) if body.baseline else ""
@@ -162,10 +162,6 @@ def _brief(body: Body) -> Iterator[tuple[str, str]]:
 
 def _year(year: int) -> str:
     return str(_("in the year %(year)s", year=year + BUDDHIST_ERA))
-
-
-def _where(places: Iterable[Place]) -> str:
-    return ", ".join(dict.fromkeys(filter(None, (one.text.strip() or full_name(one.area or "") for one in places))))
 
 
 def _filled(facts: Iterable[tuple[str, str]]) -> Facts:

@@ -11,7 +11,7 @@ from flask import request
 
 MOST_ROWS: Final = 20
 _MOST_SIGNS: Final = 15_000
-_CHOICES: Final = ("topic", "about", "q", "district")
+_CHOICES: Final = ("topic", "about", "q", "district", "result")
 T = TypeVar("T")
 
 

@@ -23,10 +23,11 @@ from workflows.lists.areas import full_name
 from workflows.opinions import contacts, sending
 from workflows.opinions import public as seen
 from workflows.opinions.errors import RoundNotOpen
-from workflows.opinions.groups import get_group
 from workflows.opinions.receipts import as_printed, find_opinion
+from workflows.opinions.report import rows_of
 from workflows.opinions.rounds import Round
 from workflows.opinions.stages import Stage, stations_of
+from workflows.plans.models import OpinionGroup
 from workflows.plans.states import FINAL_STATES
 
 if TYPE_CHECKING:
@@ -111,7 +112,9 @@ def _page(read: Reading, code: str, form: Form) -> str:
         opinion=opinion,
         place=full_name(opinion.area) if opinion.area else "",
         entry=find_entry(session, round_, opinion.about, opinion.passage)[1],
-        group=get_group(session, round_, opinion.group_id) if is_answered and opinion.group_id else None,
+        group=rows_of(session, round_, OpinionGroup.id == opinion.group_id)[0]
+        if is_answered and opinion.group_id
+        else None,
         is_over=round_.is_final or round_.document.state in FINAL_STATES,
         skips=[one for one in seen.skips_of(session, round_.document) if one.round == held.round],
         expected=_expected_day(read, round_) if awaits else None,

@@ -203,6 +203,7 @@ BODIES: dict[str, LazyString] = {
     "policy_committee": _l("Policy committee (ก.น.บ.)"),
     "cabinet": _l("Cabinet"),
 }
+REMARKERS: dict[str, LazyString] = {**BODIES, "consultation": _l("Consultation")}
 HOLIDAY_KINDS: dict[str, LazyString] = {
     "annual": _l("every year"),
     "substitution": _l("in place of a weekend"),

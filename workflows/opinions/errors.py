@@ -53,6 +53,12 @@ class OpinionsUnanswered(DomainError):
     code = "opinions_unanswered"
 
 
+class RoundAtWork(DomainError):
+    """Expected a round that has ended, but it is at work; publish it by its task."""
+
+    code = "round_at_work"
+
+
 class EffectsMissing(DomainError):
     """Expected an effect for all that is accepted, but some has none; name it, or change the answer."""
 

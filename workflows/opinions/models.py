@@ -58,6 +58,7 @@ class Effect(Base):
     year: Mapped[int | None]
     observation_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("plan_observation.id"))
     text: Mapped[Txt]
+    proof: Mapped[Txt | None]  # JSON: what showed it when it was published
 
 
 class OpinionAct(Base):

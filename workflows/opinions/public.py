@@ -6,7 +6,7 @@ import datetime as dt
 import re
 import threading
 from collections import OrderedDict
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
@@ -18,6 +18,8 @@ from workflows.content.kinds import Body, Section
 from workflows.content.rows import from_file
 from workflows.content.sealing import sealed_bytes
 from workflows.content.tree import Content
+from workflows.content.values import Place
+from workflows.lists.areas import full_name
 from workflows.opinions.forums import notes_of
 from workflows.opinions.gate import tally
 from workflows.opinions.rounds import Round, get_round
@@ -172,15 +174,20 @@ def find_plan(session: Session, unit: Unit, cycle: str | None, *, now: dt.dateti
         cycle = max(plans, key=lambda code: plans[code].id in heard)
     document = plans[cycle]
     rounds = _rounds_of(session, document)
-    decided = select(func.max(Edition.number)).filter_by(document_id=document.id, state=EditionState.DECIDED)
     return PublicPlan(
         document,
         {"unit": unit.code, "cycle": cycle},
         stations_of(session, document, rounds[0] if rounds else None, now=now),
         [as_public(session, Round(one, document), now=now) for one in rounds if _is_public(one)],
         skips_of(session, document),
-        session.scalar(decided) if document.state in {DocumentState.APPROVED, DocumentState.ANNOUNCED} else None,
+        approved_edition(session, document),
     )
+
+
+def approved_edition(session: Session, document: Document) -> int | None:
+    """Return the number of the edition that was approved; None until then."""
+    decided = select(func.max(Edition.number)).filter_by(document_id=document.id, state=EditionState.DECIDED)
+    return session.scalar(decided) if document.state in {DocumentState.APPROVED, DocumentState.ANNOUNCED} else None
 
 
 def skips_of(session: Session, document: Document) -> list[Skip]:
@@ -262,6 +269,11 @@ def find_sealed(session: Session, document: Document, number: int | None) -> Con
 def passages_of(body: Body) -> list[str]:
     """Return the paragraphs of an object, empty ones too: an opinion's `passage` counts them from 1."""
     return ["".join(run.text for run in block.runs) for block in body.blocks] if isinstance(body, Section) else []
+
+
+def places_in_words(places: Iterable[Place]) -> str:
+    """Return where something is."""
+    return ", ".join(dict.fromkeys(filter(None, (one.text.strip() or full_name(one.area or "") for one in places))))
 
 
 def find_forum(read: UnitOfWork, round_: Round) -> Forum | None:

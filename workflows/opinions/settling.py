@@ -6,6 +6,7 @@ All of it is asked under the lock of the round, in the transaction of the step.
 from __future__ import annotations
 
 import datetime as dt
+from typing import TYPE_CHECKING
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
@@ -13,15 +14,18 @@ from sqlalchemy.orm import Session
 from engine import Actor
 from workflows.calendar import day_of
 from workflows.opinions.effects import ensure_effects
-from workflows.opinions.errors import WindowOpen
+from workflows.opinions.errors import RoundAtWork, WindowOpen
 from workflows.opinions.gate import ensure_answered
 from workflows.opinions.publishing import publish
-from workflows.opinions.rounds import Round, lock
+from workflows.opinions.rounds import Round, check_drafter, lock
 from workflows.opinions.waivers import goes_unpublished, waiver_of
 from workflows.opinions.window import end_window, open_until
 from workflows.plans.answered import tell_answered
 from workflows.plans.models import Consultation, Document
 from workflows.plans.sendings import sent_last
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
 
 
 def close_answers(session: Session, round_: Round, now: dt.datetime) -> None:
@@ -56,6 +60,25 @@ def publish_answers(session: Session, round_: Round, edition: int | None, *, act
         ensure_publishable(session, round_, edition, now)
         publish(session, round_, edition=edition, actor=actor, now=now)
         tell_answered(session, round_.consultation, round_.document, now=now)
+
+
+def publish_later(uow: UnitOfWork, round_: Round) -> None:
+    """Publish a round that has ended without that; raises also what `close_answers` and `ensure_effects` raise.
+
+    Raises:
+        NotAuthorized: The actor is no drafter.
+        RoundAtWork: It has its task for that.
+    """
+    check_drafter(uow, round_)
+    lock(uow.session, round_)
+    held = round_.consultation
+    if not round_.is_final:
+        raise RoundAtWork
+    if held.published_at is None:
+        edition = held.amended_number or held.edition_number
+        close_answers(uow.session, round_, uow.now)
+        ensure_effects(uow.session, round_, edition)
+        publish(uow.session, round_, edition=edition, actor=uow.actor, now=uow.now)
 
 
 def open_rounds(session: Session, plan_key: str) -> list[Round]:

@@ -16,7 +16,7 @@ from workflows.papers.fields import Subject, is_yearly, told, worded
 from workflows.papers.layout import Layout
 from workflows.papers.pages import by_issue, left_out, subjects
 from workflows.papers.passages import Appendix, Book, Paragraph, Passage, heading, numbered, passages_of
-from workflows.papers.sheets import NOTHING, Forms, Table
+from workflows.papers.sheets import NOTHING, Forms, Sheet, Table
 from workflows.papers.tables import table_of
 from workflows.papers.wording import Wording, target_of
 
@@ -65,6 +65,12 @@ def book_of(words: Wording, layout: Layout, forms: Forms) -> Book:
             for letter, (title, some) in zip(_LETTERS, appendices, strict=False)
         ],
     )
+
+
+def with_annex(book: Book, answers: Sequence[Sheet]) -> Book:
+    """Return a book with the answers of its consultations as the last appendix, whatever its layout."""
+    annex = Appendix(f"ภาคผนวก {(_LETTERS + 'ค')[len(book.appendices)]} ผลการรับฟังความคิดเห็น", answers)
+    return replace(book, appendices=[*book.appendices, annex]) if answers else book
 
 
 def _written(words: Wording, parent: str | None) -> list[_Chapter]:

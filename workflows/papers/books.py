@@ -13,6 +13,7 @@ from typing_extensions import override
 
 from workflows.content.errors import SealBroken
 from workflows.files.intact import Damage
+from workflows.papers.answers import annexed_to, sheet_of
 from workflows.papers.forms import BookFormat
 from workflows.papers.manuscripts import Failed, Manuscript, manuscript_of
 from workflows.papers.models import BookPrinting, Printing, PrintState, Template
@@ -30,11 +31,15 @@ DRAFTS_KEPT: Final = dt.timedelta(days=1)
 
 
 def book_beside(session: Session, file: PlanFile) -> BookPrinting | None:
-    """Return how far the book of a file of content is; one of its draft is none of the edition that was sealed."""
+    """Return how far the book of a file of content is; one from before its sealing or its annex is none."""
     book = session.get(BookPrinting, file.id)
-    if book is not None and book.state == PrintState.READY and book.of_draft != _is_draft(session, file):
-        return None
-    return book
+    if book is None or book.state != PrintState.READY:
+        return book
+    published = (
+        one.consultation.published_at for one in annexed_to(session, session.get_one(Edition, file.edition_id))
+    )
+    lacks_annex = any(at > book.changed_at for at in published if at)
+    return None if lacks_annex or book.of_draft != _is_draft(session, file) else book
 
 
 def ask_for_book(uow: UnitOfWork, file: PlanFile) -> None:
@@ -74,6 +79,8 @@ def book_manuscript(session: Session, file: PlanFile, *, site: str, now: dt.date
         SealBroken: The content is not what was sealed.
     """
     manuscript, printing = manuscript_of(session, file, site=site, now=now), session.get(Printing, file.id)
+    rounds = annexed_to(session, session.get_one(Edition, file.edition_id))
+    manuscript = replace(manuscript, annex=[sheet_of(session, one) for one in rounds])
     if printing is None or printing.state != PrintState.READY:
         return manuscript
     own = [style_of(session, session.get_one(Template, int(printing.version)))] if printing.version.isdigit() else []

@@ -160,7 +160,7 @@ def of_answers(read: UnitOfWork, it: Occasion) -> Found:
         "เหตุผล": text(it.given, "comment") if is_postponed else "",
     }, [
         {
-            "ชื่อ": BODIES.get(one.body, ""),
+            "ชื่อ": BODIES.get(one.body, "การรับฟังความคิดเห็น"),
             "ความเห็น": without_marker(one.text),
             "ผล": WORDS.get(text(given[one.id], "how"), ""),
             "คำชี้แจง": text(given[one.id], "proof"),

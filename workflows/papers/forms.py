@@ -2,19 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from enum import StrEnum
 from typing import Final
 
 from workflows.content.rows import from_file
-from workflows.papers.book import book_of
+from workflows.papers.book import book_of, with_annex
 from workflows.papers.excel import as_excel
 from workflows.papers.layout import layout_of
 from workflows.papers.letter_layout import Facts, letter_of
 from workflows.papers.pages import brief_of, by_issue, summary_of
 from workflows.papers.passages import Book
 from workflows.papers.pdf import as_pdf, as_pdf_book, as_pdf_letter
-from workflows.papers.sheets import DRAFT, Forms, Imprint
+from workflows.papers.sheets import DRAFT, Forms, Imprint, Sheet
 from workflows.papers.style import Style
 from workflows.papers.word import as_word
 from workflows.papers.word_book import as_word_book
@@ -139,13 +139,15 @@ def laid_out(file: bytes, imprint: Imprint, style: Style) -> Book:
     return book_of(words, layout_of(style.layout), _filled(words, imprint))
 
 
-def printed_book(file: bytes, imprint: Imprint, style: Style, done: Done = lambda _steps: None) -> BookFiles:
+def printed_book(
+    file: bytes, imprint: Imprint, style: Style, done: Done = lambda _steps: None, annex: Sequence[Sheet] = ()
+) -> BookFiles:
     """Return both files of the plan book; `done` hears when it is laid out (1) and when the PDF is set (2).
 
     Raises:
         NotPrinted: The layout or the template fails, or needs too much time or memory.
     """
-    book = laid_out(file, imprint, style)
+    book = with_annex(laid_out(file, imprint, style), annex)
     done(1)
     pdf, pages = as_pdf_book(book, style, file)
     done(2)

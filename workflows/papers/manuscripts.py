@@ -15,7 +15,7 @@ from workflows.organization.models import Unit
 from workflows.papers.errors import NotPrinted
 from workflows.papers.forms import BookFiles, Done, Format, printed, printed_book
 from workflows.papers.orders import CODE
-from workflows.papers.sheets import Imprint
+from workflows.papers.sheets import Imprint, Sheet
 from workflows.papers.style import Style
 from workflows.papers.versions import styles_for
 from workflows.plans.models import Document, Edition, PlanFile
@@ -34,6 +34,7 @@ class Manuscript:
     level: str
     imprint: Imprint
     styles: Sequence[Style]
+    annex: Sequence[Sheet] = ()  # of the book
 
     def print(self, form: Format, failed: Failed = lambda _version, _error: None) -> tuple[bytes, Style]:
         """Return a paper in the first version that does not fail, and that version.
@@ -45,7 +46,9 @@ class Manuscript:
 
     def print_book(self, failed: Failed, done: Done = lambda _steps: None) -> tuple[BookFiles, Style]:
         """Return the plan book in the same way."""
-        return in_first_of(self.styles, lambda style: printed_book(self.file, self.imprint, style, done), failed)
+        return in_first_of(
+            self.styles, lambda style: printed_book(self.file, self.imprint, style, done, self.annex), failed
+        )
 
 
 def in_first_of(

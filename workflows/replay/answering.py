@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from sqlalchemy import select
 
 from workflows.opinions import groups
-from workflows.opinions.effects import without_effect
+from workflows.opinions.effects import Drafts, EffectKind, name_effect, without_effect
 from workflows.opinions.models import Effect
 from workflows.opinions.rounds import get_round
 from workflows.plans.models import IS_IN, Opinion
@@ -32,5 +32,12 @@ def answer_rest(uow: UnitOfWork, key: str, said: Mapping[str, object]) -> None:
 
 def show_effects(uow: UnitOfWork, key: str) -> None:
     """Name an effect for each accepted group of a round that has none."""
-    lacking = without_effect(uow.session, get_round(uow.session, key))
-    uow.session.add_all(Effect(group_id=group, kind="changed", text="บทที่ 3") for group in lacking)
+    round_ = get_round(uow.session, key)
+    drafts = Drafts(uow.session, round_)
+    said = {"kind": EffectKind.OBSERVATION, "text": "สำนักงานจังหวัดจะนำไปปรับแผนในปีถัดไป"}
+    if drafts.has_other_book:
+        said = {"kind": EffectKind.BOOK, "text": "บทที่ 3"}
+    elif changed := drafts.changed():
+        said = {"kind": EffectKind.CHANGED, "uid": next(iter(changed))}
+    for group in without_effect(uow.session, round_):
+        name_effect(uow, round_, Effect(group_id=group, **said))

@@ -12,6 +12,7 @@ from sqlalchemy import ColumnElement, select
 
 from workflows.calendar import day_of
 from workflows.opinions import admitting, groups, keying, owners, receipts, releasing, sending
+from workflows.opinions.effects import EffectKind, name_effect
 from workflows.opinions.floods import Doubt, Source
 from workflows.opinions.models import Effect
 from workflows.opinions.public import find_draft
@@ -117,7 +118,7 @@ def _show_changes(uow: UnitOfWork, key: str, topics: Sequence[Said]) -> None:
     round_ = get_round(uow.session, key)
     for topic in (one for one in topics if "changed" in one):
         uid = invented_uid(UNIT, topic["changed"])
-        uow.session.add(Effect(group_id=_group(uow, round_, topic), kind="changed", uid=uid, text=""))
+        name_effect(uow, round_, Effect(group_id=_group(uow, round_, topic), kind=EffectKind.CHANGED, uid=uid))
 
 
 def _group(uow: UnitOfWork, round_: Round, topic: Said) -> int:

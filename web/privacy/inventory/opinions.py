@@ -36,7 +36,7 @@ TABLES: Final = (
         "secret:sealed,mailbox",
         ("telling a sender of the answers", OFFICE, NOBODY, "SAANPHAEN_KEEP_CONTACTS days after that"),
     ),
-    table("opinion_effect", Way.REPLACED, "plain:kind,uid text:text", RECORD),
+    table("opinion_effect", Way.REPLACED, "plain:kind,uid text:text,proof", RECORD),
     table("opinion_reason_template", Way.REPLACED, "plain:unit text:text", RECORD),
     table("opinion_act", Way.REPLACED, "plain:act,capacity text:text person:actor", RECORD),
     table("opinion_assignment", Way.NONE, "plain:position,run", NOTHING),

@@ -1,0 +1,104 @@
+"""The accepted topics with what each has changed, and the page on which that is named."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask import flash, redirect, request
+from flask_babel import gettext as _
+from werkzeug import Response
+
+from engine import fold, sought_words
+from web.core.composition import reading, transact
+from web.core.route_guards import signed_in
+from web.opinions.answers import GROUP
+from web.opinions.blueprint import ROUND, blueprint
+from web.opinions.opened import open_to_work
+from web.opinions.topic_forms import sent_number
+from web.staffing.paging import AT_ONCE, part_of
+from workflows.content.kinds import Project
+from workflows.opinions.changed_lines import money_line
+from workflows.opinions.effects import Drafts, EffectKind, drop_effect, effects_of, name_effect, without_effect
+from workflows.opinions.groups import get_group
+from workflows.opinions.listing import as_id
+from workflows.opinions.models import Effect
+from workflows.opinions.report import index_of, rows_of
+from workflows.plans.consultations import TAKEN
+from workflows.plans.models import OpinionGroup
+from workflows.plans.sendings import sent_last
+
+_CHOICES: Final = 20
+
+
+@blueprint.get(f"{ROUND}/effects")
+@signed_in
+def effects(cycle: str, unit: str, number: int) -> str:
+    """List the accepted topics, those without an effect first."""
+    with reading() as read:
+        opened = open_to_work(read, cycle, unit, number, or_ended=True)
+        session, round_ = read.session, opened.round
+        lacking = set(without_effect(session, round_))
+        ids = sorted(
+            (one[0] for one in index_of(session, round_) if one[1] in TAKEN), key=lambda one: one not in lacking
+        )
+        part = part_of("page", len(ids))
+        rows = rows_of(session, round_, OpinionGroup.id.in_(ids[part.skip :][:AT_ONCE]))
+        unsent = set(without_effect(session, round_, sent_last(session, round_.document))) if opened.may_work else ()
+        rows.sort(key=lambda one: one.id not in lacking)
+        return opened.render("effects.html", rows=rows, part=part, lacking=lacking, unsent=unsent)
+
+
+@blueprint.get(f"{GROUP}/effects")
+@signed_in
+def effect(cycle: str, unit: str, number: int, group_id: int) -> str:
+    """Offer what the draft bears out, the object that a topic is about first."""
+    with reading() as read:
+        opened = open_to_work(read, cycle, unit, number, or_ended=True)
+        group, drafts = get_group(read.session, opened.round, group_id), Drafts(read.session, opened.round)
+        named = effects_of(read.session, opened.round, OpinionGroup.id == group.id)
+        words, content = sought_words(request.args.get("q", "")), drafts.new
+
+        def fits(name: str) -> bool:
+            return all(word in fold(name) for word in words)
+
+        changed = [one for one in drafts.changed().items() if fits(one[1].name)]
+        projects = [
+            (one.uid, one.body.name, years)
+            for one in (content.every(Project) if content else ())
+            if content and fits(one.body.name)
+            if (years := {year: money_line(year, satang) for year, satang in content.money(one.uid).items() if satang})
+        ]
+        return opened.render(
+            "effect.html",
+            tab="effects",
+            group=group,
+            drafts=drafts,
+            named=[(one.id, drafts.proof_of(one)) for one in named],
+            changed=sorted(changed, key=lambda one: one[0] != group.about)[:_CHOICES],
+            projects=sorted(projects, key=lambda one: one[0] != group.about)[:_CHOICES],
+            has_more=max(len(changed), len(projects)) > _CHOICES,
+            may_name=group.disposition in TAKEN and not opened.round.consultation.published_at,
+        )
+
+
+@blueprint.post(f"{GROUP}/effects")
+@signed_in
+def change_effects(cycle: str, unit: str, number: int, group_id: int) -> Response:
+    """Name an effect of a topic, or take one away."""
+    with reading() as read:
+        opened = open_to_work(read, cycle, unit, number, or_ended=True)
+    if dropped := sent_number("drop"):
+        transact(lambda uow: drop_effect(uow, opened.within(uow), group_id, dropped))
+        return redirect(opened.url("effect", group_id=group_id), 303)
+    transact(lambda uow: name_effect(uow, opened.within(uow), _sent(group_id)))
+    flash(_("The effect is saved."), "done")
+    return redirect(opened.url("effects"), 303)
+
+
+def _sent(group_id: int) -> Effect:
+    kind = next((one for one in EffectKind if one in request.form), EffectKind.CHANGED)
+    value = request.form.get(kind, "")
+    if kind in {EffectKind.BOOK, EffectKind.OBSERVATION}:
+        return Effect(group_id=group_id, kind=kind, text=value)
+    uid, _blank, year = value.partition(" ")
+    return Effect(group_id=group_id, kind=kind, uid=uid, year=as_id(year) if kind is EffectKind.PROJECT else None)

@@ -1,0 +1,66 @@
+"""The report of a round for those who work in it or review it: before its publication as it would be."""
+
+from __future__ import annotations
+
+from flask import flash, make_response, redirect
+from flask_babel import gettext as _
+from werkzeug import Response
+
+from web.core.composition import reading, transact
+from web.core.route_guards import signed_in
+from web.opinions.blueprint import ROUND, blueprint
+from web.opinions.opened import open_round, open_to_work
+from web.opinions.report_files import FILE, file_of, forms_of
+from web.staffing.paging import AT_ONCE, part_of
+from workflows.content.redline import in_one
+from workflows.opinions.gate import tally
+from workflows.opinions.report import index_of, rows_of
+from workflows.opinions.screening import marks_of
+from workflows.opinions.settling import publish_later
+from workflows.papers import answers
+from workflows.plans.models import OpinionGroup
+
+blueprint.add_app_template_global(in_one, "redline_of")
+blueprint.add_app_template_global(lambda: answers, "report_words")
+
+
+@blueprint.get(f"{ROUND}/report")
+@signed_in
+def report(cycle: str, unit: str, number: int) -> str:
+    """Show the answers as the public reads them, with a word on each that may name somebody."""
+    with reading() as read:
+        opened = open_round(read, cycle, unit, number)
+        index = index_of(read.session, opened.round)
+        part = part_of("page", len(index))
+        shown = OpinionGroup.id.in_([one[0] for one in index[part.skip :][:AT_ONCE]])
+        rows = rows_of(read.session, opened.round, shown)
+        doubtful = {one.id for one in rows if marks_of(f"{one.topic}\n{one.reason}")} if opened.may_work else ()
+        return opened.render(
+            "report.html",
+            rows=rows,
+            part=part,
+            doubtful=doubtful,
+            counted=tally(read.session, opened.round),
+            now=read.now,
+        )
+
+
+@blueprint.get(f"{ROUND}/{FILE}")
+@signed_in
+def report_file(cycle: str, unit: str, number: int, suffix: str) -> Response:
+    """Answer with the table as a file, or with a page that waits for it."""
+    with reading() as read:
+        opened = open_round(read, cycle, unit, number)
+        forms, waiting = forms_of(read, opened.round), opened.render("report_coming.html", tab="report")
+    return file_of(forms, suffix) or make_response(waiting, 202, {"Refresh": "3"})
+
+
+@blueprint.post(f"{ROUND}/report")
+@signed_in
+def publish(cycle: str, unit: str, number: int) -> Response:
+    """Publish a round that has ended without that."""
+    with reading() as read:
+        opened = open_to_work(read, cycle, unit, number, or_ended=True)
+    transact(lambda uow: publish_later(uow, opened.within(uow)))
+    flash(_("The answers are published."), "done")
+    return redirect(opened.url("report"), 303)

@@ -1,0 +1,84 @@
+"""The table of a round as a file: each is made once for what it says, by one thread, however many ask."""
+
+from __future__ import annotations
+
+import hashlib
+import threading
+from concurrent.futures import Future, ThreadPoolExecutor, wait
+from typing import Final
+
+import orjson
+import structlog
+from flask import Response, abort, current_app
+
+from web.core import spreadsheet_writer as tables
+from web.core.composition import Reading
+from workflows.calendar import day_of
+from workflows.opinions.rounds import Round
+from workflows.papers.answers import TITLE, sheet_of
+from workflows.papers.pdf import as_pdf
+from workflows.papers.sheets import Forms, Imprint
+from workflows.papers.style import Digits, Style
+
+log = structlog.get_logger("web")
+FILE: Final = "report.<any(pdf, xlsx, csv):suffix>"
+PATIENCE: Final = 4  # seconds that the first who asks waits for it
+_MOST_KEPT: Final = 100
+
+
+def forms_of(read: Reading, round_: Round) -> Forms:
+    """Read what the files say, so that no transaction is open while they are made."""
+    held = round_.consultation
+    imprint = Imprint(
+        title=TITLE, unit=round_.document.unit, edition=held.edition_number or 0,
+        day=day_of(held.published_at or read.now), code=round_.key if held.published_at else "",
+    )  # fmt: skip
+    return Forms(imprint=imprint, foot=[round_.document.title], summary=[sheet_of(read.session, round_)], briefs=[])
+
+
+def file_of(forms: Forms, suffix: str) -> Response | None:
+    """Answer with a file; None while it is still being made."""
+    if suffix == "csv":
+        return tables.as_file(_rows(forms), suffix)
+    made = current_app.extensions.setdefault(__name__, _Shelf()).get(forms, suffix)
+    if made is None:
+        return None
+    kind = "application/pdf" if suffix == "pdf" else tables.XLSX
+    return tables.named(Response(made, mimetype=kind), f"{TITLE}.{suffix}")
+
+
+def _rows(forms: Forms) -> tables.Sheet:
+    table = forms.summary[0].tables[0]
+    rows: list[list[tables.Value]] = [
+        [one.text if one.value is None else int(one.value) for one in row] for row in table.rows
+    ]
+    return tables.Sheet(TITLE, [one.text for one in table.head[0]], rows)
+
+
+def _make(forms: Forms, suffix: str) -> bytes:
+    return as_pdf(forms, Style(digits=Digits.ARABIC), b"{}") if suffix == "pdf" else tables.as_workbook([_rows(forms)])
+
+
+class _Shelf:
+    def __init__(self) -> None:
+        self._kept: dict[bytes, Future[bytes]] = {}
+        self._thread, self._turn = ThreadPoolExecutor(1, "report"), threading.Lock()
+
+    def get(self, forms: Forms, suffix: str) -> bytes | None:
+        key = hashlib.sha256(orjson.dumps([forms, suffix], default=str)).digest()
+        with self._turn:
+            if is_new := key not in self._kept:
+                if not all(one.done() for one in self._kept.values()):
+                    return None
+                if len(self._kept) == _MOST_KEPT:
+                    del self._kept[next(iter(self._kept))]
+                self._kept[key] = self._thread.submit(_make, forms, suffix)
+            coming = self._kept[key]
+        if not wait([coming], PATIENCE if is_new else 0).done:
+            return None
+        if error := coming.exception():
+            with self._turn:
+                self._kept.pop(key, None)
+            log.error("notice_not_printed", exc_info=error)
+            abort(503)
+        return coming.result()

@@ -1,0 +1,95 @@
+"""The lines of an object that the public may read, and which of them differ between two editions."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from difflib import SequenceMatcher
+from itertools import zip_longest
+from typing import Final, NamedTuple
+
+from workflows.content.kinds import Activity, Body, Indicator, Issue, Need, Project
+from workflows.content.tree import Content
+from workflows.opinions.public import passages_of, places_in_words
+from workflows.thai import BUDDHIST_ERA, canonical, tidy
+
+_PARAGRAPH: Final = "ข้อความ"
+
+
+class Line(NamedTuple):
+    """What a line said before and says now; either is empty where it has come or gone."""
+
+    label: str
+    was: str
+    now: str
+
+
+def changed_lines(old: Content | None, new: Content | None, uid: str) -> list[Line]:
+    """Return what differs in an object, and in the parts of a project; blanks and kinds of digits are no change."""
+    was, now = _lines_of(old, uid), _lines_of(new, uid)
+    found = []
+    for label in {**now, **was}:
+        before, after = was.get(label, []), now.get(label, [])
+        compared = ([canonical(one).replace(" ", "") for one in side] for side in (before, after))
+        for tag, start, end, to_start, to_end in SequenceMatcher(None, next(compared), next(compared)).get_opcodes():
+            if tag != "equal":
+                found += [
+                    Line(label, *pair) for pair in zip_longest(before[start:end], after[to_start:to_end], fillvalue="")
+                ]
+    return found
+
+
+def still_hold(lines: Iterable[Line], content: Content, uid: str) -> bool:
+    """Tell whether a later edition still says what these lines came to."""
+    said = _lines_of(content, uid)
+    return all(
+        one.now in said.get(one.label, ()) if one.now else one.was not in said.get(one.label, ()) for one in lines
+    )
+
+
+def money_line(year: int, satang: int) -> Line:
+    """Return the line of a project's money in a year."""
+    return Line(f"งบประมาณปี {year + BUDDHIST_ERA}", "", _baht(satang))
+
+
+def _lines_of(content: Content | None, uid: str) -> dict[str, list[str]]:
+    if content is None or uid not in content.items:
+        return {}
+    body = content.items[uid].body
+    said = [("ชื่อ", body.called), *_facts(body), *((_PARAGRAPH, text) for text in passages_of(body))]
+    if isinstance(body, Project | Activity):
+        years = (money_line(year, satang) for year, satang in content.money(uid).items())
+        said += [(one.label, one.now) for one in years]
+        for part in content.within(uid)[1:]:
+            facts = (f"{label} {text}" for label, text in _facts(part.body) if text)
+            whole = " · ".join(filter(None, [part.body.called, *facts, _baht(sum(content.money(part.uid).values()))]))
+            said.append(("กิจกรรม" if isinstance(part.body, Activity) else "ตัวชี้วัด", whole))
+    lines: dict[str, list[str]] = {}
+    for label, text in said:
+        if text.strip():
+            lines.setdefault(label, []).append(tidy(text))
+    return lines
+
+
+def _facts(body: Body) -> Iterator[tuple[str, str]]:
+    if isinstance(body, Issue | Project):
+        yield "วัตถุประสงค์", body.objectives
+    if isinstance(body, Project):
+        yield from (("เหตุผล", body.reason), ("ผลผลิต", body.output), ("ผลลัพธ์", body.outcome))
+        yield "กลุ่มเป้าหมาย", body.target_group
+        yield "ปีที่ดำเนินการ", "–".join(str(one + BUDDHIST_ERA) for one in (body.first_year, body.last_year) if one)
+    if isinstance(body, Project | Activity):
+        yield "พื้นที่", places_in_words(body.places)
+        yield "หน่วยงาน", ", ".join(one.name for one in body.parties if one.name)
+    elif isinstance(body, Need):
+        yield "พื้นที่", places_in_words([body.place] if body.place else [])
+        yield "ลำดับความเร่งด่วน", str(body.urgency or "")
+    elif isinstance(body, Indicator):
+        yield from (("หน่วยวัด", body.unit), ("วิธีคำนวณ", body.formula), ("แหล่งข้อมูล", body.source))
+        yield "ค่าฐาน", f"{body.baseline.value.normalize():,f}" if body.baseline else ""
+        for one in body.values:
+            if one.target is not None:
+                yield f"ค่าเป้าหมายปี {one.year + BUDDHIST_ERA}", f"{one.target.normalize():,f}"
+
+
+def _baht(satang: int) -> str:
+    return f"{satang // 100:,}.{satang % 100:02}".removesuffix(".00") + " บาท" if satang else ""
