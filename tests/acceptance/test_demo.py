@@ -7,8 +7,10 @@ import re
 import shutil
 from collections import Counter
 from collections.abc import Iterator, Mapping
+from contextlib import closing
 from pathlib import Path
 
+import lxml.html
 import pytest
 from sqlalchemy import select
 
@@ -36,6 +38,7 @@ from workflows.papers.models import Printing
 from workflows.plans.documents import get_document
 from workflows.plans.models import CycleDue, Document, Observation, Opinion, Step
 from workflows.plans.states import Disposition, Sector, StepState, Way
+from workflows.replay import fy2570
 from workflows.replay.cast import PROVINCES, people
 
 pytestmark = pytest.mark.usefixtures("blank_papers")
@@ -190,6 +193,16 @@ def test_a_receipt_of_last_year_leads_to_a_line_that_has_changed(engine: Process
         assert (opinion.disposition, opinion.public_text) == ("accepted", opinion.text)
         assert uid not in before.items
         assert "ดอยเต่า" in after.items[uid].body.name
+
+
+def test_anybody_reads_last_years_report_with_both_changes(url: str, tmp_path: Path) -> None:
+    with closing(Product(url, tmp_path, morning=TUESDAY.isoformat(), prepared=True)) as product:
+        visitor = product.app.test_client()
+        report = lxml.html.fromstring(visitor.get(f"/p/TH-50/{fy2570.CYCLE}/1/report").text)
+        page = lxml.html.fromstring(visitor.get(report.xpath("//a[contains(., 'ตัวเลขรายได้')]/@href")[0]).text)
+    assert "โครงการกระจายน้ำจากทะเลสาบดอยเต่า" in report.text_content()
+    assert "118,000" in "".join(page.xpath("//del//text()"))
+    assert "121,500" in "".join(page.xpath("//ins//text()"))
 
 
 def test_loading_again_does_nothing(url: str, tmp_path: Path) -> None:
