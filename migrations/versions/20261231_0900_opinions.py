@@ -13,6 +13,7 @@ depends_on = None
 BIG, MOMENT = sa.BigInteger().with_variant(sa.Integer(), "sqlite"), sa.DateTime(timezone=True)
 OF_ROUNDS = ("window_opens_at", "window_closes_at", "answered_at", "published_at")
 INDEXES = {
+    "alike": ["consultation_id", "state", "alike"],
     "state": ["consultation_id", "state", "id"],
     "digest": ["consultation_id", "digest"],
     "once": ["consultation_id", "once"],
@@ -87,7 +88,7 @@ def _of_opinions() -> list[sa.Column]:
     return [
         *_texts("way", default="meeting"),
         *_texts("state", default="in"),
-        *_texts("area", "digest", "held_for", "burst", "ground", "ground_note", default=""),
+        *_texts("area", "digest", "alike", "held_for", "burst", "ground", "ground_note", default=""),
         *_optional("about", "once", "public_text", "entered_by"),
         sa.Column("edition", sa.Integer()),
         sa.Column("passage", sa.Integer()),

@@ -12,7 +12,7 @@ from tests.support.product import Product
 from tests.support.writing import WRITERS, added, chapter, content_of
 from workflows.content.kinds import Activity, Issue, Project
 from workflows.content.values import Money
-from workflows.opinions import groups
+from workflows.opinions import groups, sending
 from workflows.opinions.register import NewOpinion, enter
 from workflows.opinions.rounds import Round, get_round
 from workflows.plans.models import Opinion
@@ -76,3 +76,13 @@ def grouped(product: Product, topic: str, ids, disposition: str | None = None, r
         if disposition:
             groups.answer(uow, round_, group, groups.Answer(Disposition(disposition), reason, "แขวงทางหลวง"))
         return group
+
+
+def kept(product, column, ids):
+    with product.engine.reading() as read:
+        return [getattr(read.session.get(Opinion, one), column) for one in ids]
+
+
+def corrects(product, opinion_id, text):
+    with at_work(product) as (uow, round_):
+        sending.correct(uow.session, round_, uow.session.get(Opinion, opinion_id), text, moment=uow.now)

@@ -14,6 +14,7 @@ from web.opinions import (  # noqa: F401  # each adds its pages
     register,
     release,
     report,
+    sorting,
     topic_acts,
     views,
 )

@@ -22,6 +22,7 @@ from web.task_forms import BoundForm
 from web.writing.offices import office_names
 from workflows.opinions import groups, listing, reasons
 from workflows.opinions.arranging import group_of_one, proposed_topic, rename
+from workflows.opinions.copies import near_group
 from workflows.opinions.errors import AnswerRefused, AnswersFinal, GroupChanged
 from workflows.opinions.listing import WAITS
 from workflows.plans.consultations import TAKEN
@@ -33,6 +34,7 @@ GROUP: Final = f"{ROUND}/topics/<int:group_id>"
 _SINGLE: Final = f"{ROUND}/register/<int:opinion_id>"
 _BESIDE: Final = 8
 _LINES: Final = 20
+_NEAR: Final = 3
 _ACTS: Final = 20
 
 
@@ -114,7 +116,7 @@ def group_page(
     """Return the page of a topic; with a form that was `sent`, also what has changed since that was shown."""
     session, round_, found, veiled = read.session, opened.round, _group(read, opened, group_id), opened.veil(read)
     counted = listing.count_members(session, group_id)
-    is_overtaken = sent is not None and sent_number("revision") != found.revision
+    is_overtaken = sent is not None and (sent.revision or sent_number("revision")) != found.revision
     seen = sent_number("newest") if is_overtaken else 0
     part = part_of("page", counted.wordings, at_once=_LINES, of=opened.url("group", group_id=group_id))
     left = listing.count_topics(session, round_, WAITS, *opened.own_groups) if opened.may_answer else 0
@@ -129,6 +131,7 @@ def group_page(
         counted=counted,
         lines=listing.wordings(session, group_id, after=seen, skip=part.skip, limit=_LINES),
         part=part,
+        near=near_group(session, round_, group_id, lines=_NEAR) if opened.may_work else None,
         beside=listing.topics(session, round_, *opened.own_groups, limit=_BESIDE),
         form=sent or AnswerForm(found.disposition or "", veiled(found.reason), veiled(found.passed_to)),
         is_overtaken=is_overtaken,

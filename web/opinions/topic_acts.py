@@ -28,7 +28,7 @@ def rename(cycle: str, unit: str, number: int, group_id: int) -> Response:
     opened = _opened(cycle, unit, number)
     transact(lambda uow: arranging.rename(uow, opened.within(uow), group_id, sent_text("topic")))
     flash(_("The topic has its new name."), "done")
-    return _with_what_is_typed(opened, group_id)
+    return with_what_is_typed(opened, group_id)
 
 
 @blueprint.post(f"{GROUP}/out")
@@ -37,7 +37,7 @@ def take_out(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Take the opinions of one wording out of a topic."""
     opened, which = _opened(cycle, unit, number), (Opinion.group_id == group_id, Opinion.digest == sent_text("same"))
     tell_joined(transact(lambda uow: groups.sort_into(uow, opened.within(uow), None, *which)), None)
-    return _with_what_is_typed(opened, group_id)
+    return with_what_is_typed(opened, group_id)
 
 
 @blueprint.post(f"{GROUP}/merge")
@@ -108,9 +108,11 @@ def _opened(cycle: str, unit: str, number: int, *, or_ended: bool = False) -> Op
         return open_to_work(read, cycle, unit, number, or_ended=or_ended)
 
 
-def _with_what_is_typed(opened: Opened, group_id: int) -> Response:
+def with_what_is_typed(opened: Opened, group_id: int, revision: int | None = None) -> Response:
+    """Return to a topic with the answer that is being typed; `revision` is one that the person has made themselves."""
     if not (form := AnswerForm.sent()).reason:
         return _to(opened, group_id)
+    form.revision = revision
     with reading() as read:
         return make_response(group_page(read, opened, group_id, form))
 

@@ -38,6 +38,7 @@ class AnswerForm:
     passed_to: str = ""
     topic: str = ""
     renames: bool = False  # the name of a group is not that which its page showed
+    revision: int | None = None  # of its group, where the person has changed that since the form was shown
     errors: dict[str, str] = field(default_factory=dict)
 
     @classmethod

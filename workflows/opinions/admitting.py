@@ -63,6 +63,11 @@ def numbered(ids: Sequence[int]) -> str:
     return " ".join(f"#{first}–{last}" if last > first else f"#{first}" for first, last in _runs(set(ids)))
 
 
+def in_parts(ids: Sequence[int]) -> Iterator[Sequence[int]]:
+    """Return as many at a time as one statement takes."""
+    return (ids[start : start + _AT_ONCE] for start in range(0, len(ids), _AT_ONCE))
+
+
 def _runs(ids: set[int]) -> Iterator[tuple[int, int]]:
     firsts, lasts = (sorted(one for one in ids if one + step not in ids) for step in (-1, 1))
     return zip(firsts, lasts, strict=True)
@@ -70,5 +75,4 @@ def _runs(ids: set[int]) -> Iterator[tuple[int, int]]:
 
 def _change(uow: UnitOfWork, round_: Round, ids: Sequence[int], only: ColumnElement[bool], **to: object) -> list[int]:
     changing = update(Opinion).where(Opinion.consultation_id == round_.id, only).values(to).returning(Opinion.id)
-    parts = (ids[start : start + _AT_ONCE] for start in range(0, len(ids), _AT_ONCE))
-    return [one for part in parts for one in uow.session.scalars(changing.where(Opinion.id.in_(part)))]
+    return [one for part in in_parts(ids) for one in uow.session.scalars(changing.where(Opinion.id.in_(part)))]

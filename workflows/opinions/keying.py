@@ -137,7 +137,7 @@ def correct(uow: UnitOfWork, round_: Round, opinion_id: int, heard: Heard, *, se
     if new.text != one.text:
         regroup(uow.session, round_, None, Opinion.id == one.id)
         one.text, one.digest, one.public_text = new.text, digest_of(new.text), None
-        one.state, one.held_for = new.state, new.held_for
+        one.state, one.held_for, one.alike = new.state, new.held_for, ""
     one.way, one.sector, one.speaker, one.given_at = new.way, new.sector, new.speaker, new.given_at
     one.on_what, one.about = new.on_what, new.about
     note(uow, round_, "corrected", count=1, text=str(one.id))

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
-from typing import Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from sqlalchemy import ColumnElement, exists, false, func, or_, select
 from sqlalchemy.orm import Session
@@ -140,6 +140,17 @@ def wordings(session: Session, group_id: int, *, after: int = 0, skip: int, limi
     wanted = select(Opinion, lines.c.times).join(lines, lines.c.first == Opinion.id)
     wanted = wanted.order_by(Opinion.id <= after, lines.c.times.desc(), Opinion.id)
     return [(one, times) for one, times in session.execute(wanted.offset(skip).limit(limit))]
+
+
+def firsts(
+    session: Session, round_: Round, *which: ColumnElement[bool], by: Sequence[Any] = (), skip: int, limit: int
+) -> list[tuple[Opinion, int]]:
+    """Return the first opinion of each wording with how often it was sent, the oldest first; `by` parts wordings."""
+    same = select(func.min(Opinion.id).label("first"), func.count().label("times"))
+    same = same.where(Opinion.consultation_id == round_.id, *which).group_by(Opinion.digest, *by)
+    lines = same.order_by("first").offset(skip).limit(limit).subquery()
+    wanted = select(Opinion, lines.c.times).join(lines, lines.c.first == Opinion.id).order_by(Opinion.id)
+    return [(one, times) for one, times in session.execute(wanted)]
 
 
 def acts_on(session: Session, round_: Round, group_id: int, *, limit: int) -> Sequence[OpinionAct]:

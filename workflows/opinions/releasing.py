@@ -10,6 +10,7 @@ from sqlalchemy import ColumnElement, func, select, update
 from sqlalchemy.orm import Session
 
 from workflows.opinions.admitting import numbered
+from workflows.opinions.listing import firsts
 from workflows.opinions.register import LONGEST
 from workflows.opinions.rounds import Round, check_drafter, lock, note
 from workflows.opinions.screening import has_number, veiled
@@ -59,12 +60,8 @@ def count_texts(session: Session, round_: Round, *which: ColumnElement[bool]) ->
 def texts(
     session: Session, round_: Round, *which: ColumnElement[bool], skip: int = 0, limit: int
 ) -> list[tuple[Opinion, int]]:
-    """Return the first opinion of each wording with how often it was sent, the oldest first."""
-    same = select(func.min(Opinion.id).label("first"), func.count().label("times"))
-    same = same.where(Opinion.consultation_id == round_.id, IS_IN, *which).group_by(Opinion.digest, Opinion.public_text)
-    lines = same.order_by("first").offset(skip).limit(limit).subquery()
-    wanted = select(Opinion, lines.c.times).join(lines, lines.c.first == Opinion.id).order_by(Opinion.id)
-    return [(one, times) for one, times in session.execute(wanted)]
+    """Return a page of wordings, as `firsts` does."""
+    return firsts(session, round_, IS_IN, *which, by=[Opinion.public_text], skip=skip, limit=limit)
 
 
 def release(uow: UnitOfWork, round_: Round, read: Sequence[Release], *which: ColumnElement[bool]) -> Released:

@@ -113,7 +113,11 @@ def begin_work(uow: UnitOfWork, round_: Round) -> None:
         raise AnswersFinal
 
 
-def note(uow: UnitOfWork, round_: Round, act: str, *, count: int, text: str = "", group_id: int | None = None) -> None:
+def note(
+    uow: UnitOfWork, round_: Round, act: str, *, count: int, text: str = "", group_id: int | None = None
+) -> OpinionAct:
     """Write an act into the history of a register; `text` is the actor's, never a sender's."""
     by = {"actor": uow.actor.id, "capacity": uow.actor.capacity, "at": uow.now}
-    uow.session.add(OpinionAct(consultation_id=round_.id, group_id=group_id, act=act, count=count, text=text, **by))
+    done = OpinionAct(consultation_id=round_.id, group_id=group_id, act=act, count=count, text=text, **by)
+    uow.session.add(done)
+    return done

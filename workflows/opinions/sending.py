@@ -117,7 +117,7 @@ def correct(session: Session, round_: Round, opinion: Opinion, text: str, *, mom
     doubts = [one for one in Doubt if one in opinion.held_for.split() and opinion.state != OpinionState.IN]
     doubts += [Doubt.CORRECTED] if opinion.state == OpinionState.WITHHELD else []
     regroup(session, round_, None, Opinion.id == opinion.id)
-    opinion.text, opinion.digest, opinion.public_text = text, digest_of(text), None
+    opinion.text, opinion.digest, opinion.alike, opinion.public_text = text, digest_of(text), "", None
     opinion.held_for, opinion.ground, opinion.ground_note = " ".join(dict.fromkeys([*doubts, *marks_of(text)])), "", ""
     opinion.burst = opinion.burst if doubts else ""
     if opinion.state != OpinionState.NEXT:
@@ -131,7 +131,7 @@ def withdraw(session: Session, round_: Round, opinion: Opinion) -> None:
     regroup(session, round_, None, Opinion.id == opinion.id)
     contacts.forget(session, opinion)
     if not _is_evidence(opinion):
-        opinion.text = opinion.digest = opinion.speaker = opinion.sector = opinion.area = ""
+        opinion.text = opinion.digest = opinion.alike = opinion.speaker = opinion.sector = opinion.area = ""
     opinion.state, opinion.public_text = OpinionState.WITHDRAWN, None
 
 

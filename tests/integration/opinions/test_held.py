@@ -7,7 +7,7 @@ from sqlalchemy import select
 
 from engine import NotAuthorized
 from tests.support.opinion_pages import DESK, AtDesk
-from tests.support.opinions import at_work, grouped, said
+from tests.support.opinions import at_work, corrects, grouped, kept, said
 from tests.support.writing import WRITERS
 from workflows.calendar import moment_of
 from workflows.notifications.messages import page as messages
@@ -21,18 +21,8 @@ AS_SPAM = {"act": "withhold", "ground": "spam", "reason": "โฆษณา"}
 THREAT = "จะไปเผาศาลากลาง"
 
 
-def kept(product, column, ids):
-    with product.engine.reading() as read:
-        return [getattr(read.session.get(Opinion, one), column) for one in ids]
-
-
 def ticks(page, *ids):
     return [page.xpath(f"//*[@data-opinion={one}]/input/@value")[0] for one in ids]
-
-
-def corrects(product, opinion_id, text):
-    with at_work(product) as (uow, round_):
-        sending.correct(uow.session, round_, uow.session.get(Opinion, opinion_id), text, moment=uow.now)
 
 
 def test_a_flood_goes_in_one_act_without_real_senders_threats_or_latecomers(hearing):

@@ -18,6 +18,7 @@ from web.cli.bench.bulk import settle
 from web.cli.bench.inbox import signed_in
 from web.cli.bench.opinions_day import CAMPAIGNS, Drafter, made_up
 from web.cli.bench.opinions_round import Hearings
+from web.cli.bench.opinions_sorting import copies_and_topics, flood, with_campaigns
 from web.cli.bench.rows import Row
 from web.cli.bench.run import Run
 from web.cli.bench.timing import Act, Times
@@ -41,15 +42,20 @@ _FILTERS: Final = (
 
 
 def measure(run: Run) -> Iterator[Row]:
-    """Hear two plans, and work in their registers."""
+    """Hear three plans, and work in their registers."""
     many, few, projects, at_once = run.size((5_000, 300, 150, 50), (90, 30, 2, 4))
     now = SystemClock().now()
     with run.database() as url, closing(Hearings(url, now, projects)) as hearings:
         day, large = hearings.hear(made_up(few, min(projects, 25), now)), hearings.hear(made_up(many, projects, now))
         sizes = [(hearings.state_size(large), hearings.state_size(day))]
+        campaigns = hearings.hear(with_campaigns(many, now))
+        settle(url)
+        yield from copies_and_topics(run, hearings, campaigns)
+        flood(hearings, campaigns, 2 * many)
         settle(url)
         with signed_in(run, url, {"planner": hearings.drafter.id}) as (browsers, _clock):
             yield from _pages(run, Drafter(browsers["planner"], large), large, hearings.task(large, "answer").id)
+            yield from _reading(run, Drafter(browsers["planner"], campaigns))
             (drafter := Drafter(browsers["planner"], day)).settle()
         hearings.do(day, "answer")  # refused, had the day left one out
         yield run.row("opinions/day", drafter.acts, unit="acts")
@@ -79,6 +85,17 @@ def _pages(run: Run, drafter: Drafter, plan: str, task: str) -> Iterator[Row]:
     yield from (run.row(f"opinions/list/{name}", value) for name, value in slowest.items())
     drafter.open(campaign)
     yield run.row("opinions/answer", _p95(run, [partial(drafter.answer, stay="1")]))
+
+
+def _reading(run: Run, drafter: Drafter) -> Iterator[Row]:
+    """Open the pages with proposals and marks, and withhold a flood."""
+    for page in ("sort", "copies", "release", "held"):
+        yield run.row(f"opinions/page/{page}", _p95(run, [partial(drafter.open, f"{drafter.desk}/{page}")]))
+    (line,) = drafter.found("//*[@name='line']/@value")
+    said = {"line": line, "act": "withhold", "ground": "spam", "reason": "โฆษณา"}
+    (times := Times()).take(partial(drafter.send, ".//*[@id='judge']", (), **said))
+    assert not drafter.found("//@data-opinion")
+    yield run.row("opinions/withhold", times.p95)
 
 
 def _import(run: Run, hearings: Hearings, key: str, opinions: Sequence[NewOpinion]) -> Iterator[Row]:

@@ -41,7 +41,7 @@ class Hearings:
 
     def __init__(self, url: str, now: dt.datetime, projects: int) -> None:
         self._projects = projects
-        self._clock, self._years = ScriptClock(now - 2 * _NOTICE), count(2571)
+        self._clock, self._years = ScriptClock(now - 3 * _NOTICE), count(2571)
         self.engine = open_engine(url, clock=self._clock, deploy=True)
         with self.engine.unit_of_work() as uow:
             self._people = populate(uow.session.connection(), uow.now)

@@ -13,7 +13,7 @@ TABLES: Final = (
     table(
         "plan_opinion",
         Way.REPLACED,
-        "plain:sector,channel,disposition,way,state,about,area,digest,once,held_for,burst,ground name:speaker "
+        "plain:sector,channel,disposition,way,state,about,area,digest,alike,once,held_for,burst,ground name:speaker "
         "text:on_what,text,reason,public_text,ground_note person:answered_by,entered_by",
         ("what was said in a consultation and what became of it", OFFICE, _READERS, ARCHIVED),
     ),

@@ -39,6 +39,7 @@ class Opinion(Base):
     __table_args__ = (
         Index("ix_plan_opinion_state", "consultation_id", "state", "id"),  # lists and the gate
         Index("ix_plan_opinion_digest", "consultation_id", "digest"),  # the same text again
+        Index("ix_plan_opinion_alike", "consultation_id", "state", "alike"),  # near copies, and what is not compared
         Index("ix_plan_opinion_once", "consultation_id", "once", unique=True),  # sent twice is one row
     )
 
@@ -61,6 +62,7 @@ class Opinion(Base):
     passage: Mapped[int | None]  # which paragraph of it, from 1
     area: Mapped[Txt] = mapped_column(server_default="")  # the code of a district or tambon
     digest: Mapped[Txt] = mapped_column(server_default="")  # the same for the same words
+    alike: Mapped[Txt] = mapped_column(server_default="")  # the same for near copies; empty until it is compared
     once: Mapped[Txt | None]  # by which the same sending, or line of a list, is known again
     held_for: Mapped[Txt] = mapped_column(server_default="")  # codes of doubts, blanks between
     burst: Mapped[Txt] = mapped_column(server_default="")  # shared by those that came in one flood; no address

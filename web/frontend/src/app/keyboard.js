@@ -37,6 +37,7 @@ export function startKeyboard() {
       event.preventDefault();
       return;
     }
+    if (chooseInLine(event)) return;
     const target = document.querySelector(`[data-shortcut="${event.code}"]:not([disabled])`);
     if (target && target.getClientRects().length > 0) {
       event.preventDefault();
@@ -44,6 +45,25 @@ export function startKeyboard() {
       else target.click();
     }
   });
+}
+
+// Where each line has choices of its own, a digit chooses in the present line and goes on; Enter sends them all.
+function chooseInLine(event) {
+  const line = event.target.closest("[data-keyed-line]") ?? document.querySelector("[data-keyed-line]");
+  if (!line) return false;
+  const send = line.closest("form").querySelector("[type=submit]");
+  const choice = line.querySelector(`[data-line-key="${event.code.replace(/^(Digit|Numpad)/, "")}"]`);
+  if (event.key === "Enter" && event.target === line) send.click();
+  else if (!choice || event.repeat || event.target === send) return false;
+  else if (choice.matches(TYPING)) choice.focus();
+  else {
+    choice.click();
+    const next = line.nextElementSibling ?? send;
+    next.focus();
+    next.scrollIntoView({ block: "center" });
+  }
+  event.preventDefault();
+  return true;
 }
 
 // j and k walk over whatever the page calls its rows; Enter then opens the focused link as everywhere.
