@@ -24,6 +24,7 @@ INDEXES = {
 def upgrade() -> None:
     for name in OF_ROUNDS:
         op.add_column("plan_consultation", sa.Column(name, MOMENT))
+    op.create_index("ix_plan_consultation_window_closes_at", "plan_consultation", ["window_closes_at"])
     _groups()
     with op.batch_alter_table("plan_opinion") as batch:
         for column in _of_opinions():
@@ -59,6 +60,7 @@ def downgrade() -> None:
         for column in _of_opinions():
             batch.drop_column(column.name)
     op.drop_table("plan_opinion_group")
+    op.drop_index("ix_plan_consultation_window_closes_at", "plan_consultation")
     for name in OF_ROUNDS:
         op.drop_column("plan_consultation", name)
 

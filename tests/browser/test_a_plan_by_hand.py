@@ -11,7 +11,6 @@ from lxml import html
 from playwright.sync_api import Locator, Page, expect
 from sqlalchemy import select
 
-from tests.support.answers import with_effects
 from tests.support.browser import Complaints, look, overflow, served, sign_in, violations
 from tests.support.product import Product
 from tests.support.turns import has_turn
@@ -211,7 +210,13 @@ def _consult(product: Product, desk: Desk) -> None:
     desk.send("ส่งร่างที่ปรับ")
 
     desk.take("เผยแพร่คำตอบต่อความเห็น")
-    with_effects(product.engine, product.engine.tasks(element_id="publish_answers")[0].business_key)
+    task = page.url
+    page.locator("[data-register]").get_by_role("link", name="ระบุผลต่อแผน").click()
+    page.get_by_role("link", name="ระบุผลต่อแผน").click()
+    page.locator("#book").fill("หน้า 42 เพิ่มพื้นที่")
+    page.get_by_role("button", name="บันทึกผลต่อแผน").first.click()
+    expect(page.locator("[data-effect=book]")).to_contain_text("หน้า 42")
+    page.goto(task)
     look(page, "publish")
     desk.send("เผยแพร่คำตอบ")
 

@@ -5,7 +5,9 @@ from contextlib import closing
 import pytest
 from playwright.sync_api import expect
 
+from tests.integration.opinions.test_report import REPORT, to_amending, write
 from tests.support.browser import look, sign_in
+from tests.support.drafting import LAMPANG
 from tests.support.opinion_pages import DESK
 from tests.support.opinions import WEIR, grouped, open_hearing, said
 from tests.support.writing import WRITERS
@@ -49,3 +51,26 @@ def test_a_topic_is_filled_and_answered_by_keys(product, address, desk, phone):
     desk.keyboard.press("Enter")
     expect(desk.locator("#topic-title")).to_have_text("น้ำ")
     expect(desk.locator("[data-done]")).to_have_text("ตอบแล้ว 25 จาก 27 ความเห็น")
+
+
+def test_an_effect_is_chosen_and_the_public_reads_the_changed_line(product, address, desk, phone):
+    weir = grouped(product, "ฝาย", said(product, "ขอฝาย"), "accepted")
+    grouped(product, "ไฟถนน", said(product, "ไฟดับ"), "passed_on")
+    to_amending(product)
+    write(product, 15)
+    sign_in(desk, address, person=product.holder(WRITERS).actor.id)
+    desk.goto(f"{address}{DESK}/topics/{weir}/effects")
+    look(desk, "opinions-effect")
+    desk.click("[name=changed]")
+    expect(desk.locator("h1")).to_have_text("ทุกเรื่องที่รับมีผลต่อแผนแล้ว")
+    look(desk, "opinions-effects")
+    desk.goto(f"{address}{DESK}/report")
+    look(desk, "opinions-report")
+    product.act(LAMPANG, "amend_draft", {"edition": 2})
+    product.act(LAMPANG, "publish_answers", {}, "publish")
+
+    phone.goto(address + REPORT)
+    look(phone, "public-report")
+    phone.get_by_role("link", name="ดูข้อความที่แก้").click()
+    expect(phone.locator("ins")).to_have_text("15")
+    look(phone, "public-answer")

@@ -121,6 +121,7 @@ def group_page(
     part = part_of("page", counted.wordings, at_once=_LINES, of=opened.url("group", group_id=group_id))
     left = listing.count_topics(session, round_, WAITS, *opened.own_groups) if opened.may_answer else 0
     acts = () if opened.owner else listing.acts_on(session, round_, group_id, limit=_ACTS)
+    typed = veil_of(session, round_.document.id).over if opened.owner else str  # an office's own link stays in its form
     may_give = opened.may_work and round_.takes_opinions
     return opened.render(
         "group.html",
@@ -133,7 +134,7 @@ def group_page(
         part=part,
         near=near_group(session, round_, group_id, lines=_NEAR) if opened.may_work else None,
         beside=listing.topics(session, round_, *opened.own_groups, limit=_BESIDE),
-        form=sent or AnswerForm(found.disposition or "", veiled(found.reason), veiled(found.passed_to)),
+        form=sent or AnswerForm(found.disposition or "", typed(found.reason), typed(found.passed_to)),
         is_overtaken=is_overtaken,
         seen=seen,
         joined=counted.opinions - sent_number("size"),

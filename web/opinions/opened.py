@@ -19,6 +19,7 @@ from workflows.opinions.errors import AnswersFinal
 from workflows.opinions.keying import ensure_open
 from workflows.opinions.listing import progress
 from workflows.opinions.rounds import Round, get_round, round_of
+from workflows.opinions.screening import veiled
 from workflows.plans.cycles import plan_key
 from workflows.plans.models import OpinionGroup
 from workflows.plans.reach import Reader, reader_of, reads_held_opinions
@@ -60,7 +61,10 @@ class Opened:
 
     def veil(self, read: Reading) -> Callable[[str], str]:
         """Return what makes of a typed text that which they read: an owner is a partner of the plan."""
-        return veil_of(read.session, self.round.document.id).over if self.owner else str
+        if not self.owner:
+            return str
+        on_record = veil_of(read.session, self.round.document.id)
+        return lambda text: veiled(on_record.over(text))
 
     def progress(self, read: Reading) -> tuple[int, int]:
         """Return how many of the opinions that they read are answered, and how many there are."""

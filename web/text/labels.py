@@ -243,6 +243,12 @@ DISPOSITIONS: dict[str, LazyString] = {
     "declined": _l("not accepted"),
     "noted": _l("noted with thanks"),
 }
+PLAIN_DISPOSITIONS: dict[str, LazyString] = {  # to a villager "รับ" alone says that it has arrived
+    **DISPOSITIONS,
+    "accepted": _l("taken up"),
+    "partly": _l("taken up in part"),
+    "declined": _l("not taken up"),
+}
 GROUNDS: dict[str, LazyString] = {
     "personal": _l("It holds personal data of somebody"),
     "sensitive": _l("It tells of somebody's health, faith or other sensitive matters"),

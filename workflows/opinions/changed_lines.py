@@ -76,7 +76,10 @@ def _facts(body: Body) -> Iterator[tuple[str, str]]:
     if isinstance(body, Project):
         yield from (("เหตุผล", body.reason), ("ผลผลิต", body.output), ("ผลลัพธ์", body.outcome))
         yield "กลุ่มเป้าหมาย", body.target_group
-        yield "ปีที่ดำเนินการ", "–".join(str(one + BUDDHIST_ERA) for one in (body.first_year, body.last_year) if one)
+        yield (
+            "ปีที่ดำเนินการ",
+            "–".join(str(one + BUDDHIST_ERA) for one in dict.fromkeys((body.first_year, body.last_year)) if one),
+        )
     if isinstance(body, Project | Activity):
         yield "พื้นที่", places_in_words(body.places)
         yield "หน่วยงาน", ", ".join(one.name for one in body.parties if one.name)

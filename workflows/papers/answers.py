@@ -77,7 +77,7 @@ def _lines(session: Session, round_: Round) -> Iterator[tuple[str, str]]:
     yield "ความเห็นที่นำมาพิจารณา", f"{sum(found.ways.values()):,} ข้อ ({' · '.join(each)})"
     yield (
         "ความเห็นที่ไม่ได้นำมาพิจารณา",
-        f"เจ้าหน้าที่กันออก {sum(found.withheld.values()):,} ข้อ · ผู้ส่งถอนเอง {found.withdrawn:,} ข้อ",
+        f"เจ้าหน้าที่ระงับไว้ {sum(found.withheld.values()):,} ข้อ · ผู้ส่งถอนเอง {found.withdrawn:,} ข้อ",
     )
     for one in skips_of(session, round_.document):
         if one.round == round_.consultation.round:

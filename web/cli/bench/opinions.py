@@ -23,6 +23,7 @@ from web.cli.bench.rows import Row
 from web.cli.bench.run import Run
 from web.cli.bench.timing import Act, Times
 from web.core.spreadsheet_writer import Sheet, as_workbook
+from web.opinions.report_files import forms_of
 from workflows.calendar import day_of
 from workflows.content.values import Kind
 from workflows.lists.opinions import read_opinions
@@ -30,6 +31,9 @@ from workflows.opinions.errors import OpinionsUnanswered, RoundNotOpen
 from workflows.opinions.gate import tally
 from workflows.opinions.importing import Fate, lines_of, take
 from workflows.opinions.register import NewOpinion, enter
+from workflows.opinions.report import index_of
+from workflows.papers.pdf import as_pdf
+from workflows.papers.style import Style
 from workflows.plans.states import Way
 
 _FILTERS: Final = (
@@ -65,6 +69,7 @@ def measure(run: Run) -> Iterator[Row]:
         yield run.row("opinions/gate", past, unit="opinions")
         yield run.row("opinions/gate/miscounted", miscounted, unit="opinions")
         sizes.append((hearings.state_size(large), hearings.state_size(day)))
+        yield from _report(run, hearings, url, large)
     yield run.row("opinions/state", *max(sizes, key=lambda pair: pair[0] / pair[1]), unit="bytes")
 
 
@@ -112,6 +117,20 @@ def _import(run: Run, hearings: Hearings, key: str, opinions: Sequence[NewOpinio
     for name, fate in (("opinions/import", Fate.NEW), ("opinions/import/again", Fate.KNOWN)):
         (times := Times()).take(partial(bring, fate))
         yield run.row(name, times.p95)
+
+
+def _report(run: Run, hearings: Hearings, url: str, key: str) -> Iterator[Row]:
+    """Publish a round; read its report's first and last page and an answer, and set its PDF."""
+    hearings.do(key, "publish_answers", "publish")
+    cycle, unit = key.split("/")
+    with hearings.at_work(key) as (uow, round_):
+        forms, first = forms_of(uow, round_), index_of(uow.session, round_)[0][0]
+    with signed_in(run, url, {"planner": hearings.drafter.id}) as (browsers, _clock):
+        read, report = Drafter(browsers["planner"], key).open, f"/p/{unit}/{cycle}/1/report"
+        acts: list[Act] = [partial(read, report), partial(read, report, page="999"), partial(read, f"{report}/{first}")]
+        yield run.row("opinions/report", _p95(run, acts))
+    (times := Times()).take(partial(as_pdf, forms, Style(), b"{}"))
+    yield run.row("opinions/report/pdf", times.p95)
 
 
 def _p95(run: Run, acts: Sequence[Act]) -> float:

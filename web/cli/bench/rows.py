@@ -89,6 +89,7 @@ _BARS: Final = {
     ("opinions", ""): Bar(200, 100, of_ratio=False),
     ("opinions/list", ""): Bar(200, 100, of_ratio=False),
     **{(f"opinions/page/{one}", ""): Bar(200, 100, of_ratio=False) for one in ("sort", "copies", "release", "held")},
+    ("opinions/report", ""): Bar(200, 100, of_ratio=False),
     ("opinions/answer", ""): Bar(1_000, 300, of_ratio=False),
     ("opinions/state", ""): Bar(1.05, 1.02),
     ("opinions/day", ""): Bar(420, 300, of_ratio=False),  # an act a minute, for seven hours

@@ -31,7 +31,7 @@ class Consultation(Base):
     opened_at: Mapped[Moment]
     closed_at: Mapped[Moment | None]
     window_opens_at: Mapped[Moment | None]  # since when the public reads the draft; None: it never did
-    window_closes_at: Mapped[Moment | None]
+    window_closes_at: Mapped[Moment | None] = mapped_column(index=True)  # where the public may speak now
     answered_at: Mapped[Moment | None]  # since when all have their answers, and none enters
     published_at: Mapped[Moment | None]  # since when the public reads the answers, and they stay
 
