@@ -8,7 +8,7 @@ from typing import Final
 
 from flask import flash, redirect, request
 from flask_babel import gettext as _
-from sqlalchemy import ColumnElement, select, true
+from sqlalchemy import ColumnElement, and_, select, true
 from werkzeug.wrappers import Response
 
 from engine import NotAuthorized, UnitOfWork
@@ -106,14 +106,15 @@ def _page(read: Reading, opened: Opened, wrong: str = "") -> str:
     part = part_of("page", queue.count_lines(), at_once=AT_ONCE)
     done = select(OpinionAct).filter_by(consultation_id=round_.id).where(OpinionAct.act.in_(words.READING_ACTS))
     acts = session.scalars(done.order_by(OpinionAct.id.desc()).limit(AT_ONCE)).all()
+    counted = listing.count_each(session, round_, {**_VIEWS, "swept": and_(*which, _swept(query))})
     return opened.render(
         "held.html",
         tab="held",
         query=query,
         count=count,
         newest=newest,
-        swept=listing.count(session, round_, *which, _swept(query))[0],
-        views={name: listing.count(session, round_, its)[0] for name, its in _VIEWS.items()},
+        swept=counted.pop("swept"),
+        views=counted,
         part=part,
         lines=queue.lines(skip=part.skip, limit=AT_ONCE),
         was_read=was_read,

@@ -6,7 +6,7 @@ from typing import Final
 
 from flask import flash, redirect, request
 from flask_babel import gettext as _
-from sqlalchemy import select
+from sqlalchemy import and_, select
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, reading, transact
@@ -75,7 +75,9 @@ def _page(read: Reading, opened: Opened, wrong: dict[int, str]) -> str:
         tab="release",
         view=_view(),
         q=sought.q,
-        views={name: listing.count(session, round_, *sought.conditions(), its)[0] for name, its in _VIEWS.items()},
+        views=listing.count_each(
+            session, round_, {name: and_(its, *sought.conditions()) for name, its in _VIEWS.items()}
+        ),
         part=part,
         newest=newest,
         lines=releasing.texts(session, round_, *which, Opinion.id <= newest, skip=part.skip, limit=AT_ONCE),

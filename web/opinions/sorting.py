@@ -126,8 +126,7 @@ def _opened(cycle: str, unit: str, number: int) -> Opened:
 
 
 def _progress(read: Reading, opened: Opened) -> dict[str, int]:
-    total, left = (listing.count(read.session, opened.round, one)[0] for one in (IS_IN, UNCOMPARED))
-    return {"total": total, "uncompared": left}
+    return listing.count_each(read.session, opened.round, {"total": IS_IN, "uncompared": UNCOMPARED})
 
 
 def _proposals(read: Reading, opened: Opened, texts: Sequence[tuple[str, int | None]]) -> dict[str, object]:

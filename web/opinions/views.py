@@ -12,7 +12,7 @@ from sqlalchemy import func, select
 
 from engine import Task, TaskFilter
 from web.core.composition import Reading, directory, reading
-from web.core.route_guards import opens, signed_in
+from web.core.route_guards import signed_in
 from web.core.visibility import sight
 from web.opinions.blueprint import ROUND, blueprint
 from web.opinions.opened import Opened, open_round
@@ -116,27 +116,23 @@ def topics_left(count: int) -> str:
     return str(ngettext("%(count)s topic left to answer", "%(count)s topics left to answer", count, count=f"{count:,}"))
 
 
-def _to(opened: Opened, page: str) -> str:
-    return opened.url(page if opens(f"opinions.{page}") else "register")
-
-
 def steps_left(read: Reading, opened: Opened, counted: Tally | None) -> list[Step]:
     """Return what is left, in the order in which it is done; an owner has no tally, and only answers."""
     session, round_, steps = read.session, opened.round, []
     if not round_.is_final:
         if counted and (n := counted.held):
             left = ngettext("%(n)s held opinion to look at", "%(n)s held opinions to look at", n, n=f"{n:,}")
-            steps.append(Step(left, _("Look at what is held"), _to(opened, "held")))
+            steps.append(Step(left, _("Look at what is held"), opened.url("held")))
         if counted and (n := counted.unsorted):
             left = ngettext("%(n)s opinion left to sort", "%(n)s opinions left to sort", n, n=f"{n:,}")
-            steps.append(Step(left, _("Sort into topics"), _to(opened, "sort")))
+            steps.append(Step(left, _("Sort into topics"), opened.url("sort")))
         for first in listing.topics(session, round_, WAITS, *opened.own_groups, limit=1):
             left = topics_left(listing.count_topics(session, round_, WAITS, *opened.own_groups))
             steps.append(Step(left, _("Answer the next topic"), opened.url("group", group_id=first.id)))
         if counted and counted.taken and (n := len(without_effect(session, round_))):
             left = ngettext("%(num)d accepted topic shows no effect", "%(num)d accepted topics show no effect", n)
-            steps.append(Step(left, _("Name the effects"), _to(opened, "effects")))
+            steps.append(Step(left, _("Name the effects"), opened.url("effects")))
     if counted and round_.consultation.window_opens_at and (n := counted.unreleased):
         left = ngettext("%(n)s text is not released yet", "%(n)s texts are not released yet", n, n=f"{n:,}")
-        steps.append(Step(left, _("Release texts"), _to(opened, "release")))
+        steps.append(Step(left, _("Release texts"), opened.url("release")))
     return steps

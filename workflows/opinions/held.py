@@ -26,8 +26,8 @@ _FLOOD: Final = "flood-"
 
 
 def held_for(code: str) -> ColumnElement[bool]:
-    """Of opinions: this is among the doubts about it."""
-    return (literal(" ") + Opinion.held_for + " ").contains(f" {code} ", autoescape=True)
+    """Of opinions: this is among the doubts about it; no code stands within another."""
+    return Opinion.held_for.contains(code, autoescape=True)
 
 
 UNREAD_THREAT: Final = held_for(THREAT) & ~IS_IN & (Opinion.ground == "")

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Final, NamedTuple
 
@@ -92,6 +92,12 @@ def count(session: Session, round_: Round, *which: ColumnElement[bool]) -> tuple
     wanted = select(func.count(), func.coalesce(func.max(Opinion.id), 0))
     found, newest = session.execute(wanted.where(Opinion.consultation_id == round_.id, *which)).one()
     return found, newest
+
+
+def count_each(session: Session, round_: Round, named: Mapping[str, ColumnElement[bool]]) -> dict[str, int]:
+    """Return how many opinions meet each of some conditions, in one statement."""
+    wanted = select(*(func.count().filter(one) for one in named.values())).where(Opinion.consultation_id == round_.id)
+    return dict(zip(named, map(int, session.execute(wanted).one()), strict=True))
 
 
 def opinions(

@@ -47,5 +47,6 @@ def test_opinions_are_settled_in_few_acts_and_neither_pass_the_gate_nor_grow_the
     rows = {row.name.removeprefix("opinions/"): row for row in opinions.measure(Run(store, quick=True))}
 
     assert [rows[name].value for name in ("day/answers", "day", "gate", "gate/miscounted")] == [10, 63, 0, 0]
+    assert [rows[name].value for name in ("copies/recall", "copies/strangers", "topics/recall")] == [100, 0, 100]
     assert abs(rows["state"].value - rows["state"].floor) < 60, "a byte for each further opinion"
     assert rows["opinions"].value == max(row.value for name, row in rows.items() if name.startswith("list/"))
