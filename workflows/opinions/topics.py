@@ -23,6 +23,7 @@ _PROPOSED: Final = 3
 _TOPICS: Final = 300
 _SAMPLE: Final = 480
 _OF_A_SAMPLE: Final = 250  # signs
+_OF_ALL_SAMPLES: Final = 40_000
 _OF_A_TEXT: Final = 1000
 
 
@@ -65,7 +66,10 @@ def means_of(session: Session, round_: Round) -> Means:
     ranked = select(newest.label("id"), turn.label("turn")).where(Opinion.group_id.in_(samples))
     chosen = ranked.group_by(Opinion.group_id, Opinion.digest).order_by("turn", newest).limit(_SAMPLE).subquery()
     texts = select(Opinion.group_id, func.substr(Opinion.text, 1, _OF_A_SAMPLE)).join(chosen, chosen.c.id == Opinion.id)
-    for group_id, text in session.execute(texts):
+    room = _OF_ALL_SAMPLES
+    for group_id, text in session.execute(texts.order_by(chosen.c.turn, chosen.c.id.desc())).all():
+        if (room := room - len(text)) < 0:
+            break
         samples[group_id].append(text)
     return Means(samples)
 
