@@ -17,7 +17,7 @@ TABLE = f"งบประมาณ\n\tปี 2569\nถนน\t5 ล้านบ�
 
 
 def send(page: Page, day: int) -> None:
-    page.get_by_label("วัน", exact=True).fill(str(day))
+    page.get_by_label("วัน", exact=True).first.fill(str(day))
     with page.expect_navigation():
         page.locator(".outcome .btn-primary").click()
 
@@ -33,8 +33,8 @@ def test_dates_refusals_and_text_at_the_form_of_a_meeting(product: Product, desk
         for window in (other, page):
             window.goto(f"{address}/tasks/{task}")
 
-        page.get_by_label("เดือน").select_option("3")
-        page.get_by_label("พ.ศ.").fill("69")
+        page.get_by_label("เดือน").first.select_option("3")
+        page.get_by_label("พ.ศ.").first.fill("69")
         page.get_by_label("สถานที่").fill("หอประชุม")
         with page.expect_download() as fetched:  # at once: the letter waits for the save
             page.locator("[data-letter-kind=invitation] a[download]").dispatch_event("click")
@@ -56,9 +56,9 @@ def test_dates_refusals_and_text_at_the_form_of_a_meeting(product: Product, desk
         signing = product.task(key, "sign_invitation")
 
         other.set_viewport_size({"width": 360, "height": 400})  # what a keyboard leaves
-        other.get_by_label("วัน", exact=True).fill("12")
-        other.get_by_label("เดือน").select_option("3")
-        other.get_by_label("พ.ศ.").fill("69")
+        other.get_by_label("วัน", exact=True).first.fill("12")
+        other.get_by_label("เดือน").first.select_option("3")
+        other.get_by_label("พ.ศ.").first.fill("69")
         other.get_by_label("สถานที่").fill(ADDRESS)
         expect(other.locator(".ended-here + .field")).to_contain_text("สถานที่")
         expect(other.locator(".ended-here")).to_be_in_viewport(ratio=1)

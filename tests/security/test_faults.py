@@ -136,7 +136,8 @@ def test_an_accident_in_any_view_is_told_by_a_page_of_the_house(
         for headers in in_turn(ACCEPTS.values(), method + endpoint, every=3):  # one handler answers for all views
             answer = planner.client.open(address, method=method, headers=headers)
             references.append(_is_clean(answer, status=500))
-            assert "เกิดข้อผิดพลาดในระบบ" in _words_of(answer)
+            is_plain = endpoint.startswith("public.") and "public-main" in answer.text
+            assert ("ขณะนี้เว็บไซต์ขัดข้อง" if is_plain else "เกิดข้อผิดพลาดในระบบ") in _words_of(answer)
 
     log = written.getvalue()
     assert len(asked) > 50

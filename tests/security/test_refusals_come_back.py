@@ -43,7 +43,8 @@ def somebody(walls: Walls, route: Route) -> tuple[str, str]:
 
 def test_no_refused_command_ends_on_the_page_of_errors(walls: Walls, monkeypatch: pytest.MonkeyPatch) -> None:
     views, wrong = walls.product.app.view_functions, {}
-    commands = (one for one in ROUTES if one.method == "POST")
+    # The public site has no session; test_sending_opinions asks how its forms come back.
+    commands = (one for one in ROUTES if one.method == "POST" and not one.endpoint.startswith("public."))
     for route in one_of_each(commands, "refused", kind=lambda one: one.endpoint.rpartition(".")[0]):  # of each room
         who, address = somebody(walls, route)
 

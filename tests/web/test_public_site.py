@@ -33,6 +33,7 @@ from workflows.opinions import forums
 from workflows.plans.commands import attach_file
 from workflows.plans.models import LeftOutStep, Opinion
 from workflows.plans.states import FileRole, OpinionState
+from workflows.plans.withholding import set_withheld
 
 HOME = "/p/TH-52"
 YEAR = f"{HOME}/FY2571-NEW"
@@ -172,6 +173,12 @@ def test_of_an_uploaded_plan_only_the_book_is_public_and_nothing_that_is_for_the
     meeting = {"meeting_date": product.day(10), "meeting_time": "09:30", "channel": "hybrid", "invitations": invited}
     product.act(LAMPANG, "plan_meeting", meeting | {"place": "หอประชุม", "joining": "ห้อง 987", "contact": "สมชาย"})
     assert served() == []
+    product.engine.claim(product.task(LAMPANG, "sign_invitation").id, product.holder("governor@TH-52").actor)
+    signer = product.browser(product.holder("governor@TH-52").actor.id, "governor@TH-52")
+    assert (
+        "<strong>somchai-plan.pdf</strong></span>"
+        in signer.get(f"/tasks/{product.task(LAMPANG, 'sign_invitation').id}").text
+    )
 
     product.act(LAMPANG, "sign_invitation", {}, "sign")
     attach(FileRole.PLAN, b"later")
@@ -185,6 +192,9 @@ def test_of_an_uploaded_plan_only_the_book_is_public_and_nothing_that_is_for_the
     with at_work(product) as (_uow, round_):
         round_.consultation.place = "หอประชุม และ meet.example.org/987"
     assert read(product, f"{ROUND}/forum", "//dd[2]") == ["ประชุมทางออนไลน์ได้"]
+    with at_work(product) as (uow, round_):
+        set_withheld(uow, round_.document, 1, withholds=True, reason="ผิดไฟล์")
+    assert served() == []
 
 
 def test_drafters_say_who_may_come_and_overwrite_no_colleague(hearing):

@@ -200,7 +200,7 @@ def test_a_partner_is_led_to_the_text_and_an_attachment_amends_no_draft(drafting
 def test_a_misfiled_list_is_replaced_withheld_and_opened_again(product: Product) -> None:
     key = to_the_meeting_with_a_list(product)
     address, planner, partner = f"/plans/{key}", as_(product, PLANNER), as_(product, PARTNER)
-    book, first = files_of(product)
+    _book, first = files_of(product)
     act = f"{address}/files/{first.id}/partners"
 
     def marks() -> list[str]:
@@ -214,7 +214,7 @@ def test_a_misfiled_list_is_replaced_withheld_and_opened_again(product: Product)
     refused = [
         planner.post(act, {"reason": " "}),
         partner.post(act, {"reason": "ลอง"}),
-        planner.post(f"{address}/files/{book.id}/partners", {"reason": "ลอง"}),
+        planner.post(f"{address}/files/{files_of(product)[-1].id}/partners", {"reason": "ลอง"}),
     ]
     assert [answer.status_code for answer in refused] == [422, 403, 404]
     for _twice in range(2):

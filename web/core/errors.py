@@ -166,6 +166,7 @@ DOMAIN_STATUS = {
     "edition_frozen": 409,
     "plan_closed": 409,
     "answers_final": 409,
+    "round_not_open": 409,
     "group_changed": 409,
     "opinion_changed": 409,
     "nothing_to_pin": 409,

@@ -32,13 +32,14 @@ RULES: Final[Mapping[str, LazyString]] = {
     "effect_refused": _l(
         "Choose what the draft really has, or write at most 1,000 signs. Only an accepted topic has effects, up to 20."
     ),
+    "nothing_struck": _l("These words are not in this topic or answer. Copy 2 to 100 signs from it."),
     "round_at_work": _l("This round is still at work. Publish it by its task."),
     "answers_final": _l("This round has ended, so its answers do not change any more."),
     "group_refused": _l("A topic needs a name of at most 300 signs. Correct it, and save again."),
     "answer_refused": _l(
         "An answer needs its result, a reason of at most 5,000 signs and, where it is passed on, the office."
     ),
-    "only_a_template": _l("A template only begins a reason. Go on in your own words about these opinions."),
+    "only_a_template": _l("A template or the name of the result is no reason yet. Say why, in your own words."),
     "reason_template_refused": _l("A template has at most 500 signs, and a unit at most 30. Correct it or remove one."),
     "opinions_not_chosen": _l("Choose the opinions, and choose or name the topic that they go into."),
     "group_changed": _l("Somebody has changed this topic or its opinions meanwhile. Look at it, and save again."),

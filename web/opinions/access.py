@@ -103,6 +103,8 @@ ROUTES: Final = under(
     Route("GET", "opinions.report", _l("Report of the round"), _READ),
     Route("GET", "opinions.report_file", _l("The report of a round as a file"), _READ),
     Route("POST", "opinions.publish", _l("Publish this ended round"), _lines(_DRAFTERS, Answer.CHECKED)),
+    Route("POST", "opinions.strike", _l("Strike personal data"), _lines(_DRAFTERS, Answer.CHECKED)),
+    Route("POST", "opinions.list_undo", _l("Take this import back"), _WORK),
     Route("GET", "opinions.reasons", _l("Templates for reasons"), _WORK_EVER),
     Route("POST", "opinions.change_reasons", _l("Add or remove a template for reasons"), _WORK_EVER),
     Route("GET", "opinions.desk", _l("What is left to do with the opinions of a round"), _READ),

@@ -27,7 +27,8 @@ def announce(cycle: str, unit: str, number: int) -> str:
         return opened.render(
             "announce.html",
             heard=as_public(read.session, opened.round, now=read.now),
-            is_readable=bool(draft_books(read.session, opened.round) or find_draft(read.session, opened.round)),
+            books=(books := draft_books(read.session, opened.round)),
+            is_readable=bool(books or find_draft(read.session, opened.round)),
             notes=notes,
             revision=revision,
             longest=forums.LONGEST,

@@ -14,13 +14,14 @@ from web.opinions.opened import Opened, open_round
 from web.opinions.views import steps_left
 from workflows.opinions.gate import tally
 from workflows.opinions.guards import GATED
+from workflows.opinions.public import books_to_show
 from workflows.opinions.rounds import find_round_of_run
 from workflows.opinions.settling import open_rounds
 from workflows.opinions.waivers import goes_unpublished
 from workflows.organization.doers import ANSWERS_OF_AN_OFFICE
-from workflows.plans.enclosures import AMENDING, ANSWERING, MEETING, MINUTES, PUBLISHING
+from workflows.plans.enclosures import AMENDING, ANSWERING, INVITING, MEETING, MINUTES, PUBLISHING
 from workflows.plans.errors import PlanNotFound
-from workflows.plans.values import text
+from workflows.plans.values import mapping, text
 
 _IN_A_ROUND: Final = frozenset({MINUTES, ANSWERING, AMENDING, PUBLISHING})
 
@@ -28,7 +29,19 @@ _IN_A_ROUND: Final = frozenset({MINUTES, ANSWERING, AMENDING, PUBLISHING})
 def install_panels(panels: Panels) -> None:
     """Offer to the task page what this room knows of a task."""
     panels.add_panel(register_panel, order=1)
+    panels.add_panel(books_panel, order=1)
     panels.add_news(*MEETING, lambda _read, _task: {"least_window": composition().settings.least_window_days})
+
+
+def books_panel(read: Reading, task: Task) -> Panel | None:
+    """The files that the invitation makes public, for whoever signs it."""
+    is_asked = (task.process_id, task.element_id) == (MINUTES[0], INVITING) and task.ended_at is None
+    opens_window = (
+        is_asked and "last_day" in mapping(task.variables.get("meeting")) and composition().settings.public_site
+    )
+    round_ = find_round_of_run(read.session, task.instance_id) if opens_window else None
+    names = [one.name for one in books_to_show(read.session, round_)] if round_ else []
+    return Panel("public-books", "", "", {"names": names}, warns="opinions/_warns_books.html") if names else None
 
 
 def register_panel(read: Reading, task: Task) -> Panel | None:

@@ -19,6 +19,7 @@ COUNTS: Final = {
     "new": _l("New opinions"),
     "known": _l("In the register already"),
     "left": _l("Rows that cannot be taken"),
+    "repeated": _l("New ones whose words the register has already: is it the same list again?"),
     "marked": _l("New ones with personal data"),
     "unmatched": _l("New ones whose subject is no part of the draft"),
 }
@@ -41,7 +42,12 @@ class Review:
         if one.fate is not Fate.NEW:
             return ["left" if one.fate in NOT_TAKEN else "known"]
         is_marked = any(found.code is Code.PERSONAL_DATA for found in self._of[one.line.at])
-        return ["new", *["marked"] * is_marked, *["unmatched"] * bool(one.line.heard.on_what and not one.about)]
+        return [
+            "new",
+            *["repeated"] * one.is_repeated,
+            *["marked"] * is_marked,
+            *["unmatched"] * bool(one.line.heard.on_what and not one.about),
+        ]
 
     def remarks(self, one: Proposed) -> list[str]:
         """Return why a line is not taken, or what to look at."""

@@ -18,6 +18,7 @@ from web.core.route_guards import signed_in
 from web.opinions.blueprint import ROUND, blueprint
 from web.opinions.import_review import COUNTS, Review
 from web.opinions.opened import Opened, open_to_bring
+from web.opinions.topic_forms import sent_number
 from web.projects.import_store import sent_file
 from web.projects.models import SentList
 from web.staffing.import_store import finding_of
@@ -27,7 +28,7 @@ from workflows.lists.errors import FileUnreadable
 from workflows.lists.findings import Finding, Place
 from workflows.lists.opinions import read_opinions
 from workflows.lists.sheets import MOST_ROWS
-from workflows.opinions.importing import NOT_TAKEN, Line, lines_of, preview, take
+from workflows.opinions.importing import NOT_TAKEN, Line, imports_of, lines_of, preview, take, take_back
 from workflows.opinions.keying import Heard, begin_bringing
 from workflows.plans.states import Way
 
@@ -39,7 +40,19 @@ _LIST: Final = f"{ROUND}/import/<int:sent_id>"
 def bring(cycle: str, unit: str, number: int, wrong: Sequence[str] = ()) -> str:
     """Ask for a list."""
     with reading() as read:
-        return open_to_bring(read, cycle, unit, number).render("bring.html", wrong=wrong, most=MOST_ROWS)
+        opened = open_to_bring(read, cycle, unit, number)
+        return opened.render("bring.html", wrong=wrong, most=MOST_ROWS, earlier=imports_of(read.session, opened.round))
+
+
+@blueprint.post(f"{ROUND}/import/undo")
+@signed_in
+def list_undo(cycle: str, unit: str, number: int) -> Response:
+    """Take an import back, whether a page or the command made it."""
+    with reading() as read:
+        opened = open_to_bring(read, cycle, unit, number)
+    count = transact(lambda uow: take_back(uow, opened.within(uow), sent_number("act")))
+    flash(_("Withheld as entered by mistake: %(count)s opinions.", count=f"{count:,}"), "done")
+    return redirect(opened.url("bring"), code=303)
 
 
 @blueprint.post(f"{ROUND}/import")

@@ -62,15 +62,22 @@ def put(cycle: str, unit: str, number: int) -> Response:
         opened, sought = open_to_work(read, cycle, unit, number), asked_for()
         back = opened.url("register", page=request.args.get("page"), **_query(sought))
 
-    def act(uow: UnitOfWork) -> tuple[int, str | None, bool]:
+    def act(uow: UnitOfWork) -> tuple[int, str | None, bool, int]:
         begin_work(uow, round_ := opened.within(uow))
         which = _as_shown(uow, round_, sought)
+        elsewhere = Opinion.disposition.is_not(None) & (Opinion.group_id != sent_number("into"))
+        lost = listing.count(uow.session, round_, elsewhere, *which)[0]
         if request.form.get("into") == NONE and not request.form.get("topic", "").strip():
-            return sort_into(uow, round_, None, *which), None, False
+            return sort_into(uow, round_, None, *which), None, False, 0
         group = chosen_group(uow, round_)
-        return sort_into(uow, round_, group.id, *which), group.topic, group.disposition is not None
+        return sort_into(uow, round_, group.id, *which), group.topic, group.disposition is not None, lost
 
-    moved, topic, is_answered = transact(act)
+    moved, topic, is_answered, lost = transact(act)
+    if lost and moved:
+        flash(
+            _("%(count)s of these had an answer already. See that they are in the right topic now.", count=f"{lost:,}"),
+            "due",
+        )
     tell_joined(moved, topic, is_answered=is_answered)
     return redirect(back, 303)
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from flask import flash, make_response, redirect
 from flask_babel import gettext as _
+from sqlalchemy import select
 from werkzeug import Response
 
 from web.core.composition import reading, transact
@@ -34,7 +35,10 @@ def report(cycle: str, unit: str, number: int) -> str:
         part = part_of("page", len(index))
         shown = OpinionGroup.id.in_([one[0] for one in index[part.skip :][:AT_ONCE]])
         rows = rows_of(read.session, opened.round, shown)
-        doubtful = {one.id for one in rows if marks_of(f"{one.topic}\n{one.reason}")} if opened.may_work else ()
+        typed = select(OpinionGroup).where(shown)
+        doubtful = {
+            one.id for one in read.session.scalars(typed) if opened.may_work and marks_of(f"{one.topic}\n{one.reason}")
+        }
         return opened.render(
             "report.html",
             rows=rows,

@@ -16,7 +16,7 @@ from web.opinions.blueprint import blueprint
 from web.opinions.opened import Opened, open_to_work
 from web.opinions.topic_forms import AnswerForm, chosen_group, giving_form, sent_number, sent_text, tell_joined
 from web.text.typed_text import whole
-from workflows.opinions import arranging, groups, owners
+from workflows.opinions import arranging, groups, owners, striking
 from workflows.opinions.register import LONGEST
 from workflows.plans.models import Opinion
 
@@ -29,6 +29,16 @@ def rename(cycle: str, unit: str, number: int, group_id: int) -> Response:
     transact(lambda uow: arranging.rename(uow, opened.within(uow), group_id, sent_text("topic")))
     flash(_("The topic has its new name."), "done")
     return with_what_is_typed(opened, group_id)
+
+
+@blueprint.post(f"{GROUP}/strike")
+@signed_in
+def strike(cycle: str, unit: str, number: int, group_id: int) -> Response:
+    """Take personal data out of an answer, also out of a published one."""
+    opened = _opened(cycle, unit, number, or_ended=True)
+    transact(lambda uow: striking.strike(uow, opened.within(uow), group_id, sent_text("words")))
+    flash(_("The words are struck. Public pages follow within a minute."), "done")
+    return _to(opened, group_id)
 
 
 @blueprint.post(f"{GROUP}/out")

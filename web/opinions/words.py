@@ -23,6 +23,7 @@ TOPIC_ACTS: Final = {
     "taken_back": _l("took it back from an office"),
     "effect_named": _l("Name the effects"),
     "effect_dropped": _l("Take this effect away"),
+    "struck": _l("Strike personal data"),
     "replied": _l("recorded the office's reply"),
 }
 """What was done to a topic beside answering it."""

@@ -60,7 +60,9 @@ class Form:
         if len(found) == 1:
             return found[0]
         if typed or is_needed:
-            self.errors["email"] = _("Give one e-mail address, such as somchai@example.com.")
+            self.errors["email"] = _(
+                "Give one e-mail address, such as somchai@example.com. If you have none, leave it empty."
+            )
         return ""
 
 

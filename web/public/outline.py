@@ -5,9 +5,11 @@ Only the fields named here come out: never who writes a part, what is still to b
 
 from __future__ import annotations
 
+import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
+from typing import Final
 from weakref import WeakKeyDictionary
 
 from flask_babel import gettext as _
@@ -16,6 +18,7 @@ from engine import fold, sought_words
 from web.public.plain_words import money_words
 from web.text.formatting import number
 from workflows.content.kinds import Activity, Body, Indicator, Issue, Need, Project, ProjectSet, Section
+from workflows.content.redline import words_of
 from workflows.content.sums import issue_behind
 from workflows.content.tree import Content, Item
 from workflows.content.values import Kind
@@ -24,6 +27,9 @@ from workflows.opinions.public import passages_of, places_in_words
 from workflows.thai import BUDDHIST_ERA, shortened
 
 Facts = tuple[tuple[str, str], ...]
+_KIND_OF_PLACE: Final = re.compile(r"ตำบล|อำเภอ|จังหวัด|หมู่(?=บ้าน)|(?<![ก-๎])[ตอจ]\.")  # each writes them otherwise
+_NO_TONES: Final = dict.fromkeys(range(0x0E48, 0x0E4C))
+_LONGEST_CUT: Final = 100
 
 
 @dataclass(frozen=True, slots=True)
@@ -85,10 +91,20 @@ class Outline:
         return [entry for item in items for entry in self._of[item.uid]]
 
     def found(self, text: str) -> list[Entry]:
-        """Return the entries that have all words of a search."""
-        self._folded = self._folded or [(fold(one.said), one) for own in self._of.values() for one in own]
-        words = sought_words(text)
-        return [entry for said, entry in self._folded if all(word in said for word in words)]
+        """Return the entries that have all words of a search, else most of its Thai words; projects first."""
+        if not self._folded:
+            projects = {(one.text, one.satang) for one in self.projects}
+            others = (one for own in self._of.values() for one in own if (one.text, one.satang) not in projects)
+            self._folded = [(fold(one.said).translate(_NO_TONES), one) for one in (*self.projects, *others)]
+        typed = sought_words(_KIND_OF_PLACE.sub(" ", text)) or sought_words(text)
+        words = {one.translate(_NO_TONES) for one in typed}
+        exact = [entry for said, entry in self._folded if all(word in said for word in words)]
+        if exact or len(text) > _LONGEST_CUT:
+            return exact
+        words = {word.translate(_NO_TONES) for one in typed for word in words_of(one)}
+        shares = [sum(len(word) for word in words if word in said) for said, _entry in self._folded]
+        least = max([*shares, sum(map(len, words)) / 2])
+        return [entry for (_said, entry), share in zip(self._folded, shares, strict=True) if share >= least]
 
     def _issues(self, content: Content) -> Iterator[Topic]:
         serving: defaultdict[str, list[Item[Project]]] = defaultdict(list)

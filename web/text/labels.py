@@ -254,6 +254,7 @@ GROUNDS: dict[str, LazyString] = {
     "sensitive": _l("It tells of somebody's health, faith or other sensitive matters"),
     "abuse": _l("It insults or defames somebody"),
     "threat": _l("It threatens somebody"),
+    "mistake": _l("An official entered it twice, or by mistake"),
     "spam": _l("It is advertising, or was sent by a program"),
 }
 WAYS: dict[str, LazyString] = {

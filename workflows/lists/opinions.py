@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 from dataclasses import dataclass
+from typing import Final
 
 from workflows.lists.errors import no_table
 from workflows.lists.findings import Code, Finding
@@ -16,6 +18,7 @@ from workflows.lists.repeats import OF_ALL, repeated_sheets, without_sheets
 from workflows.thai import canonical
 
 __all__ = ["OpinionLine", "OpinionList", "read_opinions"]
+_JSON: Final = re.compile(rb'(?:\xef\xbb\xbf)?[\s\[]*\{\s*"')  # such as an export, whose keys pass for headings
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,6 +37,8 @@ def read_opinions(content: bytes) -> OpinionList:
     """
     opened = open_file(content)
     unread = file_findings(opened)
+    if _JSON.match(content):
+        raise no_table("opinions", unread)
     tables = [table for sheet in opened.sheets for table in tables_of(sheet)]
     names = Names(sender_in(table, row) for table in tables for row in table.rows)
     readers = [OpinionReader(table, names) for table in tables]

@@ -19,7 +19,8 @@ from workflows.plans.states import OpinionState
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-GROUNDS: Final = ("personal", "sensitive", "abuse", THREAT, "spam")
+MISTAKE: Final = "mistake"
+GROUNDS: Final = ("personal", "sensitive", "abuse", THREAT, "spam", MISTAKE)
 LONGEST_REASON: Final = 1000
 _AT_ONCE: Final = 5000
 

@@ -58,7 +58,7 @@ def _lines_of(content: Content | None, uid: str) -> dict[str, list[str]]:
     said = [("ชื่อ", body.called), *_facts(body), *((_PARAGRAPH, text) for text in passages_of(body))]
     if isinstance(body, Project | Activity):
         years = (money_line(year, satang) for year, satang in content.money(uid).items())
-        said += [(one.label, one.now) for one in years]
+        said += [(one.label, one.now) for one in years if one.now] or [("งบประมาณ", "ยังไม่ได้ตั้งงบประมาณ")]
         for part in content.within(uid)[1:]:
             facts = (f"{label} {text}" for label, text in _facts(part.body) if text)
             whole = " · ".join(filter(None, [part.body.called, *facts, _baht(sum(content.money(part.uid).values()))]))

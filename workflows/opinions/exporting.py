@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 from workflows.calendar import day_of
 from workflows.opinions.importing import mark_of
 from workflows.opinions.rounds import Round
-from workflows.opinions.screening import veiled
+from workflows.opinions.screening import veiled, veiled_answer
 from workflows.plans.models import Opinion, OpinionGroup
 from workflows.plans.speakers import veil_of
 from workflows.plans.states import OpinionState
@@ -40,13 +40,14 @@ class Exported:
 def exported(session: Session, round_: Round) -> Iterator[Exported]:
     """Yield all opinions in the order in which they entered; a released text comes as it was released."""
     names = veil_of(session, round_.document.id)
-    shown, typed = cache(names.over), cache(veiled)
+    shown, typed, answer = cache(names.over), cache(veiled), cache(veiled_answer)
     wanted = select(Opinion, OpinionGroup).outerjoin(OpinionGroup, OpinionGroup.id == Opinion.group_id)
     wanted = wanted.where(Opinion.consultation_id == round_.id).order_by(Opinion.id)
     for one, group in session.execute(wanted.execution_options(yield_per=1_000)):
         about = one.on_what if one.about else typed(one.on_what)
-        said = {"about": about, "text": one.public_text or veiled(one.text), "reason": one.reason}
-        said |= {"topic": group.topic, "passed_to": group.passed_to, "reply": group.reply} if one.group_id else {}
+        said = {"about": about, "text": one.public_text or veiled(one.text), "reason": answer(one.reason)}
+        if one.group_id:
+            said |= {"topic": typed(group.topic), "passed_to": answer(group.passed_to), "reply": answer(group.reply)}
         yield Exported(
             id=mark_of(round_, one.id), received=day_of(one.given_at), sector=one.sector, way=one.way, state=one.state,
             disposition=one.disposition or "",

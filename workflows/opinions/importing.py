@@ -12,16 +12,18 @@ from enum import StrEnum
 from functools import cache
 from typing import TYPE_CHECKING, Final
 
-from sqlalchemy import select
+from sqlalchemy import Select, select, update
 from sqlalchemy.orm import Session
 
 from workflows.lists.findings import Place
 from workflows.lists.opinions import OpinionList
+from workflows.opinions.admitting import MISTAKE, withhold
 from workflows.opinions.keying import LISTED, Heard, as_new, begin_bringing, ensure_open
+from workflows.opinions.models import OpinionAct
 from workflows.opinions.register import LONGEST, compared, digest_of, enter
 from workflows.opinions.rounds import Round, note
 from workflows.opinions.subjects import Subjects
-from workflows.plans.models import Opinion
+from workflows.plans.models import IS_IN, Opinion
 from workflows.plans.states import Way
 from workflows.thai import tidy
 
@@ -30,6 +32,8 @@ if TYPE_CHECKING:
 
 LONGEST_SUBJECT: Final = 1_000
 _AT_ONCE: Final = 500
+_LATEST: Final = 10
+_IMPORTED: Final = "imported"
 
 
 class Fate(StrEnum):
@@ -61,6 +65,7 @@ class Proposed:
     line: Line
     fate: Fate
     about: str | None
+    is_repeated: bool  # the register has these words already
 
 
 def lines_of(read: OpinionList, way: Way) -> list[Line]:
@@ -90,8 +95,14 @@ def preview(session: Session, round_: Round, lines: Sequence[Line]) -> list[Prop
     """
     ensure_open(round_)
     known, about = _known(session, round_, lines), cache(Subjects(session, round_).find)
+    said = set(session.scalars(select(Opinion.digest).filter_by(consultation_id=round_.id).where(IS_IN)))
     return [
-        Proposed(line, Fate.KNOWN if index in known else _fate(line.heard), about(line.heard.on_what))
+        Proposed(
+            line,
+            Fate.KNOWN if index in known else _fate(line.heard),
+            about(line.heard.on_what),
+            line.known_by.partition(" ")[0] in said,
+        )
         for index, line in enumerate(lines)
     ]
 
@@ -103,17 +114,46 @@ def take(
     begin_bringing(uow, round_)
     proposed = preview(uow.session, round_, lines)
     new = [one for one in proposed if one.fate is Fate.NEW]
+    if not new:
+        return proposed
+    act = note(uow, round_, _IMPORTED, count=len(new))
+    uow.session.flush()
     for start in range(0, len(new), _AT_ONCE):
         part = [
             as_new(
-                uow, one.line.heard, channel=LISTED, about=one.about, once=f"{one.line.known_by}:{secrets.token_hex(8)}"
+                uow,
+                one.line.heard,
+                channel=LISTED,
+                about=one.about,
+                once=f"{one.line.known_by}:{act.id}:{secrets.token_hex(8)}",
             )
             for one in new[start : start + _AT_ONCE]
         ]
         tell(start + len(enter(uow.session, round_, part)), len(new))
-    if new:
-        note(uow, round_, "imported", count=len(new))
     return proposed
+
+
+def imports_of(session: Session, round_: Round) -> list[tuple[OpinionAct, Opinion]]:
+    """Return the latest imports that are not taken back, each with its first opinion."""
+    acts = select(OpinionAct).filter_by(consultation_id=round_.id, act=_IMPORTED).order_by(OpinionAct.id.desc())
+    found = (
+        (one, session.scalar(_brought_by(round_, one.id).limit(1)))
+        for one in session.scalars(acts.limit(_LATEST)).all()
+    )
+    return [(act, first) for act, first in found if first]
+
+
+def take_back(uow: UnitOfWork, round_: Round, act_id: int) -> int:
+    """Withhold what an import has added, as entered by mistake, and forget its lines; raises as `take` does."""
+    begin_bringing(uow, round_)
+    its = _brought_by(round_, act_id).with_only_columns(Opinion.id).correlate(None)
+    ids = uow.session.scalars(update(Opinion).where(Opinion.id.in_(its)).values(once=None).returning(Opinion.id)).all()
+    return withhold(uow, round_, ids, MISTAKE, "ยกเลิกการนำเข้าไฟล์")
+
+
+def _brought_by(round_: Round, act_id: int) -> Select[Opinion]:
+    wanted = select(Opinion).filter_by(consultation_id=round_.id, channel=LISTED).order_by(Opinion.id)
+    return wanted.where(Opinion.once.contains(f":{act_id}:"))
 
 
 def _fate(heard: Heard) -> Fate:

@@ -60,6 +60,12 @@ class PublicRound(Round):
     is_open: bool  # the public may send opinions now
 
     @property
+    def ends_with_forum(self) -> bool:
+        """Whether the minutes will close the window, before its last day is over."""
+        closes = self.consultation.window_closes_at
+        return closes is not None and day_of(closes) == self.consultation.meeting_date
+
+    @property
     def at(self) -> dict[str, Any]:
         """What its addresses are made of."""
         cycle = self.document.plan_key.rpartition("/")[0]
@@ -245,6 +251,11 @@ def draft_books(session: Session, round_: Round) -> list[PlanFile]:
     return _sealed_files(session, round_.document, _shown_edition(round_), FileRole.PLAN)
 
 
+def books_to_show(session: Session, round_: Round) -> list[PlanFile]:
+    """Return the plan books that would be public if the window opened now."""
+    return _sealed_files(session, round_.document, round_.consultation.edition_number, FileRole.PLAN)
+
+
 def approved_books(session: Session, plan: PublicPlan) -> list[PlanFile]:
     """Return those of the edition that was approved."""
     return _sealed_files(session, plan.document, plan.approved, FileRole.PLAN)
@@ -346,4 +357,5 @@ def _shown_edition(round_: Round) -> int | None:
 
 def _sealed_files(session: Session, document: Document, number: int | None, role: FileRole) -> list[PlanFile]:
     found = session.scalars(_SEALED_FILES, {"document": document.id, "number": number, "role": role})
-    return [file for file in found if not file.withheld]
+    # A spreadsheet filed as the plan is more likely a list of people.
+    return [file for file in found if not file.withheld and "spreadsheet" not in file.media_type]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import delete, select
@@ -28,6 +29,7 @@ SHIPPED: Final = {
 MOST: Final = 30
 LONGEST_TEMPLATE: Final = 500
 _OWN_LETTERS: Final = 4
+_ONLY_A_RESULT: Final = re.compile("(?:ไม่|รับ|ทราบ|บางส่วน|เห็นด้วย|เห็นชอบ|ส่งต่อ|หน่วยงาน|ขอบคุณ|ไว้|พิจารณา|แล้ว|ครับ|ค่ะ|ok)+")
 
 
 class TemplateRefused(DomainError):
@@ -70,7 +72,7 @@ def remove_template(uow: UnitOfWork, round_: Round, text: str) -> None:
 
 
 def ensure_own_words(session: Session, round_: Round, reason: str) -> None:
-    """See that a reason says more than its templates.
+    """See that a reason says more than its templates and the name of its result.
 
     Raises:
         OnlyATemplate: It does not.
@@ -78,5 +80,5 @@ def ensure_own_words(session: Session, round_: Round, reason: str) -> None:
     left = said = compared(reason)
     for template in sorted(map(compared, [*SHIPPED, *own_templates(session, round_)]), key=len, reverse=True):
         left = left.replace(template, "")
-    if left != said and sum(map(str.isalpha, left)) < _OWN_LETTERS:
+    if _ONLY_A_RESULT.fullmatch(left) or (left != said and sum(map(str.isalpha, left)) < _OWN_LETTERS):
         raise OnlyATemplate(field="reason")

@@ -34,7 +34,7 @@ def code_from(secret: bytes) -> str:
 
 def as_printed(typed: str) -> str:
     """Return a code as a receipt shows it, however it was typed."""
-    signs = "".join(filter(str.isalnum, arabic(typed).upper().translate(_MISREAD)))
+    signs = "".join(one for one in arabic(typed).upper().translate(_MISREAD) if one.isascii() and one.isalnum())
     return "-".join(signs[at : at + _PART] for at in range(0, len(signs), _PART))
 
 

@@ -6,6 +6,7 @@ from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from enum import StrEnum
+from functools import cache
 
 import orjson
 from sqlalchemy import ColumnElement, func, select
@@ -16,6 +17,7 @@ from workflows.opinions.effects import HAS_OPINIONS, Drafts, EffectKind, Proof, 
 from workflows.opinions.models import Effect
 from workflows.opinions.public import approved_edition, find_sealed
 from workflows.opinions.rounds import Round
+from workflows.opinions.screening import veiled, veiled_answer
 from workflows.plans.consultations import TAKEN
 from workflows.plans.models import IS_IN, Observation, Opinion, OpinionGroup
 from workflows.plans.speakers import veil_of
@@ -65,20 +67,21 @@ def index_of(session: Session, round_: Round) -> list[tuple[int, str, int]]:
 
 
 def rows_of(session: Session, round_: Round, *which: ColumnElement[bool]) -> list[Row]:
-    """Return the rows of some groups, without names on record and numbers of persons; unpublished, as they would be."""
+    """Return the rows of some groups, without what leads to a person; unpublished, as they would be."""
     over, approved = veil_of(session, round_.document.id).over, approved_edition(session, round_.document)
     drafts = None if round_.consultation.published_at else Drafts(session, round_)
-    effects = defaultdict(list)
+    effects, typed = defaultdict(list), cache(lambda text: veiled_answer(over(text)) if text else text)
     for effect in effects_of(session, round_, OpinionGroup.disposition.in_(TAKEN), *which):
-        if proof := drafts.proof_of(effect) if drafts else _read(effect):
+        if proof := drafts.proof_of(effect) if drafts else kept_proof(effect):
             standing = _standing(session, round_, effect, proof, approved) if approved else None
             lines = [Line(one.label, over(one.was), over(one.now)) for one in proof.lines]
-            effects[effect.group_id].append((replace(proof, name=over(proof.name), lines=lines), standing))
+            name = over(proof.name) if effect.uid else typed(proof.name)
+            effects[effect.group_id].append((replace(proof, name=name, lines=lines), standing))
     members = select(func.count()).where(Opinion.group_id == OpinionGroup.id).scalar_subquery()
     rows = (
         Row(
-            one.id, count, str(one.disposition), over(one.topic), over(one.reason), over(one.passed_to),
-            over(one.reply) if one.passed_to else "", effects[one.id],
+            one.id, count, str(one.disposition), typed(one.topic) if one.about else veiled(over(one.topic)),
+            typed(one.reason), typed(one.passed_to), typed(one.reply) if one.passed_to else "", effects[one.id],
         )
         for one, count in session.execute(select(OpinionGroup, members).where(*_reported(round_), *which))
     )  # fmt: skip
@@ -115,7 +118,8 @@ def written(proof: Proof) -> str:
     return orjson.dumps([proof.name, [*map(tuple, proof.lines)]]).decode()
 
 
-def _read(effect: Effect) -> Proof | None:
+def kept_proof(effect: Effect) -> Proof | None:
+    """Return what an effect was published with; None where it was not."""
     if not effect.proof:
         return None
     name, lines = orjson.loads(effect.proof)

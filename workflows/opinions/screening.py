@@ -51,6 +51,8 @@ _A_NAME: Final = (
     rf"{WORD_ENDS} ?{_NO_NAME}[ก-๎a-z]{{2}}(?:(?!ครับ|ค่ะ|อยาก|อยู่|เป็น|ที่|ไม่|และ|โทร)[ก-๎a-z]){{0,24}}"
     rf"(?: {{1,3}}(?:ณ |นามสกุล ?)?{_NO_NAME}[ก-๎a-z]{{2,30}})?"
 )
+_WORD: Final = f"{_NO_NAME}(?:(?!ติดต่อ|โทร|เบอร์|สอบถาม|ครับ|ค่ะ|ด้วย|บัตร)[ก-๎])"
+_TWO_NAMES: Final = f"{_WORD}{{2,12}} {_WORD}{{3,18}}(?![ก-๎])"
 _PATTERNS: Final[Mapping[str, tuple[str, ...]]] = {  # where one has a group, that is the place
     Kind.ID_NUMBER.value: (  # also with a wrong check digit: one slip hides nothing
         rf"(?<!\d)[1-8]{_GAP}\d{{4}}{_GAP}\d{{5}}{_GAP}\d\d{_GAP}\d{_NO_AMOUNT}",
@@ -91,6 +93,8 @@ _PATTERNS: Final[Mapping[str, tuple[str, ...]]] = {  # where one has a group, th
         r"(?<![\d/])(\d{1,4}/(?!25\d\d)\d{1,4}) ?(?:หมู่|ม\.|ซอย|ซ\.|ถนน|ถ\.)",
     ),
     NAME: (
+        rf"(?<!ท)(?<!ทำ|ถุ)(?<!พัฒ|นคร|ชาว|จ้า|้าน|ำบล)({_TITLE}{WORD_ENDS}{_TWO_NAMES})",
+        rf"(?<!\S)({_TWO_NAMES}) ?(?:(?:เบอร์|โทร)[ก-๎.:]{{0,9}} ?)?0\d[\d -]{{7}}",
         rf"{_BEFORE_A_NAME}({_TITLE}{_A_NAME})",
         rf"(?:(?<![ก-๎.])|ติดต่อ|ชื่อ|ของ|บ้าน)({_FAMILIAR}(?! ){_A_NAME})",
         (
@@ -131,6 +135,11 @@ def marks_of(text: str) -> list[str]:
 def veiled(text: str) -> str:
     """Return a text with a note in the place of all that may lead to a person; a threat is for a person to judge."""
     return "".join(_VEILS.get(code, piece) for piece, code in pieces(text))
+
+
+def veiled_answer(text: str) -> str:
+    """Return the same of what an official wrote, whose links stay, and numbers of letters, which look like plates."""
+    return "".join(piece if code in {"link", "plate"} else _VEILS.get(code, piece) for piece, code in pieces(text))
 
 
 def has_number(text: str) -> bool:

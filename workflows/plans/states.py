@@ -251,8 +251,8 @@ UPLOADED: Final = tuple(role for role in FileRole if role not in WRITTEN)
 """The files that people bring."""
 NAMING_PEOPLE: Final = (FileRole.MINUTES, FileRole.ATTENDANCE, FileRole.OPINIONS)
 """The papers of meetings and surveys that hold names and telephones of those who came, or said something."""
-WITHHOLDABLE: Final = (FileRole.SURVEY, FileRole.ATTACHMENT)
-"""The files that partners read unless their unit withholds them."""
+WITHHOLDABLE: Final = (FileRole.SURVEY, FileRole.ATTACHMENT, FileRole.PLAN)
+"""The files that partners, and of the last kind the public, read unless their unit withholds them."""
 
 
 class StepState(StrEnum):

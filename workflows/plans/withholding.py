@@ -27,7 +27,7 @@ def withholdable(session: Session, document: Document, file_id: int) -> PlanFile
     """
     file = get_file(session, file_id)
     if file.document_id != document.id or file.role not in WITHHOLDABLE:
-        raise PlanNotFound(f"Expected an attachment or a survey of this plan, but {file_id} is none.", file=file_id)
+        raise PlanNotFound(f"Expected an attachment, survey or book of this plan, but {file_id} is none.", file=file_id)
     return file
 
 

@@ -105,7 +105,7 @@ def test_templates_begin_a_reason_and_are_none(hearing):
     page = me.open(at)
     assert page.xpath("//*[@name='template']/@value") == [own, *SHIPPED]
     for reason in (own, f"{own} ... ครับ", "".join(SHIPPED)):
-        assert "only begins a reason" in words(me.send(page, at, 422, disposition="noted", reason=reason))
+        assert "is no reason yet" in words(me.send(page, at, 422, disposition="noted", reason=reason))
 
     page = me.send(page, at, template=own, **NO)
 

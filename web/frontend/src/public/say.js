@@ -19,6 +19,14 @@ async function solveAnother() {
 
 let solved = solve([token.value, JSON.parse(form.dataset.challenge)]).catch(() => null);
 
+// A telephone reloads a page that is pulled down; the words stay with this entry of its history.
+let keeping;
+text.value ||= history.state?.typed ?? history.state?.text ?? "";
+text.addEventListener("input", () => {
+  clearTimeout(keeping);
+  keeping = setTimeout(() => history.replaceState({ ...history.state, typed: text.value }, ""), 400);
+});
+
 // A page that "back" brings out of the browser's memory has used its ticket.
 addEventListener("pageshow", ({ persisted }) => {
   status.textContent = "";
@@ -38,6 +46,7 @@ form.addEventListener("submit", async (event) => {
     if (proof) [token.value, work.value] = [proof.ticket, proof.derivedKey];
     history.replaceState({ text: text.value, ticket: token.value, derivedKey: work.value }, "");
   } finally {
+    clearTimeout(keeping);
     form.submit();
   }
 });

@@ -1,0 +1,60 @@
+"""Striking words out of an answer that is final: a name that slipped through can go, and nothing can be added."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import update
+
+from engine import mended
+from workflows.errors import DomainError
+from workflows.opinions.changed_lines import Line
+from workflows.opinions.effects import effects_of
+from workflows.opinions.groups import get_group
+from workflows.opinions.report import kept_proof, written
+from workflows.opinions.rounds import Round, check_drafter, lock, note
+from workflows.plans.models import Opinion, OpinionGroup
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+STRUCK: Final = "[ปิดข้อมูลส่วนบุคคล]"
+_LENGTHS: Final = range(2, 101)
+
+
+class NothingStruck(DomainError):
+    """Expected 2 to 100 signs that stand in this answer, but they do not; copy them from it."""
+
+    code = "nothing_struck"
+
+
+def strike(uow: UnitOfWork, round_: Round, group_id: int, words: str) -> None:
+    """Put a mark in the place of some words in a topic, its answer and its effects; its history keeps them.
+
+    Raises:
+        NotAuthorized: The actor is no drafter.
+        NothingStruck: They are too short, too long or not there.
+    """
+    check_drafter(uow, round_)
+    lock(uow.session, round_)
+    group, sought, found = get_group(uow.session, round_, group_id), mended(words).strip(), []
+
+    def without(text: str) -> str:
+        if len(sought) not in _LENGTHS or sought not in mended(text).replace(STRUCK, ""):
+            return text
+        found.append(text)
+        return mended(text).replace(sought, STRUCK)
+
+    for name in ("topic", "reason", "passed_to", "reply"):
+        setattr(group, name, without(getattr(group, name)))
+    for effect in effects_of(uow.session, round_, OpinionGroup.id == group.id):
+        effect.text = without(effect.text)
+        if proof := kept_proof(effect):
+            lines = [Line(one.label, without(one.was), without(one.now)) for one in proof.lines]
+            effect.proof = written(replace(proof, name=without(proof.name), lines=lines))
+    if not found:
+        raise NothingStruck(field="words")
+    group.revision += 1
+    uow.session.execute(update(Opinion).filter_by(group_id=group.id).values(reason=group.reason))
+    note(uow, round_, "struck", count=0, text=sought, group_id=group.id)
