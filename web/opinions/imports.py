@@ -26,7 +26,6 @@ from web.staffing.paging import AT_ONCE, part_of
 from web.text.lists import place_words, refusal_words
 from workflows.lists.errors import FileUnreadable
 from workflows.lists.findings import Finding, Place
-from workflows.lists.opinions import read_opinions
 from workflows.lists.sheets import MOST_ROWS
 from workflows.opinions.importing import NOT_TAKEN, Line, imports_of, lines_of, preview, take, take_back
 from workflows.opinions.keying import Heard, begin_bringing
@@ -60,6 +59,8 @@ def list_undo(cycle: str, unit: str, number: int) -> Response:
 @takes_files
 def list_submit(cycle: str, unit: str, number: int) -> tuple[str, int] | Response:
     """Read a list, and keep its lines until they are taken."""
+    from workflows.lists.opinions import read_opinions  # its patterns weigh on each process that loads them
+
     with reading() as read:
         open_to_bring(read, cycle, unit, number)
     name, content = sent_file()

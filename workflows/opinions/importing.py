@@ -16,7 +16,6 @@ from sqlalchemy import Select, select, update
 from sqlalchemy.orm import Session
 
 from workflows.lists.findings import Place
-from workflows.lists.opinions import OpinionList
 from workflows.opinions.admitting import MISTAKE, withhold
 from workflows.opinions.keying import LISTED, Heard, as_new, begin_bringing, ensure_open
 from workflows.opinions.models import OpinionAct
@@ -29,6 +28,7 @@ from workflows.thai import tidy
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
+    from workflows.lists.opinions import OpinionList
 
 LONGEST_SUBJECT: Final = 1_000
 _AT_ONCE: Final = 500
