@@ -13,6 +13,7 @@ from tests.support.opinions import ROAD, WEIR, at_work, grouped, open_hearing, s
 from tests.support.senders import post, rows, sent, shown
 from workflows.opinions.exporting import exported
 from workflows.opinions.reasons import OnlyATemplate
+from workflows.opinions.releasing import release_as_proposed
 from workflows.opinions.screening import veiled
 from workflows.plans.models import Opinion
 
@@ -43,11 +44,13 @@ def test_a_list_that_came_twice_is_pointed_out_and_taken_back(hearing):
 
 @pytest.mark.repeats_sql
 def test_people_are_veiled_in_topics_and_reasons_and_a_bare_name_is_struck_later(hearing):
-    desk, ids = AtDesk(hearing), said(hearing, "ขอพักหนี้")
+    desk, ids = AtDesk(hearing), said(hearing, "บัวผันขอพักหนี้", "บัวผันป่วย")
     with pytest.raises(OnlyATemplate):
         grouped(hearing, "หนี้", ids, "noted", "รับทราบ ขอบคุณครับ")
     reason = "ประสานนายคำ ปันดี และบัวผัน ตามหนังสือ นร 1100 ดู https://lampang.example"
     group = grouped(hearing, "หนี้ som@mail.example", ids, "noted", reason)
+    with at_work(hearing) as (uow, round_):
+        release_as_proposed(uow, round_, ids[:1])
     to_amending(hearing)
     hearing.act(LAMPANG, "publish_answers", {}, "publish")
 
@@ -57,7 +60,11 @@ def test_people_are_veiled_in_topics_and_reasons_and_a_bare_name_is_struck_later
     told = ("หนี้ [ไม่แสดงอีเมล]", "ประสาน[ไม่แสดงชื่อ] และ[ปิดข้อมูลส่วนบุคคล] ตามหนังสือ นร 1100 ดู https://lampang.example")
     assert [one for one in told if one not in shown(hearing, REPORT)] == []
     with at_work(hearing) as (uow, round_):
-        assert [(one.topic, one.reason) for one in exported(uow.session, round_)] == [told]
+        assert [(one.topic, one.reason, one.text) for one in exported(uow.session, round_)] == [
+            (*told, "[ปิดข้อมูลส่วนบุคคล]ขอพักหนี้"),
+            (*told, ""),
+        ]
+    assert "บัวผัน" not in shown(hearing, f"{REPORT}/{group}")
 
 
 @pytest.mark.repeats_sql
@@ -68,6 +75,7 @@ def test_a_villager_finds_a_project_in_her_own_words_and_is_told_of_her_number(h
 
     receipt = sent(hearing, text := "ขอฝายด้วย แสงดา ใจสมมติ โทร 089-555-0202")
 
+    assert veiled("อุ๊ยคำ ใจสมมติ ขอรถ, แสง ปันดี อายุ 82") == "[ไม่แสดงชื่อ] ขอรถ, [ไม่แสดงชื่อ] อายุ 82"
     assert veiled(text) == "ขอฝายด้วย [ไม่แสดงชื่อ] โทร [ไม่แสดงหมายเลข]"
     assert html.fromstring(hearing.app.test_client().get(receipt).text).xpath("//*[@data-personal]")
     assert post(hearing, "/p/receipt", {"code": f"ใบรับความเห็นของท่าน {receipt[-14:]}"}).location == receipt

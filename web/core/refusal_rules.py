@@ -32,7 +32,7 @@ RULES: Final[Mapping[str, LazyString]] = {
     "effect_refused": _l(
         "Choose what the draft really has, or write at most 1,000 signs. Only an accepted topic has effects, up to 20."
     ),
-    "nothing_struck": _l("These words are not in this topic or answer. Copy 2 to 100 signs from it."),
+    "nothing_struck": _l("Copy 2 to 100 signs that stand in this topic, and not its whole reason."),
     "round_at_work": _l("This round is still at work. Publish it by its task."),
     "answers_final": _l("This round has ended, so its answers do not change any more."),
     "group_refused": _l("A topic needs a name of at most 300 signs. Correct it, and save again."),

@@ -182,7 +182,10 @@ def _save(
     if not opened.owner:  # a partner is not told whether a name is on record
         with reading() as read:
             if veil_of(read.session, opened.round.document.id).found(f"{form.topic}\n{said.reason}"):
-                flash(_("That answer holds the name or number of a person. Look at it again before publishing."), "due")
+                flash(
+                    _("The public will not see the name or number in that answer, even if it is an office's."),
+                    "due",
+                )
     return None
 
 

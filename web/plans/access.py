@@ -103,8 +103,7 @@ ROUTES: Final = (
             *written_lines({Thing.OWN_PLAN: PLANNERS, Thing.FINISHED_PLAN: PLANNERS}, *_FILES), *_OF_A_PART,
         )),
         Route("POST", "plans.withholding.change", _l("Withhold a file from partners, or end that"), (
-            # The file that is asked for is a plan book, which cannot be withheld.
-            *(Line(thing, {Answer.FORBIDDEN: SEES[thing] - PLANNERS}, Answer.UNKNOWN)
+            *(Line(thing, {Answer.YES: PLANNERS, Answer.FORBIDDEN: SEES[thing] - PLANNERS}, Answer.UNKNOWN)
               for thing in (Thing.OWN_PLAN, Thing.FINISHED_PLAN)),
             *written_lines({}, Thing.NEIGHBOURS_PLAN, Thing.FAR_PLAN), *_OF_A_PART,
         )),

@@ -115,6 +115,7 @@ class Teller:
             lines = [
                 subject,
                 *(f"{_('Read your answer')}\n{full_address(url_for('public.receipt', code=code))}" for code in codes),
+                _("Do not forward this letter: whoever has its links can withdraw your opinion."),
                 f"{_('See your answer by the code of your receipt')}\n{full_address(url_for('public.find_receipt'))}",
                 f"{_('What you said, what we did')}\n{full_address(url_for('public.report', **heard.at))}",
                 _(

@@ -46,6 +46,8 @@ def exported(session: Session, round_: Round) -> Iterator[Exported]:
     for one, group in session.execute(wanted.execution_options(yield_per=1_000)):
         about = one.on_what if one.about else typed(one.on_what)
         said = {"about": about, "text": one.public_text or veiled(one.text), "reason": answer(one.reason)}
+        if one.public_text == "":  # a person has read it, and it is not to be shown
+            said |= {"text": "", "about": about if one.about else ""}
         if one.group_id:
             said |= {"topic": typed(group.topic), "passed_to": answer(group.passed_to), "reply": answer(group.reply)}
         yield Exported(

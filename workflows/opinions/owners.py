@@ -87,7 +87,9 @@ def give(uow: UnitOfWork, round_: Round, group_id: int, *, position: str, due: d
         note(uow, round_, "given", count=0, text=_name_of(session, position), group_id=group.id)
         end_idle_tasks(uow, round_)
     had = uow.tasks.get(task.id).variables if (task := _task_of(uow, round_.id, position)) else {}
-    asked = {"position": position, "due": due.isoformat(), "request": request or had.get("request", "")}
+    earlier, new = str(had.get("request", "")), request and f"{group.topic}: {request}"
+    notes = earlier if new in earlier else f"{earlier}\n{new}".strip()
+    asked = {"position": position, "due": due.isoformat(), "request": notes}
     if asked.items() <= had.items():
         return
     if row := session.get(OpinionAssignment, (round_.id, position)):

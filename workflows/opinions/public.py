@@ -23,6 +23,7 @@ from workflows.lists.areas import full_name
 from workflows.opinions.forums import notes_of
 from workflows.opinions.gate import tally
 from workflows.opinions.rounds import Round, get_round
+from workflows.opinions.screening import veiled
 from workflows.opinions.stages import Stage, Station, stations_of
 from workflows.organization.models import Unit
 from workflows.organization.units import cluster_at, members_at
@@ -298,7 +299,14 @@ def find_forum(read: UnitOfWork, round_: Round) -> Forum | None:
     is_online = held.channel in {"online", "hybrid"}
     place = "" if held.channel == "online" or (is_online and _LEADS_IN.search(held.place)) else held.place
     is_over = held.held_on is not None or day < day_of(read.now)
-    return Forum(day, time, place, is_online, is_over, notes_of(read.session, round_)[0])
+    return Forum(
+        day,
+        time,
+        veiled(place, but=("link", "plate", "address")),
+        is_online,
+        is_over,
+        notes_of(read.session, round_)[0],
+    )
 
 
 def totals_of(session: Session, round_: Round) -> Totals:

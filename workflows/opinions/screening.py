@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 import unicodedata
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from functools import cache
 from typing import Final
 
@@ -93,6 +93,8 @@ _PATTERNS: Final[Mapping[str, tuple[str, ...]]] = {  # where one has a group, th
         r"(?<![\d/])(\d{1,4}/(?!25\d\d)\d{1,4}) ?(?:หมู่|ม\.|ซอย|ซ\.|ถนน|ถ\.)",
     ),
     NAME: (
+        rf"{_BEFORE_A_NAME}((?:ยาย|อุ๊ย|อุ้ย|ปู่|พ่อหลวง|แม่หลวง){WORD_ENDS}{_TWO_NAMES})",
+        rf"(?<!\S)(?!ผู้|เด็ก|คน)({_TWO_NAMES}) อายุ ?\d\d(?![\d-]| ?ปีขึ้น)",
         rf"(?<!ท)(?<!ทำ|ถุ)(?<!พัฒ|นคร|ชาว|จ้า|้าน|ำบล)({_TITLE}{WORD_ENDS}{_TWO_NAMES})",
         rf"(?<!\S)({_TWO_NAMES}) ?(?:(?:เบอร์|โทร)[ก-๎.:]{{0,9}} ?)?0\d[\d -]{{7}}",
         rf"{_BEFORE_A_NAME}({_TITLE}{_A_NAME})",
@@ -132,14 +134,14 @@ def marks_of(text: str) -> list[str]:
     return [code for code in MARKS if code in found]
 
 
-def veiled(text: str) -> str:
+def veiled(text: str, *, but: Collection[str] = ()) -> str:
     """Return a text with a note in the place of all that may lead to a person; a threat is for a person to judge."""
-    return "".join(_VEILS.get(code, piece) for piece, code in pieces(text))
+    return "".join(piece if code in but else _VEILS.get(code, piece) for piece, code in pieces(text))
 
 
 def veiled_answer(text: str) -> str:
     """Return the same of what an official wrote, whose links stay, and numbers of letters, which look like plates."""
-    return "".join(piece if code in {"link", "plate"} else _VEILS.get(code, piece) for piece, code in pieces(text))
+    return veiled(text, but=("link", "plate"))
 
 
 def has_number(text: str) -> bool:

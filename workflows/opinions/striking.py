@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import replace
 from typing import TYPE_CHECKING, Final
 
-from sqlalchemy import update
+from sqlalchemy import select
 
 from engine import mended
 from workflows.errors import DomainError
@@ -14,7 +15,7 @@ from workflows.opinions.effects import effects_of
 from workflows.opinions.groups import get_group
 from workflows.opinions.report import kept_proof, written
 from workflows.opinions.rounds import Round, check_drafter, lock, note
-from workflows.plans.models import Opinion, OpinionGroup
+from workflows.plans.models import Observation, Opinion, OpinionGroup
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -30,7 +31,7 @@ class NothingStruck(DomainError):
 
 
 def strike(uow: UnitOfWork, round_: Round, group_id: int, words: str) -> None:
-    """Put a mark in the place of some words in a topic, its answer and its effects; its history keeps them.
+    """Put a mark in the place of some words in a topic, its answer, effects and released texts; its history keeps them.
 
     Raises:
         NotAuthorized: The actor is no drafter.
@@ -46,15 +47,29 @@ def strike(uow: UnitOfWork, round_: Round, group_id: int, words: str) -> None:
         found.append(text)
         return mended(text).replace(sought, STRUCK)
 
+    if sought == mended(group.reason).strip():
+        raise NothingStruck("Expected a name within the reason, but got all of it; choose fewer words.", field="words")
     for name in ("topic", "reason", "passed_to", "reply"):
         setattr(group, name, without(getattr(group, name)))
-    for effect in effects_of(uow.session, round_, OpinionGroup.id == group.id):
-        effect.text = without(effect.text)
-        if proof := kept_proof(effect):
-            lines = [Line(one.label, without(one.was), without(one.now)) for one in proof.lines]
-            effect.proof = written(replace(proof, name=without(proof.name), lines=lines))
+    _from_effects(uow, round_, group, without)
+    for one in uow.session.scalars(select(Opinion).filter_by(group_id=group.id)):
+        one.reason, one.on_what = group.reason, without(one.on_what)
+        if one.public_text:
+            one.public_text = without(one.public_text)
+        elif without(one.text) != one.text:
+            one.public_text = ""  # nor shall an export have it
     if not found:
         raise NothingStruck(field="words")
     group.revision += 1
-    uow.session.execute(update(Opinion).filter_by(group_id=group.id).values(reason=group.reason))
     note(uow, round_, "struck", count=0, text=sought, group_id=group.id)
+
+
+def _from_effects(uow: UnitOfWork, round_: Round, group: OpinionGroup, without: Callable[[str], str]) -> None:
+    for effect in effects_of(uow.session, round_, OpinionGroup.id == group.id):
+        effect.text = without(effect.text)
+        if effect.observation_id:
+            remark = uow.session.get_one(Observation, effect.observation_id)
+            remark.text = without(remark.text)
+        if proof := kept_proof(effect):
+            lines = [Line(one.label, without(one.was), without(one.now)) for one in proof.lines]
+            effect.proof = written(replace(proof, name=without(proof.name), lines=lines))

@@ -16,7 +16,7 @@ def given(product, *topics, days=3):
     made = [grouped(product, topic, said(product, f"ขอ{topic}")) for topic in topics]
     with at_work(product) as (uow, round_):
         for group in made:
-            owners.give(uow, round_, group, position=AGENCY, due=product.day(days))
+            owners.give(uow, round_, group, position=AGENCY, due=product.day(days), request="โปรดสำรวจ")
     return made
 
 
@@ -28,6 +28,7 @@ def test_an_office_answers_its_own_and_gives_the_rest_back_with_a_reason(hearing
     weir, _road = given(hearing, "ฝาย", "ถนน")
     other, clerk = grouped(hearing, "ตลาด", said(hearing, "ขอตลาด")), hearing.holder(AGENCY).actor
     (task,) = tasks(hearing)
+    assert hearing.engine.task(task.id).variables["request"] == "ฝาย: โปรดสำรวจ\nถนน: โปรดสำรวจ"
     with at_work(hearing, AGENCY) as (uow, round_):
         assert groups.answer(uow, round_, weir, NO) == 1
         with pytest.raises(NotAuthorized):

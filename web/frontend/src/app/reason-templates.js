@@ -1,6 +1,13 @@
 // A template goes before what is typed as a reason without asking the server, which does the same where no script runs.
 
 export function startReasonTemplates() {
+  // A reason that is being typed is not left behind unasked.
+  let isSent = false;
+  document.addEventListener("submit", ({ target }) => (isSent = target.id === "answer"));
+  window.addEventListener("beforeunload", (event) => {
+    const typed = document.querySelector(".opinions-answer #reason");
+    if (typed && !isSent && typed.value !== typed.defaultValue) event.preventDefault();
+  });
   document.addEventListener("click", (event) => {
     const button = event.target.closest("button[data-template]");
     if (!button) return;
