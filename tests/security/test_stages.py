@@ -111,15 +111,16 @@ def reads_data(walls: Walls, role: str, _plan: str) -> bool:
 
 
 def withhold(session: Session, document: Document, now: dt.datetime) -> None:
-    """The plan book has the same bytes, and stays open."""
+    """The plan book has the same bytes, so it is withheld with the attachment."""
     hand_in(session, document, now)
     said = {"sha256": hashlib.sha256(PDF).hexdigest(), "name": "", "reason": "มีรายชื่อ", "actor": "", "capacity": ""}
     session.add(Withholding(document_id=document.id, withholds=True, at=now, **said))
 
 
 def reads_withheld(walls: Walls, role: str, plan: str) -> bool:
-    assert walls.ask(f"home-{role}", "GET", book_of(walls, plan)).status_code == HTTPStatus.OK
-    return reads_the_draft(walls, role, plan, FileRole.ATTACHMENT)
+    reads = reads_the_draft(walls, role, plan, FileRole.ATTACHMENT)
+    assert (walls.ask(f"home-{role}", "GET", book_of(walls, plan)).status_code == HTTPStatus.OK) == reads
+    return reads
 
 
 def opens_invitation(walls: Walls, role: str, plan: str) -> bool:
@@ -158,7 +159,7 @@ LINES: Final[dict[str, tuple[Stage | None, Callable[[Walls, str, str], bool]]]] 
         hand_in,
         partial(reads_the_draft, kind=FileRole.OPINIONS),
     ),
-    "an attachment or survey that its unit withholds": (withhold, reads_withheld),
+    "an attachment, survey or plan book that its unit withholds": (withhold, reads_withheld),
     OF_PROVINCES: (collect, reads_data),
     "the invitation, without its list": (consult, opens_invitation),
     "saying why a step of the unit is late": (None, explains),
