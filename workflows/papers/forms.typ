@@ -40,12 +40,12 @@
   for line in said.split("\n") { if line.starts-with("\t") { pad(left: 7mm, kept(line.trim("\t"))) } else { pad(other(kept(line))) } }
 }
 
-#let cell(one, head: false, wide: false) = table.cell(
+#let cell(one, head: false, wide: false, long: false) = table.cell(
   colspan: one.across,
   rowspan: one.down,
   align: if head { center + horizon } else { (left: left, center: center, right: right).at(one.align) },
   fill: if head { luma(235) } else if one.bold and wide { luma(247) },
-  breakable: not head and one.text.len() > 900,
+  breakable: long,
   {
     set text(weight: "bold") if head or one.bold
     if one.leads > 1 { h(10pt * (one.leads - 1)) }
@@ -57,7 +57,9 @@
 
 // The name of a group is not left alone at the foot of a page.
 #let row(cells, wide: false) = {
-  let made = cells.map(cell.with(wide: wide))
+  // One cell that stays whole keeps its row whole, and what the page has no room for would be lost.
+  let long = cells.any(one => one.text.len() > 900 or one.text.split("\n").len() > 15)
+  let made = cells.map(cell.with(wide: wide, long: long))
   if cells.first().leads > 0 { table.header(level: 1 + cells.first().leads, repeat: false, ..made) } else { made }
 }
 

@@ -1,7 +1,9 @@
 """From a receipt to a changed line: effects are borne out by the edition, and one table is page, files and annex."""
 
 import csv
+import datetime as dt
 import io
+import re
 import zipfile
 from dataclasses import replace
 
@@ -21,6 +23,9 @@ from workflows.opinions import report
 from workflows.opinions.errors import EffectsMissing
 from workflows.papers.books import book_manuscript
 from workflows.papers.forms import BookFormat
+from workflows.papers.pdf import as_pdf
+from workflows.papers.sheets import Cell, Forms, Imprint, Sheet, Table
+from workflows.papers.style import Style
 from workflows.plans import documents
 from workflows.plans.models import Observation, Opinion
 from workflows.plans.states import DocumentState, EditionState
@@ -148,3 +153,13 @@ def test_a_round_that_ended_unpublished_is_published_through_the_same_gate(heari
     desk.send(desk.open("/report"), "/report")
 
     assert "งบประมาณปี 2571: 2,000,000 บาท" in shown(hearing, f"{REPORT}/{group}")
+
+
+def test_a_row_that_is_longer_than_a_page_goes_on_on_the_next():
+    table = Table([1, 1], [], [[Cell("1"), Cell("เหตุผล\n" * 200)]])
+    sheet = Sheet(form="", name="คำตอบ", title=["คำตอบ"], lines=[], tables=[table], notes=[], wide=True)
+    imprint = Imprint(title="แผน", unit="ลำปาง", edition=1, day=dt.date(2026, 3, 2))
+
+    made = as_pdf(Forms(imprint=imprint, foot=["แผน"], summary=[sheet], briefs=[]), Style(), b"{}")
+
+    assert len(re.findall(rb"/Type ?/Page\b", made)) >= 5
