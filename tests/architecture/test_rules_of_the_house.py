@@ -67,7 +67,8 @@ def test_every_test_function_is_collected() -> None:
 def test_no_test_listens_to_all_databases_of_its_process() -> None:
     """SQLAlchemy never forgets it: every later test of the process would take another way than the product does."""
     mutants = ROOT / "tests" / "soak" / "harness" / "mutants.py"  # in processes of their own
-    listening = [path for path in TESTS if re.search(r"\b(listen|listens_for)\(Engine\b", path.read_text("utf-8"))]
+    listens = re.compile(r'\b(listen|listens_for)\(Engine\b|\bEngine,\s*"(before|after)_')
+    listening = [path for path in TESTS if listens.search(path.read_text("utf-8"))]
 
     assert listening == [mutants]
 

@@ -3,7 +3,7 @@
 from functools import partial
 
 import pytest
-from sqlalchemy import Engine, event, select
+from sqlalchemy import event, select
 
 from tests.support.by_forms import words
 from tests.support.opinion_pages import DESK, AtDesk
@@ -167,8 +167,10 @@ def test_ten_times_the_opinions_cost_no_more_statements_rows_or_bytes(hearing):
 
     def cost_of(act):
         statements, rows = [], []
+        with hearing.engine.reading() as read:
+            database = read.session.connection().engine
         ears = (
-            (Engine, "before_cursor_execute", lambda *told: statements.append(told[2])),
+            (database, "before_cursor_execute", lambda *told: statements.append(told[2])),
             (Opinion, "load", lambda row, _context: rows.append(row)),
         )
         for ear in ears:
