@@ -10,11 +10,12 @@ from typing import Final
 from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session
 
+from workflows.plans.consultations import BEFORE, MEETING
 from workflows.plans.models import IS_IN, Opinion
 from workflows.plans.values import unless_dash
 
 PAGE: Final = 100
-FROM_TASKS: Final = Opinion.channel.in_(("before", "meeting"))
+FROM_TASKS: Final = Opinion.channel.in_((BEFORE, MEETING))
 """Of opinions; what came by the public site, on paper or in a list is read in the register."""
 
 

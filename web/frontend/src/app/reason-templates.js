@@ -1,4 +1,4 @@
-// A template goes before what is typed as a reason without asking the server, which does the same where no script runs.
+// The reason of an answer: a template goes before it without asking the server, and leaving it unsent is asked about.
 
 export function startReasonTemplates() {
   // A reason that is being typed is not left behind unasked.
