@@ -1,7 +1,8 @@
 """Make the databases that a release leaves behind, `make fixture VERSION=1.2.3`: run by that release itself, once.
 
-For SQLite and for PostgreSQL: runs at every kind of wait, and a planning year at half-time; beside them the deployed
-files, in the manifest what stands there and what must come of it, and what the version offers to programs.
+For SQLite and for PostgreSQL: runs at every kind of wait, a planning year at half-time, and a plan with its documents;
+beside them the deployed files, in the manifest what stands there and what must come of it, and what the version
+offers to programs.
 """
 
 from __future__ import annotations
@@ -19,7 +20,7 @@ from typing import Any, Final
 from sqlalchemy import make_url, text
 
 from engine import head_revision, open_database, sqlite3
-from tests.upgrades import planning, story
+from tests.upgrades import documents, planning, story
 from tests.upgrades.promises import offered
 from web.cli.bench.throwaway_postgres import Postgres, find_binaries, throw_away_server
 
@@ -61,6 +62,8 @@ def build(version: str) -> Path:
         }
         _keep_files(f"sqlite:///{place}/waits.db", folder / "files")
         _keep_files(f"sqlite:///{place}/planning.db", folder / "files")
+    stored = {kind: one.pop("documents") for kind, one in manifests.items()}  # random ids make their hashes differ
+    (folder / documents.EXPECTED).write_text(json.dumps(stored, ensure_ascii=False, indent=1) + "\n", "utf-8")
     told = manifests["sqlite"]
     if manifests["postgresql"] != told:
         raise SystemExit("Expected the same story on both databases, but they differ.")
@@ -90,7 +93,11 @@ def _write(url_of: Callable[[str], str], keep: Callable[[str, str], None]) -> di
     stands = planning.standing(url)
     keep("planning", url)
     year = {"played": planning.HALF, "stands": stands, "ends": planning.go_on(url, planning.HALF)}
-    return {"waits": waits, "planning": year}
+
+    url = url_of("documents")
+    stored = documents.write(url)
+    keep("documents", url)
+    return {"waits": waits, "planning": year, "documents": stored}
 
 
 def _keep_sqlite(url: str, target: Path) -> None:

@@ -19,6 +19,11 @@ VERSIONS = sorted(folder.name for folder in RELEASES.iterdir())
 ON_SQLITE = [("sqlite", one) for one in VERSIONS]
 ON_POSTGRESQL = [("postgresql", one) for one in (VERSIONS if IN_FULL else ["0.1.0"])]
 LONG_STORIES = [case for case in ON_SQLITE if IN_FULL or case[1] != "0.1.0"] + ON_POSTGRESQL
+EARLY = ("0.1.0", "1a77777")
+"""The releases without sealing on submission and without the register of opinions: an upgrade converts their data."""
+early_releases = pytest.mark.parametrize(
+    "long_released", [case for case in LONG_STORIES if case[1] in EARLY], indirect=True, ids="-".join
+)
 
 
 @dataclass(frozen=True)
@@ -36,7 +41,7 @@ class Released:
         return told
 
     def load(self, name: str) -> str:
-        """Load `waits` or `planning`; returns the url."""
+        """Load `waits`, `planning` or `documents`; returns the url."""
         if self.kind == "sqlite":
             place: Path = self.request.getfixturevalue("tmp_path") / f"{name}.db"
             place.write_bytes(gzip.decompress((self.folder / f"{name}.db.gz").read_bytes()))

@@ -9,7 +9,7 @@ from sqlalchemy import select
 
 from tests.support.clock import ManualClock
 from tests.support.product import Product
-from tests.upgrades.conftest import Released
+from tests.upgrades.conftest import Released, early_releases
 from web.accounts.demo import create_demo_accounts
 from workflows.content.queries import edition_content
 from workflows.install import open_engine
@@ -23,6 +23,7 @@ from workflows.plans.states import EditionState
 LAMPHUN = "FY2570-REV/TH-51"
 
 
+@early_releases
 def test_no_file_is_exchanged_under_a_committee_that_had_the_plan_before_the_upgrade(long_released: Released) -> None:
     clock = ManualClock("2025-07-21T03:00:00+00:00")
     engine = open_engine(long_released.load("planning"), clock=clock, migrate=True)

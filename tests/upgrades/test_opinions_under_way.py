@@ -10,7 +10,7 @@ from sqlalchemy import select, text
 from engine import SYSTEM, open_database
 from tests.support.answers import answer_all
 from tests.upgrades import planning
-from tests.upgrades.conftest import Released
+from tests.upgrades.conftest import Released, early_releases
 from tests.upgrades.test_released_databases import _downgrade, _upgrade
 from workflows.definitions import bundle
 from workflows.install import open_engine
@@ -32,6 +32,7 @@ def stored(url: str) -> list[tuple[object, ...]]:
     return found
 
 
+@early_releases
 def test_opinions_move_over_unchanged_and_a_round_is_migrated_at_its_answers(long_released: Released) -> None:
     url, clock = long_released.load("planning"), ScriptClock(fy2570.script()[planning.HALF].at)
     before = stored(url)

@@ -19,7 +19,7 @@ from engine import (
 )
 from tests.support.letters import letters_of_all
 from tests.upgrades import filling, planning
-from tests.upgrades.conftest import ON_POSTGRESQL, ON_SQLITE, Released
+from tests.upgrades.conftest import EARLY, ON_POSTGRESQL, ON_SQLITE, Released
 from tests.upgrades.story import Stage
 from workflows.install import open_engine, rules
 
@@ -136,7 +136,10 @@ def test_whatever_people_have_written_survives_the_way_up_and_down(long_released
     assert {name for name in before if before[name] - after[name]} == given_up
     assert {name for name in before if not after[name] - before[name]} == given_up
     written = {word for found in after.values() for row in found for word in re.findall(r"'(\w+)'", row)}
-    assert written & set(_LATER_WORDS.values()) == set()  # the release could not read its own tables
+    later = set(
+        _LATER_WORDS.values()
+    )  # an early release could not read its own tables with these; the others keep them
+    assert written & later == (set() if long_released.folder.name in EARLY else later)
     _upgrade(url)
 
 

@@ -1,0 +1,70 @@
+"""Sealed content, printed papers, letters and a published consultation of a release open whole after an upgrade."""
+
+from __future__ import annotations
+
+import json
+from contextlib import closing
+
+import pytest
+
+from tests.support.clock import ManualClock
+from tests.support.drafting import LAMPANG
+from tests.support.letters import letters_of_all
+from tests.support.opinions import CHAPTER, uid_of
+from tests.support.product import Product
+from tests.support.writing import texts_of
+from tests.upgrades import documents, planning
+from tests.upgrades.build import RELEASES
+from tests.upgrades.test_released_databases import _downgrade, _upgrade
+from workflows.install import open_engine
+
+WITH_DOCUMENTS = sorted(file.parent.name for file in RELEASES.glob(f"*/{documents.EXPECTED}"))
+
+
+@pytest.mark.parametrize("release", WITH_DOCUMENTS, indirect=True)
+def test_documents_open_whole_after_an_upgrade_and_the_plan_goes_on(released, tmp_path):
+    expected = json.loads((released.folder / documents.EXPECTED).read_text("utf-8"))[released.kind]
+    url = released.load("documents")
+    _upgrade(url)
+    _downgrade(url, released.manifest["revision"])
+    open_engine(url, clock=ManualClock(expected["moment"]), migrate=True, deploy=True).close()
+
+    with closing(Product(url, tmp_path, morning=expected["moment"], prepared=True)) as product:
+        assert documents.editions(product) == expected["editions"]
+        assert documents.downloads(product, [*expected["downloads"]]) == expected["downloads"]
+        assert texts_of(product, uid_of(product, CHAPTER)) == ["จังหวัดมีฝาย 12 แห่ง", "หน้าแล้งน้ำไม่พอใช้"]
+        _pages_open(product, expected)
+        _consultation_is_published(product)
+
+        assert product.open(LAMPANG) == expected["open"]
+        letter = {"document_number": "ลป 0017.2/1234", "document_date": product.day(), "comment": "ส่งเอกสารตามไป"}
+        product.act(LAMPANG, "sign_submission", letter, "sign")
+        assert "0017.2/1234" in letters_of_all(product.engine)["submission"].translate(_ARABIC)
+        assert product.engine.incidents() == []
+        assert product.engine.verify_audit().verified
+    assert planning.unfounded(url) == []
+
+
+_ARABIC = str.maketrans("๐๑๒๓๔๕๖๗๘๙", "0123456789")
+
+
+def _missing(client, path, *texts):
+    page = client.get(path)
+    assert page.status_code == 200, path
+    return [text for text in texts if text not in page.text]
+
+
+def _pages_open(product, expected):
+    planner, content = product.browser(documents.PLANNER), next(iter(expected["downloads"]))
+    code = product.app.jinja_env.filters["paper_code"](expected["editions"][-1]["content"])
+    assert _missing(planner, f"/plans/{LAMPANG}?tab=documents", content) == []
+    assert _missing(planner, f"{content}/content/compare", documents.AMENDMENT) == []
+    assert _missing(planner, f"/plans/{LAMPANG}/letters", *(f"{kind}.pdf" for kind in documents.LETTERS)) == []
+    assert _missing(product.app.test_client(), f"/check/{code}", "ลำปาง") == []
+
+
+def _consultation_is_published(product):
+    citizen, opinions = product.app.test_client(), (documents.RELEASED, documents.UNRELEASED, documents.DECLINED)
+    assert _missing(product.browser(documents.PLANNER), f"/plans/{LAMPANG}/opinions/1/register", *opinions) == []
+    assert _missing(citizen, documents.REPORT, *documents.ANSWERS, *documents.ANSWERS.values()) == []
+    assert _missing(citizen, f"{documents.REPORT}/1", *opinions[:2]) == [documents.UNRELEASED]
