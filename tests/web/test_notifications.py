@@ -218,6 +218,22 @@ def test_a_page_that_asks_by_itself_keeps_no_session_alive(office: Office) -> No
     assert answer.status_code == 401
 
 
+def test_polling_an_ordinary_page_keeps_no_session_alive(office: Office) -> None:
+    browser, statuses = office.browser("somchai"), []
+
+    for _minutes in range(0, 130, 10):
+        office.clock.advance(minutes=10)
+        statuses.append(browser.get("/tasks", headers={"HX-Request": "true", "X-Saanphaen-Poll": "1"}).status_code)
+
+    assert (statuses[0], statuses[-1]) == (200, 401)
+
+
+def test_a_late_answer_to_a_poll_cannot_replace_the_cookie_of_a_new_session(office: Office) -> None:
+    answer = office.app.test_client().get("/notifications/bell", headers={"HX-Request": "true"})
+
+    assert (answer.status_code, answer.headers.get("Set-Cookie")) == (401, None)
+
+
 def test_the_bell_is_for_those_who_have_signed_in(office: Office) -> None:
     assert office.browser().get("/notifications").status_code == 303
     assert office.browser().get("/notifications/bell", headers={"HX-Request": "true"}).status_code == 401

@@ -105,7 +105,7 @@ def _load(token: str) -> SignedIn | None:
     if stamp != opened.authority:
         with unit_of_work(SYSTEM) as uow:
             sessions.keep_authority(uow.session, opened.id, stamp)
-    if unwritten and not is_background(current_app, present_request().endpoint) and not g.get("session_use_recorded"):
+    if unwritten and not is_background(current_app, present_request()) and not g.get("session_use_recorded"):
         g.session_use_recorded = True
         _record_use(opened)
     return user

@@ -18,6 +18,7 @@ from web.core.config.settings import Settings
 from web.core.https_redirect import lead_to_https
 from web.core.proxies import present_request
 from web.core.public_site import is_of_public_site
+from web.core.route_guards import is_background
 
 NAME = "saanphaen"
 # Browsers take a cookie of this name only when it is Secure, of the path / and of no wider domain.
@@ -86,6 +87,8 @@ class Cookie(SecureCookieSessionInterface):
     def save_session(self, app: Flask, session: SessionMixin, response: Response) -> None:
         if has_request_context() and is_of_public_site(present_request()):
             return
+        if session.modified and has_request_context() and is_background(app, present_request()):
+            session.modified = False  # the answer may arrive after a sign-in, whose cookie it would replace
         if session.modified:
             session.accessed = False  # Flask says `Vary` with the cookie; it would work that header out twice
         super().save_session(app, session, response)

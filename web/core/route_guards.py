@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Any, TypeVar
 
-from flask import Flask, abort, current_app, redirect, request, session, url_for
+from flask import Flask, Request, abort, current_app, redirect, request, session, url_for
 from werkzeug.wrappers import Response
 
 from web.core.composition import present_user
@@ -18,6 +18,7 @@ from workflows.organization.roles import ADMINISTRATOR
 
 DECLARATION = "saanphaen_access"
 BACKGROUND = "saanphaen_background"
+POLL_HEADER = "X-Saanphaen-Poll"  # sent by polling.js
 WHILE_CHOOSING = "saanphaen_while_choosing"
 WHILE_ENROLLING = "saanphaen_while_enrolling"
 # What somebody may owe before anything else opens, in this order: the mark of what stays open, and where to go.
@@ -110,9 +111,9 @@ def while_enrolling(view: View) -> View:
     return view
 
 
-def is_background(app: Flask, endpoint: str | None) -> bool:
-    """Tell whether a page asks this by itself."""
-    return bool(endpoint) and getattr(app.view_functions.get(endpoint or ""), BACKGROUND, False)
+def is_background(app: Flask, sent: Request) -> bool:
+    """Tell whether a page sent this request without a user action: the request or its view says so."""
+    return POLL_HEADER in sent.headers or getattr(app.view_functions.get(sent.endpoint or ""), BACKGROUND, False)
 
 
 def access_of(app: Flask, endpoint: str) -> Access:

@@ -10,6 +10,7 @@ import { startDialogs } from "./dialogs.js";
 import { startDrafts } from "./drafts.js";
 import { startDiagrams } from "./diagrams.js";
 import { startEntryTables } from "./entry-table.js";
+import { startErrors } from "./errors.js";
 import { startGrid } from "./grid.js";
 import { startInbox } from "./inbox.js";
 import { startKeyboard } from "./keyboard.js";
@@ -19,6 +20,7 @@ import { startLists } from "./lists.js";
 import { startSessions } from "./sessions.js";
 import { startRecordSearch } from "./record-search.js";
 import { startPasswords } from "./passwords.js";
+import { startPolling } from "./polling.js";
 import { startProgress } from "./progress.js";
 import { startPush } from "./push.js";
 import { startReasonTemplates } from "./reason-templates.js";
@@ -34,31 +36,8 @@ document.addEventListener("htmx:configRequest", (event) => {
   event.detail.headers["X-CSRFToken"] = document.querySelector('meta[name="csrf-token"]').content;
 });
 
-let failed = null; // whose request ended in the message that is shown
-
-// An answer that is an error page is shown whole: what happened must never be swallowed by a part of a page.
-document.addEventListener("htmx:responseError", (event) => {
-  const { xhr } = event.detail;
-  if (!xhr.getResponseHeader("Content-Type")?.startsWith("text/html")) return;
-  const page = new DOMParser().parseFromString(xhr.responseText, "text/html");
-  const message = page.querySelector("[data-error-message]");
-  const place = document.querySelector("#messages");
-  if (message && place) {
-    const shown = document.importNode(message, true);
-    shown.hidden = false;
-    place.replaceChildren(shown);
-    place.scrollIntoView({ block: "nearest" });
-    failed = { by: event.detail.elt, shown };
-  }
-});
-
-// Who tries again begins anew: the message of before would stand beside what has worked.
-document.addEventListener("htmx:beforeRequest", (event) => {
-  if (failed?.by !== event.detail.elt) return;
-  failed.shown.remove();
-  failed = null;
-});
-
+startErrors();
+startPolling();
 startWholeWords();
 startUnsent();
 startLine(); // before all that send forms

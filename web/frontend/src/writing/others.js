@@ -1,4 +1,6 @@
 // Tells where this person writes, shows where others do, and marks the words that comments are about.
+import { poll } from "../app/polling.js";
+
 const EVERY = 20_000;
 const AFTER_MOVING = 1500;
 const IDLE = 5 * 60_000; // a page that was left open claims nothing
@@ -10,7 +12,7 @@ export function startOthers(desk, parts, freshen) {
 
   const send = (facts, keepalive = false) => {
     const headers = { Accept: "application/json", "X-CSRFToken": document.querySelector('meta[name="csrf-token"]').content };
-    return fetch(desk.dataset.present, { method: "POST", body: new URLSearchParams(facts), headers, keepalive, redirect: "manual" }).catch(() => null);
+    return poll(desk.dataset.present, { method: "POST", body: new URLSearchParams(facts), headers, keepalive });
   };
   const leave = () => {
     if (told) send({ uid: told, left: "1" }, true);
