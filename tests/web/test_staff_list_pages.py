@@ -26,6 +26,9 @@ GOOD = (
     (1, "นายก้อง สมมติ", "นักวิชาการเกษตร", "สนง.เกษตร จ.น่าน", "kong@nan.example", "1/10/2567", None),
     (2, "นางสาวบุญ สมมติ", "นักวิเคราะห์นโยบายและแผน", "กลุ่มงานยุทธศาสตร์ฯ", None, "1/10/2567", "30/9/2570"),
 )
+DRIVER = (5, "นายรถ สมมติ", "พนักงานขับรถยนต์", "สนง.เกษตร จ.น่าน", None, None, None)
+CLERK = (6, "นายสาร สมมติ", "เจ้าพนักงานธุรการ", "สนง.เกษตร จ.น่าน", None, None, None)
+HEAD = (7, "นายใหญ่ สมมติ", "หัวหน้าสำนักงานจังหวัด", "สำนักงานจังหวัดน่าน", None, None, None)
 UNCLEAR = (3, "นายกล้า สมมติ", "=หัวหน้าหน่วย", "หน่วยเฉพาะกิจ", None, "1/10/2567", None)
 
 
@@ -94,7 +97,7 @@ def test_a_corrected_name_stays_until_somebody_chooses_the_list(drafting: Produc
 
     address = send(browser, workbook(GOOD[0])).location
     seen = browser.get(address).text
-    (question,) = [name for name in fields(seen) if name.startswith("answer:")]
+    (question,) = [name for name in fields(seen) if name.startswith("answer:") and name != "answer:secretary"]
     browser.post(address, {**fields(seen), question: f"take:{wrong}", "act": "look"})
     chosen = browser.get(address).text
 
@@ -259,3 +262,31 @@ def test_a_file_that_is_no_list_is_told(drafting: Product, content: bytes, name:
 
 def test_every_reason_has_its_words() -> None:
     assert set(REASONS) == set(Reason)
+
+
+def test_the_importer_chooses_who_plans_and_who_is_secretary(drafting: Product) -> None:
+    browser, before = drafting.browser(ADMIN), people(drafting)
+    address = send(browser, workbook(*GOOD, DRIVER, CLERK, HEAD)).location
+    seen = browser.get(address).text
+    assert "ผู้ใดเป็นเลขานุการ ก.บ.จ." in seen
+    assert (fields(seen)["take"], re.findall(r'name="grant" value="(\d)"', seen)) == (["0", "1", "4"], ["2", "3"])
+
+    browser.post(address, {**fields(seen), "grant": "3", "answer:secretary": "line:4", "act": "look"})
+    browser.post(address, {**fields(browser.get(address).text), "act": "take"})
+
+    assert people(drafting) == before + 4
+    assert set(names(drafting, "agency@TH-55-A1")) == {GOOD[0][1], CLERK[1]}
+    assert names(drafting, "province_committee@TH-55") == names(drafting, "province_office_head@TH-55") == [HEAD[1]]
+    assert "ไม่มีหน้าที่ด้านแผน 1 แถว" in browser.get(address).text
+    again = browser.get(send(browser, workbook(*GOOD, DRIVER, CLERK, HEAD)).location).text
+    assert ("answer:secretary" in again, 'value="take"' in again) == (False, False)
+
+
+def test_the_result_names_the_roles_that_nobody_holds(drafting: Product) -> None:
+    browser = drafting.browser(ADMIN)
+    address = send(browser, workbook(GOOD[1], DRIVER)).location
+
+    browser.post(address, {**fields(browser.get(address).text), "act": "take"})
+
+    vacant = re.findall(r"data-staffing>(.*?): ยังไม่มีผู้รับผิดชอบ", browser.get(address).text)
+    assert vacant == ["สำนักงานเกษตรจังหวัดน่าน", "เลขานุการ ก.บ.จ. จังหวัดน่าน"]

@@ -13,8 +13,9 @@ from web.cli.output import say, say_json
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
+    from web.cli.people_choices import Flags
     from workflows.lists.staff import StaffList
-    from workflows.organization.staff_lists.proposal import Proposal
+    from workflows.organization.staff_lists.proposal import Choice, Proposal
     from workflows.organization.staff_lists.taking import Taken
 
 
@@ -30,20 +31,29 @@ def command() -> None:
 @click.option(
     "--returned", type=click.Path(dir_okay=False, path_type=Path), help="Write what is not taken to this .xlsx."
 )
+@click.option("--planner", multiple=True, metavar="NAME", help="Give this person the office's planning role.")
+@click.option("--leave-out", multiple=True, metavar="NAME", help="Do not import this person.")
+@click.option("--secretary", metavar="NAME", help="The secretary of the provincial committee, if it has none.")
 @click.option("--json", "as_json", is_flag=True, help="For machines.")
 @language_option
 @click.pass_context
 def import_(
     ctx: click.Context, *, file: Path, province: str | None, dry_run: bool, returned: Path | None, as_json: bool,
-    language: str | None,
+    planner: tuple[str, ...], leave_out: tuple[str, ...], secretary: str | None, language: str | None,
 ) -> None:  # fmt: skip
     """Take a list of staff into the register: people, offices that are new, who has which position.
 
     Whoever the register has already is found again, and only what the list says otherwise is changed. Nobody is ended
     whom the list no longer names. The exit status is 1 when lines were not taken; the others are.
+
+    People whose job title shows no planning duties are skipped. At a terminal the command asks who plans for an office
+    that would have nobody, and who the committee's secretary is. NAME is a full name or an email address of the list.
     """
+    from web.cli.people_choices import Flags, at_terminal
+
+    flags = Flags(planner, leave_out, secretary, prompts=at_terminal() and not (dry_run or as_json))
     with speaking(language):
-        found, taken, home = _import(file, province, dry_run=dry_run)
+        found, taken, home = _import(file, province, flags, dry_run=dry_run)
         if returned is not None and found.whys:
             _write_returned(returned, found)
         if as_json:
@@ -53,7 +63,7 @@ def import_(
     ctx.exit(1 if found.whys else 0)
 
 
-def _import(file: Path, province: str | None, *, dry_run: bool) -> tuple[Proposal, Taken | None, str]:
+def _import(file: Path, province: str | None, flags: Flags, *, dry_run: bool) -> tuple[Proposal, Taken | None, str]:
     from web.accounts.account_log import operator_name
     from web.accounts.address_changes import readdress
     from web.accounts.link_mail import has_mail
@@ -66,16 +76,19 @@ def _import(file: Path, province: str | None, *, dry_run: bool) -> tuple[Proposa
 
     read, home = _read(file, province)
     with opened() as engine:
-        if dry_run:
+
+        def preview(choice: Choice) -> Proposal:
             with engine.reading() as reading:
-                choice = earlier_choice(reading.session, home, read.lines)
-                found = compare(reading.session, read, home, choice, may=bool, now=reading.now)
-            return found, None, home
+                return compare(reading.session, read, home, choice, may=bool, now=reading.now)
+
+        with engine.reading() as reading:
+            earlier = earlier_choice(reading.session, home, read.lines)
+        if not dry_run and (elsewhere := preview(earlier).elsewhere) is not None:
+            raise click.ClickException(f"Expected a list of {home}, but it seems to be about {elsewhere}.")
+        choice = flags.choose(earlier, read.lines, preview)  # no transaction is open while it prompts
+        if dry_run:
+            return preview(choice), None, home
         with engine.unit_of_work() as uow:
-            choice = earlier_choice(uow.session, home, read.lines)
-            elsewhere = compare(uow.session, read, home, choice, may=bool, now=uow.now).elsewhere
-            if elsewhere is not None:
-                raise click.ClickException(f"Expected a list of {home}, but it seems to be about {elsewhere}.")
             taken = take(uow.session, read, home, choice, may=bool, reason=file.name, actor=uow.actor, now=uow.now)
             if taken.new or taken.changed or taken.ended:
                 keep_operator(uow.session, home, operator_name(), actor=uow.actor, now=uow.now)
@@ -120,16 +133,20 @@ def _write_returned(file: Path, found: Proposal) -> None:
 def _tell(found: Proposal, taken: Taken | None) -> None:
     from flask_babel import gettext as _
 
-    from web.staffing.import_words import STATES, position_words, why_words
+    from web.staffing.import_words import STATES, position_words, question_words, why_words
     from web.text.lists import place_words
     from workflows.organization.staff_lists.people import written_name
 
-    positions = {number: term.position for term in found.terms for number in term.lines}
+    roles = {number: position_words(term.position, found) for term in found.terms for number in term.lines}
     for number, line in enumerate(found.lines):
-        said = why_words(number, found) if number in found.whys else position_words(positions[number], found)
+        said = why_words(number, found) if number in found.whys else roles.get(number, line.position or "–")
         say(f"{place_words(line.at)}: {STATES[found.states[number]]}: {written_name(line)}: {said}")
     for office in found.offices:
         say(f"+ {office.name}")
+    for term in found.appointed:
+        say(f"+ {position_words(term.position, found)}: {term.who.name}")
+    for asked in found.vacancies:
+        say(f"? {question_words(asked, found)} (--{asked.asked} NAME)")
     counts = ", ".join(f"{words} {found.counts[state]}" for state, words in STATES.items() if found.counts[state])
     say(counts if taken else " · ".join((counts, _("Nothing has been changed."))))
 
@@ -154,6 +171,11 @@ def _as_json(found: Proposal, province: str, *, done: bool) -> Mapping[str, obje
         ],
         "offices": [{"name": office.name, "kind": str(office.kind)} for office in found.offices],
         "gone": [{"person": one.person, "position": one.position} for one in found.gone],
+        "appointed": [{"name": term.who.name, "position": term.position} for term in found.appointed],
+        "vacant": [
+            {"role": role, "office": found.names[office]}
+            for role, office in (split_group(asked.words) for asked in found.vacancies)
+        ],
     }
 
 

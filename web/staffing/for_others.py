@@ -224,7 +224,8 @@ def said_of_list(read: Reading, province: str, found: Proposal) -> tuple[str, li
     names = said_of_names(read, _renamed(found))
     ended = directory().names_of(read.session, {one.person for one in _ended(found)}).values()
     ends = [f"{_('Positions end or are shortened')}: {', '.join(sorted(ended))}"] if ended else []
-    return as_one(read, [*acts_of_list(read, found), *acts], [said, *ends, *addresses, *names])
+    appointed = [f"{one.who.name}: {directory().group_title(read.session, one.position)}" for one in found.appointed]
+    return as_one(read, [*acts_of_list(read, found), *acts], [said, *appointed, *ends, *addresses, *names])
 
 
 def as_one(read: Reading, acts: Sequence[str], said: list[str]) -> tuple[str, list[str]]:

@@ -15,6 +15,7 @@ from web.staffing.import_words import CHANGES, option_words, position_words, que
 from web.text.formatting import period, short_date
 from workflows.lists.staff import StaffLine
 from workflows.organization.staff_lists.people import differs, written_name
+from workflows.organization.staff_lists.planners import grant
 from workflows.organization.staff_lists.proposal import Choice, Proposal, State
 from workflows.organization.staff_lists.questions import Asked, Question
 from workflows.organization.staff_lists.register import KnownTerm
@@ -52,6 +53,8 @@ class Row:
     notes: Sequence[str]
     state: State
     may_choose: bool
+    may_grant: bool
+    """The person gets the planning role only if the importer ticks the line."""
     chosen: bool
 
 
@@ -103,14 +106,14 @@ def review(proposal: Proposal, choice: Choice, *, show: str, page: int) -> Revie
     pages = max(1, -(-len(numbers) // PAGE))
     page = min(max(page, 1), pages)
     terms = {number: term for term in proposal.terms for number in term.lines}
-    places = {term.who.person.id: term.position for term in proposal.terms if term.who.person}
+    places = {term.who.person.id: term.position for term in proposal.terms if term.who.person and term.lines}
+    secretary = [proposal.secretary] if proposal.secretary and len(proposal.secretary.options) > 1 else []
+    questions = [*secretary, *proposal.questions]
     return Review(
         proposal=proposal,
-        asked=[_asking(one, proposal) for one in proposal.questions if not one.answer][:_MOST_ASKED],
+        asked=[_asking(one, proposal) for one in questions if not one.answer][:_MOST_ASKED],
         spelt=[_asking(one, proposal) for one in proposal.questions if one.asked is Asked.SPELLING],
-        answered=[
-            _asking(one, proposal) for one in proposal.questions if one.answer and one.asked is not Asked.SPELLING
-        ],
+        answered=[_asking(one, proposal) for one in questions if one.answer and one.asked is not Asked.SPELLING],
         gone=[
             Leaving(
                 id=one.id,
@@ -144,6 +147,8 @@ def choice_in_form(form: MultiDict[str, str], before: Choice) -> Choice:
         other = form.get(f"same:{key}", "").strip()
         if way == "answer" and (other or form[name] != form.get(f"was:{key}")):
             answers[key] = f"same:{other}" if other else form[name]
+    for number in _numbers(form, "grant"):
+        answers |= grant(number)
     left_out = set(before.left_out) - set(_numbers(form, "shown")) | (
         set(_numbers(form, "shown")) - set(_numbers(form, "take"))
     )
@@ -178,6 +183,8 @@ def _where(asked: Question, proposal: Proposal) -> str:
                 names=named,
             )
         )  # fmt: skip
+    if not asked.lines:
+        return ""
     rows = [str(proposal.lines[number].at.row) for number in asked.lines]
     more = len(rows) - _MOST_ROWS_NAMED
     named = ", ".join(rows[:_MOST_ROWS_NAMED])
@@ -227,12 +234,20 @@ def _row(number: int, proposal: Proposal, term: Term | None, choice: Choice) -> 
         where=line.at.row,
         name=written_name(line),
         said=" · ".join(filter(None, (line.position, line.unit, line.email))),
-        becomes=position_words(term.position, proposal) if term else why_words(number, proposal),
+        becomes=_becomes(number, proposal, term),
         notes=[*(_changes(term) if term else ()), *filter(None, told)],
         state=proposal.states[number],
         may_choose=term is not None or number in choice.left_out,
+        may_grant=number in proposal.skipped,
         chosen=term is not None,
     )
+
+
+def _becomes(number: int, proposal: Proposal, term: Term | None) -> str:
+    if proposal.states[number] is State.SKIPPED:
+        office = position_words(proposal.skipped[number], proposal)
+        return str(_("Not imported. Tick the line if this person does planning work for %(office)s.", office=office))
+    return position_words(term.position, proposal) if term else why_words(number, proposal)
 
 
 def _changes(term: Term) -> Iterator[str]:

@@ -18,7 +18,7 @@ from workflows.organization.staff_lists.missing import PART, WHOLE
 from workflows.organization.staff_lists.people import OTHER, written_name
 from workflows.organization.staff_lists.places import OWN
 from workflows.organization.staff_lists.proposal import Proposal, State
-from workflows.organization.staff_lists.questions import LEAVE, Asked, Question
+from workflows.organization.staff_lists.questions import LEAVE, NOBODY, Asked, Question
 from workflows.organization.staff_lists.reasons import Reason, Why
 from workflows.organization.staff_lists.returns import AGAIN
 from workflows.organization.staff_lists.spellings import KEEP, PLACE, TAKE
@@ -48,6 +48,7 @@ STATES: Final[Mapping[State, LazyString]] = {
     State.NEW: _l("new"),
     State.CHANGED: _l("known, with changes"),
     State.KNOWN: _l("known already"),
+    State.SKIPPED: _l("no planning duties"),
     State.BACK: _l("not taken"),
 }
 KINDS: Final[Mapping[UnitKind, LazyString]] = {
@@ -68,6 +69,10 @@ QUESTIONS: Final[Mapping[Asked, LazyString]] = {
     Asked.ROLE: _l("What part does “%(words)s” have in planning?"),
     Asked.PERSON: _l("Is %(words)s somebody who is known already?"),
     Asked.HOLDER: _l("Who is %(words)s? One person at a time holds this position."),
+    Asked.PLANNER: _l("Who does the planning work of %(words)s? Nobody would receive its tasks."),
+    Asked.SECRETARY: _l(
+        "Who is %(words)s? This person records the committee's resolutions and must not write the plan."
+    ),
     Asked.RETURN: _l(
         "The time of %(words)s in this position was ended, but the list names them. Are they there again?"
     ),
@@ -77,6 +82,7 @@ QUESTIONS: Final[Mapping[Asked, LazyString]] = {
 }
 _ANSWERS: Final[Mapping[str, LazyString]] = {
     LEAVE: _l("Leave it out for now"),
+    NOBODY: _l("Nobody for now"),
     OWN: _l("None: works in the provincial office"),
     OTHER: _l("No, somebody else"),
     WHOLE: _l("Yes, everybody: show who is not in it"),
@@ -86,6 +92,7 @@ _ANSWERS: Final[Mapping[str, LazyString]] = {
     NO_END: _l("No: leave the end open"),
 }
 
+_VACANCIES: Final = (Asked.PLANNER, Asked.SECRETARY)
 _NO: Final = _l("No: leave the line out")
 _QUOTING: Final[Mapping[str, LazyString]] = {
     "same": _l("The same as %(text)s"),
@@ -115,7 +122,7 @@ def why_words(number: int, proposal: Proposal) -> str:
 
 def question_words(asked: Question, proposal: Proposal) -> str:
     """Return a question in words."""
-    about = position_words(asked.words, proposal) if asked.asked is Asked.HOLDER else asked.words
+    about = position_words(asked.words, proposal) if asked.asked in {Asked.HOLDER, *_VACANCIES} else asked.words
     if asked.last_day is not None:
         words = _("The last day of %(words)s was %(date)s, but the list still names them. Are they there again?")
         return str(words) % {"words": about, "date": long_date(asked.last_day)}
@@ -152,5 +159,19 @@ def option_words(option: str, proposal: Proposal, asked: Asked) -> str:
         return present_names().roles[what].name_th
     if way == "person":
         post = position_words(proposal.posts[what], proposal) if what in proposal.posts else ""
-        return " · ".join(filter(None, (_("Yes, it is %(name)s", name=proposal.known[what]), post)))
-    return written_name(proposal.lines[int(what)])
+        name = proposal.known[what]
+        return " · ".join(filter(None, (name if asked in _VACANCIES else _("Yes, it is %(name)s", name=name), post)))
+    line = proposal.lines[int(what)]
+    return " · ".join(filter(None, (written_name(line), line.position if asked in _VACANCIES else "")))
+
+
+def staffing_words(proposal: Proposal) -> list[str]:
+    """Return what the lines do not show: who is appointed by an answer, and which positions stay vacant."""
+    return [
+        *(f"{position_words(term.position, proposal)}: {term.who.name}" for term in proposal.appointed),
+        *(
+            _("%(position)s: nobody holds this role. The governor or an administrator can appoint somebody.",
+              position=position_words(one.words, proposal))
+            for one in proposal.vacancies
+        ),
+    ]  # fmt: skip

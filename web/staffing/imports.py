@@ -33,7 +33,7 @@ from web.staffing.import_store import (
     latest_of,
     outcome_of,
 )
-from web.staffing.import_words import STATES, why_words
+from web.staffing.import_words import STATES, staffing_words, why_words
 from web.staffing.models import KeptList
 from web.staffing.views import blueprint
 from web.text.areas import area_choices, area_name
@@ -44,7 +44,7 @@ from workflows.lists.errors import FileUnreadable
 from workflows.lists.staff import StaffList, read_staff
 from workflows.organization.geography import provinces
 from workflows.organization.staff_lists.people import written_name
-from workflows.organization.staff_lists.proposal import Choice, Proposal
+from workflows.organization.staff_lists.proposal import Choice, Proposal, State
 from workflows.organization.staff_lists.returned import as_workbook
 from workflows.organization.staff_lists.taking import ListChanged, Seen, compare, take
 
@@ -179,6 +179,8 @@ def _take(uow: UnitOfWork, kept: KeptList, choice: Choice, seen: Seen) -> Sequen
         "new": taken.new,
         "changed": taken.changed,
         "ended": taken.ended,
+        "skipped": found.counts[State.SKIPPED],
+        "staffing": staffing_words(found),
         "offices": [office.name for office in found.offices],
         "reasons": [why_words(number, found) for number in left],
         "sum": asdict(taken.sum) | {"again": [(found.lines[line].at.row, who) for line, who in taken.sum.again]},
@@ -265,6 +267,7 @@ def _page(read: Reading, kept: KeptList) -> str:
         shown=review(found, choice, show=request.args.get("show", ""), page=request.args.get("page", 1, type=int)),
         acts=" ".join(acts_of_list(read, found)),
         states=STATES,
+        staffing=staffing_words(found),
         notices=notices_of(content_of(kept).findings),
         remarks=[
             f"{place_words(line.at)}, {written_name(line)}: {words}"

@@ -18,6 +18,7 @@ from workflows.organization.capacities import holders_of
 from workflows.organization.corrections import correct
 from workflows.organization.models import Holding, Person, Unit
 from workflows.organization.reversals import correct_holding, take_back_appointment, take_back_end
+from workflows.organization.staff_lists.planners import grant
 from workflows.organization.staff_lists.proposal import Choice, State
 from workflows.organization.staff_lists.questions import Asked
 from workflows.organization.staff_lists.taking import ListChanged, Seen, compare, take
@@ -35,6 +36,8 @@ STAFF = listed(
 
 
 def taken(session, staff=STAFF, **said):
+    if staff is STAFF:  # the importer ticks the personnel officer, whose title gives no role
+        said["answers"] = grant(4) | said.get("answers", {})
     choice = Choice(**{name: said.pop(name) for name in ("answers", "left_out", "ending") if name in said})
     return take(session, staff, LAMPANG, choice, may=lambda _one: True, reason="รายชื่อ", actor=CLERK, now=NOW, **said)
 
@@ -292,7 +295,7 @@ def test_two_who_bring_the_same_list_at_once_bring_it_once(database_url):
         barrier.wait()
         with engine.unit_of_work(CLERK) as uow:
             return take(
-                uow.session, STAFF, LAMPANG, Choice(), may=bool, reason="รายชื่อ", actor=uow.actor, now=uow.now
+                uow.session, STAFF, LAMPANG, Choice(grant(4)), may=bool, reason="รายชื่อ", actor=uow.actor, now=uow.now
             ).new  # fmt: skip
 
     with ThreadPoolExecutor(2) as clerks:

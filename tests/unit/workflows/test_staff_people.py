@@ -12,6 +12,7 @@ from tests.support.staff_lists import (
     states,
 )
 from workflows.organization.staff_lists.people import differs
+from workflows.organization.staff_lists.planners import grant
 from workflows.organization.staff_lists.proposal import State
 from workflows.organization.staff_lists.questions import Asked
 from workflows.organization.staff_lists.reasons import Reason
@@ -98,7 +99,7 @@ def test_whoever_may_have_moved_is_asked_about():
 def test_two_lines_that_are_called_the_same_person_are_one():
     known = register([KnownPerson("p1", "นายก้อง สมมติ")], [holds(1, "p1")])
     fisheries = [line("นายก้อง สมมติ", job, "สำนักงานประมงจังหวัด", email=f"{job}@lp.example") for job in ("a", "b")]
-    answers = {one.key: "person:p1" for one in proposed(*fisheries, known=known).questions}
+    answers = {one.key: "person:p1" for one in proposed(*fisheries, known=known).questions} | grant(0)
 
     found = proposed(*fisheries, known=known, answers=answers)
 

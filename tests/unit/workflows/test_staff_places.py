@@ -14,6 +14,7 @@ from tests.support.staff_lists import (
     register,
 )
 from workflows.organization.roles import UnitKind
+from workflows.organization.staff_lists.planners import grant
 from workflows.organization.staff_lists.questions import Asked
 from workflows.organization.staff_lists.reasons import Reason
 from workflows.organization.staff_lists.register import KnownOffice, KnownPerson
@@ -41,8 +42,10 @@ def test_an_answer_is_not_asked_for_again():
 
 
 def test_other_groups_of_the_provincial_office_have_no_part_in_planning():
-    found = proposed(line("นายก้อง สมมติ", "นักทรัพยากรบุคคล", "กลุ่มงานบริหารทรัพยากรบุคคล"))
+    officer = line("นายก้อง สมมติ", "นักทรัพยากรบุคคล", "กลุ่มงานบริหารทรัพยากรบุคคล")
+    unticked, found = proposed(officer), proposed(officer, answers=grant(0))
 
+    assert (unticked.terms, unticked.offices, unticked.whys) == ([], [], {})
     assert [(office.name, office.takes_part) for office in found.offices] == [("สำนักงานจังหวัดลำปาง", False)]
 
 

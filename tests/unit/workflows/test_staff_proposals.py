@@ -116,9 +116,10 @@ def test_every_line_is_taken_or_says_why_whatever_is_answered(lines, data):
         found = proposed(*lines, known=known, answers=answers)
         taken = {number for term in found.terms for number in term.lines}
 
-        assert {number for number, state in found.states.items() if state is not State.BACK} == taken
+        assert {number for number, state in found.states.items() if state not in {State.BACK, State.SKIPPED}} == taken
+        assert taken.isdisjoint(found.skipped)
         assert taken.isdisjoint(found.whys)
-        assert taken | found.whys.keys() == set(range(len(lines)))
+        assert taken | found.whys.keys() | found.skipped.keys() == set(range(len(lines)))
         for (position, who, start, end), other in permutations(written(found, known), 2):
             alone = role_of(split_group(position)[0]).sole
             if position == other[0] and (alone or who == other[1]) and end != start and other[2] != other[3]:

@@ -9,7 +9,7 @@ import pytest
 
 from tests.support import list_files
 from tests.support.command import Command
-from tests.web.test_staff_list_pages import GOOD, UNCLEAR, workbook
+from tests.web.test_staff_list_pages import CLERK, DRIVER, GOOD, HEAD, UNCLEAR, workbook
 
 
 @pytest.fixture
@@ -69,3 +69,34 @@ def test_what_cannot_be_used_is_said_in_one_line(prepared: Command, tmp_path: Pa
     assert prepared("people", "import", str(nowhere)).exit_code == 2
     assert prepared("people", "import", str(nowhere), "--province", "TH-10").exit_code == 2
     assert prepared("people", "import", str(empty), "--province", "TH-55").exit_code == 1
+
+
+def test_flags_choose_planners_and_a_secretary_from_the_register(prepared: Command, staff: Path) -> None:
+    staff.write_bytes(workbook(*GOOD, DRIVER, CLERK, HEAD))
+    first = prepared("people", "import", str(staff), "--json", "--planner", CLERK[1], "--leave-out", "kong@nan.example")
+    staff.write_bytes(workbook(DRIVER, CLERK))
+    unknown = [prepared("people", "import", str(staff), flag, "ไม่มี ชื่อนี้") for flag in ("--planner", "--secretary")]
+    second, third = (prepared("people", "import", str(staff), "--json", "--secretary", HEAD[1]) for _run in range(2))
+
+    said = json.loads(first.stdout)
+    assert [line["state"] for line in said["lines"]] == ["back", "new", "skipped", "new", "new"]
+    assert [one["role"] for one in said["vacant"]] == ["province_committee"]
+    assert [(one.exit_code, "matches 0" in one.stderr) for one in unknown] == [(2, True)] * 2
+    assert json.loads(second.stdout)["appointed"] == [{"name": HEAD[1], "position": "province_committee@TH-55"}]
+    assert (second.exit_code, json.loads(third.stdout)["vacant"], json.loads(third.stdout)["appointed"]) == (0, [], [])
+
+
+def test_vacancies_are_printed_and_at_a_terminal_asked(prepared: Command, staff: Path, monkeypatch) -> None:
+    staff.write_bytes(workbook(DRIVER, CLERK, HEAD))
+    monkeypatch.setattr("web.cli.people_choices.at_terminal", lambda: True)
+
+    tried = prepared("people", "import", str(staff), "--dry-run")
+    done = prepared("people", "import", str(staff), input="2\n1\n")
+
+    assert (tried.exit_code, "(--planner NAME)" in tried.stdout, "(--secretary NAME)" in tried.stdout) == (
+        1,
+        True,
+        True,
+    )
+    assert (done.exit_code, f"new: {CLERK[1]}" in done.stdout) == (0, True)
+    assert f"+ เลขานุการ ก.บ.จ. จังหวัดน่าน: {HEAD[1]}" in done.stdout

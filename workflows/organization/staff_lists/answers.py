@@ -15,7 +15,7 @@ from workflows.organization.staff_lists.returned import is_returned
 from workflows.thai import canonical
 
 _LINE: Final = "line:"
-_OF_LINE: Final = re.compile(rf"((?:person|remark|return:[\d-]*|spelling:\w+):|{_LINE})(\w+)")
+_OF_LINE: Final = re.compile(rf"((?:person|duty|remark|return:[\d-]*|spelling:\w+):|{_LINE})(\w+)")
 """Questions, and answers, that are about a line."""
 _LASTING: Final = ("office:", "role:", "remark:", WHOLE)
 """Questions about words, not about what stood in the register when they were answered."""

@@ -71,7 +71,7 @@ _OFFICES: Final = tuple(
 
 def office_in(position: str, province: str) -> str:
     """Return the words of the office that a position names by itself, as นายอำเภอเวียงสา does; else nothing."""
-    text = _post(position)
+    text = full_title(position)
     if any(_matches(kind, text, province) for kind in (UnitKind.PROVINCE, UnitKind.CLUSTER)):
         return "กลุ่มจังหวัด" if _matches(UnitKind.CLUSTER, text, province) else "จังหวัด"
     return next((found.expand(office) for words, office in _OFFICES if (found := words.fullmatch(text))), "")
@@ -85,7 +85,7 @@ def office_of(unit: str, position: str, province: str) -> str:
     means that office.
     """
     named = office_in(position, province)
-    if not _post(unit).startswith(_STRATEGY_GROUP):  # the name of a role, but of a part of the office too
+    if not full_title(unit).startswith(_STRATEGY_GROUP):  # the name of a role, but of a part of the office too
         unit = office_in(unit, province) or unit
     if not unit or (named and _DEPARTMENT.match(tidy(unit))):
         return named
@@ -96,7 +96,7 @@ def office_of(unit: str, position: str, province: str) -> str:
 
 
 def role_of_kind(kind: UnitKind) -> str:
-    """Return the role of everybody at an office, organisation or local government."""
+    """Return the planning role at an office, organisation or local government."""
     return _OF_KIND[kind]
 
 
@@ -109,11 +109,11 @@ def role_in(office: OfficeWords, position: str, province: str) -> str | None:
     """Return the role of a position at an office; None where the words do not tell it."""
     if office.kind is None or office.kind not in _PATTERNS:
         return _OF_KIND.get(office.kind) if office.kind is not None else None
-    if found := _matches(office.kind, _post(position), province):
+    if found := _matches(office.kind, full_title(position), province):
         return found
     if office.kind is UnitKind.CLUSTER:
         return "cluster_office"
-    is_its_name = _post(position).startswith(_STRATEGY_GROUP) or _STRATEGY_IN_FULL in tidy(position)
+    is_its_name = full_title(position).startswith(_STRATEGY_GROUP) or _STRATEGY_IN_FULL in tidy(position)
     return "province_strategy" if is_its_name or STRATEGY in office.part else None
 
 
@@ -122,7 +122,7 @@ def roles_at(kind: UnitKind) -> list[str]:
     return [role.code for role in ROLES.values() if role.level is kind and role.code not in NOT_BY_LIST]
 
 
-def _post(position: str) -> str:
+def full_title(position: str) -> str:
     """Return a position in full, without its level."""
     return in_full(tidy(without_level(tidy(position))))
 
@@ -130,5 +130,5 @@ def _post(position: str) -> str:
 def _matches(kind: UnitKind, text: str, province: str) -> str | None:
     """Return the role that a position says by itself, with or without the province."""
     bare = {text, canonical(key_of(text, province))} if kind is UnitKind.PROVINCE else {text}
-    called = next((role for role in roles_at(kind) if _post(ROLES[role].name_th) in bare), None)
+    called = next((role for role in roles_at(kind) if full_title(ROLES[role].name_th) in bare), None)
     return next((role for role, words in _PATTERNS[kind] if any(words.fullmatch(one) for one in bare)), called)

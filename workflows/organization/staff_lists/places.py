@@ -47,6 +47,8 @@ class Places:
     wrong: dict[int, Why] = field(default_factory=dict)
     questions: list[Question] = field(default_factory=list)
     new: dict[str, NewOffice] = field(default_factory=dict)
+    plans: dict[int, bool] = field(default_factory=dict)
+    """Whether a line has planning duties, where the answer about its role says so."""
 
 
 def find_places(lines: Sequence[StaffLine], register: Register, answers: Mapping[str, str]) -> Places:
@@ -169,8 +171,10 @@ class _Finder:
             if not there:
                 self.found.new[f"{NEW}{OWN}"] = NewOffice(f"{NEW}{OWN}", UnitKind.AGENCY, home, takes_part=False)
             self._put(there[0] if there else f"{NEW}{OWN}", numbers)
+            self.found.plans.update(dict.fromkeys(numbers, False))
         elif way == "role" and role in roles_at(UnitKind.PROVINCE):
             self.found.of_line.update(dict.fromkeys(numbers, group(role, code)))
+            self.found.plans.update(dict.fromkeys(numbers, True))
         else:
             self._wait(asked)
 

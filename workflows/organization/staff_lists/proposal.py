@@ -6,7 +6,7 @@ import datetime as dt
 import hashlib
 from collections import Counter
 from collections.abc import Callable, Collection, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from enum import StrEnum
 
 from workflows.lists.findings import Code
@@ -18,10 +18,12 @@ from workflows.organization.staff_lists.missing import find_leaving, find_missin
 from workflows.organization.staff_lists.names import NameKey, name_key
 from workflows.organization.staff_lists.people import People, Someone, differs, find_people
 from workflows.organization.staff_lists.places import NEW, NewOffice, Places, find_places
-from workflows.organization.staff_lists.questions import Asked, Question
+from workflows.organization.staff_lists.planners import PlannerFinder, Planners
+from workflows.organization.staff_lists.questions import NOBODY, Asked, Question
 from workflows.organization.staff_lists.reasons import Reason, Why
 from workflows.organization.staff_lists.register import KnownTerm, Register
 from workflows.organization.staff_lists.returned import is_returned
+from workflows.organization.staff_lists.secretary import ask_for_secretary
 from workflows.organization.staff_lists.term import Change, Term, Terms
 from workflows.organization.staff_lists.terms import find_terms
 
@@ -35,6 +37,7 @@ class State(StrEnum):
     NEW = "new"  # of somebody whom the register does not have
     CHANGED = "changed"  # of somebody known: another position, day, job, name or address
     KNOWN = "known"  # the register says the same
+    SKIPPED = "skipped"  # of somebody without planning duties, who is not imported
     BACK = "back"  # it is not taken and comes back with its reason
 
 
@@ -80,6 +83,21 @@ class Proposal:
     """A position that each of them holds today."""
     elsewhere: str | None
     """The other province that the list seems to be about: most offices name it, or most people work there."""
+    skipped: Mapping[int, str]
+    """Lines without planning duties, with the position that the importer can give each of them."""
+    secretary: Question | None
+    """Who the committee's secretary is, if nobody would be; without options if the importer may not appoint one."""
+
+    @property
+    def vacancies(self) -> Sequence[Question]:
+        """The questions about positions that nobody would hold: not answered, or answered with nobody."""
+        asked = [*(one for one in self.questions if one.asked is Asked.PLANNER), self.secretary]
+        return [one for one in asked if one and one.answer in {"", NOBODY}]
+
+    @property
+    def appointed(self) -> Sequence[Term]:
+        """The appointments that an answer makes and no line names."""
+        return [term for term in self.terms if not term.lines]
 
     @property
     def counts(self) -> Mapping[State, int]:
@@ -102,7 +120,7 @@ class Proposal:
     @property
     def does_anything(self) -> bool:
         """Whether taking it would change the register."""
-        return bool(self.ending) or any(state in {State.NEW, State.CHANGED} for state in self.states.values())
+        return bool(self.ending or self.appointed or {State.NEW, State.CHANGED} & {*self.states.values()})
 
     @property
     def mark(self) -> str:
@@ -131,11 +149,14 @@ def propose(read: StaffList, register: Register, choice: Choice, *, may: MayStaf
         for number, position in positions.items()
         if number not in people.wrong and number not in unusable and number not in choice.left_out
     }
-    terms = find_terms(lines, people.found, usable, register, choice.answers)
     barred = {position for position in set(usable.values()) if not may(_there(position, register.province))}
+    allowed = {number for number, position in usable.items() if position not in barred}
+    planners = PlannerFinder(lines, places, people, register, choice.answers).find(allowed, choice.ending)
+    granted = {number: position for number, position in usable.items() if number not in planners.skipped}
+    terms = find_terms(lines, people.found, granted, register, choice.answers)
     whys = {
         **{number: Why(Reason.LEFT_OUT) for number in choice.left_out},
-        **terms.wrong, **people.wrong, **places.wrong, **unusable,
+        **planners.wrong, **terms.wrong, **people.wrong, **places.wrong, **unusable,
         **{number: Why(Reason.NOT_YOURS, "position", usable[number]) for number in usable if usable[number] in barred},
     }  # fmt: skip
     for term in terms.found:
@@ -145,29 +166,37 @@ def propose(read: StaffList, register: Register, choice: Choice, *, may: MayStaf
     missing = find_missing(lines, places, people, terms, register, barred=barred)
     gone, is_whole = settle_missing(missing, choice.answers, is_part=is_returned(lines))
     states = dict.fromkeys(range(len(lines)), State.BACK)
+    states.update(dict.fromkeys(planners.skipped.keys() - whys.keys(), State.SKIPPED))
     for term in taken:
         states.update(dict.fromkeys(term.lines, _state(term)))
     used = {split_group(term.position)[1] for term in taken}
-    there = {id(term.who) for term in taken}
+    ending = {one.id for one in gone if one.id in choice.ending}
+    secretary, appointed = ask_for_secretary(taken, register, choice.answers, ending={*ending, *terms.ended})
+    if secretary and not may(secretary.words):
+        secretary = replace(secretary, options=(), answer="")
+    elif appointed:
+        taken.append(appointed)
     return Proposal(
         lines=lines,
         states=states,
         whys=whys,
-        notes={number: why for number, why in people.notes.items() if number not in whys},
+        notes={number: why for number, why in people.notes.items() if number in granted and number not in whys},
         terms=taken,
-        people=[one for one in people.found if id(one) in there],
+        people=[*{id(term.who): term.who for term in taken}.values()],
         offices=[office for mark, office in places.new.items() if mark in used],
         ended=terms.ended,
         followed=[term for term in register.terms if term.id in terms.ended],
         gone=gone,
-        ending={one.id for one in gone if one.id in choice.ending},
+        ending=ending,
         may_leave=find_leaving(gone, people, register, choice.answers),
-        questions=_asked(places, people, terms, is_whole),
+        questions=_asked(places, people, planners, terms, is_whole),
         names={office.code: office.name for office in register.offices.values()}
         | {mark: office.name for mark, office in places.new.items()},
         known={person.id: person.name for person in register.people.values()},
         posts={term.person: term.position for term in register.terms if term.end is None or term.end > register.now},
         elsewhere=_elsewhere(lines, people, register),
+        skipped=planners.skipped,
+        secretary=secretary,
     )
 
 
@@ -221,9 +250,17 @@ def _elsewhere(lines: Sequence[StaffLine], people: People, register: Register) -
     return home if 2 * count > len(people.found) else None
 
 
-def _asked(places: Places, people: People, terms: Terms, is_whole: Question | None) -> list[Question]:
+def _asked(
+    places: Places, people: People, planners: Planners, terms: Terms, is_whole: Question | None
+) -> list[Question]:
     """Return all questions, the open ones first."""
-    found = [*places.questions, *people.questions, *terms.questions, *([is_whole] if is_whole else ())]
+    found = [
+        *places.questions,
+        *people.questions,
+        *planners.questions,
+        *terms.questions,
+        *([is_whole] if is_whole else ()),
+    ]
     return sorted(found, key=lambda asked: (bool(asked.answer), [*Asked].index(asked.asked)))
 
 

@@ -10,6 +10,8 @@ from typing import Final
 
 LEAVE: Final = "leave"
 """The answer that leaves the lines out; they come back with the others."""
+NOBODY: Final = "nobody"
+"""The answer that leaves a position vacant."""
 
 
 class Asked(StrEnum):
@@ -19,6 +21,8 @@ class Asked(StrEnum):
     ROLE = "role"  # what somebody of the provincial office does for the plan
     PERSON = "person"  # whether it is somebody who is known already
     HOLDER = "holder"  # who holds a position that one person has at a time
+    PLANNER = "planner"  # who plans for an office that would have nobody
+    SECRETARY = "secretary"  # who the secretary of the provincial committee is
     RETURN = "return"  # whether somebody is there again whose time was ended
     WHOLE = "whole"  # whether the list names everybody in the positions that it speaks of
     REMARK = "remark"  # whether a day in a remark is the last one
@@ -33,7 +37,7 @@ class Question:
     `role:province_strategy`, `own` (in the provincial office, without a part in planning), `person:ID` (it is this
     one), `other` (somebody else of that name), `in_turn` (each until the next one comes), `line:12` (this one alone),
     `again`, `keep:…` and `take:…` (the register's way to write it, or the list's),
-    `whole` and `part`, `until:2027-09-30` and `no_end`, and `leave`.
+    `whole` and `part`, `until:2027-09-30` and `no_end`, `nobody`, and `leave`.
     """
 
     key: str
