@@ -130,7 +130,8 @@ class UnitOfWork:
     outbox = _Service(lambda tx, *_: Outbox(tx))
     inbox = _Service(lambda tx, *_: Inbox(tx))
 
-    def __init__(self, tx: Transaction, idempotency_key: str | None = None) -> None:
+    def __init__(self, tx: Transaction, idempotency_key: str | None = None, *, is_trial: bool = False) -> None:
+        self.is_trial = is_trial  # it is rolled back at its end, whatever happens
         self._tx: Transaction = tx  # said for the services above
         self._commands: Commands = Commands(tx, idempotency_key)
 
@@ -152,6 +153,10 @@ class UnitOfWork:
     def as_system(self) -> AbstractContextManager[None]:
         """Let the engine itself do what follows from an act for which the host has asked the policy."""
         return self._tx.acting(SYSTEM)
+
+    def acting_as(self, actor: Actor) -> AbstractContextManager[None]:
+        """Act in the name, and with the permissions, of somebody whose earlier request the host now carries out."""
+        return self._tx.acting(actor)
 
     @property
     def replayed(self) -> bool:
@@ -218,7 +223,7 @@ def open_unit(
                     models=database.models,
                 )
                 try:
-                    yield UnitOfWork(tx, idempotency_key)
+                    yield UnitOfWork(tx, idempotency_key, is_trial=not keeps)
                     tx.dispatch()
                     if not keeps:
                         database.models.drop(tx.deployed)

@@ -122,7 +122,9 @@ def address_of(world: Walls, who: Identity, address: str, thing: str) -> str | N
 def _parts(world: Walls, who: Identity, address: str, thing: str) -> Iterator[tuple[str, str | int | None]]:
     """Yield what stands in the places of an address."""
     known = thing != "unknown"
-    if "<unit>/due/<task_id>" in address:
+    if address.startswith("/confirmations/"):
+        yield from (("<int:number>", 1 if known else UNKNOWN_ID), ("<int:file_id>", 1))
+    if "<unit>/due/<task_id>" in address or "/from-paper/tasks/" in address:
         yield "<task_id>", UNKNOWN_ID  # who sees the plan is told that it has no such due date
     elif "<task_id>" in address:
         yield "<task_id>", task_of(world, who, thing)
@@ -226,6 +228,7 @@ def form_of(world: Walls, who: Identity, endpoint: str, thing: str) -> Mapping[s
         },
         "accounts.sign_in_submit": {"login": "nobody", "password": "nothing at all"},
         "public.send": {"text": "ขอฝายที่บ้านป่าตาล"},
+        "confirmations.refuse": {"note": "เหตุผล"},
         "cycles.create": NEW_CYCLE,
         "cycles.reissue_submit": ANOTHER_DATE,
         "deadlines.give_cause": {"cause": "quorum", "note": "x"},  # in time, so that there is no cause

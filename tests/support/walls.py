@@ -25,6 +25,8 @@ from web.accounts.models import WebSession
 from web.core.cookies import NAME, SECURE_NAME
 from web.notifications.feeds import FEED, lookup_of
 from web.staffing.import_store import keep
+from workflows.approvals.commands import Attachment
+from workflows.approvals.requests import submit
 from workflows.clocks.models import Clock
 from workflows.content import sealing
 from workflows.content.rows import as_file, frame_of
@@ -39,6 +41,7 @@ from workflows.organization.appointments import appoint, end_holding, register_p
 from workflows.organization.models import Absence, Holding
 from workflows.organization.roles import IN_PROVINCES, ROLES, group
 from workflows.organization.units import add_unit
+from workflows.paper_records.before_adoption import DoneStage, RecordEarlierWork
 from workflows.plans import copies, documents, files
 from workflows.plans.models import Consultation, DataReturn, Document, Observation, Opinion, OpinionGroup, ReturnFile
 from workflows.plans.states import Body, DocumentState, EditionState, FileRole, ObservationState
@@ -197,6 +200,7 @@ def build_walls(path: Path, folder: Path) -> Walls:
     _processes(world)
     _plans(world)
     _rounds(world)
+    _paper_record(world)
     _deadlines(world)
     _tasks(world)
     _messages(world)
@@ -325,6 +329,13 @@ def _rounds(world: Walls) -> None:
                 uow.session.add(row)
                 uow.session.flush()
         world.receipt = receipts.issue(uow.session, uow.session.get_one(Opinion, world.rounds[LAMPANG]))
+
+
+def _paper_record(world: Walls) -> None:
+    """The first approval request, with the first attachment, is one of a planner in Lampang."""
+    scan = Attachment("scan.pdf", world.product.app.extensions["saanphaen"].files.put(io.BytesIO(PDF)))
+    with world.product.engine.unit_of_work(Actor(_colleague("province_strategy"), "province_strategy@TH-52")) as uow:
+        submit(uow, RecordEarlierWork(LAMPANG, (DoneStage("work_plan", world.product.day(-9), file=scan),)))
 
 
 def _deadlines(world: Walls) -> None:

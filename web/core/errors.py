@@ -163,6 +163,7 @@ DOMAIN_STATUS = {
     "not_authorized": 403,
     "conflict": 409,
     "request_answered": 409,
+    "plan_moved_on": 409,
     "edition_frozen": 409,
     "plan_closed": 409,
     "answers_final": 409,

@@ -23,6 +23,7 @@ class Panel:
     open: bool = False
     first: bool = False  # above the form, not beside it
     warns: str = ""  # a template of what stands once more beside the button that decides
+    replaces_form: bool = False  # the task is done on the page that the panel links to
 
 
 @dataclass(frozen=True, slots=True)

@@ -9,6 +9,21 @@ from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
 RULES: Final[Mapping[str, LazyString]] = {
+    "already_requested": _l("Another record of this is waiting. Confirm, return or withdraw that one first."),
+    "body_works_here": _l("This body works in this system and records its own work. Ask it to do so."),
+    "date_in_future": _l("This date is in the future. Check the day and the year."),
+    "date_out_of_order": _l("This date is before the previous event, on %(limit)s. Check both dates."),
+    "evidence_missing": _l("This stage needs evidence. Attach the file."),
+    "letter_recorded_already": _l("A letter with this number is already on record for this plan. Check the number."),
+    "letter_required": _l("Record the letter to complete this task."),
+    "not_before_adoption": _l("This date is not before adoption, on %(limit)s. Do later stages in their own tasks."),
+    "outcome_not_possible": _l("This body cannot decide after the plan was returned or postponed. Check the outcomes."),
+    "paper_incomplete": _l("This is needed for the record. Copy it from the paper."),
+    "plan_moved_on": _l("The plan has changed, is paused or is at another step. Check the page of the plan."),
+    "process_blocked": _l("An added or failing step is in the way. Record the earlier stages, then do that step."),
+    "refusal_note_required": _l("Say what needs correcting, in at most 1,000 characters."),
+    "stage_missing": _l("Enter the date of this stage. Every stage up to the last finished one needs its date."),
+    "wet_signatures_off": _l("The signer has not allowed signatures on paper. Ask them to allow it or to sign online."),
     "observation_required": _l(
         "An outcome “with observations” needs at least one observation. Write it, or choose another outcome."
     ),
@@ -64,6 +79,30 @@ RULES: Final[Mapping[str, LazyString]] = {
     "content_misplaced": _l("This part of the plan cannot stand there. Choose another place."),
     "content_has_parts": _l("Other parts of the plan stand below this one. Move them, or remove them with it."),
     "content_too_large": _l("The plan cannot hold more parts. Remove those that are no longer needed."),
+    "registration_unit": _l("Choose a province or cluster that plans in this installation."),
+    "registration_period": _l("Enter a period of four or five years of the Buddhist era, such as 2566-2570."),
+    "registration_period_taken": _l(
+        "The unit already has a plan for these years. Correct the period, or choose the registration that this one "
+        "supersedes."
+    ),
+    "registration_future": _l("The approval date is in the future. Enter the date that the letter gives."),
+    "registration_after_adoption": _l(
+        "Only a plan approved before the unit started using this system can be registered. Correct the date, or "
+        "record the approval in a planning cycle."
+    ),
+    "registration_dates_out_of_order": _l(
+        "The approval must fall within the period or the three fiscal years before it. Correct the date or the period."
+    ),
+    "registration_letter": _l("Enter the number of the approval letter, in at most 200 characters."),
+    "registration_letter_repeated": _l(
+        "This letter is already registered. Correct its number, or choose the registration that this one supersedes."
+    ),
+    "registration_scan": _l("Attach a scan of the approval letter."),
+    "registration_book": _l("Attach the plan book as a PDF or a text document."),
+    "registration_supersedes": _l("Choose a registration that has not been superseded."),
+    "registration_rows": _l(
+        "Some rows have no name or are marked for removal. Complete or delete them, and attach the list again."
+    ),
     "nothing_offered": _l("Tick the projects that are to be offered."),
     "gain_untold": _l("Say what the provinces gain together by these projects."),
     "no_answer_chosen": _l("Choose what you decide."),

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import datetime as dt
 from collections.abc import Mapping
 from dataclasses import dataclass
 from http import HTTPStatus
@@ -16,6 +17,7 @@ from web.core.errors import CSRF_TEXT, TEXTS, too_large
 from web.core.form_days import told_notice
 from web.core.page_forms import last_administrator_words
 from web.core.refusal_rules import RULES
+from web.text.formatting import long_date
 from web.text.labels import BODIES, closed_up, label
 from workflows.errors import DomainError
 from workflows.plans.values import as_day
@@ -88,7 +90,8 @@ def own_words(refused: DomainError | EngineError) -> str:
             body=label(BODIES, body),
         )
         return closed_up(told, body)
-    return str(RULES.get(refused.code, ""))
+    rule, limit = str(RULES.get(refused.code, "")), refused.facts.get("limit")
+    return rule.replace("%(limit)s", long_date(limit)) if isinstance(limit, dt.date) else rule
 
 
 def refusal_of(error: Exception, status: int) -> Refusal:

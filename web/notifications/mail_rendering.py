@@ -162,7 +162,7 @@ def reader_of(read: Reading, parcel: Parcel) -> SignedIn:
 
 def _item(message: Message, subject: Subject | None, today: dt.date) -> Item:
     said = say(message, subject, today=today)
-    name = None if message.kind in IN_ONES_NAME else message.facts.get("name")
+    name = None if message.kind in IN_ONES_NAME or "confirmation" in message.facts else message.facts.get("name")
     label = _("Message of the office") if "part" in message.facts else _("Reason")
     pairs = (
         (_("Process") if message.kind in OF_PROCESSES else _("Task"), str(name or "")),
@@ -195,6 +195,8 @@ def _values(read: Reading, parcel: Parcel, items: Sequence[Item], subjects: Mapp
 
 def _why(read: Reading, message: Message) -> str:
     """Say why this person is told, so that nobody wonders."""
+    if "confirmation" in message.facts:
+        return str(_("You get this because a record from paper needs two people of its office."))
     by_kind = {
         MessageKind.PROPOSAL_WAITS: _(
             "You are told because a second administrator has to approve changes of processes."

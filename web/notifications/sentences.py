@@ -232,6 +232,8 @@ def _due_moved(facts: Mapping[str, object], _unit: str) -> str:
 
 
 def _proposal_waits(facts: Mapping[str, object], _unit: str) -> str:
+    if "confirmation" in facts:
+        return str(_("A record from paper is waiting for your confirmation: %(plan)s", plan=_text(facts, "name")))
     if "act" in facts:
         return str(_("This waits for your approval: %(act)s", act=_text(facts, "name")))
     if "request" in facts:
@@ -242,6 +244,8 @@ def _proposal_waits(facts: Mapping[str, object], _unit: str) -> str:
 
 def _proposal_decided(facts: Mapping[str, object], _unit: str) -> str:
     effective, result, note = (_text(facts, name) for name in ("effective", "result", "note"))
+    if "confirmation" in facts:
+        return str(_CONFIRMATIONS[result]) % {"plan": _text(facts, "name"), "reason": note}
     if "act" in facts:
         told = str(_ACTS[result]) % {"act": _text(facts, "name"), "reason": note}
         return f"{told} ({note})" if note and result == "outdated" else told
@@ -259,6 +263,10 @@ _REPAIRS: dict[str, LazyString] = {
     "approved": _l("The repair that you asked for is approved and done: %(reason)s"),
     "refused": _l("The repair that you asked for is refused: %(reason)s"),
     "outdated": _l("The repair that you asked for fits no longer: %(reason)s"),
+}
+_CONFIRMATIONS: dict[str, LazyString] = {
+    "approved": _l("Your record from paper was confirmed: %(plan)s"),
+    "refused": _l("Your record from paper was returned for correction: %(plan)s (%(reason)s)"),
 }
 _ACTS: dict[str, LazyString] = {
     "approved": _l("What you asked for is approved and done: %(act)s"),

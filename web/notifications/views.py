@@ -134,7 +134,8 @@ def _place_of(message: Message, *, whole: bool) -> str:
 
     With `whole` it is the list in which all new tasks stand that were told together.
     """
-    facts, may_see = message.facts, _may_see_task(message)
+    facts = message.facts
+    may_see = "confirmation" in facts or _may_see_task(message)
     if message.kind in OF_ACCOUNTS or message.kind is MessageKind.WAY_IN:
         return url_for("own_sessions.show")
     if message.kind in {MessageKind.ACTED_FOR, MessageKind.NOBODYS_TASK, MessageKind.STUCK} and "seal" not in facts:
@@ -216,6 +217,8 @@ def _place_of_position(facts: Mapping[str, object]) -> str:
 
 def _place_of_request(facts: Mapping[str, object]) -> str:
     """Return where what waits for a second person is approved."""
+    if "confirmation" in facts:
+        return url_for("confirmations.show", number=facts["confirmation"])
     if "act" in facts:
         return url_for("operations.asked_act", number=facts["act"])
     if "request" in facts:

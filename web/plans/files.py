@@ -40,6 +40,7 @@ from web.plans.uploads import (
     sent_files,
     told_refusal,
 )
+from workflows.approvals.models import ApprovalFile
 from workflows.content import sealing
 from workflows.content.errors import SealBroken
 from workflows.files.errors import FileRefused
@@ -192,7 +193,9 @@ def answer_bytes(file: PlanFile | ReturnFile, bytes_of: BinaryIO, size: int) -> 
     return send_bytes(file, bytes_of, size, name=name, shown=shown)
 
 
-def send_bytes(file: PlanFile | ReturnFile, bytes_of: BinaryIO, size: int, *, name: str, shown: bool) -> AnyResponse:
+def send_bytes(
+    file: PlanFile | ReturnFile | ApprovalFile, bytes_of: BinaryIO, size: int, *, name: str, shown: bool
+) -> AnyResponse:
     """Answer such bytes under a name, whole or the part that is asked for."""
     media_type, sha256 = file.media_type, file.sha256
     answer = send_file(bytes_of, mimetype=media_type, conditional=False, etag=False)
@@ -239,7 +242,7 @@ def remove(cycle: str, unit: str, file_id: int) -> AnyResponse:
     return redirect(_back(key), code=303)
 
 
-def open_stored(file: PlanFile | ReturnFile) -> tuple[BinaryIO, int] | None:
+def open_stored(file: PlanFile | ReturnFile | ApprovalFile) -> tuple[BinaryIO, int] | None:
     """Return the bytes of a file and how many they are; None where they are not those that its hash names."""
     if isinstance(file, PlanFile) and file.role in WRITTEN:
         try:

@@ -155,9 +155,11 @@ class Reception:
 
 
 @contextmanager
-def receiving(store: FileStore, sent: Sequence[FileStorage], role: FileRole | None = None) -> Iterator[Reception]:
+def receiving(
+    store: FileStore, sent: Sequence[FileStorage], role: FileRole | None = None, *, photographs: bool = False
+) -> Iterator[Reception]:
     """Receive files one after the other; whatever does not stay leaves nothing behind."""
-    coming, also = Reception(), chosen_kinds(PHOTOGRAPHS if role in PHOTOGRAPHED else ())
+    coming, also = Reception(), chosen_kinds(PHOTOGRAPHS if photographs or role in PHOTOGRAPHED else ())
     try:
         for file in sent:
             name = file.filename or ""

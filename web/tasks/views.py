@@ -37,6 +37,7 @@ from web.tasks.plans_above import plans_above
 from web.tasks.way_back import back_asked, to_task
 from web.text.formatting import Urgency
 from web.text.ladders import present_names
+from workflows.approvals.queries import to_confirm
 from workflows.organization.authority import administers
 from workflows.organization.lanes import with_present_names
 from workflows.plans.queries import any_cycle
@@ -114,6 +115,7 @@ def inbox() -> str:
             proposals=waiting_proposals(read) if found.wish.tab in OWN_TABS else (),
             repairs=waiting_repairs(read) if found.wish.tab in OWN_TABS else (),
             acts=waiting_acts(read) if found.wish.tab in OWN_TABS else (),
+            confirmations=to_confirm(read.session, current_user.actor) if found.wish.tab in OWN_TABS else (),
             absent=absent(read, current_user.person_id),
             elsewhere=work_elsewhere(read, current_user) if found.wish.tab in OWN_TABS else (),
         )

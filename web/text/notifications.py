@@ -15,7 +15,7 @@ MESSAGE_KINDS: dict[MessageKind, LazyString] = {
     MessageKind.OVERDUE: _l("A task is late"),
     MessageKind.OVERDUE_BELOW: _l("A task of an office below is late"),
     MessageKind.DUE_MOVED: _l("A due date has moved"),
-    MessageKind.PROPOSAL_WAITS: _l("A change of a process, or a repair, waits for your approval"),
+    MessageKind.PROPOSAL_WAITS: _l("A request waits for your approval"),
     MessageKind.PROPOSAL_DECIDED: _l("What you have proposed was decided on"),
     MessageKind.DRAFT_COMMENT: _l("A comment at a step of a draft, or its answer"),
     MessageKind.LEFT_OUT: _l("A plan goes on without your decision"),

@@ -9,7 +9,14 @@ from typing import Final
 from lxml import etree
 
 # Called processes come before their callers.
-ORDER: Final = ("consultation", "provincial-plan", "cluster-plan", "national-review", "planning-cycle")
+ORDER: Final = (
+    "consultation",
+    "provincial-plan",
+    "cluster-plan",
+    "external-review",
+    "national-review",
+    "planning-cycle",
+)
 _FOLDER: Final = Path(__file__).parent
 _BPMN: Final = "{http://www.omg.org/spec/BPMN/20100524/MODEL}"
 _ZEEBE: Final = "{http://camunda.org/schema/zeebe/1.0}"

@@ -82,7 +82,7 @@ class ConsultationHandlers:
             known=known,
             now=context.now,
         )
-        if context.headers.get("public") == "window":
+        if context.headers.get("public") == "window" and consultation.paper_id is None:
             last_day = day(mapping(context.variables.get("meeting")), "last_day")
             open_window(context.session, round_, last_day, now=context.now)
         names = consultations.SECTOR_NAMES
@@ -146,7 +146,8 @@ def _close_answers(context: HandlerContext) -> Answer:
     with _or_back_to_the_task(context):
         close_answers(session, round_, context.now)
     found, heard = tally(session, round_), round_.consultation.edition_number
-    must_amend = bool(found.taken) or has_newer_draft(session, round_.document, heard)
+    was_on_paper = round_.consultation.paper_id is not None  # its opinions are in the minutes, not in the register
+    must_amend = bool(found.taken) or was_on_paper or has_newer_draft(session, round_.document, heard)
     return {"must_amend": must_amend, "opinion_count": found.to_account_for}
 
 

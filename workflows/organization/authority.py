@@ -13,6 +13,7 @@ from workflows.organization.capacities import Directory, capacities_of, is_activ
 from workflows.organization.doers import choosers, first_positions, may_have_role, stands_alone
 from workflows.organization.geography import areas_or_nation, cluster_of, province_of
 from workflows.organization.roles import ADMIN, CYCLE_DESK, split_group, superiors_of
+from workflows.organization.scope import is_own_planner
 from workflows.organization.second_person import ALWAYS, FOR_TWO, SecondPersonNeeded, acts_for_two
 
 BESIDE_ADMIN: Final[Mapping[str, str]] = dict.fromkeys(("start", "correlate", "activate", "set_due"), CYCLE_DESK)
@@ -50,6 +51,9 @@ CORRECTS: Final = "correct"
 
 Wrote = Callable[[Session, Task, str], bool]
 """Tells whether somebody has written what they would sign with a task."""
+
+FromPaper = Callable[[Session, str], bool]
+"""Tells whether a task has an approved paper record. Its recorder completes it, and nobody changes it afterwards."""
 
 
 class OwnWork(NotAuthorized):
@@ -136,8 +140,11 @@ def may_start(groups: Collection[str], process: Process, variables: Mapping[str,
 class Authority:
     """Answers the engine whether an act may happen (engine.AuthorityPolicy)."""
 
-    def __init__(self, directory: Directory, *, wrote: Wrote | None = None) -> None:
+    def __init__(
+        self, directory: Directory, *, wrote: Wrote | None = None, from_paper: FromPaper | None = None
+    ) -> None:
         self._directory = directory
+        self._from_paper = from_paper or (lambda _session, _task_id: False)
         self._wrote = wrote
 
     def check_task(
@@ -167,7 +174,13 @@ class Authority:
                 raise _refused(act, actor, task)
             return
         if act not in REPAIRS or not administers(groups):
-            self._check_doer(session, act, task, actor, at, groups=groups)
+            try:
+                self._check_doer(session, act, task, actor, at, groups=groups)
+            except NotAuthorized:
+                if act != "complete" or not self._from_paper(session, task.id):
+                    raise
+        if act in {"reopen", CORRECTS} and self._from_paper(session, task.id):
+            raise _refused(act, actor, task)
         if act == "assign" and not (assignee and self.may_do(session, task, assignee, at)):
             raise NotAuthorized(
                 f"Expected to {act} the task to somebody who may do it, but {assignee!r} may not.",
@@ -203,7 +216,10 @@ class Authority:
         Raises:
             NotAuthorized: The actor may not.
         """
-        if not may_start(self._directory.groups_of(session, actor, at), process, variables):
+        groups = self._directory.groups_of(session, actor, at)
+        if process.id == "planning-cycle" and is_own_planner(session, groups):
+            return
+        if not may_start(groups, process, variables):
             self.check(session, "start", actor, at, None)
 
     def check_choice(

@@ -285,3 +285,24 @@ class Words(Base):
 def comes_later(at: At) -> ColumnElement[bool]:
     """Return the condition that somebody will hold a position after a moment, and was not called off."""
     return and_(Holding.valid_from > at, or_(Holding.valid_to.is_(None), Holding.valid_to > Holding.valid_from))
+
+
+class ScopeChange(Base):
+    """One change of whom the installation serves. The last row counts; without rows it serves the nation."""
+
+    __tablename__ = "org_scope"
+
+    id: Mapped[Key]
+    serves: Mapped[Txt]
+    actor: Mapped[Txt]
+    capacity: Mapped[Txt]
+    at: Mapped[Moment]
+
+
+class Adoption(Base):
+    """The day on which a province or cluster started to work here. A trigger refuses to change it."""
+
+    __tablename__ = "org_adoption"
+
+    unit: Mapped[Txt] = mapped_column(primary_key=True)
+    adopted_on: Mapped[Day]

@@ -33,6 +33,7 @@ SAYS: Final[Mapping[str, str]] = {
     "consultation.invite": "invitation",
     "review.record_screening": "decision",
     "review.record": "decision",
+    "review.record_letter": "letter",
 }
 """By type of work: the input that is a resolution, a signature, a result of a screening or an announcement."""
 

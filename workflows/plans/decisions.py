@@ -12,9 +12,11 @@ from sqlalchemy.orm import Session
 from engine import Actor, attest
 from workflows.plans.carrying import due_year, open_again
 from workflows.plans.documents import drafters_of, files_of, hash_of, hold, seal
+from workflows.plans.enclosures import COMMITTEE, SIGNING
 from workflows.plans.errors import NotTheEndingBody, ObservationRequired, ProofRequired, ReasonRequired
 from workflows.plans.meeting_numbers import meeting_number
-from workflows.plans.models import Cycle, Decision, Document, Edition, Observation, Pin
+from workflows.plans.models import Cycle, Decision, Document, Edition, Observation, PaperRecord, Pin
+from workflows.plans.paper_source import paper_of_latest
 from workflows.plans.papers import DECIDED, decided_on
 from workflows.plans.pins import as_remark, pending
 from workflows.plans.results import tell_decided
@@ -22,6 +24,7 @@ from workflows.plans.states import (
     ENDING,
     NATIONAL,
     NEEDS_REASON,
+    SIGNERS,
     Body,
     DocumentState,
     EditionState,
@@ -41,6 +44,7 @@ class About:
     subject: Subject = Subject.PLAN
     document: Document | None = None
     edition: Edition | None = None
+    paper: PaperRecord | None = None  # the letter that reports the decision of an external body
 
 
 def ensure_complete(outcome: str, said: Mapping[str, object]) -> None:
@@ -115,6 +119,7 @@ def record(
         remarks=as_one_text(remarks),
         task_id=text(values, "task_id") or None,
         fix_by=day(values, "fix_by") if outcome in {Outcome.RETURN, Outcome.DEFER} else None,
+        paper_id=paper.id if (paper := _paper(session, about)) else None,
     )
     session.add(kept)
     if edition is not None:
@@ -130,6 +135,13 @@ def record(
             pin.decision_id = kept.id
         tell_decided(session, about.document, kept, beside=not of_agenda, letter=text(values, "document_number"))
     return kept
+
+
+def _paper(session: Session, about: About) -> PaperRecord | None:
+    if about.body in NATIONAL or about.document is None:
+        return about.paper
+    step = "decide_review" if about.subject is Subject.REVIEW else SIGNING if about.body in SIGNERS else COMMITTEE
+    return paper_of_latest(session, about.document, [step])
 
 
 def _pins(session: Session, about: About) -> Sequence[Pin]:

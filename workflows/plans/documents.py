@@ -11,6 +11,7 @@ from sqlalchemy import bindparam, func, select
 from sqlalchemy.orm import Session
 
 from engine import Actor, Prepared
+from workflows.organization.scope import adopt
 from workflows.plans.errors import EditionFrozen, PlanClosed, PlanNotFound
 from workflows.plans.models import Document, Edition, PlanFile
 from workflows.plans.printing import order_papers
@@ -93,6 +94,7 @@ def open_document(session: Session, document: Document, *, instance_id: str, now
     """Tie a plan to its running process."""
     document.process_instance_id = int(instance_id)
     document.opened_at = now
+    adopt(session, document.unit, now)
     document.state = DocumentState.DRAFTING
     session.flush()
 
@@ -182,7 +184,9 @@ def hold(session: Session, edition: Edition) -> None:
     session.refresh(edition, with_for_update=True)
 
 
-def seal(session: Session, edition: Edition, state: EditionState, *, now: dt.datetime) -> None:
+def seal(
+    session: Session, edition: Edition, state: EditionState, *, now: dt.datetime, with_papers: bool = True
+) -> None:
     """Seal an edition: it goes to a body, or one has decided on it. Files, their order and hash stay from then on."""
     hold(session, edition)
     if edition.state in (EditionState.DECIDED, state):
@@ -190,7 +194,8 @@ def seal(session: Session, edition: Edition, state: EditionState, *, now: dt.dat
     if edition.state == EditionState.DRAFT:
         files = files_of(session, edition)
         write_out(session, files)
-        order_papers(session, files, now)
+        if with_papers:
+            order_papers(session, files, now)
         edition.hash = hash_of(files)
         edition.sealed_at = now
     edition.state = state

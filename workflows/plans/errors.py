@@ -129,3 +129,9 @@ class NoticeTooShort(DomainError):
     """Expected the meeting to be announced in time, but the notice is shorter than the setting asks."""
 
     code = "notice_too_short"
+
+
+class LetterRequired(DomainError):
+    """Expected a letter that a second person has confirmed, but the task was completed without one."""
+
+    code = "letter_required"

@@ -10,6 +10,7 @@ from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from engine import Actor
+from workflows.approvals.models import ApprovalFile
 from workflows.files.errors import FileRefused
 from workflows.files.kinds import KIND_OF_TYPE
 from workflows.files.names import clean_name
@@ -181,8 +182,8 @@ def ensure_room(session: Session, document: Document, *, coming: int, quota: int
 
 
 def unused_of(session: Session, hashes: Sequence[str]) -> frozenset[str]:
-    """Return those of some hashes to which no file of any plan, or of its data, refers."""
-    used = (select(kind.sha256).where(kind.sha256.in_(hashes)) for kind in (PlanFile, ReturnFile))
+    """Return those of some hashes to which no file of any plan, of its data or of an approval request refers."""
+    used = (select(kind.sha256).where(kind.sha256.in_(hashes)) for kind in (PlanFile, ReturnFile, ApprovalFile))
     return frozenset(hashes).difference(*map(session.scalars, used))
 
 

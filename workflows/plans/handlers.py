@@ -97,8 +97,13 @@ class Handlers:
         cycle, document = _plan(context)
         documents.open_document(context.session, document, instance_id=context.instance_id, now=context.now)
         if document.level == Level.CLUSTER:
-            return {"members": inputs.members_of(context.session, cycle, document)}
-        return self.ask_agencies(context)
+            external = inputs.external_members(context.session, cycle, document)
+            return {
+                "members": inputs.members_of(context.session, cycle, document),
+                "external_members": [{"unit": member.unit, "name": member.name} for member in external],
+            }
+        cluster = inputs.external_cluster(context.session, document, context.now)
+        return {**mapping(self.ask_agencies(context)), "external_cluster": cluster}
 
     def ask_agencies(self, context: HandlerContext) -> Answer:
         """Ask those for data who owe it today: offices may have come since the plan was opened."""

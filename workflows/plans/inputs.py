@@ -10,14 +10,17 @@ from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session
 
 from engine import Actor
+from workflows.organization.geography import provinces
+from workflows.organization.scope import is_external, served_at
+from workflows.organization.units import members_at
 from workflows.plans.cycles import due_row, units_of
 from workflows.plans.documents import find_document, get_edition
 from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import ClusterInput, Cycle, CycleUnit, DataReturn, Document, Step
+from workflows.plans.models import ClusterInput, Cycle, CycleUnit, DataReturn, Document, PaperRecord, Step
 from workflows.plans.results import tell_input, tell_inputs_closed
 from workflows.plans.sendings import sent_last
 from workflows.plans.states import FINAL_STATES, DocumentState, InputState
-from workflows.plans.values import mapping, text
+from workflows.plans.values import as_day, mapping, text
 
 ACCEPT: Final = "accept"
 """The outcome by which a late input is taken into the edition at work."""
@@ -68,6 +71,49 @@ def members_of(session: Session, cycle: Cycle, cluster: Document) -> list[dict[s
         {"unit": unit.unit, "name": unit.name, "input_key": input_key(cluster.plan_key, unit.unit)}
         for unit in _member_units(session, cycle, cluster)
     ]
+
+
+def external_members(session: Session, cycle: Cycle, cluster: Document) -> list[CycleUnit]:
+    """Return the member provinces that send their input by letter, as rows that are not stored.
+
+    These are the members without a plan in the cycle, where the installation served only the cluster when its plan
+    was opened.
+    """
+    if served_at(session, cluster.opened_at or cycle.opened_at) != cluster.unit:
+        return []
+    planning = {unit.unit for unit in units_of(session, cycle)}
+    return [
+        CycleUnit(unit=code, name=provinces()[code].name_th, cluster=cluster.unit, joining=0)
+        for code in sorted(members_at(session, cluster.unit, cycle.opened_at))
+        if code not in planning
+    ]
+
+
+def external_cluster(session: Session, province: Document, now: dt.datetime) -> str | None:
+    """Return the cluster of a province if it gets the province's input by letter."""
+    home = session.get_one(CycleUnit, (province.cycle_id, province.unit)).cluster
+    return home if home and is_external(session, home, now) and find_cluster(session, province) is None else None
+
+
+def keep_external_input(
+    session: Session, cluster: Document, paper: PaperRecord, given: Mapping[str, object]
+) -> tuple[str, str, dict[str, object]]:
+    """Store an external member's input. Returns the name, key and variables of the message for the cluster."""
+    due = due_row(session, session.get_one(Cycle, cluster.cycle_id), "cluster_inputs", paper.sender)
+    is_addendum, key = takes_only_addenda(cluster), input_key(cluster.plan_key, paper.sender)
+    session.add(
+        ClusterInput(
+            document_id=cluster.id, province=paper.sender, projects=text(given, "projects"), comment="",
+            summary=text(given, "summary"), received_at=paper.entered_at, sent_by=paper.recorded_by, paper_id=paper.id,
+            late=due is not None and paper.dated > as_day(due.due),
+            state=InputState.ADDENDUM if is_addendum else InputState.RECEIVED,
+        )
+    )  # fmt: skip
+    session.flush()
+    name = provinces()[paper.sender].name_th
+    told = {"unit": paper.sender, "name": name, "late": is_addendum, "key": key, "signed": is_signed(cluster)}
+    message = (ADDENDUM_MESSAGE, cluster.plan_key) if is_addendum else ("cluster-input", key)
+    return (*message, {"cluster_input": told})
 
 
 def input_key(cluster_key: str, province: str) -> str:
@@ -303,4 +349,4 @@ def _settle(
 
 def _member_units(session: Session, cycle: Cycle, cluster: Document) -> list[CycleUnit]:
     home = session.get(CycleUnit, (cycle.id, cluster.unit))
-    return [unit for unit in units_of(session, cycle) if unit.feeds(home)]
+    return [unit for unit in units_of(session, cycle) if unit.feeds(home)] + external_members(session, cycle, cluster)

@@ -13,7 +13,9 @@ from sqlalchemy.orm import Session
 from engine import Task
 from workflows.plans.cycles import due_row, find_cycle
 from workflows.plans.documents import find_document, find_edition
+from workflows.plans.enclosures import SIGNING
 from workflows.plans.models import STANDS, Consultation, Cycle, Decision, Document, Invitation
+from workflows.plans.paper_source import paper_of_latest
 from workflows.plans.states import Body, Outcome, Subject
 from workflows.plans.values import as_day, mapping, rows, text
 
@@ -90,6 +92,8 @@ class TaskDays:
         if what is PlanDay.CIRCULAR:
             return cycle.circular_date
         named = Document.plan_key.in_(self._plans)
+        if what is PlanDay.SUBMITTED and self._own and (paper := paper_of_latest(self._session, self._own, [SIGNING])):
+            return paper.dated
         if what in {PlanDay.SUBMITTED, PlanDay.INVITED, PlanDay.EDITION}:
             moment = self._moment(what, named)
             return as_day(moment) if moment is not None else None

@@ -12,6 +12,7 @@ from sqlalchemy import ColumnElement, select, true
 from sqlalchemy.orm import Session
 
 from workflows.plans.models import Cycle, Document, Step
+from workflows.plans.paper_source import RECORD_LETTER
 from workflows.plans.states import FINAL_STATES, CycleState, DocumentState, Level, ReviewStage, StepState
 from workflows.plans.values import mapping, rows, text
 
@@ -78,7 +79,8 @@ def _of_cycle(read: UnitOfWork, cycle: Cycle) -> Iterator[Sequence[Mover]]:
     bodies = _of_bodies(read, cycle, handed_in) if handed_in else {}
     for document in documents:
         if document.state == DocumentState.SUBMITTED:
-            yield [_told(cycle, document, bodies.get(document.plan_key), By.NOBODY)]
+            letters = (one for one in own.get(document.id, ()) if one.process_id == RECORD_LETTER[0])
+            yield [_told(cycle, document, next(letters, bodies.get(document.plan_key)), By.NOBODY)]
             continue
         steps = [one for one in own.get(document.id, ()) if document.level == Level.CLUSTER or one.stage != _INPUTS]
         yield [_told(cycle, document, step, By.TASK) for step in steps] or [

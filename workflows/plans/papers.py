@@ -13,8 +13,9 @@ from sqlalchemy.orm import Session
 from engine import Actor
 from workflows.plans.documents import files_of, hash_of
 from workflows.plans.files import Upload, with_successors
-from workflows.plans.models import Decision, Document, Edition, PlanFile
+from workflows.plans.models import Decision, Document, Edition, PaperRecord, PlanFile
 from workflows.plans.package import kept_with
+from workflows.plans.paper_source import audited
 from workflows.plans.printing import printed_from
 from workflows.plans.states import Outcome
 from workflows.plans.warrants import warrant_of
@@ -51,6 +52,8 @@ def decided_on(session: Session, document: Document, edition: Edition, decision:
     said["word"] = decision.word
     if decision.corrects is not None:
         said["corrects"] = decision.corrects
+    if decision.paper_id is not None:
+        said["paper"] = audited(session, session.get_one(PaperRecord, decision.paper_id))
     if decision.outcome != Outcome.SKIPPED:
         said |= by_what_right(session, Actor(decision.actor, decision.capacity), decision.at)
     return papers_of(session, document, edition) | said

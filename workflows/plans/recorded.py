@@ -49,6 +49,7 @@ def recorded_in(session: Session, task_id: str) -> list[Recorded]:
             document,
             tuple(found),
             is_open=found[0].document_id not in gone_on
+            and found[-1].paper_id is None
             and found[-1].outcome != Outcome.RECALLED
             and (document is None or document.state not in _SETTLED),
         )

@@ -12,15 +12,18 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import Actor
+from workflows.organization.geography import NATION
+from workflows.organization.scope import served
 from workflows.plans.cycles import units_of
 from workflows.plans.decisions import About, record
-from workflows.plans.documents import get_edition
+from workflows.plans.documents import drafters_of, get_edition
 from workflows.plans.intact import ensure_intact
 from workflows.plans.models import Cycle, Decision, Document, Edition
 from workflows.plans.package import SIGNED_LETTER
 from workflows.plans.results import tell_meeting, tell_objected
-from workflows.plans.standing import DEFERRED, REFUSED, standings_of
-from workflows.plans.states import CONSENTING, FORWARD, Body, DocumentState, Outcome, ReviewStage, Subject
+from workflows.plans.skipped_reviews import skipped_decisions
+from workflows.plans.standing import DEFERRED, REFUSED, WITH_SKIPS, standings_of
+from workflows.plans.states import CONSENTING, FORWARD, NATIONAL, Body, DocumentState, Outcome, ReviewStage, Subject
 from workflows.plans.values import code, mapping, number, rows, text
 from workflows.plans.verdicts import signature_on
 
@@ -39,6 +42,7 @@ _STANDING_NAMES: Mapping[str, str] = {
     DocumentState.RETURNED: "ส่งแล้ว ถูกส่งกลับแก้ไข",
     REFUSED: "ไม่ได้รับความเห็นชอบ หน่วยงานยังไม่เสนอใหม่",
     DEFERRED: "เลื่อนการพิจารณา",
+    **dict.fromkeys((Outcome.SKIPPED, *WITH_SKIPS.values()), "ข้ามขั้นตอนการพิจารณา"),
     DocumentState.REJECTED: "ไม่ได้รับความเห็นชอบ ยุติในรอบนี้",
     DocumentState.UNCHANGED: "ไม่ทบทวน ใช้แผนเดิม",
 }
@@ -57,10 +61,11 @@ _WAITS_AT = {
 def open_bundle(session: Session, cycle: Cycle) -> dict[str, object]:
     """Open the next bundle: which plans are still on their way, and which need no screening any more."""
     cycle.bundle += 1
-    cycle.gathering = cycle.bundle
+    by_letter = served(session) != NATION
+    cycle.gathering = 0 if by_letter else cycle.bundle
     awaited = [awaited_plan(one) for one in documents_of(session, cycle) if one.review_stage != ReviewStage.FINAL]
     session.flush()
-    return {"bundle": cycle.bundle, "awaited": awaited}
+    return {"bundle": cycle.bundle, "awaited": awaited, "by_letter": by_letter}
 
 
 def awaited_plan(document: Document) -> dict[str, object]:
@@ -84,6 +89,10 @@ def intake_now(session: Session, cycle: Cycle) -> list[dict[str, object]]:
     """Return every plan of a cycle with how far it has come by now, for whoever closes the intake."""
     documents = documents_of(session, cycle)
     standings = standings_of(session, documents)
+    submitted = {one.id: one.submitted_at for one in documents if standings[one.id] == DocumentState.SUBMITTED}
+    for skip in skipped_decisions(session, list(submitted)):
+        if skip.document_id and skip.body in NATIONAL and skip.at >= (submitted[skip.document_id] or skip.at):
+            standings[skip.document_id] = Outcome.SKIPPED
     return [
         {"plan_key": one.plan_key, "name": one.title, "status": _status(one, standings[one.id])} for one in documents
     ]
@@ -104,7 +113,8 @@ def log_arrival(
     if values.get("objection") is True:
         document.state = DocumentState.SUBMITTED
         tell_objected(session, document, text(values, "reason"), now=now)
-    if unchanged:
+    is_external = served(session) != NATION
+    if unchanged and not is_external:
         about = About(cycle=cycle, body=Body.CENTRAL_TEAM, subject=Subject.REVIEW, document=document)
         record(session, about, {"outcome": Outcome.NOTE}, actor=actor, now=now)
     session.flush()
@@ -118,6 +128,7 @@ def log_arrival(
         "unchanged": unchanged or ended,  # reviews of earlier versions screen whatever is not
         "settled": unchanged or ended,
         "objection": values.get("objection") is True,
+        "recorders": drafters_of(document) if is_external and not (unchanged or ended) else None,  # of the letters
     }
 
 
@@ -266,7 +277,8 @@ def screened_edition(session: Session, document: Document) -> Edition | None:
     """Return the edition that the central team screened last: the one the higher bodies decide on."""
     screened = session.scalar(
         select(Decision.edition_number)
-        .where(Decision.document_id == document.id, Decision.body == Body.CENTRAL_TEAM)
+        .where(Decision.document_id == document.id, Decision.body.in_(NATIONAL))
+        .where((Decision.body == Body.CENTRAL_TEAM) | Decision.paper_id.is_not(None))  # a letter may omit the screening
         .order_by(Decision.id.desc())
         .limit(1)
     )

@@ -22,11 +22,12 @@ from workflows.plans.documents import (
     signer_of,
 )
 from workflows.plans.enclosures import ANNOUNCING, DECIDING, INVITING, MEETING, SENDING_STEPS, SIGNING, SendingStep
-from workflows.plans.errors import CalendarRefused, InputTooLate, NoticeTooShort
+from workflows.plans.errors import CalendarRefused, InputTooLate, LetterRequired, NoticeTooShort
 from workflows.plans.inputs import ACCEPT, is_signed
 from workflows.plans.intact import ensure_intact
 from workflows.plans.known_days import first_meeting_day
-from workflows.plans.models import Cycle, Document, Edition, Step
+from workflows.plans.models import Cycle, Document, Edition, PaperKind, Step
+from workflows.plans.paper_source import RECORD_LETTER, audited, is_before_adoption, paper_of_task
 from workflows.plans.papers import DECIDED, by_what_right, papers_of
 from workflows.plans.pins import pinned_in
 from workflows.plans.printing import ensure_printed
@@ -82,7 +83,8 @@ def _ensure_passes(session: Session, event: engine.events.TaskCompleted, documen
     if event.element_id != SIGNING:  # which looks into the content by itself
         for refused in objections_to(session, files, SendingStep(event.process_id, event.element_id)):
             raise refused
-    ensure_printed(session, files)
+    if files and not is_before_adoption(session, event.task_id):
+        ensure_printed(session, files)
 
 
 def _ensure_intact(session: Session, event: engine.events.TaskCompleted, outcome: str) -> None:
@@ -162,7 +164,7 @@ def _known_edition(session: Session, document: Document, named: object) -> Editi
 def _notice(session: Session, event: engine.events.TaskCompleted, now: dt.datetime) -> None:
     document = _document(session, event)
     cycle = session.get(Cycle, document.cycle_id) if document is not None else None
-    held = day(event.variables, "meeting_date")
+    held = None if is_before_adoption(session, event.task_id) else day(event.variables, "meeting_date")
     if cycle is not None and held is not None and held < (first := first_meeting_day(cycle, as_day(now))):
         raise NoticeTooShort(
             f"Expected at least {cycle.notice_days} days before the meeting, but it is on {held.isoformat()}.",
@@ -175,11 +177,21 @@ def _invitation(session: Session, event: engine.events.TaskCompleted, now: dt.da
     """Attest on which edition an invitation was signed or returned: no decision on the plan keeps that."""
     document = _document(session, event)
     edition = _known_edition(session, document, consulted_in(session, event.instance_id)) if document else None
+    paper = paper_of_task(session, event.task_id)
+    if paper is not None and paper.kind == PaperKind.BEFORE_ADOPTION:
+        return  # its evidence is of the meeting, and says nothing about who signed the invitation
     if document is not None and edition is not None:
         said = {"body": str(signer_of(document)), "outcome": event.outcome or text(event.variables, "outcome")}
         by = engine.Actor(event.actor, event.capacity)
         papers = papers_of(session, document, edition) | by_what_right(session, by, now)
+        if paper is not None:
+            papers["paper"] = audited(session, paper)
         engine.attest(session, DECIDED, papers | said, by=by)
+
+
+def _letter(session: Session, event: engine.events.TaskCompleted, _now: dt.datetime) -> None:
+    if paper_of_task(session, event.task_id) is None:
+        raise LetterRequired
 
 
 def _addendum(session: Session, event: engine.events.TaskCompleted, _now: dt.datetime) -> None:
@@ -199,4 +211,5 @@ _CHECKS: Mapping[tuple[str, str], Callable[[Session, engine.events.TaskCompleted
     ("cluster-plan", "settle_addendum"): _addendum,
     ("consultation", "plan_meeting"): _notice,
     ("consultation", INVITING): _invitation,
+    RECORD_LETTER: _letter,
 }

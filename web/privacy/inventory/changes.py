@@ -8,11 +8,19 @@ from web.privacy.inventory.terms import (
     ADMINISTRATORS,
     ARCHIVED,
     DUTY,
+    NOTHING,
     OFFICE,
+    RECORD,
     table,
 )
 from web.privacy.kept import Way
 
+_FROM_PAPER: Final = (
+    "evidence of work done on paper",
+    DUTY,
+    "the staff of the unit; administrators; auditors",
+    ARCHIVED,
+)
 TABLES: Final = (
     table(
         "repair_request",
@@ -26,6 +34,28 @@ TABLES: Final = (
         "plain:act,state,capacity person:asked_by,answered_by text:says,note data:sent",
         ("who asked for and who approved a change of rules or rights", DUTY, ADMINISTRATORS, ARCHIVED),
     ),
+    table(
+        "approval_request",
+        Way.BY_LAW,
+        "plain:kind,unit,subject,title,state,capacity,answered_capacity person:asked_by,answered_by "
+        "text:note,operator data:payload",
+        _FROM_PAPER,
+    ),
+    table("approval_file", Way.BY_LAW, "plain:media_type,sha256 text:name", _FROM_PAPER),
+    table(
+        "plan_paper_record",
+        Way.BY_LAW,
+        "plain:kind,stage,sender,capacity text:reference person:recorded_by,confirmed_by",
+        RECORD,
+    ),
+    table("plan_wet_signature_consent", Way.BY_LAW, "plain:position person:person_id", _FROM_PAPER),
+    table(
+        "org_scope",
+        Way.BY_LAW,
+        "plain:serves,capacity person:actor",
+        ("who set whom the installation serves", DUTY, ADMINISTRATORS, ARCHIVED),
+    ),
+    table("org_adoption", Way.NONE, "plain:unit", NOTHING),
     table(
         "trial_run",
         Way.DELETED,

@@ -10,6 +10,7 @@ from workflows.plans.models.decision import STANDS, Decision, LeftOutStep, Obser
 from workflows.plans.models.document import Document, Edition, PlanFile, Sending, Withholding
 from workflows.plans.models.enclosure import EnclosureRule
 from workflows.plans.models.opinion import IS_IN, Opinion, OpinionGroup
+from workflows.plans.models.paper_record import PaperKind, PaperRecord, WetSignatureConsent
 from workflows.plans.models.reading import FileRead
 from workflows.plans.models.returned import ReturnFile
 from workflows.plans.models.step import Step
@@ -36,11 +37,14 @@ __all__ = [
     "Observation",
     "Opinion",
     "OpinionGroup",
+    "PaperKind",
+    "PaperRecord",
     "Pin",
     "PlanFile",
     "ReturnFile",
     "Sending",
     "Setting",
     "Step",
+    "WetSignatureConsent",
     "Withholding",
 ]

@@ -6,7 +6,7 @@ from sqlalchemy import ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
 from engine import Base
-from workflows.columns import Key, Moment, Ref, Txt
+from workflows.columns import BIG, Key, Moment, Ref, Txt
 
 
 class DataReturn(Base):
@@ -25,6 +25,7 @@ class DataReturn(Base):
     source: Mapped[Txt]
     returned_at: Mapped[Moment | None]
     returned_by: Mapped[Txt | None]
+    paper_id: Mapped[int | None] = mapped_column(BIG)  # the PaperRecord that it was recorded from
 
 
 class ClusterInput(Base):
@@ -42,3 +43,4 @@ class ClusterInput(Base):
     late: Mapped[bool]
     state: Mapped[Txt]
     comment: Mapped[Txt]
+    paper_id: Mapped[int | None] = mapped_column(BIG)  # the PaperRecord that it was recorded from

@@ -34,6 +34,7 @@ class Consultation(Base):
     window_closes_at: Mapped[Moment | None] = mapped_column(index=True)  # where the public may speak now
     answered_at: Mapped[Moment | None]  # since when all have their answers, and none enters
     published_at: Mapped[Moment | None]  # since when the public reads the answers, and they stay
+    paper_id: Mapped[int | None] = mapped_column(BIG)  # the PaperRecord that it was recorded from
 
 
 class Invitation(Base):

@@ -36,6 +36,7 @@ class Decision(Base):
     corrects: Mapped[int | None] = mapped_column(BIG, index=True, unique=True)  # the version that this one replaces
     correction: Mapped[Txt] = mapped_column(server_default="")  # why
     fix_by: Mapped[Day | None]  # when a returned plan is to be back, or the remarks on a postponed one answered
+    paper_id: Mapped[int | None] = mapped_column(BIG)  # the PaperRecord that it was recorded from
 
 
 _LATER: Final = Decision.__table__.alias("later")

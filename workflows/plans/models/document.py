@@ -7,6 +7,7 @@ from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from engine import Base
 from workflows.columns import BIG, Day, Key, Moment, Ref, Txt
+from workflows.plans.states import ReviewStage
 
 
 class Document(Base):
@@ -33,6 +34,11 @@ class Document(Base):
     announced_on: Mapped[Day | None]
     url: Mapped[Txt | None]
     emenscr_code: Mapped[Txt | None]
+
+    @property
+    def is_registered(self) -> bool:
+        """Whether the plan was recorded from its approval letter, and so has no steps and no decisions."""
+        return self.review_stage == ReviewStage.REGISTERED
 
 
 class Edition(Base):

@@ -39,3 +39,4 @@ class Step(Base):
     capacity: Mapped[Txt | None]
     outcome: Mapped[Txt | None]
     working_days_late: Mapped[int | None]
+    paper_id: Mapped[int | None] = mapped_column(BIG)  # the PaperRecord that it was recorded from

@@ -1,0 +1,61 @@
+"""The one link from a task to the form that records it, or the work around it, from paper."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import gettext as _
+from flask_login import current_user
+
+from engine import Task
+from web.core.composition import Reading
+from web.core.panels import Panel, Panels
+from web.paper_records.letter_fields import plan_url
+from workflows.approvals.queries import waiting_for
+from workflows.organization.geography import NATION
+from workflows.organization.scope import served
+from workflows.paper_records import before_adoption
+from workflows.paper_records.options import LETTER_TASKS, command_for
+from workflows.paper_records.recording import subject_of
+from workflows.paper_records.wet_signatures import RecordSignature, are_allowed
+from workflows.plans.documents import drafts_for, find_document
+from workflows.plans.models import Document
+from workflows.plans.paper_source import RECORD_LETTER
+
+_FIRST_TASKS: Final = frozenset({"decide_review", "work_plan", "close_gathering", "plan_meeting"})
+_COLLECTING: Final = "close_collection"
+
+
+def install_panels(panels: Panels) -> None:
+    """Register the link."""
+    panels.add_panel(_panel, order=0)
+
+
+def _panel(read: Reading, task: Task) -> Panel | None:
+    if task.ended_at is not None or task.element_id not in {*LETTER_TASKS, *_FIRST_TASKS, _COLLECTING}:
+        return None
+    document = find_document(read.session, task.business_key or "")
+    if document is None or (link := _link(read, task, document)) is None:
+        return None
+    title, url, subject = link
+    if subject and waiting_for(read.session, subject) is not None:
+        title = _("See the record that is waiting for confirmation")
+    context = {"url": url, "is_main": task.element_id in LETTER_TASKS}
+    only = (task.process_id, task.element_id) == RECORD_LETTER
+    return Panel("from-paper", title, "paper_records/_link.html", context, first=True, replaces_form=only)
+
+
+def _link(read: Reading, task: Task, document: Document) -> tuple[str, str, str] | None:
+    """Return the text and URL of the link, and the subject of its approval requests."""
+    key, groups = document.plan_key, current_user.actor.groups
+    kind = command_for(task, document, groups)
+    if kind is not None and (kind is not RecordSignature or are_allowed(read.session, document, read.now)):
+        return _("Record the letter"), plan_url("paper_records.record", key, task.id), subject_of(task.id)
+    if task.element_id in LETTER_TASKS or not drafts_for(groups, document.level, document.unit):
+        return None
+    if task.element_id == _COLLECTING:
+        return _("Record an agency's reply from paper"), plan_url("paper_records.index", key), ""
+    if served(read.session) == NATION or not before_adoption.stages_ahead(read, document):
+        return None
+    title = _("Already done? Record the work done before adoption")
+    return title, plan_url("paper_records.earlier_work", key), before_adoption.subject_of(document)

@@ -1,0 +1,149 @@
+"""What can be recorded from paper for a plan, and the forms that record it."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from functools import partial
+
+from flask import Blueprint, abort, flash, redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
+from flask_babel import gettext as _
+from flask_login import current_user
+
+from web.approvals.descriptions import HEADINGS
+from web.approvals.forms import CommandForm
+from web.core.composition import Reading, reading, transact
+from web.core.request_limits import takes_files
+from web.core.route_guards import signed_in
+from web.paper_records import decisions_form, earlier_work_form, task_letter_form
+from web.paper_records.letter_fields import plan_url
+from web.plans.page import visible_document
+from workflows.approvals.commands import Command
+from workflows.approvals.queries import may_read, waiting_for
+from workflows.errors import DomainError
+from workflows.organization.scope import adopted_on
+from workflows.paper_records import before_adoption, wet_signatures
+from workflows.paper_records.errors import PlanMovedOn
+from workflows.paper_records.options import command_for, recordable, records_of
+from workflows.paper_records.recording import subject_of
+from workflows.paper_records.task_letters import TaskLetter
+from workflows.paper_records.wet_signatures import RecordSignature
+from workflows.plans.cycles import plan_key
+from workflows.plans.documents import drafts_for
+from workflows.plans.models import Document
+from workflows.plans.showing import shown_by, write_shown
+
+blueprint = Blueprint("paper_records", __name__, url_prefix="/plans/<cycle>/<unit>/from-paper")
+
+
+@blueprint.get("")
+@signed_in
+def index(cycle: str, unit: str) -> str:
+    """List what the signed-in person can record for a plan, and what is on record."""
+    with reading() as read:
+        document, actor = _plan(read, cycle, unit), current_user.actor
+        allowed = wet_signatures.are_allowed(read.session, document, read.now)
+        options = [
+            (task_letter_form.title_of(read, task, kind), plan_url(".record", document.plan_key, task.id))
+            for task, kind in recordable(read, document, actor.groups)
+            if allowed or kind is not RecordSignature
+        ]
+        if drafts_for(actor.groups, document.level, unit) and before_adoption.stages_ahead(read, document):
+            options.insert(0, (_("Work done before adoption"), plan_url(".earlier_work", document.plan_key)))
+        return render_template(
+            "paper_records/index.html",
+            document=document,
+            options=options,
+            records=records_of(read.session, document),
+            allowed=allowed,
+            may_allow=wet_signatures.may_set(read, document, actor, allowed=not allowed),
+        )
+
+
+@blueprint.post("/wet-signatures")
+@signed_in
+def allow_signatures(cycle: str, unit: str) -> ResponseReturnValue:
+    """Let the signer allow or forbid wet signatures."""
+    allowed = request.form.get("allowed") == "1"
+    transact(lambda uow: wet_signatures.allow(uow, _plan(uow, cycle, unit), allowed=allowed))
+    flash(_("Signatures on paper are allowed.") if allowed else _("Signatures on paper are not allowed."), "done")
+    return redirect(url_for(".index", cycle=cycle, unit=unit), code=303)
+
+
+@blueprint.route("/tasks/<task_id>", methods=["GET", "POST"])
+@signed_in
+@takes_files
+def record(cycle: str, unit: str, task_id: str) -> ResponseReturnValue:
+    """Record the letter that completes a task."""
+    with reading() as read:
+        document, task = _plan(read, cycle, unit), read.tasks.get(task_id)
+        is_of_plan = task.business_key == document.plan_key
+        kind = (command_for(task, document, current_user.actor.groups) if is_of_plan else None) or abort(404)
+        if request.method != "POST" and task.ended_at is not None:
+            return redirect(url_for(".index", cycle=cycle, unit=unit), code=303)
+        if waiting := _to_waiting(read, subject_of(task.id)):
+            return waiting
+        make: Callable[[], Command]
+        if issubclass(kind, TaskLetter):
+            form = task_letter_form.form_of(read, task, kind)
+            make = partial(task_letter_form.command_in, form, task, kind)
+        else:
+            form = decisions_form.form_of(read, document)
+            make = partial(decisions_form.command_in, form, task)
+        shown = shown_by(read.session, task) if kind is RecordSignature else ()
+        context = {
+            "task_title": task_letter_form.title_of(read, task, kind),
+            "shown": write_shown(shown),
+            "edition": task_letter_form.edition_facts(shown),
+        }
+    return _answer(form, make, document, kind, context)
+
+
+@blueprint.route("/before-adoption", methods=["GET", "POST"])
+@signed_in
+@takes_files
+def earlier_work(cycle: str, unit: str) -> ResponseReturnValue:
+    """Record the stages that were done before adoption."""
+    with reading() as read:
+        document = _plan(read, cycle, unit)
+        if not drafts_for(current_user.actor.groups, document.level, unit):
+            abort(403)
+        if waiting := _to_waiting(read, before_adoption.subject_of(document)):
+            return waiting
+        if not (stages := [stage.code for stage in before_adoption.stages_ahead(read, document)]):
+            raise PlanMovedOn
+        form, edition_hash = earlier_work_form.form_of(read, stages), before_adoption.present_hash(read, document)
+        adopted = adopted_on(read.session, unit, read.now)
+    make = partial(earlier_work_form.command_in, form, document.plan_key, stages, edition_hash)
+    return _answer(form, make, document, before_adoption.RecordEarlierWork, {"adopted": adopted})
+
+
+def _plan(read: Reading, cycle: str, unit: str) -> Document:
+    document = visible_document(read, current_user, plan_key(cycle, unit))
+    return document if may_read(current_user.actor.groups, document.unit) else abort(403)
+
+
+def _to_waiting(read: Reading, subject: str) -> ResponseReturnValue | None:
+    """Show the waiting request instead of an empty form for the same thing."""
+    waiting = waiting_for(read.session, subject) if request.method != "POST" else None
+    return redirect(url_for("confirmations.show", number=waiting.id), code=303) if waiting else None
+
+
+def _answer(
+    form: CommandForm,
+    make: Callable[[], Command],
+    document: Document,
+    kind: type[Command],
+    context: Mapping[str, object],
+) -> ResponseReturnValue:
+    if request.method == "POST" and form.receive():
+        try:
+            if sent := form.send(make()):
+                return sent
+        except DomainError as incomplete:
+            form.show(incomplete)
+    heading = HEADINGS[kind.kind]
+    page = render_template(
+        "paper_records/form.html", form=form, document=document, command=kind, heading=heading, **context
+    )
+    return page, 422 if form.errors else 200

@@ -1,0 +1,1 @@
+"""Typed commands that one person requests and a second person confirms."""

@@ -1,0 +1,92 @@
+"""Finds approval requests, and says who may read and confirm them."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Collection, Sequence
+from typing import Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from engine import Actor
+from workflows.approvals.models import ApprovalFile, ApprovalRequest
+from workflows.organization.authority import administers, is_auditor
+from workflows.organization.capacities import Directory, holders_of_any
+from workflows.organization.roles import ADMIN, group, split_group
+from workflows.repairs import RequestNotFound, RequestState
+
+CONFIRMING_ROLES: Final = (
+    "province_strategy", "province_committee", "province_office_head", "deputy_governor", "governor",
+    "cluster_office", "cluster_committee", "cluster_head",
+)  # fmt: skip
+"""The staff of a province or cluster. They confirm each other's requests, and so do administrators."""
+PAGE: Final = 50
+
+
+def get_request(session: Session, number: int) -> ApprovalRequest:
+    """Return a request, or raise `RequestNotFound`."""
+    request = session.get(ApprovalRequest, number)
+    if request is None:
+        raise RequestNotFound("Expected a request, but there is none with this number.", request_id=number)
+    return request
+
+
+def waiting_for(session: Session, subject: str) -> ApprovalRequest | None:
+    """Return the request about a subject that is waiting, if there is one."""
+    about = select(ApprovalRequest).where(ApprovalRequest.subject == subject)
+    return session.scalar(about.where(ApprovalRequest.state == RequestState.WAITING).limit(1))
+
+
+def files_of(session: Session, request: ApprovalRequest) -> Sequence[ApprovalFile]:
+    """Return the attachments of a request."""
+    attached = select(ApprovalFile).where(ApprovalFile.request_id == request.id)
+    return session.scalars(attached.order_by(ApprovalFile.id)).all()
+
+
+def confirmers(session: Session, request: ApprovalRequest, at: dt.datetime) -> set[str]:
+    """Return the people who may confirm a request."""
+    positions = [ADMIN, *(group(role, request.unit) for role in CONFIRMING_ROLES)]
+    return {holder.person for holder in holders_of_any(session, positions, at)} - {request.asked_by}
+
+
+def may_confirm(session: Session, request: ApprovalRequest, actor: Actor, at: dt.datetime) -> bool:
+    """Tell whether somebody may confirm or refuse a request in their present capacity."""
+    groups = Directory().groups_of(session, actor, at)
+    return actor.id != request.asked_by and (administers(groups) or request.unit in _units_of(groups))
+
+
+def may_read(groups: Collection[str], unit: str) -> bool:
+    """Tell whether these positions may read the requests of a unit, with their attachments."""
+    return _reads_all(groups) or unit in _units_of(groups)
+
+
+def readable(
+    session: Session, groups: Collection[str], *, waiting: bool = False, before: int | None = None
+) -> Sequence[ApprovalRequest]:
+    """Return a page of the requests that these positions may read, newest first."""
+    wanted = select(ApprovalRequest).order_by(ApprovalRequest.id.desc()).limit(PAGE)
+    if not _reads_all(groups):
+        if not (units := _units_of(groups)):
+            return []
+        wanted = wanted.where(ApprovalRequest.unit.in_(units))
+    if waiting:
+        wanted = wanted.where(ApprovalRequest.state == RequestState.WAITING)
+    if before is not None:
+        wanted = wanted.where(ApprovalRequest.id < before)
+    return session.scalars(wanted).all()
+
+
+def to_confirm(session: Session, actor: Actor) -> list[ApprovalRequest]:
+    """Return the requests that wait for somebody, for their inbox."""
+    if is_auditor(actor.groups):
+        return []
+    return [request for request in readable(session, actor.groups, waiting=True) if request.asked_by != actor.id]
+
+
+def _reads_all(groups: Collection[str]) -> bool:
+    return administers(groups) or is_auditor(groups)
+
+
+def _units_of(groups: Collection[str]) -> set[str]:
+    return {unit for role, unit in map(split_group, groups) if role in CONFIRMING_ROLES}

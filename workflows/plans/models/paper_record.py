@@ -1,0 +1,55 @@
+"""Work that happened on paper and was recorded here, and which signers allow wet signatures."""
+
+from __future__ import annotations
+
+from enum import StrEnum
+
+from sqlalchemy import ForeignKey
+from sqlalchemy.orm import Mapped, mapped_column
+
+from engine import Base
+from workflows.approvals.models import ApprovalFile, ApprovalRequest
+from workflows.columns import BIG, Day, Key, Moment, Ref, Txt
+
+
+class PaperKind(StrEnum):
+    """What a paper record is evidence of."""
+
+    EXTERNAL_DECISION = "external_decision"  # a letter that reports decisions of national bodies
+    TO_CLUSTER = "to_cluster"  # what a province sent to its external cluster
+    FROM_MEMBER = "from_member"  # what an external member province sent to a cluster
+    AGENCY_REPLY = "agency_reply"
+    WET_SIGNATURE = "wet_signature"
+    BEFORE_ADOPTION = "before_adoption"  # one stage that was done before the unit's adoption date
+
+
+class PaperRecord(Base):
+    """The source of the steps, decisions and inputs whose `paper_id` names it. Append-only by trigger."""
+
+    __tablename__ = "plan_paper_record"
+
+    id: Mapped[Key]
+    document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"), index=True)  # the plan page
+    request_id: Mapped[Ref] = mapped_column(ForeignKey(ApprovalRequest.id))
+    kind: Mapped[Txt]
+    stage: Mapped[Txt]
+    sender: Mapped[Txt]  # the code of the unit that wrote the paper
+    reference: Mapped[Txt]  # the letter's number; before adoption, a description of the evidence
+    dated: Mapped[Day]  # the real date
+    scan_id: Mapped[int | None] = mapped_column(BIG, ForeignKey(ApprovalFile.id))
+    recorded_by: Mapped[Txt]
+    capacity: Mapped[Txt]
+    confirmed_by: Mapped[Txt | None]  # None for an agency's reply, which needs no second person
+    entered_at: Mapped[Moment]
+
+
+class WetSignatureConsent(Base):
+    """A signer allows or forbids recording their signatures from paper. The last row of a position counts."""
+
+    __tablename__ = "plan_wet_signature_consent"
+
+    id: Mapped[Key]
+    position: Mapped[Txt] = mapped_column(index=True)  # asked for each signature
+    person_id: Mapped[Txt]
+    allowed: Mapped[bool]
+    at: Mapped[Moment]
