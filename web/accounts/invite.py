@@ -26,8 +26,8 @@ from web.accounts.slips import slip_of
 from web.core.composition import Reading, composition, directory, reading, transact
 from web.core.hosts import opens_here_only
 from web.core.route_guards import background, requires_role
+from web.core.scope import served_choices
 from web.core.sent_forms import CARRIED
-from web.text.areas import area_choices
 from workflows.notifications.own_settings import languages_of
 from workflows.organization.geography import NATION, province_of
 from workflows.organization.roles import ADMINISTRATOR
@@ -122,7 +122,7 @@ def ask_about_address() -> str | None:
     return render_template("accounts/here_only.html", address=_site(), kept=kept, act=act, anyway=ANYWAY)
 
 
-def slips_page(admitted: Sequence[Admission]) -> str:
+def slips_page(admitted: Sequence[Admission], *, template: str = "accounts/slips.html") -> str:
     """Return a page of slips for printing, each in the language of its person; their links stand nowhere else."""
     site = _site()
     with reading() as read:
@@ -135,7 +135,7 @@ def slips_page(admitted: Sequence[Admission]) -> str:
                 if spoken not in titles:
                     titles[spoken] = directory().group_titles(read.session, groups)
                 slips.append(slip_of(each, [titles[spoken][held] for held in positions.get(each.person_id, ())], site))
-    return render_template("accounts/slips.html", slips=slips, address=address_to_type(site))
+    return render_template(template, slips=slips, address=address_to_type(site))
 
 
 @blueprint.get("/letters")
@@ -174,7 +174,7 @@ def _page(read: Reading, asked: Asked) -> str:
     return render_template(
         "accounts/invite.html",
         asked=asked,
-        areas=area_choices(clusters_too=True),
+        areas=served_choices(clusters_too=True),
         home=home,
         offices=offices,
         count=0 if asked.person else count_invitees(read.session, now=read.now, area=asked.area, invited=asked.invited),

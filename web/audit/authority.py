@@ -23,22 +23,24 @@ from web.core.done_by_two import by_command, with_approver
 from web.core.former_names import NamesThen
 from web.core.second_person import ACTS
 from web.staffing.terms import as_corrected
+from web.text.areas import area_name
 from web.text.formatting import period
 from workflows.organization.absences import orders_of
 from workflows.organization.acting import signing_kind
-from workflows.organization.models import Absence, ActingOrder, Correction, Holding
+from workflows.organization.models import Absence, ActingOrder, Correction, Holding, ScopeChange
 from workflows.organization.term_changes import Dated, Days, How, TermChange, TermHistory, days_of, is_change
 from workflows.repairs import RequestState
 from workflows.repairs.authors import authors_of, capacities_of_changers, changers_of, enders_of
 from workflows.repairs.models import ActRequest
 
-Row = TypeVar("Row", Holding, ActingOrder, ActRequest, Absence, Correction)
+Row = TypeVar("Row", Holding, ActingOrder, ActRequest, Absence, Correction, ScopeChange)
 _OTHER_ACTS: Final = ("dismiss", "substitutes", "lower_rule")
 _KINDS: Final[Mapping[str, LazyString]] = {
     "appoint": _l("Appointment to a position"),
     "acting_order": _l("Order to act for another"),
     "absence": _l("Away from the office"),
     "change": _l("Later change, end or cancellation of a term"),
+    "scope": _l("Unit that this installation serves"),
     **{act: ACTS[act] for act in _OTHER_ACTS},
 }
 _HOWS: Final[Mapping[How, LazyString]] = {
@@ -49,7 +51,8 @@ _HOWS: Final[Mapping[How, LazyString]] = {
     How.CALLED_OFF: _l("Called off altogether"),
     How.SUBSTITUTE: _l("Another substitute"),
 }
-_TABLES: Final = (Holding, ActingOrder, ActRequest, Absence, Correction)  # lines of one moment: by table, then by id
+# Lines of one moment are ordered by table, then by id.
+_TABLES: Final = (Holding, ActingOrder, ActRequest, Absence, Correction, ScopeChange)
 _DONE: Final = ActRequest.state == RequestState.APPROVED
 _CHANGED_AT: Final = select(Correction.recorded_at).where(is_change())
 
@@ -83,7 +86,16 @@ def _find(read: Reading, asked: Asked, before: str, limit: int) -> list[Found]:
     history = TermHistory(read.session, people)
     changes = _changes(read, [history.change(one) for one in records])
     lines = [*_terms(read, terms, history), *_others(read, others), *_absences(read, absences, history), *changes]
+    if asked.act in {"", "scope"} and not asked.person:
+        lines += map(_scope_change, page(ScopeChange, ScopeChange.at))
     return sorted(lines, key=lambda one: numbers_in(one.place, 3) or [], reverse=True)[:limit]
+
+
+def _scope_change(row: ScopeChange) -> Found:
+    about = f"{area_name(row.serves)} ({row.serves})"
+    return Found(
+        place=_place(row, row.at), at=row.at, act=str(_KINDS["scope"]), who=by_command(row.capacity), about=about
+    )
 
 
 def _took_part(person: str) -> ColumnElement[bool]:
@@ -103,7 +115,7 @@ def _changing(person: str) -> list[ColumnElement[bool]]:
     return [or_(Correction.person_id == person, Correction.recorded_by == person, for_two)] if person else []
 
 
-def _place(row: Holding | ActingOrder | ActRequest | Absence | Correction, at: dt.datetime) -> str:
+def _place(row: Holding | ActingOrder | ActRequest | Absence | Correction | ScopeChange, at: dt.datetime) -> str:
     return f"{ticks_of(at)}-{_TABLES.index(type(row))}-{row.id}"
 
 

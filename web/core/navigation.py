@@ -13,10 +13,12 @@ from flask_babel import lazy_gettext as _l
 from web.core.assets import asset
 from web.core.composition import present_user
 from web.core.route_guards import may_open, signed_in
+from web.core.scope import own_unit
 from web.core.url_cache import address
 from web.text.template_texts import language
 
 blueprint = Blueprint("navigation", __name__)
+blueprint.add_app_template_global(own_unit)
 ON_A_PHONE: Final = 4
 """Places in the bar of a phone; all others stand on the page behind "More"."""
 

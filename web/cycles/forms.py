@@ -25,7 +25,10 @@ from web.task_forms import TaskForm
 from web.task_forms.date_limits import TODAY
 from web.task_forms.schema import FormSchema
 from web.text import labels
+from workflows.organization.geography import NATION
+from workflows.organization.scope import served
 from workflows.plans.cycles import CABINET_VERBS, ENDING_BODIES
+from workflows.plans.own_calendar import own_steps
 from workflows.plans.states import CycleKind
 
 EVERYONE = "*"
@@ -38,7 +41,7 @@ ANNOUNCED, DRAFTED = "announced", "drafted"
 
 def opening_form(read: Reading) -> TaskForm:
     """Return the form in which a cycle is described; its units are chosen beside it."""
-    return page_form(read, _opening(select_locale()))
+    return page_form(read, _opening(select_locale(), served(read.session)))
 
 
 def withdrawal_form(read: Reading) -> TaskForm:
@@ -57,7 +60,7 @@ def reissue_form(read: Reading) -> TaskForm:
 
 
 @cache
-def _opening(_locale: str) -> FormSchema:
+def _opening(_locale: str, unit: str) -> FormSchema:
     return schema(
         "cycle-opening",
         {
@@ -70,7 +73,9 @@ def _opening(_locale: str) -> FormSchema:
         _year("fiscal_year", _("Fiscal year (B.E.)")),
         _year("plan_from", _("First year of the plan (B.E.)")),
         _year("plan_to", _("Last year of the plan (B.E.)")),
-        {
+        _first_step(unit)
+        if unit != NATION
+        else {
             "type": "radio",
             "key": "criteria",
             "label": _("Criteria and calendar"),
@@ -170,3 +175,16 @@ def _reissue(_locale: str) -> FormSchema:
 def _year(key: str, label: str) -> Mapping[str, object]:
     limits = {"required": True, "min": EARLIEST, "max": LATEST}
     return {"type": "number", "key": key, "label": label, "validate": limits, "decimalDigits": 0}
+
+
+def _first_step(unit: str) -> Mapping[str, object]:
+    steps = [one for one in own_steps(unit, CycleKind.NEW_PLAN)[1:] if one.code != "cluster_inputs"]
+    return {
+        "type": "select",
+        "key": "first_step",
+        "label": _("Next step, if the work has already begun"),
+        "description": _(
+            "The calendar asks for no dates of earlier steps. Leave this empty to start at the beginning."
+        ),
+        "values": choices([(one.code, one.name) for one in steps]),
+    }

@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from flask import abort, flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
 from flask_babel import ngettext
+from flask_login import current_user
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 from werkzeug.wrappers import Response
@@ -17,18 +18,22 @@ from web.core.composition import Reading, reading, transact
 from web.core.page_forms import add_error
 from web.core.people_picker import heads_country
 from web.core.route_guards import signed_in
+from web.core.scope import own_unit
 from web.cycles.forms import ANNOUNCED, DRAFTED, opening_form
 from web.cycles.unit_picker import UNITS_ID, Country, none_chosen, read_country
 from web.cycles.vacancies import vacant_by_cluster, without_offices
-from web.cycles.views import blueprint, may_run
+from web.cycles.views import blueprint
 from web.task_forms import BoundForm
 from web.tasks.holders import NAMED, whom, with_the_rest
 from web.text import labels
 from web.text.formatting import fiscal_year
 from workflows.install import units_for_cycle
 from workflows.organization.capacities import filled
+from workflows.organization.geography import NATION
 from workflows.organization.roles import CYCLE_DESK
+from workflows.organization.scope import is_own_planner
 from workflows.plans import commands
+from workflows.plans.cycle_permissions import may_open_cycle
 from workflows.plans.cycles import NewCycle, find_cycle
 from workflows.plans.errors import CycleRefused
 from workflows.plans.models import Cycle, CycleUnit
@@ -36,6 +41,8 @@ from workflows.plans.queries import CycleSummary, cycles
 from workflows.plans.states import Body, CycleKind, CycleState, Level, Outcome
 
 PLAN_YEARS = 5
+PERIOD_START = 2566
+"""The first year of one national plan period; the others follow without gaps."""
 NOTICE_DAYS = 3
 DECIDING = (CYCLE_DESK, "policy_committee@TH", "cabinet@TH")
 """Who drafts the criteria of a cycle and decides on them."""
@@ -56,8 +63,8 @@ class Start:
 @signed_in
 def new() -> str:
     """Ask for a new cycle, with the last one as the starting point."""
-    _only_those_who_may()
     with reading() as read:
+        _only_those_who_may(read)
         country = read_country(read.session, read.now)
         start = _start(read, request.args.get("from", ""))
         bound = opening_form(read).open(start.values)
@@ -68,11 +75,11 @@ def new() -> str:
 @signed_in
 def create() -> str | tuple[str, int] | Response:
     """Check what was typed and show what will happen, or open the cycle."""
-    _only_those_who_may()
     typed = request.form.to_dict(flat=False)
     with reading() as read:
+        _only_those_who_may(read)
         country = read_country(read.session, read.now)
-        chosen = country.chosen(typed.get("unit", ()), typed.get("area", ()))
+        chosen = country.chosen(typed.get("unit", ()), [NATION] if own_unit() else typed.get("area", ()))
         form = opening_form(read)
         if request.form.get("act") == "edit":
             return _page(country, form.open({}, typed), chosen=frozenset(chosen))
@@ -100,6 +107,11 @@ def _open(
             _described(read.session, bound, chosen)
             return _page(country, bound, chosen=frozenset(chosen), running=_running(read.session, bound)), 409
     flash(_opened(code, wanted), "done")
+    with reading() as read:
+        if is_own_planner(read.session, current_user.actor.groups):
+            for task in read.tasks.find(TaskFilter(business_key=code), limit=1):
+                if task.is_offered_to(current_user.person_id, current_user.actor.groups):
+                    return redirect(url_for("tasks.show", task_id=task.id), code=303)
     return redirect(url_for("cycles.cycle", code=code), code=303)
 
 
@@ -122,8 +134,8 @@ def _opened(code: str, wanted: NewCycle) -> str:
     )
 
 
-def _only_those_who_may() -> None:
-    if not may_run():
+def _only_those_who_may(read: Reading) -> None:
+    if not may_open_cycle(read.session, current_user.actor.groups):
         abort(403)
 
 
@@ -134,9 +146,11 @@ def _start(read: Reading, asked: str) -> Start:
     last = next((cycle for cycle in known if cycle.code == asked), known[0] if known else None)
     if last is None or asked == NOTHING:
         year = fiscal_year(read.now) + 1
+        if own_unit():
+            return Start(_statutory(year), frozenset(), None)
         return Start(criteria | _likely(year, CycleKind.NEW_PLAN, year, year + PLAN_YEARS - 1), frozenset(), None)
     row = read.session.scalars(select(Cycle).where(Cycle.code == last.code)).one()
-    year = last.fiscal_year + 1
+    year = max(last.fiscal_year, fiscal_year(read.now) if own_unit() else 0) + 1
     if year <= last.plan_to:
         values = _likely(year, CycleKind.REVISION, last.plan_from, last.plan_to)
     else:
@@ -148,6 +162,12 @@ def _start(read: Reading, asked: str) -> Start:
     }
     units = read.session.scalars(select(CycleUnit.unit).where(CycleUnit.cycle_id == row.id))
     return Start(values, frozenset(units), last)
+
+
+def _statutory(year: int) -> dict[str, object]:
+    """Return the plan period that a fiscal year lies in: a new plan in its first year, otherwise a revision."""
+    first = year - (year - PERIOD_START) % PLAN_YEARS
+    return _likely(year, CycleKind.NEW_PLAN if year == first else CycleKind.REVISION, first, first + PLAN_YEARS - 1)
 
 
 def _usual_criteria(read: Reading) -> str:
@@ -199,7 +219,7 @@ def _same_cycle(session: Session, values: Mapping[str, object]) -> Cycle | None:
 def _running(session: Session, bound: BoundForm) -> str:
     """Return the code of the cycle that is there in the place of the described one, while units can join it."""
     same = _same_cycle(session, bound.values) if bound.values else None
-    return same.code if same is not None and same.state != CycleState.CLOSED else ""
+    return same.code if same is not None and not own_unit() and same.state != CycleState.CLOSED else ""
 
 
 def _new_cycle(read: Reading, values: Mapping[str, object], chosen: Sequence[str]) -> NewCycle:
@@ -212,7 +232,8 @@ def _new_cycle(read: Reading, values: Mapping[str, object], chosen: Sequence[str
         cabinet_verb=Outcome(str(values["cabinet_verb"])),
         notice_days=int(str(values["notice_days"])),
         ending_body=Body(str(values.get("ending_body") or Body.CABINET)),
-        announced=values.get("criteria") == ANNOUNCED,
+        announced=values.get("criteria") == ANNOUNCED or bool(own_unit()),
+        first_step=str(values.get("first_step") or ""),
     )
 
 

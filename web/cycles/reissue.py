@@ -17,7 +17,7 @@ from web.core.confirm_effects import NotShown, Shown, told_effects, transact_wit
 from web.core.page_forms import add_error, choices
 from web.core.route_guards import signed_in
 from web.cycles.forms import EVERYONE, reissue_form
-from web.cycles.views import blueprint, may_run
+from web.cycles.views import blueprint, may_manage
 from web.task_forms import BoundForm
 from web.text.formatting import long_date, short_date
 from workflows.effects import of_reissue
@@ -95,7 +95,7 @@ def _carry_out(code: str, wanted: Wanted) -> int:
 
 def open_cycle(read: Reading, code: str) -> tuple[Cycle, CyclePage]:
     """Return a cycle whose dates this person may change now."""
-    if not may_run():
+    if not may_manage(read, code):
         abort(403)
     row = get_cycle(read.session, code)
     if row.state != CycleState.ISSUED:

@@ -13,6 +13,7 @@ from sqlalchemy.orm import Session
 from web.core.preferences import select_locale
 from web.task_forms import FormError
 from workflows.organization.grouping import GroupedUnit, grouping_at
+from workflows.organization.scope import served_units
 from workflows.plans.visibility import NATION
 
 UNITS_ID: Final = "units"
@@ -43,7 +44,7 @@ class ClusterChoice:
     def without(self, taken: Collection[str]) -> ClusterChoice:
         """Return what is left of it."""
         left = tuple(province for province in self.provinces if province.code not in taken)
-        return replace(self, provinces=left, has_plan=self.code not in taken)
+        return replace(self, provinces=left, has_plan=self.has_plan and self.code not in taken)
 
 
 @dataclass(frozen=True, slots=True)
@@ -103,8 +104,8 @@ def none_chosen() -> FormError:
 
 
 def read_country(session: Session, at: dt.datetime) -> Country:
-    """Return the country as it is grouped at a moment."""
-    return Country(
+    """Return the served part of the country as it is grouped at a moment."""
+    country = Country(
         tuple(
             RegionChoice(
                 region.unit.code,
@@ -121,6 +122,8 @@ def read_country(session: Session, at: dt.datetime) -> Country:
             for region in grouping_at(session, at)
         )
     )
+    served = served_units(session, at)
+    return country if served is None else country.without(country.codes - served)
 
 
 def _name(unit: GroupedUnit) -> str:

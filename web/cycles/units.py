@@ -16,7 +16,7 @@ from web.core.route_guards import signed_in
 from web.cycles.forms import joining_form
 from web.cycles.unit_picker import UNITS_ID, Country, none_chosen, read_country
 from web.cycles.vacancies import vacant_by_cluster, without_offices
-from web.cycles.views import blueprint, may_run
+from web.cycles.views import blueprint, may_manage
 from web.task_forms import BoundForm
 from workflows.install import units_for_cycle
 from workflows.plans.cycles import get_cycle, units_of
@@ -78,7 +78,7 @@ def join(code: str) -> str | tuple[str, int] | Response:
 
 
 def _joinable(read: Reading, code: str) -> Joinable:
-    if not may_run():
+    if not may_manage(read, code):
         abort(403)
     cycle = get_cycle(read.session, code)
     country = read_country(read.session, read.now).without({unit.unit for unit in units_of(read.session, cycle)})

@@ -9,7 +9,9 @@ from typing import Final
 from flask_babel import gettext as _
 
 from web.core.composition import Reading, directory
+from web.core.scope import own_unit
 from web.cycles.unit_picker import Country
+from web.text.areas import area_name
 from workflows.organization.geography import NATION
 from workflows.organization.units import owing_data
 from workflows.organization.vacancies import count_vacancies, vacancies
@@ -39,6 +41,8 @@ def vacant_by_cluster(read: Reading, country: Country, chosen: Collection[str]) 
     clusters = [cluster for region in country.regions for cluster in region.clusters if cluster.codes & set(chosen)]
     places = [(NATION, str(_("National and regional bodies")), above)]
     places += [(one.code, one.name, sorted(one.codes & set(chosen))) for one in clusters]
+    if own := own_unit():
+        places = [(own, area_name(own), sorted(chosen))]
     counts = count_vacancies(read.session, [*above, *chosen], read.now)
     gaps = []
     for area, name, units in places:

@@ -20,9 +20,11 @@ from web.cycles.words import CHIPS, STANDING_ICONS, CellWords, present_words, se
 from web.tasks.holders import whom
 from web.text.areas import cluster_name, region_name
 from workflows.organization.authority import may
+from workflows.organization.scope import served_units
 from workflows.plans import commands
 from workflows.plans.commands import CYCLE_PROCESS
-from workflows.plans.cycles import get_cycle
+from workflows.plans.cycle_permissions import is_own_cycle, may_open_cycle
+from workflows.plans.cycles import find_cycle, get_cycle
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.queries import (
     ACTIVE,
@@ -82,7 +84,7 @@ def index() -> str:
             listed=listed,
             late=sum(count[Standing.LATE] for count in counts.values()),
             running=len(running),
-            may_run=may_run(),
+            may_run=may_open_cycle(read.session, current_user.actor.groups),
             now=read.now,
             standing_icons=STANDING_ICONS,
             chips=CHIPS,
@@ -154,7 +156,7 @@ def calendar(code: str) -> str:
             **frame,
             dues=_alike_together(dues),
             reissues=sum(len(due.reissues) for due in dues),
-            may_reissue=may_run() and page.summary.state == CycleState.ISSUED,
+            may_reissue=may_manage(read, code) and page.summary.state == CycleState.ISSUED,
             titles={unit.unit: unit.title for unit in page.units},
             names=directory().names_then(read.session, actors),
             capacity_title=cache(lambda capacity: directory().capacity_title(read.session, capacity)),
@@ -184,18 +186,28 @@ def read_board(read: Reading, code: str) -> Board:
 
 
 def may_run() -> bool:
-    """Tell whether the signed-in person may open cycles and re-issue dates."""
+    """Tell whether the signed-in person may manage every cycle."""
     return may("start", current_user.actor.groups)
+
+
+def may_manage(read: Reading, code: str) -> bool:
+    """Tell whether the signed-in person may re-issue the dates of this cycle and add units to it."""
+    if may_run():
+        return True
+    cycle = find_cycle(read.session, code)
+    return cycle is not None and is_own_cycle(read.session, current_user.actor.groups, cycle)
 
 
 def frame_of(read: Reading, code: str) -> dict[str, object]:
     """Return what every page of a cycle shows above its own part."""
     page = cycle_page(read.session, code, now=read.now, working_days=directory().working_days)
+    served = served_units(read.session, read.now)
     return {
         "page": page,
         "cycle": page.summary,
         "now": read.now,
-        "may_run": may_run(),
+        "may_join": may_manage(read, code) and (served is None or bool(served - {one.unit for one in page.units})),
+        "is_national": served is None,
         "waiting": _waiting(page.waiting if sight().is_national else _of_all(page.waiting)),
         "whom": cache(partial(whom, read)),
         "intake_closed": may_run() and commands.is_intake_closed(read, get_cycle(read.session, code)),

@@ -9,17 +9,29 @@ from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 from werkzeug.wrappers import Response
 
+from web.accounts.invite import slips_page
 from web.accounts.invitees import count_invitees
 from web.accounts.link_mail import has_mail
 from web.accounts.models import Account
+from web.accounts.reauthentication import confirmed
 from web.core.composition import composition, reading
+from web.core.hosts import opens_here_only
+from web.core.page_forms import add_error
 from web.core.route_guards import requires_role
-from web.text.areas import area_choices
-from workflows.organization.geography import NATION, provinces
+from web.core.scope import own_unit, served_choices
+from web.first_steps.colleague import add_colleague, colleague_form
+from web.staffing.forms import refusal
+from web.task_forms import BoundForm
+from web.text.areas import area_name
+from workflows.errors import DomainError
+from workflows.organization.geography import NATION, lead_of, provinces
 from workflows.organization.models import Person, Unit
+from workflows.plans.models import Document
 from workflows.plans.queries import any_cycle
+from workflows.plans.states import DocumentState
 
 blueprint = Blueprint("first_steps", __name__)
+_IN_FORCE = (DocumentState.APPROVED, DocumentState.ANNOUNCED)
 
 
 @dataclass(frozen=True, slots=True)
@@ -50,12 +62,51 @@ def index() -> str | Response:
     province = request.args.get("province", "")
     if province in provinces():
         return redirect(url_for("staffing.list_form", province=province), code=303)
+    return _unit_page() if own_unit() else _national_page()
+
+
+@blueprint.post("/first-steps")
+@requires_role("system_admin")
+@confirmed
+def colleague() -> str | tuple[str, int] | Response:
+    """Give the first colleague an account, and show the invitation slip."""
+    with reading() as read:
+        form = colleague_form(read)
+        if form is None:
+            return redirect(url_for("first_steps.index"), code=303)
+        bound = form.submit({}, request.form.to_dict(flat=False))
+    if not bound.errors:
+        try:
+            return slips_page(add_colleague(str(bound.values["name"])), template="first_steps/slip.html")
+        except DomainError as refused:
+            add_error(bound, "name", refusal(refused)[1])
+    return _unit_page(bound), 422
+
+
+def _unit_page(bound: BoundForm | None = None) -> str:
+    site = composition().settings.site_url or request.url_root
+    with reading() as read:
+        unit, form = own_unit(), colleague_form(read)
+        in_force = select(Document.id).where(Document.unit == unit, Document.state.in_(_IN_FORCE))
+        return render_template(
+            "first_steps/unit.html",
+            unit=unit,
+            name=area_name(unit),
+            province=unit if unit in provinces() else lead_of(unit),
+            form=bound or (form.open({}) if form else None),
+            here_only=site if opens_here_only(site) else "",
+            standing=_standing(read.session, count_invitees(read.session, now=read.now)),
+            has_plan=read.session.scalar(select(in_force.exists())),
+        )
+
+
+def _national_page() -> str:
     with reading() as read:
         standing = _standing(read.session, count_invitees(read.session, now=read.now))
     return render_template(
         "first_steps/index.html",
         standing=standing,
-        provinces=[(code, name) for code, name in area_choices() if code in provinces()],
+        provinces=[(code, name) for code, name in served_choices() if code in provinces()],
         passwords=not composition().settings.emergency_account,
         sends_mail=has_mail(composition().settings),
     )

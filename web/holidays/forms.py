@@ -11,10 +11,10 @@ from flask_babel import gettext as _
 from web.core.composition import Reading, evaluate
 from web.core.page_forms import ON_A_PAPER, choice_field, date_field, years_away
 from web.core.preferences import select_locale
+from web.core.scope import served_choices
 from web.task_forms import TaskForm, parse_form
 from web.task_forms.schema import FormSchema
 from web.text import labels
-from web.text.areas import area_choices
 from web.text.formatting import bangkok_date
 from workflows.calendar import Kind
 
@@ -28,7 +28,7 @@ Component = Mapping[str, object]
 
 def holiday_form(read: Reading) -> TaskForm:
     """Return the form of a day off."""
-    return _form(read, _holiday(select_locale()))
+    return _form(read, _holiday(select_locale(), tuple(served_choices())))
 
 
 def withdrawal_form(read: Reading) -> TaskForm:
@@ -51,7 +51,7 @@ def _form(read: Reading, schema: FormSchema) -> TaskForm:
 
 
 @cache
-def _holiday(_locale: str) -> FormSchema:
+def _holiday(_locale: str, areas: tuple[tuple[str, str], ...]) -> FormSchema:
     return _schema(
         "holiday",
         date_field("date", _("Day"), within=_SOME_YEARS),
@@ -59,7 +59,7 @@ def _holiday(_locale: str) -> FormSchema:
         _select(
             "kind", _("Kind"), [(str(kind), str(labels.HOLIDAY_KINDS[kind])) for kind in Kind if kind != Kind.AWAITED]
         ),
-        _select("area", _("Where"), area_choices()),
+        _select("area", _("Where"), list(areas)),
         _text(
             "source",
             _("Resolution or announcement"),

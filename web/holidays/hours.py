@@ -13,6 +13,7 @@ from web.core.composition import Reading, reading
 from web.core.page_forms import add_error, choices
 from web.core.preferences import select_locale
 from web.core.route_guards import requires_role
+from web.core.scope import served_choices
 from web.holidays.forms import announced_form, hours_form
 from web.holidays.moved_due_dates import Moves, carry_out, look
 from web.holidays.views import blueprint
@@ -106,7 +107,7 @@ def _page(read: Reading, bound: BoundForm, moves: Moves | None = None, *, change
         moves=moves,
         changed=changed,
         of=_province(),
-        provinces=[(code, name) for code, name in area_choices() if code in provinces()],
+        provinces=[(code, name) for code, name in served_choices() if code in provinces()],
     )
 
 
@@ -123,4 +124,4 @@ def _areas(read: Reading) -> dict[str, object]:
         (unit.code, unit_name(unit, language=select_locale()))
         for unit in sorted(offices, key=lambda one: one.name_order)
     ]
-    return {"areas": choices([*named, *area_choices()])}
+    return {"areas": choices([*named, *served_choices()])}

@@ -15,9 +15,10 @@ from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, reading
 from web.core.route_guards import requires_role
+from web.core.scope import served_choices
 from web.holidays.moved_due_dates import Moves, carry_out, look
 from web.holidays.views import blueprint
-from web.text.areas import area_choices, area_name, find_area
+from web.text.areas import area_name, find_area
 from web.text.lists import notices_of, refusal_words
 from web.text.typed_text import whole
 from workflows.calendar import Change, SeedHoliday
@@ -189,6 +190,6 @@ def _page(sheet: Sheet, moves: Moves | None = None, *, changed: bool = False) ->
         moves=moves,
         changed=changed,
         troubles=TROUBLES,
-        areas=area_choices(),
+        areas=served_choices(),
         area_name=area_name,
     )

@@ -11,13 +11,14 @@ from flask_babel import gettext as _
 
 from web.core.composition import reading
 from web.core.route_guards import opens, signed_in
-from web.text.areas import area_choices, area_name
+from web.core.scope import own_unit, served_choices
+from web.text.areas import area_name
 from web.text.formatting import bangkok_date
 from workflows.calendar import BUDDHIST_ERA, Kind, fiscal_year, read_calendar, year_of
 from workflows.calendar.exports import as_csv, as_icalendar
 from workflows.calendar.queries import HeldHoliday, holidays_of
 from workflows.calendar.seed import FIRST_YEAR
-from workflows.organization.geography import NATION, areas_or_nation
+from workflows.organization.geography import NATION, areas_or_nation, provinces_around
 
 YEARS_AHEAD = 6
 blueprint = Blueprint("holidays", __name__, url_prefix="/holidays")
@@ -43,8 +44,11 @@ class Wish:
 
     @property
     def areas(self) -> Sequence[str]:
-        """The areas whose days off an office there has; none for all."""
-        return areas_or_nation(self.area) if self.area else ()
+        """The areas whose days off an office there has; without one, those of the served unit, or none for all."""
+        if self.area:
+            return areas_or_nation(self.area)
+        unit = own_unit()
+        return sorted({area for one in provinces_around(unit) for area in areas_or_nation(one)}) if unit else ()
 
 
 @blueprint.get("")
@@ -55,7 +59,7 @@ def index() -> str:
         today = bangkok_date(read.now)
         wish = _wish(today)
         found = holidays_of(read.session, wish.first, wish.last, wish.areas)
-        calendar = read_calendar(read.session, wish.areas or (NATION,))
+        calendar = read_calendar(read.session, areas_or_nation(wish.area or own_unit() or NATION))
         off = [holiday for holiday in found if holiday.kind is not Kind.AWAITED]
         return render_template(
             "holidays/index.html",
@@ -67,7 +71,7 @@ def index() -> str:
             open_from=max(wish.first, calendar.announced_until + dt.timedelta(days=1)),
             hours=calendar.hours_on(today),
             years=range(FIRST_YEAR + BUDDHIST_ERA, fiscal_year(today) + YEARS_AHEAD),
-            choices=area_choices(),
+            choices=served_choices(),
             today=today,
             next_off=next((one for one in off if one.date > today), None) if wish.first <= today <= wish.last else None,
             area_name=area_name,
@@ -95,7 +99,7 @@ def _wish(today: dt.date) -> Wish:
     usual = fiscal_year(today) if fiscal else today.year + BUDDHIST_ERA
     year = request.args.get("year", type=int) or usual
     area = request.args.get("area", "")
-    known = {code for code, _name in area_choices()}
+    known = {code for code, _name in served_choices()}
     return Wish(year if 2500 <= year <= 2699 else usual, fiscal, area if area in known else "")  # noqa: PLR2004
 
 

@@ -9,8 +9,8 @@ from flask import render_template, request
 
 from web.core.composition import Reading, composition, directory, reading
 from web.core.route_guards import oversees
+from web.core.scope import served_choices
 from web.ladders.views import blueprint
-from web.text.areas import area_choices
 from web.text.formatting import bangkok_date
 from web.text.ladders import audience_words, when_words
 from workflows.calendar import read_calendar
@@ -47,7 +47,7 @@ def ahead() -> str:
             day=day,
             days=days,
             unit=unit,
-            units=area_choices(clusters_too=True),
+            units=served_choices(clusters_too=True),
             unit_names=names,
             names=directory().names_of(read.session, people) if people else {},
             subjects=composition().panels.subjects(read, keys),

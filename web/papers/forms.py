@@ -19,11 +19,12 @@ from web.core.done_by_two import who_did
 from web.core.refusal_words import own_words
 from web.core.repair_fields import reason_problem
 from web.core.route_guards import oversees, requires_role
+from web.core.scope import served_choices
 from web.core.second_person import transact_for_two
 from web.papers.page import trouble_words
 from web.papers.previews import LETTERS, SAMPLES, plans_to_preview, preview
 from web.papers.views import ONE_AT_A_TIME, blueprint
-from web.text.areas import area_choices, area_name
+from web.text.areas import area_name
 from workflows.calendar import day_of
 from workflows.organization.geography import clusters, provinces
 from workflows.organization.roles import ADMINISTRATOR
@@ -174,7 +175,9 @@ def _keep_font() -> str:
 
 
 def _choices(read: Reading) -> dict[str, Mapping[str, object]]:
-    units = {code: name for code, name in area_choices(clusters_too=True) if code in provinces() or code in clusters()}
+    units = {
+        code: name for code, name in served_choices(clusters_too=True) if code in provinces() or code in clusters()
+    }
     fonts = {name: name for name in versions.families(read.session)}
     looks = {"digits": _DIGITS, "money": _MONEY, "font": fonts}
     return {"unit": {"": _("the whole country"), **units}, **looks, "plan": plans_to_preview(read), "letter": LETTERS}

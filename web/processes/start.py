@@ -17,10 +17,10 @@ from web.core.double_submit import key_of
 from web.core.page_forms import choice_field, choices, page_form, schema, text_field
 from web.core.panels import Subject
 from web.core.route_guards import signed_in
+from web.core.scope import served_choices
 from web.processes.blueprint import blueprint
 from web.processes.text.choices import MOST_CHOICES
 from web.task_forms import BoundForm, TaskForm
-from web.text.areas import area_choices
 from workflows.matters import LONGEST_SUBJECT, Matter, areas_for, offices_for, read_key, start_matter
 
 
@@ -89,7 +89,7 @@ def startable(read: Reading, definition: ProcessDefinition) -> Startable | None:
     """Return for which areas the present person may start a version; None where for none."""
     process = read.deployments.process(definition.id)
     areas = set(areas_for(process, current_user.actor.groups))
-    named = {code: name for code, name in area_choices(clusters_too=True) if code in areas} if areas else {}
+    named = {code: name for code, name in served_choices(clusters_too=True) if code in areas} if areas else {}
     return Startable(definition, process, named) if named else None
 
 

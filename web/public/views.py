@@ -2,21 +2,26 @@
 
 from __future__ import annotations
 
-from flask import Response, render_template
+from flask import Response, redirect, render_template, url_for
+from werkzeug.wrappers import Response as AnyResponse
 
 from web.core.composition import reading
 from web.core.route_guards import public
+from web.core.scope import own_unit
 from web.public import plain_words
 from web.public.blueprint import PLAN, ROUND, blueprint, shared
 from web.public.outline import outline_of
 from workflows.opinions import public as seen
+from workflows.registration.queries import find_registered
 
 
 @blueprint.get("/", strict_slashes=False)
 @public
-def index() -> Response:
-    """Offer all provinces and clusters; first those that take opinions now."""
+def index() -> AnyResponse:
+    """Offer all provinces and clusters; first those that take opinions now. One served unit needs no choice."""
     with reading() as read:
+        if unit := own_unit():
+            return redirect(url_for("public.status", unit=unit))
         units, until = seen.public_units(read.session), seen.open_until(read.session, now=read.now)
         return shared(render_template("public/index.html", units=units, until=until))
 
@@ -67,6 +72,7 @@ def _standing(code: str, cycle: str | None) -> Response:
             plan=plan,
             document=plan and plan.document,
             heard=heard,
+            registered=plan and plan.document.is_registered and find_registered(session, plan.document.plan_key),
             outline=draft and outline_of(draft),
             totals=heard and seen.totals_of(session, heard),
             forum=heard and seen.find_forum(read, heard),

@@ -18,6 +18,7 @@ from web.core.composition import Reading, directory, follow_addresses, follow_na
 from web.core.people_picker import heads_country
 from web.core.request_limits import takes_files
 from web.core.route_guards import may_open, signed_in
+from web.core.scope import served_choices
 from web.core.second_person import author, meanwhile, transact_for_two
 from web.staffing.allowed import POLICY, staffs_province
 from web.staffing.for_others import acts_of_list, said_of_list
@@ -36,7 +37,7 @@ from web.staffing.import_store import (
 from web.staffing.import_words import STATES, staffing_words, why_words
 from web.staffing.models import KeptList
 from web.staffing.views import blueprint
-from web.text.areas import area_choices, area_name
+from web.text.areas import area_name
 from web.text.lists import notices_of, place_words, refusal_words
 from web.text.template_texts import language
 from web.text.typed_text import whole
@@ -239,7 +240,7 @@ def _form(read: Reading, province: str, wrong: Sequence[str] = ()) -> str:
         "staffing/list_form.html",
         province=province,
         province_name=area_name(province),
-        provinces=[one for one in area_choices() if one[0] in provinces()] if heads_country(read) else (),
+        provinces=[one for one in served_choices() if one[0] in provinces()] if heads_country(read) else (),
         wrong=wrong,
         lists=latest_of(read.session, province),
         most=MOST_LINES,

@@ -31,6 +31,7 @@ from workflows.organization.appointments import appoint
 from workflows.organization.errors import PositionTaken
 from workflows.organization.first_days import first_moment
 from workflows.organization.models import Position, Unit
+from workflows.organization.scope import offered_positions
 from workflows.organization.titles import unit_name
 
 
@@ -98,7 +99,8 @@ def add_member(unit: str) -> str | tuple[str, int] | Response:
 
 def _positions(read: Reading, home: Unit) -> Sequence[str]:
     """Return the positions of an office that the signed-in person may fill."""
-    found = read.session.scalars(select(Position.code).where(Position.unit == home.code).order_by(Position.code))
+    offered = select(Position.code).where(Position.unit == home.code, offered_positions(read.session, read.now))
+    found = read.session.scalars(offered.order_by(Position.code))
     mine = list(filter(POLICY.staffing(read.session, current_user.actor, read.now), found))
     if not mine or home.closed_at is not None:
         abort(403)

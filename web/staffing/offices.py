@@ -17,6 +17,7 @@ from web.core.page_forms import add_error, choice_field, choices, page_form, rea
 from web.core.people_picker import heads_country
 from web.core.preferences import select_locale
 from web.core.route_guards import signed_in
+from web.core.scope import served_choices
 from web.core.second_person import Way, author, kept_as_alone, meanwhile, transact_for_two, way_of
 from web.staffing.allowed import POLICY
 from web.staffing.conflicts import ChangedMeanwhile, carried, ensure_as_shown, settled, tell_changes
@@ -26,7 +27,6 @@ from web.staffing.views import blueprint
 from web.task_forms import BoundForm, TaskForm
 from web.task_forms.schema import FormSchema, set_apart
 from web.text import labels
-from web.text.areas import area_choices
 from web.text.template_texts import language
 from workflows.effects import of_closed_office
 from workflows.errors import DomainError
@@ -196,7 +196,7 @@ def _page(read: Reading, unit: Unit, bound: dict[str, BoundForm] | None = None) 
         closing=bound.get("close") or _closing(read).open({}),
         failed=next(iter(bound), ""),
         shown={"correct": carried("correct", _present(unit)), "close": carried("close", _present_state(unit))},
-        choosing=area_choices(clusters_too=True) if heads_country(read) else (),
+        choosing=served_choices(clusters_too=True) if heads_country(read) else (),
     )
 
 

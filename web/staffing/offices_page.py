@@ -18,8 +18,10 @@ from web.staffing.stand_ins import StandIn, stand_ins
 from web.staffing.terms import Corrected, as_corrected
 from workflows.organization.corrections import corrections_of
 from workflows.organization.districts import districts_of
+from workflows.organization.geography import NATION
 from workflows.organization.models import Position, Unit
 from workflows.organization.roles import IN_PROVINCES, ROLES, UnitKind, role_of, split_group
+from workflows.organization.scope import is_external, offered_positions
 from workflows.organization.staff import (
     Member,
     OfficeFilter,
@@ -76,7 +78,7 @@ class OfficeView:
 def view_of(read: Reading, unit: Unit) -> OfficeView:
     """Return an office with the parts that the address asks for."""
     session, now, who = read.session, read.now, current_user.actor
-    found = session.scalars(select(Position.code).where(Position.unit == unit.code))
+    found = session.scalars(select(Position.code).where(Position.unit == unit.code, offered_positions(session, now)))
     order = list(ROLES)
     positions = sorted(found, key=lambda code: order.index(split_group(code)[0]))
     people = part_of("people", count_members(session, positions, now))
@@ -85,6 +87,9 @@ def view_of(read: Reading, unit: Unit) -> OfficeView:
     in_it = offices_below(session, unit.code, wanted, limit=AT_ONCE, skip=offices.skip)
     corrections = corrections_of(session, unit, limit=20)
     parent = session.get(Unit, unit.parent) if unit.parent else None
+    if parent is not None and parent.kind == UnitKind.REGION and is_external(session, parent.code, now):
+        parent = session.get(Unit, NATION)
+    needed = [one for one in positions if split_group(one)[0] not in UNNEEDED]
     inside = places_of(session, unit.code, now)
     return OfficeView(
         unit=unit,
@@ -92,7 +97,7 @@ def view_of(read: Reading, unit: Unit) -> OfficeView:
         positions=positions,
         titles=directory().group_titles(session, positions),
         may=set(filter(POLICY.staffing(session, who, now), positions)),
-        vacant=vacant_among(session, [one for one in positions if split_group(one)[0] not in UNNEEDED], now),
+        vacant=() if is_external(session, unit.code, now) else vacant_among(session, needed, now),
         people=members_of(session, positions, now, limit=AT_ONCE, skip=people.skip),
         people_part=people,
         stand_ins=stand_ins(read, positions),

@@ -12,15 +12,16 @@ from flask_login import current_user
 from web.core.composition import Reading, directory, reading
 from web.core.people_picker import heads_country
 from web.core.route_guards import signed_in
+from web.core.scope import served_choices
 from web.staffing.allowed import POLICY
 from web.staffing.offices import get_or_unknown, headed
 from web.staffing.paging import AT_ONCE, part_of
 from web.staffing.periods import begins
 from web.staffing.views import blueprint
-from web.text.areas import area_choices
 from web.text.formatting import bangkok_date, long_date
 from web.text.template_texts import language
 from workflows.organization.authority import may
+from workflows.organization.scope import is_own_planner
 from workflows.organization.titles import unit_name
 from workflows.organization.vacancies import count_vacancies, places_of, vacancies
 
@@ -33,7 +34,11 @@ def vacant(unit: str) -> str:
     """Show the vacant positions of a unit and of what lies in it, on a day; who opens cycles sees those of all."""
     with reading() as read:
         opens_cycles = may("start", current_user.actor.groups)
-        area = get_or_unknown(read, unit) if opens_cycles else headed(read, unit)
+        area = (
+            get_or_unknown(read, unit)
+            if opens_cycles or is_own_planner(read.session, current_user.actor.groups)
+            else headed(read, unit)
+        )
         on = _day(read)
         at = max(begins(on), read.now)
         places = places_of(read.session, unit, at)
@@ -49,7 +54,7 @@ def vacant(unit: str) -> str:
             on=on,
             today=on <= bangkok_date(read.now),
             days=_days(read),
-            choosing=area_choices(clusters_too=True) if opens_cycles or heads_country(read) else (),
+            choosing=served_choices(clusters_too=True) if opens_cycles or heads_country(read) else (),
             found=found,
             part=part,
             titles=directory().group_titles(read.session, [one.position for one in found]),

@@ -19,6 +19,7 @@ from web.core.page_forms import (
 from web.core.people_picker import heads_country
 from web.core.preferences import select_locale
 from web.core.route_guards import signed_in
+from web.core.scope import served_choices
 from web.core.second_person import author, transact_for_two
 from web.staffing.allowed import POLICY, check_position, may_staff, staffs_province
 from web.staffing.barred import barred_words
@@ -29,7 +30,6 @@ from web.staffing.paging import AT_ONCE, part_of
 from web.staffing.periods import begins, ends, known_days
 from web.staffing.terms import Term, as_terms
 from web.task_forms import BoundForm
-from web.text.areas import area_choices
 from web.text.formatting import long_date
 from workflows.errors import DomainError
 from workflows.notifications.leaving import tell_of_dismissal
@@ -40,6 +40,7 @@ from workflows.organization.first_days import first_moment
 from workflows.organization.geography import NATION, province_of
 from workflows.organization.models import ActingOrder, Holding, Position, Unit
 from workflows.organization.roles import IN_PROVINCES, ROLES
+from workflows.organization.scope import offered_positions
 from workflows.organization.staff import present_in
 from workflows.organization.units import unit_names
 from workflows.plans.values import as_day
@@ -60,7 +61,7 @@ def index() -> str:
         unit = request.args.get("unit", "") if reads_all else ""
         unit = unit or home or NATION
         inside = select(Unit.code).where(Unit.parent == unit, Unit.closed_at.is_(None), Unit.kind.in_(IN_PROVINCES))
-        here = or_(Position.unit == unit, Position.unit.in_(inside))
+        here = or_(Position.unit == unit, Position.unit.in_(inside)) & offered_positions(read.session, read.now)
         part = part_of("page", read.session.scalar(select(func.count()).select_from(Position).where(here)) or 0)
         page = select(Position.code).where(here).order_by(Position.unit, Position.code)  # the unit's own come first
         codes = read.session.scalars(page.offset(part.skip).limit(AT_ONCE)).all()
@@ -81,7 +82,7 @@ def index() -> str:
             may=set(filter(POLICY.reading(read.session, current_user.actor, read.now), codes)),
             lists_of=home if (home := province_of(unit)) and staffs_province(read, home) else "",
             runs=POLICY.heads(read.session, unit, current_user.actor, read.now),
-            choosing=area_choices(clusters_too=True) if reads_all else (),
+            choosing=served_choices(clusters_too=True) if reads_all else (),
         )
 
 

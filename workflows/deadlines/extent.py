@@ -11,10 +11,12 @@ from typing import Any, Final
 from sqlalchemy import ColumnElement, select, true
 from sqlalchemy.orm import Session
 
+from workflows.clocks.models import RUNNING, Clock
 from workflows.organization.geography import NATION, province_of
 from workflows.organization.grouping import GroupedUnit, grouping_at
 from workflows.organization.models import Unit
 from workflows.organization.roles import IN_PROVINCES, UnitKind
+from workflows.organization.scope import served_units
 from workflows.plans.visibility import Sight
 
 _OUTSIDE: Final = ""  # of what lies in no region or cluster
@@ -79,9 +81,14 @@ def extent_of(session: Session, sight: Sight, at: dt.datetime) -> Extent:
     their year, running work stands where its unit belongs today.
     """
     country = tuple(_country(session, at))
-    if sight.is_national:
+    if (served := served_units(session, at)) is not None:
+        # Work that was opened before the scope changed stays on the board until it is done.
+        working = session.scalars(select(Clock.unit).where(RUNNING).distinct())
+        shown = served | {home_of(unit) for unit in working}
+        country = tuple(place for place in country if place.code in shown)
+    elif sight.is_national:
         return Extent(country, None)
-    seen = tuple(place for place in country if _is_seen(place, sight, country))
+    seen = tuple(place for place in country if sight.is_national or _is_seen(place, sight, country))
     codes = {place.code for place in seen}
     return Extent(seen, frozenset(codes | _inside(session, codes)))
 

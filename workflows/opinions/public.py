@@ -26,11 +26,13 @@ from workflows.opinions.rounds import Round, get_round
 from workflows.opinions.screening import veiled
 from workflows.opinions.stages import Stage, Station, stations_of
 from workflows.organization.models import Unit
+from workflows.organization.scope import served_units
 from workflows.organization.units import cluster_at, members_at
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import IS_IN, Consultation, Cycle, Document, Edition, Opinion, PlanFile
 from workflows.plans.queries.left_out import CONSULTING, left_out_under
 from workflows.plans.queries.letters import called_in
+from workflows.plans.skipped_reviews import finished_with_skips
 from workflows.plans.states import FINAL_STATES, DocumentState, EditionState, FileRole, Level
 
 if TYPE_CHECKING:
@@ -93,6 +95,7 @@ class PublicPlan:
     rounds: Sequence[PublicRound]
     skips: Sequence[Skip]
     approved: int | None  # the number of that edition
+    has_skipped_review: bool = False  # then that edition is final, but is not called approved
 
     @property
     def open_round(self) -> PublicRound | None:
@@ -146,10 +149,11 @@ def public_units(session: Session) -> Sequence[Unit]:
 
 
 def units_beside(session: Session, unit: Unit, *, now: dt.datetime) -> list[Unit]:
-    """Return the cluster of a province, or the provinces of a cluster."""
+    """Return the cluster of a province, or the provinces of a cluster, unless they are external."""
     is_cluster = unit.kind == Level.CLUSTER
     codes = members_at(session, unit.code, now) if is_cluster else [cluster_at(session, unit.code, now) or ""]
-    return [session.get_one(Unit, code) for code in codes if code]
+    served = served_units(session, now)
+    return [session.get_one(Unit, code) for code in codes if code and (served is None or code in served)]
 
 
 def open_until(session: Session, *, now: dt.datetime) -> dict[str, dt.datetime | None]:
@@ -160,7 +164,8 @@ def open_until(session: Session, *, now: dt.datetime) -> dict[str, dt.datetime |
 def plans_of(session: Session, unit: Unit) -> dict[str, Document]:
     """Return the plans of a unit that have begun, by the codes of their cycles, the newest first."""
     wanted = select(Cycle.code, Document).join(Cycle, Cycle.id == Document.cycle_id)
-    wanted = wanted.where(Document.unit == unit.code, Document.state != DocumentState.PLANNED)
+    hidden = (DocumentState.PLANNED, DocumentState.SUPERSEDED)
+    wanted = wanted.where(Document.unit == unit.code, Document.state.not_in(hidden))
     found = session.execute(wanted.order_by(Cycle.fiscal_year.desc(), Cycle.id.desc()).limit(_MOST_LISTED))
     return {row[0]: row[1] for row in found}
 
@@ -188,6 +193,7 @@ def find_plan(session: Session, unit: Unit, cycle: str | None, *, now: dt.dateti
         [as_public(session, Round(one, document), now=now) for one in rounds if _is_public(one)],
         skips_of(session, document),
         approved_edition(session, document),
+        has_skipped_review=bool(finished_with_skips(session, [document])),
     )
 
 

@@ -1,4 +1,4 @@
-"""The offices within provinces, of the whole country, found by parts of their names."""
+"""The offices within the served provinces, found by parts of their names."""
 
 from __future__ import annotations
 
@@ -9,12 +9,15 @@ from sqlalchemy.orm import Session
 
 from workflows.organization.models import Unit
 from workflows.organization.roles import UnitKind
+from workflows.organization.scope import staffed_units
 from workflows.organization.words import LONGEST, MOST_WORDS
 
 
 def find_offices(session: Session, text: str, kinds: Collection[str], *, limit: int) -> Sequence[Unit]:
     """Return the open offices of some kinds whose name, or whose province's, has every word that was typed."""
     wanted = select(Unit).where(Unit.kind.in_(kinds), Unit.closed_at.is_(None))
+    if (units := staffed_units(session)) is not None:
+        wanted = wanted.where(Unit.parent.in_(units))
     for word in text[:LONGEST].split()[:MOST_WORDS]:
         named = or_(Unit.name_th.contains(word, autoescape=True), Unit.name_en.icontains(word, autoescape=True))
         provinces = select(Unit.code).where(Unit.kind == UnitKind.PROVINCE, named).correlate(None)

@@ -11,7 +11,7 @@ from typing import Final
 from sqlalchemy import ColumnElement, and_, case, func, literal, or_, select, union_all
 from sqlalchemy.orm import Session
 
-from workflows.organization.geography import NATION
+from workflows.organization.geography import NATION, province_of
 from workflows.organization.models import (
     ActingOrder,
     ClusterMembership,
@@ -24,6 +24,7 @@ from workflows.organization.models import (
 )
 from workflows.organization.people_search import Among, Candidate, Others, find_people
 from workflows.organization.roles import UnitKind
+from workflows.organization.scope import staffed_units
 from workflows.organization.staff_lists.names import name_key
 from workflows.thai import tidy
 
@@ -54,13 +55,13 @@ class OfficeFilter:
 
 def count_offices(session: Session, parent: str, wanted: OfficeFilter) -> int:
     """Return how many offices below a unit there are."""
-    return session.scalar(select(func.count()).select_from(Unit).where(*_below(parent, wanted))) or 0
+    return session.scalar(select(func.count()).select_from(Unit).where(*_below(session, parent, wanted))) or 0
 
 
 def offices_below(session: Session, parent: str, wanted: OfficeFilter, *, limit: int, skip: int = 0) -> Sequence[Unit]:
     """Return a page of the offices below a unit, by kind and name."""
     kinds = case({kind: place for place, kind in enumerate(UnitKind)}, value=Unit.kind)
-    below = select(Unit).where(*_below(parent, wanted))
+    below = select(Unit).where(*_below(session, parent, wanted))
     page = below.order_by(Unit.closed_at.is_not(None), kinds, Unit.name_order, Unit.code).offset(skip).limit(limit)
     return session.scalars(page).all()
 
@@ -193,8 +194,12 @@ def people_named(session: Session, name: str, at: dt.datetime) -> Sequence[Candi
     return [one for one in found.people if name_key(one.name) == wanted]
 
 
-def _below(parent: str, wanted: OfficeFilter) -> Iterator[ColumnElement[bool]]:
-    yield Unit.parent == parent
+def _below(session: Session, parent: str, wanted: OfficeFilter) -> Iterator[ColumnElement[bool]]:
+    units = None if province_of(parent) else staffed_units(session)
+    if units is not None and (parent == NATION or parent in units):
+        yield Unit.code.in_(units - {parent})
+    else:
+        yield Unit.parent == parent
     if not wanted.closed:
         yield Unit.closed_at.is_(None)
     if wanted.kind is not None:

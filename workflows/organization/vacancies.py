@@ -14,6 +14,7 @@ from workflows.organization.acting import ActingKind
 from workflows.organization.geography import NATION, clusters, provinces, regions
 from workflows.organization.models import ActingOrder, Holding, Person, Position, Unit, covers
 from workflows.organization.roles import IN_PROVINCES
+from workflows.organization.scope import served_units
 from workflows.organization.units import members_at
 
 UNNEEDED: Final = frozenset({"deputy_governor", "auditor"})
@@ -53,7 +54,7 @@ def vacancies(
     found = (
         select(Position.code, Position.unit)
         .join(Unit, Unit.code == Position.unit)
-        .where(_is_vacant(places, at, ahead=ahead))
+        .where(_is_vacant(session, places, at, ahead=ahead))
     )
     rows = session.execute(found.order_by(_PLACE, Unit.code, Position.code).offset(skip).limit(limit)).all()
     before = _last_holders(session, [position for position, _unit in rows], at)
@@ -65,7 +66,7 @@ def count_vacancies(
 ) -> Mapping[str, int]:
     """Return how many positions are vacant, by province, cluster, region or nation; none where none is."""
     counted = select(_PLACE, func.count()).select_from(Position).join(Unit, Unit.code == Position.unit).group_by(_PLACE)
-    return dict(session.execute(counted.where(_is_vacant(places, at, ahead=ahead))).all())
+    return dict(session.execute(counted.where(_is_vacant(session, places, at, ahead=ahead))).all())
 
 
 def existing(session: Session, groups: Collection[str]) -> set[str]:
@@ -82,8 +83,12 @@ def vacant_among(session: Session, positions: Collection[str], at: dt.datetime, 
 _PLACE: Final = case((Unit.kind.in_(IN_PROVINCES), Unit.parent), else_=Unit.code)
 
 
-def _is_vacant(places: Collection[str] | None, at: dt.datetime, *, ahead: bool) -> ColumnElement[bool]:
+def _is_vacant(
+    session: Session, places: Collection[str] | None, at: dt.datetime, *, ahead: bool
+) -> ColumnElement[bool]:
     needed = Position.role.not_in(UNNEEDED) & or_(Unit.kind.not_in(IN_PROVINCES), Unit.owes_data)
+    if (served := served_units(session, at)) is not None:
+        places = served if places is None else served.intersection(places)
     here = true() if places is None else or_(Unit.code.in_(places), Unit.parent.in_(_provinces_among(places)))
     return needed & Unit.closed_at.is_(None) & here & _nobody_in(at, ahead=ahead)
 

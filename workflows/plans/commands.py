@@ -14,13 +14,17 @@ from workflows.files.kinds import KIND_OF_TYPE
 from workflows.files.names import clean_name
 from workflows.files.store import StoredFile
 from workflows.organization.capacities import holders_of
+from workflows.organization.geography import NATION
 from workflows.organization.roles import CYCLE_DESK, group
+from workflows.organization.scope import planner_of, served
 from workflows.plans import bundles, carrying, copies, cycles, decisions, documents, files
 from workflows.plans.answerers import answerers_in
+from workflows.plans.cycle_permissions import ensure_served, managing
 from workflows.plans.cycles import NewCycle, get_cycle
 from workflows.plans.errors import EditionCannotAnswer, IntakeOpen, ObservationClosed, PlanNotFound
 from workflows.plans.models import Cycle, CycleReissue, Document, Observation
 from workflows.plans.movers import REVIEW
+from workflows.plans.own_calendar import proposed_calendar
 from workflows.plans.papers import attesting_kept
 from workflows.plans.postponements import ending_with_last_answer
 from workflows.plans.reissues import following, moves
@@ -64,18 +68,25 @@ def open_cycle(uow: UnitOfWork, new: NewCycle) -> str:
     """Open a cycle and start its process; returns its code.
 
     Raises:
-        CycleRefused: It exists, has no units, or its settings do not fit.
+        CycleRefused: It exists, has no units or an external one, or its settings do not fit.
+        NotAuthorized: The actor may not open cycles.
     """
+    ensure_served(uow.session, new.units, uow.now)
     cycle = cycles.create_cycle(uow.session, new, actor=uow.actor, now=uow.now)
     days_off = cycles.days_off_of(uow.session, cycle)
+    unit, today = served(uow.session), as_day(uow.now)
+    if unit == NATION:
+        calendar = usual_calendar(today, days_off, kind=cycle.kind)
+    else:
+        calendar = proposed_calendar(unit, cycle.kind, new.first_step, today=today, days_off=days_off)
     instance = uow.instances.start(
         CYCLE_PROCESS,
         {
             "cycle": cycle.code,
             "kind": cycle.kind,
             "fiscal_year": cycle.fiscal_year,
-            "calendar": usual_calendar(as_day(uow.now), days_off, kind=cycle.kind),
-            "announced": new.announced,
+            "calendar": calendar,
+            "announced": new.announced or unit != NATION,
             "recorders": recorders(uow.session, new, uow.now),
         },
         cycle.code,
@@ -92,7 +103,7 @@ def is_intake_closed(uow: UnitOfWork, cycle: Cycle) -> bool:
     if not _reviews(uow, cycle):
         plans = documents_of(uow.session, cycle)
         return any(plan.state not in FINAL_STATES and plan.review_stage != ReviewStage.FINAL for plan in plans)
-    return not cycle.gathering and bundles.are_missing(uow.session, cycle)
+    return not cycle.gathering and served(uow.session) == NATION and bundles.are_missing(uow.session, cycle)
 
 
 def reopen_intake(uow: UnitOfWork, cycle_code: str) -> None:
@@ -120,8 +131,10 @@ def _reviews(uow: UnitOfWork, cycle: Cycle) -> bool:
 def recorders(session: Session, new: NewCycle, now: dt.datetime) -> list[str]:
     """Return who records criteria that are announced already: the national desk, else the provinces themselves.
 
-    An installation of a province or cluster has nobody at the national desk.
+    In the installation of a province or cluster, its own planner does.
     """
+    if (own := served(session)) != NATION:
+        return [planner_of(own)]
     if holders_of(session, CYCLE_DESK, now):
         return [CYCLE_DESK]
     provinces = [unit.unit for unit in new.units if unit.level is Level.PROVINCE]
@@ -163,8 +176,9 @@ def reissue_due(
         withdraws=withdraws,
     )
     moved = moves(session, cycle, step, due, unit)
-    for task, moment in moved:
-        uow.tasks.set_due(task.task_id, moment, reason=kept.reason, order_ref=kept.order_ref)
+    with managing(uow, cycle):
+        for task, moment in moved:
+            uow.tasks.set_due(task.task_id, moment, reason=kept.reason, order_ref=kept.order_ref)
     # Also where the date stays: from now on it is that of the order.
     keep_counts(session, ((task.task_id, task.distance, due) for task in following(session, cycle, step, unit)))
     tell_reissued(
@@ -179,7 +193,8 @@ def reissue_due(
     if cycle.state == CycleState.ISSUED:
         told = {"step": step, "unit": unit or None, "old_due": kept.old_due, "new_due": kept.new_due}
         told |= {"reason": kept.reason, "order_ref": kept.order_ref}
-        uow.messages.correlate(REISSUED, cycle.code, {"reissue": told}, time_to_live=dt.timedelta(0))
+        with managing(uow, cycle):
+            uow.messages.correlate(REISSUED, cycle.code, {"reissue": told}, time_to_live=dt.timedelta(0))
     return kept
 
 

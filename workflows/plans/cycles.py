@@ -12,8 +12,11 @@ from sqlalchemy.orm import Session
 from engine import Actor, describe_subjects
 from workflows.calendar import DaysOff, end_of, read_calendar
 from workflows.organization.areas import areas_of
+from workflows.organization.roles import UnitKind
+from workflows.organization.units import cluster_at, get_unit
 from workflows.plans.errors import CalendarRefused, CycleRefused, PlanNotFound, ReasonRequired
 from workflows.plans.models import Cycle, CycleDue, CycleReissue, CycleUnit, Document
+from workflows.plans.own_calendar import required_steps
 from workflows.plans.states import Body, CycleKind, CycleState, DocumentState, Level, Outcome, ReviewStage
 from workflows.plans.steps import CALENDAR, CALENDAR_NAMES, calendar_row, steps_of
 from workflows.plans.values import as_day, day, mapping, rows, text
@@ -47,6 +50,8 @@ class NewCycle:
     ending_body: Body = Body.CABINET
     announced: bool = False
     """Its criteria are known by circular already: they are recorded, not drafted and resolved here."""
+    first_step: str = ""
+    """The calendar step with which a unit starts mid-cycle in its own installation; earlier steps get no date."""
 
     @property
     def code(self) -> str:
@@ -62,6 +67,17 @@ class NewCycle:
         return f"{plan} ฉบับทบทวน ประจำปีงบประมาณ พ.ศ. {self.fiscal_year}"
 
 
+def unit_of_cycle(session: Session, code: str, at: dt.datetime) -> UnitOfCycle:
+    """Return a province or cluster as a cycle records it. Raises `UnknownUnit` or `CycleRefused`."""
+    unit = get_unit(session, code)
+    if unit.kind == UnitKind.PROVINCE:
+        name = unit.name_th.removeprefix("จังหวัด")
+        return UnitOfCycle(code, Level.PROVINCE, name, unit.parent or "", cluster_at(session, code, at))
+    if unit.kind == UnitKind.CLUSTER:
+        return UnitOfCycle(code, Level.CLUSTER, unit.name_th, unit.parent or "")
+    raise CycleRefused(f"Expected provinces and clusters, but {code} is a {unit.kind}.", unit=code)
+
+
 def find_cycle(session: Session, code: str) -> Cycle | None:
     """Return a cycle by its code, None where there is none."""
     return session.scalar(select(Cycle).where(Cycle.code == code))
@@ -71,10 +87,10 @@ def get_cycle(session: Session, code: str) -> Cycle:
     """Return a cycle by its code.
 
     Raises:
-        PlanNotFound: There is none.
+        PlanNotFound: There is none, or it only holds a registered plan.
     """
     cycle = find_cycle(session, code)
-    if cycle is None:
+    if cycle is None or cycle.state == CycleState.REGISTERED:
         raise PlanNotFound(f"Expected a cycle {code!r}, but there is none.", cycle=code)
     return cycle
 
@@ -143,14 +159,13 @@ def set_calendar(session: Session, cycle: Cycle, calendar: object) -> None:
     """
     given = {text(row, "step"): day(row, "due") for row in rows(calendar)}
     unknown = given.keys() - CALENDAR_NAMES.keys()
-    steps = steps_of(cycle.kind)
-    missing = [step.name for step in steps if given.get(step.code) is None]
+    missing = [step.name for step in required_steps(session, cycle, given) if given.get(step.code) is None]
     if unknown or missing:
         wrong = ", ".join([*sorted(unknown), *missing])
         raise CalendarRefused(f"Expected a date for every step, but not so for: {wrong}.", steps=wrong)
     days_off = days_off_of(session, cycle)
     known = {due.step: due for due in session.scalars(select(CycleDue).where(CycleDue.cycle_id == cycle.id))}
-    for step in (each.code for each in steps):
+    for step in (each.code for each in steps_of(cycle.kind) if given.get(each.code)):
         when = given[step]
         assert when is not None
         moment = end_of(days_off.next_working(when))

@@ -12,6 +12,7 @@ from sqlalchemy.orm import Session
 from engine import InstanceState
 from workflows.calendar import end_of
 from workflows.plans import cycles
+from workflows.plans.cycle_permissions import ensure_served, managing
 from workflows.plans.errors import CalendarRefused, CycleOutdated, CycleRefused
 from workflows.plans.models import Cycle, CycleDue, Document
 from workflows.plans.movers import REVIEW
@@ -66,7 +67,7 @@ def join_cycle(uow: UnitOfWork, code: str, units: Sequence[cycles.UnitOfCycle], 
     Raises:
         PlanNotFound: There is no such cycle.
         NotAuthorized: The actor may not open cycles.
-        CycleRefused: It is not under way, none was chosen, or one of them is in it.
+        CycleRefused: It is not under way, none was chosen, or one of them is in it or is external.
         CycleOutdated: It runs on versions of the processes that cannot take them in.
         CalendarRefused: A step has no date, or one that has passed.
     """
@@ -75,6 +76,7 @@ def join_cycle(uow: UnitOfWork, code: str, units: Sequence[cycles.UnitOfCycle], 
     uow.history.attest(str(cycle.process_instance_id), JOINED, line, element_id=None)  # others wait from here on
     session.refresh(cycle)
     ensure_joinable(uow, cycle)
+    ensure_served(session, units, uow.now)
     known = cycles.units_of(session, cycle)
     if not units or not {one.unit for one in known}.isdisjoint(unit.unit for unit in units):
         raise CycleRefused(f"Expected units that are not in {code} yet, but got {line['units']}.", cycle=code)
@@ -83,7 +85,8 @@ def join_cycle(uow: UnitOfWork, code: str, units: Sequence[cycles.UnitOfCycle], 
         return
     joined = cycles.add_units(session, cycle, units, joining=max(one.joining for one in known) + 1)
     _give_dates(session, cycle, [unit.unit for unit in units], _dates(calendar), today=as_day(uow.now))
-    _begin(uow, cycle, cycles.open_plans(session, cycle, joined))
+    with managing(uow, cycle):
+        _begin(uow, cycle, cycles.open_plans(session, cycle, joined))
 
 
 def _begin(uow: UnitOfWork, cycle: Cycle, plans: Sequence[Document]) -> None:

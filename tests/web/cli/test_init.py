@@ -319,3 +319,19 @@ def test_an_installation_that_has_lost_its_administrator_gets_a_new_one(alone: M
     assert again.exit_code == 0, again.output
     assert "Administrator: นายสมชาย ใจดี (สมมติ)" in again.output
     assert again.output.splitlines()[-1].startswith("http"), "the link for the password"
+
+
+def test_the_scope_changes_only_when_the_operator_names_one(machine: Machine) -> None:
+    assert machine.begin("--serves", "NORTH").exit_code == 2
+    assert not machine.settings.exists()
+    assert "Nan (TH-55)" in machine.begin("--serves", "TH-55").stdout
+    assert "Nan (TH-55)" in machine.begin().stdout
+    assert "(NU2)" in machine.begin("--serves", "nu2").stdout
+    assert machine("scope", "--serves", "TH-99").exit_code == 2
+    assert '"serves": "NU2"' in machine("scope", "--json").stdout
+    assert "(TH)" in machine("scope", "--serves", "TH").stdout
+
+
+def test_the_interview_asks_whom_it_serves(alone: Machine) -> None:
+    answer = alone("init", "--data-dir", str(alone.data), "--database", alone.url, answers="\n" * 5 + "ไม่มี\nน่าน\n")
+    assert "(TH-55)" in answer.stdout

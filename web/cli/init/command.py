@@ -22,6 +22,7 @@ from web.cli.output import say
 @click.option("--site-url", metavar="URL", envvar="SAANPHAEN_SITE_URL", help="The address that people type.")
 @click.option("--mail-server", metavar="URL", envvar="SAANPHAEN_SMTP_URL", help="smtp+starttls://user@host, smtps://…")
 @click.option("--mail-from", metavar="ADDRESS", envvar="SAANPHAEN_MAIL_FROM", help="The sender of its messages.")
+@click.option("--serves", metavar="UNIT", help="A province (TH-55), a cluster (NU2) or the nation (TH, the default).")
 @click.option("--admin-name", metavar="NAME", help="The first administrator, with title.")
 @click.option("--admin-email", metavar="ADDRESS", help="Where a forgotten password is sent to.")
 @click.option("--admin-login", metavar="LOGIN", help="By which the administrator signs in.")

@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import os
 import socket
+import sys
 from pathlib import Path
 from typing import Final
 from urllib.parse import quote, urlsplit
 
+import click
 from flask_babel import gettext as _
 from sqlalchemy import make_url
 from sqlalchemy.exc import ArgumentError
@@ -16,10 +18,12 @@ from web.accounts.service import clean_login
 from web.cli.init.administrator import Newcomer
 from web.cli.init.choices import Wishes, is_free, place_to_listen, usual_site
 from web.cli.init.interview import Interview
+from web.cli.scope import read_scope
 from web.core.config.databases import is_kept, sqlite_file
 from web.core.config.settings import read_setting
 from web.core.hosts import is_this_machine
 from workflows.lists.emails import find_addresses
+from workflows.organization.geography import NATION
 from workflows.thai import canonical, tidy
 
 _KINDS: Final = ("sqlite", "postgresql")
@@ -103,6 +107,22 @@ def ask_administrator(interview: Interview) -> Newcomer:
         read=_read_login,
     )
     return Newcomer(name, email, login)
+
+
+def ask_scope(interview: Interview) -> str:
+    """Ask whom the installation serves."""
+    try:
+        return interview.answer(
+            "serves",
+            _("Unit that this installation serves"),
+            _("A province (TH-55), a cluster (NU2) or the nation (TH), by code or name. It can be changed later."),
+            usual=NATION,
+            read=read_scope,
+        )
+    except click.Abort as stopped:
+        if sys.stdin.isatty() or not isinstance(stopped.__context__, EOFError):
+            raise
+        return NATION  # piped answers may end before this last question
 
 
 def ask_database_password(interview: Interview, url: str) -> str:

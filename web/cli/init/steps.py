@@ -23,8 +23,9 @@ from web.cli.init.database import begun, ensure_fits
 from web.cli.init.errors import InstallationRefused
 from web.cli.init.ignored import tell_ignored
 from web.cli.init.interview import Interview
-from web.cli.init.questions import ask_administrator, ask_database_password, ask_wishes
+from web.cli.init.questions import ask_administrator, ask_database_password, ask_scope, ask_wishes
 from web.cli.init.services import write_services
+from web.cli.scope import apply_scope, describe_scope
 from web.core.config.databases import revision_at, shown
 from web.core.config.file import MACHINE, add_file, read_file
 from web.core.config.service_account import acting_as, owner_of_first, unreadable_program
@@ -33,6 +34,7 @@ from web.core.hosts import opens_here_only
 from web.operations.words import NOBODY_IS_TOLD
 from web.text.formatting import long_date
 from workflows.install import deploy_missing
+from workflows.shipped.commands import customised_versions
 
 _DATA: Final = Path("/var/lib/saanphaen")
 _TRIES: Final = 3
@@ -71,6 +73,8 @@ def begin(path: Path, interview: Interview, *, account: str | None, units: str |
         ensure_fits(wishes.database_url)
         known = _administrator_in(wishes.database_url)
     newcomer = ask_administrator(interview) if known is None else None
+    is_asked = (is_new and known is None and interview.asks) or interview.given("serves") is not None
+    serves = ask_scope(interview) if is_asked else None
 
     # From here on things are written; each step leaves it whole or not at all.
     for folder in wishes.folders:
@@ -84,17 +88,24 @@ def begin(path: Path, interview: Interview, *, account: str | None, units: str |
         is_new_key = folders.make_audit_key(settings.audit_key, service)
         _tell(_("Key of the audit trail"), settings.audit_key, is_new=is_new_key)
     start = write_services(path, settings, account=service.pw_name, units=units, tell=_tell)
-    _begin_work(path, settings, service, newcomer, start=start)
+    _begin_work(path, settings, service, newcomer, start=start, serves=serves)
 
 
 def _begin_work(
-    path: Path, settings: Settings, service: pwd.struct_passwd, newcomer: Newcomer | None, *, start: str
+    path: Path,
+    settings: Settings,
+    service: pwd.struct_passwd,
+    newcomer: Newcomer | None,
+    *,
+    start: str,
+    serves: str | None,
 ) -> None:
     """Bring the database up, and invite the administrator who has not been there yet."""
     with acting_as(service), _for_nobody_else():
         is_new = revision_at(settings.database_url) is None
         with begun(settings.database_url) as engine:
             _tell(_("Database"), shown(settings.database_url), is_new=is_new)
+            click.echo(describe_scope(apply_scope(engine, serves)))
             deployed = deploy_missing(engine)
             if newcomer is not None:
                 make_administrator(engine, newcomer)
@@ -103,6 +114,11 @@ def _begin_work(
             login = "" if admitted is None else logins_of(engine, admitted)
             with engine.reading() as read:
                 is_told = not settings.smtp_url or bool(addresses_of_administrators(read.session, read.now))
+                kept = customised_versions(read)
+    for one in kept:
+        click.echo(
+            _("%(process)s: the office's version %(number)s stays in force", process=one.key, number=one.version)
+        )
     if deployed:
         click.echo(_("Processes of the planning year: %(count)s made ready", count=deployed))
     if start:

@@ -14,6 +14,7 @@ from engine import Task
 from web.core.composition import Reading, evaluate, typed_feel
 from web.core.page_forms import add_error, choice_field, choices, date_field, page_form, schema, text_field, years_away
 from web.core.preferences import select_locale
+from web.core.scope import served_choices
 from web.core.variables import KIND_NAMES, UnreadableValue, described, read_value
 from web.task_forms import BoundForm, Control, Field, FieldType, FormSchemaError, Option, TaskForm, parse_form
 from web.task_forms.binding import BLANK
@@ -21,7 +22,6 @@ from web.task_forms.checks import SURE
 from web.task_forms.date_limits import TODAY
 from web.task_forms.schema import FormSchema
 from web.task_forms.values import show_value
-from web.text.areas import area_choices
 from web.text.formatting import bangkok_date
 from workflows.calendar import BANGKOK
 from workflows.plans.queries.cycle import cycles
@@ -62,11 +62,11 @@ def beginning_of(read: Reading, bound: BoundForm) -> tuple[dt.date, dict[str, ob
 
 def _offered(read: Reading) -> dict[str, object]:
     known = [(cycle.code, cycle.name) for cycle in cycles(read.session)]
-    return {"units": choices(area_choices(clusters_too=True)), "cycles": choices(known)}
+    return {"units": choices(served_choices(clusters_too=True)), "cycles": choices(known)}
 
 
 def _first_province() -> str:
-    return next(code for code, _name in area_choices() if code.startswith("TH-"))
+    return next(code for code, _name in served_choices() if code.startswith("TH-"))
 
 
 @cache

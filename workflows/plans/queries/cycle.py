@@ -16,7 +16,7 @@ from workflows.plans.progress import WorkingDays
 from workflows.plans.queries.left_out import left_out_in
 from workflows.plans.queries.path import StepView, step_view
 from workflows.plans.queries.registers import DecisionView, decision_views
-from workflows.plans.states import Level, StepState, Subject
+from workflows.plans.states import CycleState, Level, StepState, Subject
 from workflows.plans.steps import CALENDAR, CALENDAR_NAMES, steps_of
 from workflows.plans.visibility import NATION, Sight
 
@@ -25,7 +25,7 @@ MOST_CYCLES = 50
 
 def any_cycle(session: Session) -> bool:
     """Tell whether any cycle was ever opened."""
-    return bool(session.scalar(select(exists().where(Cycle.id.is_not(None)))))
+    return bool(session.scalar(select(exists().where(Cycle.state != CycleState.REGISTERED))))
 
 
 @dataclass(frozen=True, slots=True)
@@ -113,6 +113,7 @@ def cycles(session: Session, *, sight: Sight | None = None, limit: int = MOST_CY
     found = session.execute(
         select(Cycle, counted.c.units)
         .join(counted, counted.c.cycle_id == Cycle.id)
+        .where(Cycle.state != CycleState.REGISTERED)
         .order_by(Cycle.fiscal_year.desc(), Cycle.id.desc())
         .limit(limit)
     )

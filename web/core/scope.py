@@ -1,0 +1,29 @@
+"""Whom the installation serves, for menus and pickers."""
+
+from __future__ import annotations
+
+from web.core.composition import reading_at_hand
+from web.text.areas import area_choices
+from workflows.organization.geography import NATION, areas_of_code
+from workflows.organization.scope import served, staffed_units
+
+
+def own_unit() -> str:
+    """Return the code of the served province or cluster, or an empty string in a national installation."""
+    with reading_at_hand() as read:
+        unit = served(read.session)
+    return "" if unit == NATION else unit
+
+
+def served_choices(*, clusters_too: bool = False) -> list[tuple[str, str]]:
+    """Return the areas that a picker offers.
+
+    The nation stays, because administrators belong to it. Pickers without clusters keep the region for its days off.
+    """
+    with reading_at_hand() as read:
+        units = staffed_units(read.session)
+    found = area_choices(clusters_too=clusters_too)
+    if units is None:
+        return found
+    above = {NATION} if clusters_too else {area for unit in units for area in areas_of_code(unit)}
+    return [(code, name) for code, name in found if code in units or code in above]
