@@ -109,7 +109,7 @@ def is_accepted(page: PlanPage, unsigned: Unsigned) -> bool:
 def missed_intake(read: Reading, document: Document, page: PlanPage) -> MissedIntake | None:
     """Return when the desk closed an intake before a plan had first passed screening; None where it did not."""
     went = next((one.at for one in page.decisions if one.body in SIGNERS and one.outcome in _WENT_ON), None)
-    if went is None:
+    if went is None or any(one.paper_id for one in page.decisions if one.body in NATIONAL):
         return None
     screenings = (one for one in page.decisions if one.body == Body.CENTRAL_TEAM and one.stands)
     passed = next((one.at for one in screenings if one.outcome != Outcome.RETURN), None)

@@ -14,9 +14,10 @@ from sqlalchemy import select
 from engine import SYSTEM, HistoryEntry, HistoryFilter, RepairAct
 from web.audit.histories import told
 from web.audit.lines import lines_of
+from web.audit.paper_records import check_papers
 from web.audit.results import Found
 from web.audit.signatures import signed_at
-from web.audit.unfounded import unfounded_decisions, unsigned_letters
+from web.audit.unfounded import unfounded_decisions, unfounded_on_paper, unsigned_letters
 from web.core.composition import Reading, composition
 from web.core.signers import decision_skipped_by
 from web.core.skipped_tasks import people_of, skipped_outcome
@@ -45,6 +46,7 @@ class Letter:
     at: dt.datetime
     actor: str
     capacity: str
+    paper_id: int | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -82,9 +84,20 @@ def compare(read: Reading, document: Document, page: PlanPage) -> Compared:
     broken = dict.fromkeys(f"{file.name}: {damaged[file.sha256]}" for file in files if file.sha256 in damaged)
     done = lines_of(read, ("task_completed",), {key: ""})
     acts = [*done, *lines_of(read, ("task_completed",), {cycle: ""})]
-    unfounded = list(unfounded_decisions(read.session, document, page, acts, by_hand))
+    papers = check_papers(read, document, page)
+    unfounded = [
+        *unfounded_decisions(read.session, document, page, acts, by_hand),
+        *unfounded_on_paper(page, done, papers.by_task),
+    ]
     return Compared(
-        differences=[*wrong.values(), *skips, *_editions(page, decided), *_signed(page, decided), *broken],
+        differences=[
+            *wrong.values(),
+            *skips,
+            *_editions(page, decided),
+            *_signed(page, decided),
+            *broken,
+            *papers.differences,
+        ],
         wrong_decisions=wrong.keys(),
         unproved_decisions={one.id for one in page.decisions} - by_id.keys() - wrong.keys(),
         unfounded=[
@@ -96,7 +109,7 @@ def compare(read: Reading, document: Document, page: PlanPage) -> Compared:
         skips_differ=bool(skips),
         damaged=damaged,
         repairs=repairs,
-        letters=list(_letters(done)),
+        letters=list(_letters(done, papers.by_task)),
         decided=decided,
         done=done,
     )
@@ -233,8 +246,11 @@ def _damaged(read: Reading, page: PlanPage, uploaded: Collection[str]) -> Iterat
     yield from ((sha256, words[damage]) for sha256, damage in found.items() if damage)
 
 
-def _letters(done: Sequence[HistoryEntry]) -> Iterator[Letter]:
+def _letters(done: Sequence[HistoryEntry], papers: Mapping[str, int]) -> Iterator[Letter]:
     for line in done:
         said = mapping(line.details.get("variables"))
         if line.element_id in SIGNINGS and Outcome.RETURN not in (line.details.get("outcome"), said.get("outcome")):
-            yield Letter(text(said, "document_number"), day(said, "document_date"), line.at, line.actor, line.capacity)
+            paper_id = papers.get(text(line.details, "task"))
+            yield Letter(
+                text(said, "document_number"), day(said, "document_date"), line.at, line.actor, line.capacity, paper_id
+            )

@@ -34,13 +34,29 @@ def unfounded_decisions(
     roles = _roles(session, document)
     moved = {line.at for line in by_hand for step in rows(line.details.get("steps")) if step.get("act") in _LEAD_ON}
     free = [line for line in done if line.element_id not in (INVITING, _UNCHANGED)]
-    for one in filter(_needs_a_task, page.decisions):
+    for one in (one for one in page.decisions if _needs_a_task(one) and one.paper_id is None):
         own = [line for line in free if one.body in (_role(line.capacity), roles.get(text(line.details, "task")))]
         with_it = [line for line in own if (line.at, line.actor) == (one.at, one.actor)]
         before = [line for line in own if line.at <= one.at and _said(line, document.plan_key) == one.outcome]
         if acts := with_it or ([] if one.at in moved else before):
             free.remove(acts[-1])
         else:
+            yield one
+
+
+def unfounded_on_paper(
+    page: PlanPage, done: Sequence[HistoryEntry], papers: Mapping[str, int]
+) -> Iterator[DecisionView]:
+    """Yield the decisions from paper that no task has reported; `papers` are the proven records by task."""
+    roles = {step.task_id: _role(step.groups[0]) for step in page.steps if step.groups}
+    reported = set()
+    for line in done:
+        if (task := text(line.details, "task")) in papers:
+            own = {"body": roles.get(task), "outcome": _said(line, page.summary.plan_key) or Outcome.SIGN}
+            listed = rows(mapping(line.details.get("variables")).get("decisions")) or [own]
+            reported |= {(papers[task], text(row, "body"), text(row, "outcome")) for row in listed}
+    for one in filter(_needs_a_task, page.decisions):
+        if one.paper_id is not None and (one.paper_id, one.body, one.outcome) not in reported:
             yield one
 
 

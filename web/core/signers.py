@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from flask import Flask
 from sqlalchemy.orm import Session
 
+from web.core import provenance
 from web.core.acting import order_with_authors
 from web.core.composition import directory, reading_at_hand
 from web.core.skipped_tasks import skipped_decision, skipped_words
@@ -57,7 +58,7 @@ def signature_of(session: Session, person: str, capacity: str, at: dt.datetime) 
 
 def deputy_of(decision: DecisionView) -> Signature | None:
     """Return who has decided by an acting order; None where the holder did, or nobody."""
-    if decision.outcome == Outcome.SKIPPED or split_capacity(decision.capacity)[1] is None:
+    if decision.outcome == Outcome.SKIPPED or decision.paper_id or split_capacity(decision.capacity)[1] is None:
         return None
     with reading_at_hand() as read:
         return signature_of(read.session, decision.actor, decision.capacity, decision.at)
@@ -65,4 +66,5 @@ def deputy_of(decision: DecisionView) -> Signature | None:
 
 def register(app: Flask) -> None:
     """Let templates ask."""
+    provenance.register(app)
     app.jinja_env.globals.update(skipped_by=skipped_by, decision_skipped_by=decision_skipped_by, deputy_of=deputy_of)

@@ -11,6 +11,7 @@ from flask_babel import ngettext
 from markupsafe import Markup
 
 from web.core.assets import icon
+from web.core.provenance import provenance_label
 from web.core.signers import skipped_by
 from web.notifications.new_task_texts import say_reason
 from web.text import labels
@@ -76,11 +77,13 @@ class CellWords:
             cell.came_late,
             cell.due if cell.state is CellState.UPCOMING else None,
             cell.body,
-            cell.left_out,
+            cell.left_out or cell.paper,
         )
         found = self._said.get(key)
         if found is None:
             head, text = _say(cell)
+            if cell.paper is not None:
+                text = " · ".join(filter(None, [text, provenance_label(cell.paper)]))
             looks = CellState.DUE_SOON if cell.came_late and cell.state is CellState.LATE else cell.state
             found = Said(looks.value.replace("_", "-"), self._icons.get(looks, Markup()), head, text)
             self._said[key] = found

@@ -14,6 +14,7 @@ from flask_babel import lazy_gettext as _l
 from web.core.acting import gap_words, uncovered_words
 from web.core.composition import Reading, directory
 from web.core.partners import veil_for
+from web.core.provenance import staff_provenance
 from web.core.skipped_tasks import skipped_words
 from web.text.formatting import date_time, long_date, period
 from web.text.template_texts import language
@@ -47,7 +48,7 @@ _WAYS: Final[Mapping[str, LazyString]] = {
 def with_names(read: Reading, messages: Sequence[Message]) -> list[Message]:
     """Return messages with the names that their sentences need; only ids are kept, so that a name can be taken out."""
     messages = _after_skips(read, [_with_skip(read, _with_substitute(read, one)) for one in messages])
-    messages = [_as_read(read, one) for one in messages]
+    messages = [_as_read(read, _with_provenance(read, one)) for one in messages]
     facts = [one.facts for one in messages if one.kind in IN_ONES_NAME]
     if not facts:
         return list(messages)
@@ -80,6 +81,13 @@ def _with_substitute(read: Reading, message: Message) -> Message:
     title = directory().group_titles(read.session, [order.position])[order.position]
     substitute = f"{name} {acting_title(signing_kind(order.kind, order.position), title, language=language())}"
     return replace(message, facts={**message.facts, "substitute": substitute})
+
+
+def _with_provenance(read: Reading, message: Message) -> Message:
+    """Return a result with the paper that it was recorded from."""
+    if message.kind is not MessageKind.PLAN_RESULT or not (paper_id := number(message.facts, "paper")):
+        return message
+    return replace(message, facts={**message.facts, "provenance": staff_provenance(read, paper_id)})
 
 
 def _with_skip(read: Reading, message: Message) -> Message:

@@ -36,6 +36,7 @@ _NEXT: dict[str, LazyString] = {
     Next.NEXT_BODY: _l("The plan goes on to the next body; it need not be sent again."),
     Next.CIRCULATE: _l("The national desk makes the resolution known by circular; then the unit announces the plan."),
     Next.ANNOUNCE: _l("The unit announces the plan when the circular has come."),
+    Next.ANNOUNCE_NOW: _l("The unit can now announce the plan."),
     Next.FOLLOW: _l("Please let projects and budget requests follow it."),
     Next.KEEP: _l("Please go on with the plan in force."),
     Next.WATCH_REMARKS: _l("Follow them under “Open remarks” on the page of the cycle."),
@@ -94,6 +95,8 @@ def _name_step(facts: Mapping[str, object], unit: str, who: str) -> str:
         return str(_("The step “%(step)s” has sent the plan of %(unit)s back: “%(outcome)s”.", **chosen))
     done = {"who": who or _("Whoever acts for you"), "step": text(facts, "signed"), "unit": unit}
     told = str(_("%(who)s has done “%(step)s” in your name, for the plan of %(unit)s.", **done))
+    if facts.get("paper"):
+        told = _("“%(step)s” was recorded from paper for the plan of %(unit)s.", step=done["step"], unit=unit)
     return " ".join([told, _("Result: “%(outcome)s”.", outcome=word)]) if word else told
 
 
@@ -109,12 +112,20 @@ def say_result(facts: Mapping[str, object], unit: str) -> str:
     said = [
         head,
         _("(edition %(number)s)", number=edition) if edition else "",
+        f"({source})" if (source := text(facts, "provenance")) else "",
         _("This was done in your name.") if facts.get("for_you") else "",
+        _("A review step was skipped.") if facts.get("review_skipped") else "",
         _left_open(facts),
-        _handed_in(facts) or _NEXT[text(facts, "next")],
+        _handed_in(facts) or _next_words(facts),
         *([_BESIDE[beside]] if beside else _owed(facts)),
     ]
     return " ".join(str(part) for part in said if part)
+
+
+def _next_words(facts: Mapping[str, object]) -> LazyString:
+    """Say what follows; after a skip there is no resolution to make known."""
+    then = text(facts, "next")
+    return _NEXT[Next.ANNOUNCE if (then, facts.get("outcome")) == (Next.CIRCULATE, Outcome.SKIPPED) else then]
 
 
 def _handed_in(facts: Mapping[str, object]) -> str:

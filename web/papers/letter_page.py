@@ -37,7 +37,8 @@ from workflows.papers.occasions import Occasion
 from workflows.papers.sheets import DRAFT
 from workflows.plans.documents import drafters_of, find_document
 from workflows.plans.enclosures import OPINING
-from workflows.plans.models import Document, PlanFile
+from workflows.plans.models import Document, PaperKind, PlanFile
+from workflows.plans.provenance import provenance_in
 from workflows.plans.reach import Reader, reader_of
 
 NAMES: Final[Mapping[LetterKind, LazyString]] = {
@@ -132,6 +133,7 @@ def letters_page(
     rows = _rows(readable_letters(read, document), prints)
     stand = {row.kept for row in rows}
     head = letterhead_of(read.session, document, read.now)
+    papers = provenance_in(read.session, [document.id]).values() if my_reader(document) in KNOWS_ALL else ()
     return render_template(
         "papers/letters.html",
         document=document,
@@ -139,6 +141,7 @@ def letters_page(
         rows=rows,
         replaced=[one for one in prints if one not in stand] if my_reader(document) in KNOWS_ALL else (),
         names=NAMES,
+        scans=[one for one in papers if one.kind not in {PaperKind.BEFORE_ADOPTION, PaperKind.AGENCY_REPLY}],
         writes=writes,
         today=made_of_today(read.session, document, read.now) if writes else None,
         head=head,

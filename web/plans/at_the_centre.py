@@ -32,7 +32,7 @@ class AtTheCentre:
     def remedy(self) -> str:
         """How it can get there."""
         if self.has_passed:
-            told = _("The plan has passed the review, so a change can go only with its next revision.")
+            told = _("The review stage is over, so a change can go only with its next revision.")
         else:
             told = _(
                 "If edition %(next)s is to go instead, ask the body that has the plan now to return it. "

@@ -10,6 +10,7 @@ from flask_babel import gettext as _
 
 from web.text import labels
 from web.text.formatting import long_date, short_date
+from workflows.plans.enclosures import SIGNINGS
 from workflows.plans.queries import DueView, HandedIn, LeftOutView, PlanPage
 from workflows.plans.queries.answers import ANSWERS
 from workflows.plans.queries.checks import Check
@@ -41,11 +42,13 @@ class Happening:
     came_late: bool = False  # the days are those since it came
     left_out: LeftOutView | None = None  # nobody has decided
     weighty: bool = False  # a decision, a submission, a publication
+    paper_id: int | None = None  # then `actor` recorded it, at the time `at`
 
     @property
     def alike(self) -> str:
         """What it has in common with its repeats; what was decided, said or sent on stands by itself."""
-        return "" if self.weighty or self.outcome or self.comment or self.edition or self.for_whom else self.text
+        is_distinct = self.weighty or self.outcome or self.comment or self.edition or self.for_whom or self.paper_id
+        return "" if is_distinct else self.text
 
 
 def history_of(
@@ -60,13 +63,15 @@ def history_of(
     of_runs: Sequence[Happening],
 ) -> list[Happening]:
     """Return what has happened, the latest first; `answers` are word and reason of steps, by task."""
-    decided = [*_circulars(circulars), *_decisions(page), *_left_out(page)]
+    decided = [*_circulars(page, circulars), *_decisions(page), *_left_out(page)]
     sent = _submissions(page, submissions)
     steps = [*_steps(page, answers, checks), *of_runs, *_repairs(page)]
     found = [*decided, *_inputs(page), *steps, *_editions(page), *sent, *_moved_dates(calendar)]
     away = {(one.done_at, one.actor): substitutions[one.task_id] for one in page.steps if one.task_id in substitutions}
     found = [replace(one, for_whom=away[key]) if (key := (one.at, one.actor)) in away else one for one in found]
-    return sorted(found, key=lambda happening: happening.at, reverse=True)
+    # One request enters several papers at the same moment, each in the order of events.
+    found = [*reversed([one for one in found if one.paper_id]), *(one for one in found if not one.paper_id)]
+    return sorted(found, key=lambda happening: (happening.at, happening.paper_id or 0), reverse=True)
 
 
 def between_decisions(
@@ -74,7 +79,7 @@ def between_decisions(
 ) -> list[Happening]:
     """Return the unit's answers to rejections and postponements, and the circulars, oldest first."""
     answering = replace(page, steps=tuple(step for step in page.steps if step.element_id in ANSWERS))
-    return sorted([*_steps(answering, answers), *_circulars(circulars)], key=lambda happening: happening.at)
+    return sorted([*_steps(answering, answers), *_circulars(page, circulars)], key=lambda happening: happening.at)
 
 
 def _decisions(page: PlanPage) -> Iterator[Happening]:
@@ -85,7 +90,9 @@ def _decisions(page: PlanPage) -> Iterator[Happening]:
             continue
         body = labels.label(labels.BODIES, decision.body)
         text = _("%(body)s: whether to revise", body=body) if decision.subject == Subject.REVIEW else body
-        if decision.meeting_no or decision.meeting_date:
+        if decision.meeting_date and not decision.meeting_no:
+            text = f"{text} · {short_date(decision.meeting_date)}"
+        elif decision.meeting_no:
             day = f" {short_date(decision.meeting_date)}" if decision.meeting_date else ""
             text = _("%(body)s, meeting %(number)s", body=text, number=f"{decision.meeting_no}{day}".strip())
         yield Happening(
@@ -103,19 +110,25 @@ def _decisions(page: PlanPage) -> Iterator[Happening]:
             edition=decision.edition,
             hash=decision.hash or "",
             left_out=decision.left_out,
+            paper_id=decision.paper_id,
             weighty=True,
         )
 
 
-def _circulars(circulars: Iterable[Circular]) -> Iterator[Happening]:
+def _circulars(page: PlanPage, circulars: Iterable[Circular]) -> Iterator[Happening]:
+    if any(stage.paper for stage in page.stages if stage.code == "review"):
+        return  # the decisions cite the letter
     for one in circulars:
         text = _("Cabinet's resolution was made known by circular %(number)s", number=one.number)
+        if one.outcome == Outcome.SKIPPED:
+            text = _("Circular %(number)s was sent without a resolution of cabinet", number=one.number)
         yield Happening(at=one.at, icon="send", text=str(text), actor=one.actor, capacity=one.capacity, weighty=True)
 
 
 def _inputs(page: PlanPage) -> Iterator[Happening]:
     """Yield the closing of a cluster's intake, with whom it went without, and each input that came."""
-    if page.inputs_closed_at is not None:
+    is_earlier = any(stage.paper for stage in page.stages if stage.code == "cluster_inputs")
+    if page.inputs_closed_at is not None and not is_earlier:
         members = [row for row in page.inputs if not row.joined_after_closing]
         came = {row.province for row in members if row.received_at and not row.after_closing}
         without = dict.fromkeys(_("Province %(name)s", name=row.name) for row in members if row.province not in came)
@@ -129,7 +142,9 @@ def _inputs(page: PlanPage) -> Iterator[Happening]:
             late = f" · {_('after the cut-off date')}" if row.late else ""
             if row.in_time_but_closed:
                 late = f" · {labels.IN_TIME_BUT_CLOSED}"
-            yield Happening(at=row.received_at, icon="clock" if late else "check-lg", text=f"{text}{late}")
+            yield Happening(
+                at=row.received_at, icon="clock" if late else "check-lg", text=f"{text}{late}", paper_id=row.paper_id
+            )
 
 
 def _left_out(page: PlanPage) -> Iterator[Happening]:
@@ -145,11 +160,11 @@ def _left_out(page: PlanPage) -> Iterator[Happening]:
 
 def _steps(page: PlanPage, answers: Mapping[str, tuple[str, str]], checks: Sequence[Check] = ()) -> Iterator[Happening]:
     # Deciding is a step too: it was done in the transaction that recorded the decision, and is told once.
-    told = {(decision.at, decision.actor) for decision in page.decisions}
+    told = {(decision.at, decision.actor, decision.paper_id) for decision in page.decisions}
     sent = {(sending.at, sending.actor, sending.element_id): sending for sending in page.sendings}
     checked = {one.task_id: one for one in checks}
     for step in page.steps:
-        if step.state != StepState.DONE or step.done_at is None or (step.done_at, step.actor) in told:
+        if step.state != StepState.DONE or step.done_at is None or (step.done_at, step.actor, step.paper_id) in told:
             continue
         sending = sent.get((step.done_at, step.actor or "", step.element_id))
         word, reason = answers.get(step.task_id, ("", ""))
@@ -169,6 +184,7 @@ def _steps(page: PlanPage, answers: Mapping[str, tuple[str, str]], checks: Seque
             edition=sending.edition if sending is not None else None,
             hash=sending.hash if sending is not None else "",
             missing=_names(page, sending),
+            paper_id=step.paper_id if step.actor else None,
         )
         yield _as_checked(done, checked[step.task_id]) if step.task_id in checked else done
 
@@ -216,7 +232,11 @@ def _submissions(page: PlanPage, submissions: Sequence[HandedIn]) -> Iterator[Ha
     for one in submissions:
         text = _("Handed in, letter %(number)s", number=one.letter) if one.letter else _("Handed in")
         without = next((_names(page, sending) for sending in page.sendings if sending.at == one.at), "")
-        yield Happening(at=one.at, icon="send", text=str(text), missing=without, weighty=True)
+        paper_id = next(
+            (step.paper_id for step in reversed(page.steps) if step.element_id in SIGNINGS and step.done_at == one.at),
+            None,
+        )
+        yield Happening(at=one.at, icon="send", text=str(text), missing=without, weighty=True, paper_id=paper_id)
 
 
 def _moved_dates(calendar: Iterable[DueView]) -> Iterator[Happening]:

@@ -14,6 +14,7 @@ from engine import Task, TaskState
 from web.core.composition import Reading, directory, reading, reading_at_hand
 from web.core.panels import Panel
 from web.core.partners import is_partner
+from web.core.provenance import staff_provenance
 from web.core.route_guards import signed_in
 from web.core.signers import Signature, signature_of
 from web.core.skipped_tasks import skipped_tasks
@@ -28,6 +29,7 @@ from workflows.plans.cycles import plan_key
 from workflows.plans.documents import find_document, get_document
 from workflows.plans.enclosures import INVITING, MEETING, MINUTES
 from workflows.plans.models import Step
+from workflows.plans.paper_source import is_before_adoption
 from workflows.plans.queries.letters import Called, called_in, invitation_signed_in
 from workflows.plans.queries.rounds import ConsultationView
 from workflows.plans.reach import Reader, reader_of
@@ -53,7 +55,7 @@ def invitation(cycle: str, unit: str) -> str:
 @blueprint.app_template_global()
 def invitation_of(round_: ConsultationView) -> Called | None:
     """Return what the letter of a round says, for the pages that tell of it; None until it has gone out."""
-    if round_.instance_id is None or round_.meeting_date is None:
+    if round_.instance_id is None or round_.meeting_date is None or round_.paper_id is not None:
         return None
     with reading_at_hand() as read:
         return called_in(read, round_.instance_id)
@@ -79,7 +81,7 @@ def letter_panel(read: Reading, task: Task) -> Panel | None:
         return None
     called = called_in(read, task.instance_id, until=task.id if task.state is TaskState.COMPLETED else None)
     planned = called.planned
-    if not planned:
+    if not planned or (task.completed_by and is_before_adoption(read.session, task.id)):
         return None
     invited: dict[str, str] = {}
     for row in rows(planned.get("invitations")):
@@ -124,6 +126,8 @@ def _signature(read: Reading, task: Task) -> Signature:
     if skipped := skipped_tasks(read, [task]):
         return Signature(skipped[task.id])
     step = read.session.scalar(select(Step).where(Step.task_id == task.id)) if task.completed_by else None
+    if step is not None and step.paper_id is not None:
+        return Signature(staff_provenance(read, step.paper_id))
     signed, is_mine = None, task.ended_at is None and task.assignee == current_user.person_id
     if step is not None and step.outcome != Outcome.RETURN:
         signed = signature_of(read.session, step.actor or "", step.capacity or "", step.done_at or read.now)

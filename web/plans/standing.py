@@ -107,14 +107,21 @@ def sentence_of(page: PlanPage, waits: Sequence[Wait], *, now: dt.datetime) -> s
         return str(
             _("Cabinet has resolved: %(word)s. %(waiting)s", word=labels.decision_word(cabinet), waiting=waiting)
         )
+    return _sentence_at_rest(page)
+
+
+def _sentence_at_rest(page: PlanPage) -> str:
+    """Say where a plan stands that waits for nobody."""
     if rejection := next((stage.rejection for stage in page.stages if stage.rejection), None):
         said = {"body": labels.label(labels.BODIES, rejection.body), "date": long_date(rejection.day)}
         ended = _("%(body)s did not approve the plan on %(date)s; it has ended in this cycle.", **said)
         return labels.closed_up(ended, rejection.body)
-    state, handed_in = page.summary.state, long_date(page.submitted_at)
+    state, handed_in = page.summary.state, long_date(page.sent_at)
     last = {DocumentState.ANNOUNCED: "announce", DocumentState.UNCHANGED: "sign_unchanged"}.get(DocumentState(state))
     if skipped := next((one for one in page.left_out if one.element_id == last), None):
         return f"{labels.label(labels.PLAN_STATES, state)} · {skipped.name}: {skipped_by(skipped)}"
+    if page.summary.has_skipped_review and page.announced_on:
+        return str(_("Published on %(date)s, although a review step was skipped.", date=long_date(page.announced_on)))
     ends: dict[str, str] = {
         DocumentState.PLANNED: _("Not begun yet."),
         DocumentState.SUBMITTED: _("Handed in on %(date)s; waiting for the national review.", date=handed_in),
@@ -124,7 +131,9 @@ def sentence_of(page: PlanPage, waits: Sequence[Wait], *, now: dt.datetime) -> s
         ),
         DocumentState.REJECTED: _("Not approved; the reasons are in the history."),
     }
-    return ends.get(state) or _("The plan is %(state)s.", state=labels.label(labels.PLAN_STATES, state))
+    return ends.get(state) or _(
+        "The plan is %(state)s.", state=labels.label(labels.PLAN_STANDINGS, page.summary.standing)
+    )
 
 
 def sentence_of_wait(wait: Wait, *, now: dt.datetime) -> str:

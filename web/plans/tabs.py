@@ -29,6 +29,8 @@ def tabs_of(page: PlanPage) -> list[Tab]:
     is_cluster = page.summary.level == Level.CLUSTER
     of_provinces = {row.province: row.received_at for row in page.inputs}  # one may have sent addenda too
     came = list(of_provinces.values()) if is_cluster else [row.returned_at for row in page.owed]
+    if any(stage.paper for stage in page.stages if stage.code == ("cluster_inputs" if is_cluster else "data_returns")):
+        came = []  # collected before adoption: the count is unknown
     sent = _("%(sent)s/%(asked)s sent", sent=sum(at is not None for at in came), asked=len(came)) if came else None
     return [
         Tab("documents", _l("Documents"), files),

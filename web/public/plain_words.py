@@ -9,10 +9,10 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from web.text.formatting import clock_time, number, short_date, weekday_date
-from web.text.labels import FORUM_NOTES
+from web.text.labels import BODIES, FORUM_NOTES, label
 from web.text.lists import baht
 from workflows.opinions.public import Forum, PublicPlan
-from workflows.opinions.stages import Stage, Station
+from workflows.opinions.stages import FORUM, Stage, Station
 from workflows.plans.states import DocumentState
 
 _MILLION: Final = 10**8  # satang
@@ -32,6 +32,7 @@ _AT_STAGE: Final = {
     Stage.REVIEW: _l("The plan was sent to the government"),
     Stage.ANNOUNCING: _l("The plan is approved and will be announced"),
 }
+_SKIPPED: Final = {**BODIES, FORUM: _l("The forum")}
 _IN_STATE: Final = {
     DocumentState.RETURNED: _l("The plan is being amended as the government has asked"),
     DocumentState.ANNOUNCED: _l("The plan is in use"),
@@ -48,6 +49,9 @@ def headline(plan: PublicPlan | None) -> str:
         day = weekday_date(plan.open_round.consultation.window_closes_at)
         day = "\u00a0".join(day.rsplit(" ", 2))  # day, month and year stay on one line
         return str(_("Have your say on the draft until %(day)s", day=day))
+    if plan.has_skipped_review and plan.stage is not Stage.REVIEW:
+        coming = _("The plan will be announced, but a review step was skipped")
+        return str(coming if plan.stage else _("The plan was announced, but a review step was skipped"))
     if plan.stage is Stage.ANSWERING and not plan.rounds:
         return str(_("The draft is being considered"))
     return str(_IN_STATE.get(DocumentState(plan.document.state)) or _AT_STAGE[plan.stage or Stage.ANNOUNCING])
@@ -56,6 +60,8 @@ def headline(plan: PublicPlan | None) -> str:
 def day_words(plan: PublicPlan, station: Station) -> str:
     """Say when a stage ended, or is to end."""
     day = short_date(station.day) if station.day else ""
+    if station.skipped:
+        return str(_("skipped: %(bodies)s", bodies=", ".join(label(_SKIPPED, body) for body in station.skipped)))
     if station.is_left_out:
         return str(_("not held this time"))
     if station.is_done or not day:

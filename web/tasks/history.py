@@ -16,6 +16,7 @@ from web.core.composition import Reading, directory
 from web.core.former_names import NamesThen
 from web.core.history_lines import read_lines
 from web.core.partners import is_anothers_opinion
+from web.core.provenance import staff_provenance
 from web.core.skipped_tasks import skipped_lines, skipped_outcome
 from web.tasks.holders import NAMED, told_positions
 from web.text import labels
@@ -24,6 +25,7 @@ from workflows.plans.agendas import UNITED, WHY_UNITED
 from workflows.plans.concerning import editions_before
 from workflows.plans.models import Decision, Document
 from workflows.plans.movers import REVIEW
+from workflows.plans.provenance import paper_ids_of
 from workflows.plans.states import NATIONAL, Outcome
 from workflows.plans.values import mapping, text
 
@@ -32,6 +34,7 @@ IN_VIEW: Final = 15  # lines; earlier ones are folded
 _MESSAGE: Final = "message_received"
 _SCREENING: Final = "screen"
 _HANDED: Final = "task_assigned"
+_COMPLETED: Final = "task_completed"
 _CREATED: Final = "task_created"
 
 
@@ -84,6 +87,7 @@ def read_history(read: Reading, own: Task, names: Mapping[str, str], *, is_partn
     titles = directory().group_titles(read.session, {group for groups in offered.values() for group in groups})
     capacities = {one: directory().capacity_title(read.session, one) for one in {entry.capacity for entry in shown}}
     lines, skipped = [], skipped_lines(read, shown)
+    papers = paper_ids_of(read.session, {text(one.details, "task") for one in shown if one.kind == _COMPLETED})
     for group in together:
         entry = group[0]
         tasks = [str(one.details.get("task")) for one in reversed(group)]
@@ -103,6 +107,8 @@ def read_history(read: Reading, own: Task, names: Mapping[str, str], *, is_partn
         is_recall = _is_by_a_body(entry)
         act = skipped.get((entry.instance_id, entry.seq)) or labels.history_words(entry.kind, entry.actor)
         who = [] if is_hidden else [known.at(entry.actor, entry.at), capacities[entry.capacity]]
+        if who and entry.kind == _COMPLETED and tasks[0] in papers:
+            who = [staff_provenance(read, papers[tasks[0]])]
         outcome = labels.outcome_word(entry.details, step)
         has_reason = entry.kind in {"task_cancelled", _HANDED} or (
             entry.kind == "instance_repaired" and entry.actor != SYSTEM.id

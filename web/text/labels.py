@@ -149,15 +149,20 @@ PLAN_STATES: dict[str, LazyString] = {
     "announced": _l("in force"),
     "unchanged": _l("kept unchanged"),
     "rejected": _l("not approved"),
+    "superseded": _l("superseded registration"),
 }
 PLAN_STANDINGS: dict[str, LazyString] = PLAN_STATES | {
     "resolved": _l("passed, waiting for the circular"),
+    "skipped_awaiting_circular": _l("review step skipped, waiting for the circular"),
+    "skipped_to_publish": _l("review step skipped, to be published"),
+    "skipped_published": _l("published with a review step skipped"),
     "refused": _l("not approved, back with its unit"),
     "deferred": _l("postponed to the next meeting"),
 }
 CYCLE_STATES: dict[str, LazyString] = {
     "preparing": _l("being prepared"),
     "issued": _l("under way"),
+    "registered": _l("registered from paper"),
     "closed": _l("closed"),
 }
 CYCLE_KINDS: dict[str, LazyString] = {

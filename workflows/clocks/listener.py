@@ -102,11 +102,15 @@ _HAND_OVER: Final = Prepared(_OF_TASK.values(assignee=bindparam("person")))
 _OFFER: Final = Prepared(_OF_TASK.values(groups=bindparam("all_groups")))
 _TELL: Final = Prepared(insert(ClockEvent))
 
+FinishedAt = Callable[[Session, str, dt.datetime], dt.datetime | None]
+"""Returns when the work of a task that is completed now was really done, or None if no deadline applied to it."""
+
 
 class ClockKeeper:
     """A listener of the engine: opens, moves and ends clocks, and keeps their history."""
 
-    def __init__(self, *, areas_of: AreasOf, basis_of: BasisOf) -> None:
+    def __init__(self, *, areas_of: AreasOf, basis_of: BasisOf, finished_at: FinishedAt | None = None) -> None:
+        self._finished_at = finished_at
         self._areas_of = areas_of
         self._basis_of = basis_of
 
@@ -247,10 +251,14 @@ class ClockKeeper:
     def _complete(self, session: Session, event: engine.events.TaskCompleted, now: dt.datetime) -> None:
         """End a clock; one that stands still by an order is judged by the day on which it was paused."""
         if event.due_at is not None:
-            late = self._lateness(session, event, event.due_at, now)
-            self._end(
-                session, event, ClockState.MET if is_in_time(now, event.due_at) else ClockState.MISSED, now, late=late
-            )
+            done: dt.datetime | None = now
+            if self._finished_at is not None and not is_in_time(now, event.due_at):
+                done = self._finished_at(session, event.task_id, now)
+            if done is None:
+                self._end(session, event, ClockState.CANCELLED, now)
+            else:
+                state = ClockState.MET if is_in_time(done, event.due_at) else ClockState.MISSED
+                self._end(session, event, state, now, late=self._lateness(session, event, event.due_at, done))
             return
         paused = _OLD.row(session.connection(), {"task": int(event.task_id)})
         if paused is not None and paused["state"] == ClockState.PAUSED:

@@ -16,7 +16,7 @@ from workflows.calendar import DaysOff, day_of
 from workflows.deadlines.outlook import Outlook, outlook_of_path, outlook_of_step
 from workflows.deadlines.survival import Durations
 from workflows.deadlines.worklist import WorkItem
-from workflows.plans.models import Document, Step
+from workflows.plans.models import Document, PaperKind, PaperRecord, Step
 from workflows.plans.states import FINAL_STATES, Level, StepState
 from workflows.plans.steps import STAGES
 
@@ -29,6 +29,9 @@ _ASIDE: Final = "cluster_inputs"
 
 _S: Final = Step.__table__.c
 _D: Final = Document.__table__.c
+# Work done before adoption is entered at once, so its steps and its plan say nothing about durations.
+_EARLIER_WORK: Final = select(PaperRecord.id).where(PaperRecord.kind == PaperKind.BEFORE_ADOPTION)
+_BEFORE_ADOPTION: Final = _EARLIER_WORK.where(PaperRecord.id == _S.paper_id).exists()
 
 
 @dataclass(frozen=True, slots=True)
@@ -99,7 +102,9 @@ def _learn(
     moments = select(_S.id, _S.opened_at, _S.done_at)
     connection = session.connection()
     done = connection.execute(
-        moments.where(*kind, _S.state == StepState.DONE).order_by(_S.id.desc()).limit(ENDED_LOOKED_AT)
+        moments.where(*kind, _S.state == StepState.DONE, ~_BEFORE_ADOPTION)
+        .order_by(_S.id.desc())
+        .limit(ENDED_LOOKED_AT)
     ).all()
     if not done:
         return Durations.learn([])
@@ -138,6 +143,7 @@ def _passages(
 def _latest_plans(session: Session, level: str) -> list[Row[Any]]:
     """Return the latest ended plans of a level, and those that were begun since."""
     of_level = select(_D.id, _D.state, _D.announced_on).where(_D.level == level, _D.opened_at.is_not(None))
+    of_level = of_level.where(~_EARLIER_WORK.where(PaperRecord.document_id == _D.id).exists())
     over = _D.state.in_(sorted(FINAL_STATES))
     connection = session.connection()
     ended = connection.execute(of_level.where(over).order_by(_D.id.desc()).limit(ENDED_LOOKED_AT)).all()

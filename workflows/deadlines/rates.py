@@ -14,6 +14,7 @@ from workflows.calendar import BANGKOK
 from workflows.clocks.models import CAME_LATE, RUNNING, Clock
 from workflows.clocks.states import ClockState
 from workflows.deadlines.extent import Extent, Place, home_of
+from workflows.plans.provenance import tasks_before_adoption
 
 MONTHS: Final = 12
 _C: Final = Clock.__table__.c
@@ -66,10 +67,12 @@ def on_time_rates(
 
     A due date belongs to the month in which it fell, as it stands now: extended ones to the later month. One that has
     passed while its step is open was not met; one that has not come yet, stands still or was cancelled, counts nowhere;
-    nor does one that had passed before its task came.
+    nor does one that had passed before its task came, nor work done before adoption.
     """
     begins = [_begin(month) for month in months]
     came = ~CAME_LATE & _COUNTS
+    if earlier := tasks_before_adoption(session):
+        came &= _C.task_id.not_in(earlier)
     bucket = _bucket(begins[1:])
     wanted = (
         select(_C.unit, bucket, func.count(), func.sum(case((_C.state == ClockState.MET, 1), else_=0)))

@@ -20,6 +20,7 @@ from workflows.opinions.rounds import Round
 from workflows.opinions.screening import veiled, veiled_answer
 from workflows.plans.consultations import TAKEN
 from workflows.plans.models import IS_IN, Observation, Opinion, OpinionGroup
+from workflows.plans.skipped_reviews import finished_with_skips
 from workflows.plans.speakers import veil_of
 from workflows.plans.states import Disposition, ObservationState, OpinionState
 
@@ -47,6 +48,7 @@ class Row:
     passed_to: str
     reply: str
     effects: Sequence[tuple[Proof, Standing | None]]
+    has_skipped_review: bool = False  # of the plan
 
 
 @dataclass(frozen=True, slots=True)
@@ -77,11 +79,13 @@ def rows_of(session: Session, round_: Round, *which: ColumnElement[bool]) -> lis
             lines = [Line(one.label, over(one.was), over(one.now)) for one in proof.lines]
             name = over(proof.name) if effect.uid else typed(proof.name)
             effects[effect.group_id].append((replace(proof, name=name, lines=lines), standing))
+    skipped = bool(finished_with_skips(session, [round_.document]))
     members = select(func.count()).where(Opinion.group_id == OpinionGroup.id).scalar_subquery()
     rows = (
         Row(
             one.id, count, str(one.disposition), typed(one.topic) if one.about else veiled(over(one.topic)),
             typed(one.reason), typed(one.passed_to), typed(one.reply) if one.passed_to else "", effects[one.id],
+            skipped,
         )
         for one, count in session.execute(select(OpinionGroup, members).where(*_reported(round_), *which))
     )  # fmt: skip

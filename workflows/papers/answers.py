@@ -39,19 +39,27 @@ _COLUMNS: Final = {
 }  # fmt: skip
 
 
+def worded_for(row: Row, text: str) -> str:
+    """Say "final plan" for "approved plan" in a label, where a review step was skipped."""
+    if not row.has_skipped_review:
+        return text
+    return text.replace("แผนที่อนุมัติ", "แผนฉบับสุดท้าย").replace("ก่อนอนุมัติแผน", "ในภายหลัง").replace("ก่อนอนุมัติ", "ในภายหลัง")
+
+
 def sheet_of(session: Session, round_: Round) -> Sheet:
     """Return the table; it has its last column once the plan is approved."""
     rows, held = rows_of(session, round_), round_.consultation
     has_last = any(standing for row in rows for _proof, standing in row.effects)
     columns = list(_COLUMNS)[: None if has_last else -1]
     cells = [_cells(place, row)[: len(columns)] for place, row in enumerate(rows, 1)]
+    heads = [Cell(worded_for(rows[0], one) if rows else one) for one in columns]
     name = f"การรับฟังความคิดเห็นครั้งที่ {held.round}"
     return Sheet(
         form="" if held.published_at else "ร่าง ยังไม่เผยแพร่",
         name=name,
         title=[f"{TITLE} {name}", round_.document.title],
         lines=list(_lines(session, round_)),
-        tables=[Table([_COLUMNS[one] for one in columns], [[*map(Cell, columns)]], cells, SMALL)],
+        tables=[Table([_COLUMNS[one] for one in columns], [heads], cells, SMALL)],
         notes=[],
         wide=True,
     )
@@ -89,7 +97,7 @@ def _cells(place: int, row: Row) -> list[Cell]:
     effects = [
         text for one, _is in row.effects for text in (f"{EFFECTS[one.kind]}: {one.name}", *map(_told, one.lines))
     ]
-    standings = [STANDINGS[one] for _proof, one in row.effects if one]
+    standings = [worded_for(row, STANDINGS[one]) for _proof, one in row.effects if one]
     texts = ("\n".join(filter(None, lines)) or NOTHING for lines in (reason, effects, standings))
     return [
         _number(place),

@@ -29,9 +29,10 @@ from workflows.papers.style import Digits, Style
 from workflows.papers.versions import styles_for
 from workflows.plans.answering import remarks_to_answer
 from workflows.plans.enclosures import INVITING, MEETING, SIGNING
-from workflows.plans.models import Decision, Document, Step
+from workflows.plans.models import Decision, Document, PaperKind, Step
 from workflows.plans.models.decision import STANDS
 from workflows.plans.movers import REVIEW
+from workflows.plans.paper_source import RECORDED_FROM_PAPER
 from workflows.plans.papers import LETTER_KEPT, PRINTED
 from workflows.plans.reach import Reader
 from workflows.plans.states import NATIONAL, Outcome, StepState
@@ -43,6 +44,8 @@ if TYPE_CHECKING:
 
 SUFFIXES: Final = ("pdf", "docx")
 _MOST: Final = 1_000
+_COMPLETIONS: Final = ("task_completed", RECORDED_FROM_PAPER)
+_UNSIGNED: Final = (LetterKind.INVITED, LetterKind.AGENDA)
 _NO_RESOLUTIONS: Final = (Outcome.RECALLED, Outcome.SKIPPED, Outcome.OBJECT, Outcome.END)
 
 
@@ -86,7 +89,12 @@ def slips_of(read: UnitOfWork, task: Task) -> list[Occasion]:
 
 
 def _slips(read: UnitOfWork, which: ColumnElement[bool]) -> list[Occasion]:
-    resolved = (Decision.body.in_(NATIONAL), Decision.outcome.not_in(_NO_RESOLUTIONS), STANDS)
+    resolved = (
+        Decision.body.in_(NATIONAL),
+        Decision.outcome.not_in(_NO_RESOLUTIONS),
+        Decision.paper_id.is_(None),
+        STANDS,
+    )
     wanted = select(Decision, Document).join(Document, Document.id == Decision.document_id).where(which, *resolved)
     found = read.session.execute(wanted.order_by(Decision.id).limit(_MOST)).all()
     tasks = read.tasks.named([one.task_id for one, _document in found if one.task_id]) if found else {}
@@ -115,12 +123,16 @@ def letters_of_task(
         return
     known = {} if known is None else known
     if task.instance_id not in known:
-        known[task.instance_id] = read.history.latest(task.instance_id, limit=_MOST, kinds=("task_completed",))
-    line = next((one for one in known[task.instance_id] if one.details.get("task") == task.id), None)
+        known[task.instance_id] = read.history.latest(task.instance_id, limit=_MOST, kinds=_COMPLETIONS)
+    own = (one for one in known[task.instance_id] if one.details.get("task") == task.id)
+    line, before = next(own, None), next(own, None)
     if line is None or not _ends_in_letter(task, kinds[0], line.details):
         return
     given, by = mapping(line.details.get("variables")), Actor(line.actor, line.capacity)
     done = Occasion(kind=kinds[0], document=document, task=task, given=given, by=by, at=line.at, mark=str(line.seq))
+    if before is not None and before.kind == RECORDED_FROM_PAPER:  # the scan is the letter
+        is_wet = mapping(before.details.get("paper")).get("kind") == PaperKind.WET_SIGNATURE
+        done, kinds = replace(done, by=None), [kind for kind in kinds if is_wet and kind in _UNSIGNED]
     if LetterKind.RESOLUTION in kinds:
         last = select(Decision).where(Decision.task_id == task.id).order_by(Decision.id.desc()).limit(1)
         if (one := read.session.scalar(last)) is not None:

@@ -41,6 +41,7 @@ class Checked:
     sha256: str  # of its content
     totals: Totals | None  # as the paper has them
     papers: Mapping[str, str]  # their hashes by their names; also those of the book
+    paper_id: int | None = None  # the record of what `body` decided
 
 
 def paper_or_manuscript(
@@ -73,14 +74,16 @@ def checked(session: Session, code: str) -> list[Checked]:
 def _checked(session: Session, file: PlanFile) -> Checked:
     document, edition = session.get_one(Document, file.document_id), session.get_one(Edition, file.edition_id)
     on_it = (Decision.document_id == document.id, Decision.edition_number == edition.number, STANDS)
-    considered = select(Decision.body).where(*on_it, Decision.outcome != Outcome.SKIPPED)
+    considered = select(Decision).where(*on_it, Decision.outcome != Outcome.SKIPPED)
     last, book = sent_last(session, document), book_beside(session, file)
     of_book = {form.file_name: book.hashes[form.suffix] for form in BookFormat if book is not None and book.hashes}
+    decided = session.scalar(considered.order_by(Decision.id.desc()).limit(1))
     return Checked(
         document=document,
         edition=edition,
         verdict=verdicts_on(session, document, [edition])[edition.number],
-        body=session.scalar(considered.order_by(Decision.id.desc()).limit(1)),
+        body=decided.body if decided else None,
+        paper_id=decided.paper_id if decided else None,
         signature=signature_on(session, document, edition.number),
         newer=None if last == edition.number else last,
         sha256=file.sha256,

@@ -17,7 +17,18 @@ from workflows.notifications.muting import withdraw
 from workflows.organization.capacities import holders_of_any, split_capacity
 from workflows.organization.roles import group
 from workflows.plans.documents import drafters_of, signer_of
-from workflows.plans.models import Carrying, ClusterInput, Cycle, CycleUnit, Decision, Document, Observation
+from workflows.plans.models import (
+    Carrying,
+    ClusterInput,
+    Cycle,
+    CycleUnit,
+    Decision,
+    Document,
+    Observation,
+    PaperKind,
+    PaperRecord,
+)
+from workflows.plans.skipped_reviews import finished_with_skips
 from workflows.plans.states import NATIONAL, Body, CarriedBy, DocumentState, InputState, Level, Outcome, Subject
 from workflows.plans.verdicts import last_rejection
 
@@ -35,6 +46,7 @@ class Next(StrEnum):
     NEXT_BODY = "next_body"
     CIRCULATE = "circulate"
     ANNOUNCE = "announce"
+    ANNOUNCE_NOW = "announce_now"  # the recorded letter is the circular
     FOLLOW = "follow"  # the announced plan
     KEEP = "keep"  # the plan in force
     WATCH_REMARKS = "watch_remarks"  # those that an announcement has left open
@@ -84,6 +96,8 @@ def tell_decided(
 ) -> None:
     """Tell a unit what a body has decided on its plan; of a national body the desk too, and those `beside` the plan."""
     said, then, key = _facts(session, document, decision), _then(document, decision), f"decision:{decision.id}"
+    if decision.paper_id and session.get_one(PaperRecord, decision.paper_id).kind == PaperKind.BEFORE_ADOPTION:
+        said["next"] = then = Next.NOTHING  # what followed may be long done; an open task has its own notification
     if decision.outcome == Outcome.SIGN and decision.subject != Subject.REVIEW:
         said["letter"] = letter
     _tell(
@@ -157,6 +171,8 @@ def _by_whom(decision: Decision) -> dict[str, object]:
     """Return by what it is found who has decided, where that was not the body itself."""
     if decision.outcome == Outcome.SKIPPED:
         return {"decision": decision.id}
+    if decision.paper_id is not None:
+        return {"paper": decision.paper_id}
     is_substitute = split_capacity(decision.capacity)[1] is not None
     return {"by": decision.actor, "capacity": decision.capacity} if is_substitute else {}
 
@@ -213,6 +229,7 @@ def tell_ended(
         "reason": reason,
         "next": then,
         "stay_open": len(named),
+        "review_skipped": bool(finished_with_skips(session, [document])),
         "named": list(named[:_NAMED]),
     }
     _tell(session, document.plan_key, groups, said, key=f"ended:{document.id}", by=actor.id, now=now)
@@ -256,6 +273,8 @@ def _next(decision: Decision) -> Next:
         return _BY_OUTCOME[decision.outcome]
     if decision.subject == Subject.REVIEW:  # noted by the nation, or left out: then the plan is revised
         return Next.NOTHING if decision.body == Body.CENTRAL_TEAM else Next.REVISE
+    if decision.body == Body.CABINET and decision.paper_id is not None:
+        return Next.ANNOUNCE_NOW
     return _BY_BODY.get(decision.body, Next.NEXT_BODY)
 
 

@@ -1,4 +1,4 @@
-"""Tells a governor or the head of a cluster of each task of a plan that somebody has done in their name."""
+"""Tells a governor or the head of a cluster of each task of a plan that somebody has done or recorded in their name."""
 
 from __future__ import annotations
 
@@ -13,7 +13,8 @@ from workflows.notifications.muting import withdraw
 from workflows.organization.capacities import holders_of_any, split_capacity
 from workflows.organization.roles import split_group
 from workflows.plans.enclosures import SIGNING
-from workflows.plans.models import Document, Step
+from workflows.plans.models import Document, PaperKind, Step
+from workflows.plans.paper_source import paper_of_task
 from workflows.plans.results import Next
 from workflows.plans.states import SIGNERS
 
@@ -29,14 +30,21 @@ def tell_of_signing(session: Session, event: object, now: dt.datetime) -> None:
             withdraw(session, _holders(session, positions, now), key, now=now)
         return
     position, order = split_capacity(event.capacity)
-    if order is None or position not in positions:
+    paper = paper_of_task(session, event.task_id) if positions else None
+    source: dict[str, object]
+    if paper is not None and paper.kind == PaperKind.WET_SIGNATURE:
+        position, source = positions[0], {"paper": paper.id}
+        people = {one.person for one in holders_of_any(session, positions, now)}
+    elif order is not None and position in positions:
+        source, people = {"by": event.actor, "capacity": event.capacity}, _holders(session, [position], now)
+    else:
         return
     of_task = select(Document.plan_key).join(Step, Step.document_id == Document.id).where(Step.task_id == event.task_id)
     if (plan := session.scalar(of_task)) is None:
         return
-    facts = {"signed": event.name, "outcome": event.outcome, "reason": event.comment, "next": Next.NOTHING}
-    facts |= {"by": event.actor, "capacity": event.capacity, "business_key": plan, "group": position, "as": "concerned"}
-    told = sorted(_holders(session, [position], now) - {event.actor})
+    facts: dict[str, object] = {**source, "signed": event.name, "outcome": event.outcome, "reason": event.comment}
+    facts |= {"next": Next.NOTHING, "business_key": plan, "group": position, "as": "concerned"}
+    told = sorted(people - {event.actor})
     notify(
         session, [Notice(person_id=one, kind=MessageKind.PLAN_RESULT, key=key, facts=facts) for one in told], now=now
     )

@@ -25,6 +25,8 @@ from sqlalchemy.orm import Session, aliased
 
 from workflows.calendar import came_late, how_pressing, late_from
 from workflows.plans.models import STANDS, Consultation, CycleDue, CycleUnit, Decision, Document, Step
+from workflows.plans.paper_source import RECORD_LETTER
+from workflows.plans.skipped_reviews import finished_with_skips
 from workflows.plans.states import FINAL_STATES, NATIONAL, DocumentState, Level, Outcome, ReviewStage, StepState
 from workflows.plans.steps import ANSWERS_REJECTION, shown_in
 from workflows.plans.verdicts import last_outcomes
@@ -34,6 +36,12 @@ REFUSED: Final = "refused"  # it was not approved, and is with its unit
 DEFERRED: Final = "deferred"  # a body has postponed it to its next meeting
 SET_BACK: Final = (DocumentState.RETURNED.value, REFUSED, DEFERRED)
 """The standings that are said wherever a plan is listed: the step at which it waits does not tell them."""
+WITH_SKIPS: Final[Mapping[str, str]] = {
+    DocumentState.SUBMITTED: "skipped_awaiting_circular",
+    DocumentState.APPROVED: "skipped_to_publish",
+    DocumentState.ANNOUNCED: "skipped_published",
+}
+"""By state, the standing of a plan that is past the national review although a review step was skipped."""
 REVIEW: Final = "review"
 INTAKE: Final = "cluster_inputs"
 WINDOW: Final = "window_closes"  # the meeting is over, and the public was promised a later day
@@ -54,6 +62,8 @@ _OPEN_INTAKE: Final = and_(
     Step.element_id == "close_intake",
 )
 """The desk's task of closing the intake: until then no region has a plan that was screened and is in no bundle."""
+_AWAITS_LETTER: Final = and_(Step.state == StepState.OPEN, Step.process_id == RECORD_LETTER[0])
+"""While a plan waits for a letter, nobody here knows which external body has it, or whether that body is late."""
 _BY_THE_NATION: Final = and_(Decision.body.in_(sorted(NATIONAL)), STANDS)
 _OBJECTION: Final = and_(
     Step.process_id.in_(("provincial-plan", "cluster-plan")),
@@ -97,12 +107,14 @@ class Pending:
 
 
 def standings_of(session: Session, documents: Sequence[Document]) -> dict[int, str]:
-    """Return where plans stand in one word: their state, `RESOLVED`, `REFUSED` or `DEFERRED`."""
-    last = last_outcomes(session, documents)
+    """Return where plans stand in one word: their state, `RESOLVED`, `REFUSED`, `DEFERRED` or one of `WITH_SKIPS`."""
+    last, skipped = last_outcomes(session, documents), finished_with_skips(session, documents)
     found = {}
     for one in documents:
         found[one.id] = one.state
-        if one.state == DocumentState.SUBMITTED and one.review_stage == ReviewStage.FINAL:
+        if one.id in skipped:
+            found[one.id] = WITH_SKIPS[one.state]
+        elif one.state == DocumentState.SUBMITTED and one.review_stage == ReviewStage.FINAL:
             found[one.id] = RESOLVED
         elif one.state == DocumentState.RETURNED and last.get(one.id) == Outcome.REJECT:
             found[one.id] = REFUSED
@@ -114,7 +126,9 @@ def standings_of(session: Session, documents: Sequence[Document]) -> dict[int, s
 def pending_of(session: Session, documents: Sequence[Document], now: dt.datetime) -> dict[int, list[Pending]]:
     """Return what plans wait for, of each stage what presses most, in that order; in a few questions."""
     found: dict[int, list[Pending]] = {one.id: [] for one in documents}
-    for document, pending in (*_tasks(session, documents, now), *_owed(session, documents)):
+    tasks = list(_tasks(session, documents, now))
+    by_letter = _awaiting_letters(session, [document for document, pending in tasks if pending.stage == REVIEW])
+    for document, pending in (*tasks, *_owed(session, [one for one in documents if one.id not in by_letter])):
         found[document].append(pending)
     at_home = (one for one in documents if one.state in {DocumentState.DRAFTING, DocumentState.RETURNED})
     if idle := [one.id for one in at_home if all(wait.stage == INTAKE for wait in found[one.id])]:
@@ -137,7 +151,8 @@ def is_overdue(now: dt.datetime, *, by_own_fault: bool = False) -> ColumnElement
     closing = select(func.min(Step.due)).where(Step.cycle_id == Document.cycle_id, _OPEN_INTAKE).scalar_subquery()
     is_gathered = and_(Document.review_stage == ReviewStage.SCREENED, Document.bundle == 0)
     owed = func.coalesce(case((is_gathered, closing)), _due_of(step))
-    review = and_(Document.state == DocumentState.SUBMITTED, owed < now)
+    by_letter = select(Step.id).where(Step.document_id == Document.id, _AWAITS_LETTER).exists()
+    review = and_(Document.state == DocumentState.SUBMITTED, owed < now, ~by_letter)
     intake = and_(_TAKES_INPUTS, _due_of(INTAKE) < now)
     if by_own_fault:
         decided = select(func.max(Decision.at)).where(Decision.document_id == Document.id, _BY_THE_NATION)
@@ -205,6 +220,11 @@ def _tasks(session: Session, documents: Sequence[Document], now: dt.datetime) ->
         task["groups"] = tuple(filter(None, row.groups.split(",")))
         stage = shown_in(row.stage, row.element_id)
         yield row.document_id, Pending(stage=stage, since=row.opened_at, due=row.due, count=row.tasks, **task)
+
+
+def _awaiting_letters(session: Session, documents: Sequence[int]) -> set[int | None]:
+    waiting = select(Step.document_id).where(Step.document_id.in_(documents), _AWAITS_LETTER)
+    return set(session.scalars(waiting)) if documents else set()
 
 
 def _owed(session: Session, documents: Sequence[Document]) -> Iterator[tuple[int, Pending]]:

@@ -60,6 +60,9 @@ authority.csv  with it, every acting order, and the appointments that people ent
    (empty: alone) and "at".
 7. A line kept_files_changed names files "added" to or "removed" from the plan as a whole, and "after" which decision.
 8. A line letter_kept names the files that were "printed" of a letter or of minutes, and which print it "replaces".
+9. A line recorded_from_paper precedes each task that was completed from paper; edition_decided repeats its "paper".
+   The actor of these lines recorded the paper and did not decide, and their moment is the time of entry. "paper" has
+   the letter's number ("reference"), its real date ("dated"), the SHA-256 of the "scan", "recorded_by", "confirmed_by".
 
 What this proves, and what not
 ------------------------------

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any, Final
 
@@ -15,6 +15,7 @@ from flask_babel import lazy_gettext as _l
 from engine import SYSTEM, HistoryEntry
 from web.core.composition import Reading, directory
 from web.core.former_names import NamesThen
+from web.core.provenance import staff_provenance
 from web.core.run_words import KINDS
 from web.core.skipped_tasks import skipped_lines, skipped_outcome
 from web.core.variables import described
@@ -26,6 +27,7 @@ from web.text import labels
 from web.text.formatting import date_time
 from workflows.organization.capacities import split_capacity
 from workflows.plans.papers import DECIDED
+from workflows.plans.provenance import paper_ids_in
 from workflows.plans.states import Outcome
 
 _QUIET: Final = frozenset({"lines", "outcome", "comment", "reason", "task", "words", "job", "incident", "child"})
@@ -106,6 +108,10 @@ def run_history(
         instead=partial(skipped_outcome, read),
     )
     lines = [_line(entry, known) for entry in shown]
+    sources = (staff_provenance(read, paper_id) for paper_id in paper_ids_in(read.session, shown))
+    lines = [
+        replace(line, who=source, alike="") if source else line for line, source in zip(lines, sources, strict=True)
+    ]
     return RunHistory(lines, shown[-1].seq if len(entries) > limit else None)
 
 

@@ -17,10 +17,11 @@ from workflows.definitions import stages
 from workflows.plans.cycles import get_cycle
 from workflows.plans.models import Cycle, CycleUnit, Document
 from workflows.plans.progress import WorkingDays
+from workflows.plans.provenance import Provenance
 from workflows.plans.queries.board_facts import Facts, Finished, read_facts
-from workflows.plans.queries.left_out import LeftOutView, instead_of_body
-from workflows.plans.standing import REFUSED, Pending
-from workflows.plans.states import FINAL_STATES, Body, CycleKind, DocumentState, Level, Outcome
+from workflows.plans.queries.left_out import LeftOutView, instead_of
+from workflows.plans.standing import INTAKE, REFUSED, WITH_SKIPS, Pending
+from workflows.plans.states import FINAL_STATES, CycleKind, DocumentState, Level
 from workflows.plans.steps import BOARD_STAGES, STAGE_NAMES, Stage, stages_of
 from workflows.plans.visibility import NATION, Sight
 
@@ -75,6 +76,7 @@ class BoardCell:
     body: str = ""  # that has not approved the plan
     reason: str = ""  # why not
     left_out: LeftOutView | None = None
+    paper: Provenance | None = None  # the record that finished the stage
 
 
 @dataclass(frozen=True, slots=True)
@@ -93,6 +95,11 @@ class BoardRow:
     standing: Standing
     pending: tuple[Pending, ...] = ()
     is_kept: bool = False  # its committee has resolved not to revise the plan
+
+    @property
+    def has_skipped_review(self) -> bool:
+        """Whether the plan is past the national review although a review step was skipped."""
+        return self.plan_state in WITH_SKIPS.values()
 
     @property
     def active(self) -> tuple[BoardCell, ...]:
@@ -157,7 +164,7 @@ def _row(facts: Facts, unit: CycleUnit, *, with_added: bool) -> BoardRow:
         for stage in stages_of(
             Level(unit.level),
             reviews=facts.cycle.kind == CycleKind.REVISION,
-            feeds_cluster=unit.feeds(facts.clusters.get(unit.cluster)),
+            feeds_cluster=unit.feeds(facts.clusters.get(unit.cluster)) or _has_input_task(facts, document),
         )
     }
     pending = facts.pending[document.id] if document is not None else ()
@@ -195,6 +202,13 @@ def _row(facts: Facts, unit: CycleUnit, *, with_added: bool) -> BoardRow:
     )
 
 
+def _has_input_task(facts: Facts, document: Document | None) -> bool:
+    """Tell whether a plan has that stage by its tasks: an external cluster is no unit of the cycle."""
+    if document is None:
+        return False
+    return (document.id, INTAKE) in facts.finished or any(one.stage == INTAKE for one in facts.pending[document.id])
+
+
 def _is_added(stage: str) -> bool:
     return stage not in STAGE_NAMES and stage not in stages().values()
 
@@ -222,10 +236,10 @@ def _cell(facts: Facts, unit: str, document: Document | None, stage: Stage, pend
     due = facts.due(stage.due_step, unit) if stage.due_step else None
     if document is not None and stage.code == "review":
         return _review(facts, document, stage, due)
-    if document is not None and stage.code == "cluster_inputs" and document.inputs_closed_at is not None:
+    done = facts.finished.get((document.id, stage.code)) if document is not None else None
+    if document and stage.code == "cluster_inputs" and document.inputs_closed_at and not (done and done.paper):
         # It is the provinces that have the tasks: the cluster has waited for them.
         return _done(facts, unit, stage, due, came=document.opened_at, at=document.inputs_closed_at)
-    done = facts.finished.get((document.id, stage.code)) if document is not None else None
     if document is not None and done is not None and done.left_out:
         instead = facts.left_out_by_stage.get((document.id, stage.code))
         return BoardCell(stage.code, CellState.LEFT_OUT, due, 0, None, done.name, left_out=instead)
@@ -234,8 +248,12 @@ def _cell(facts: Facts, unit: str, document: Document | None, stage: Stage, pend
 
 def _over(stage: Stage, due: dt.datetime | None, done: Finished) -> BoardCell:
     if done.working_days_late or done.missed:
-        return BoardCell(stage.code, CellState.DONE_LATE, due, done.working_days_late, None, done.name)
-    return BoardCell(stage.code, CellState.DONE, due, done.took or 0, None, done.name, done.took is not None)
+        return BoardCell(
+            stage.code, CellState.DONE_LATE, due, done.working_days_late, None, done.name, paper=done.paper
+        )
+    return BoardCell(
+        stage.code, CellState.DONE, due, done.took or 0, None, done.name, done.took is not None, paper=done.paper
+    )
 
 
 def _active(facts: Facts, unit: str, stage: Stage, pending: Pending) -> BoardCell:
@@ -260,11 +278,13 @@ def _review(facts: Facts, document: Document, stage: Stage, due: dt.datetime | N
     is_over = document.state == DocumentState.APPROVED or document.state in FINAL_STATES
     if not is_over or document.id not in facts.reviewed:
         return BoardCell(stage.code, CellState.UPCOMING, due, 0, None, "")
-    at, outcome = facts.reviewed[document.id]
-    if outcome == Outcome.SKIPPED:
-        instead = instead_of_body(Body.CABINET, at, facts.left_out)
+    at, paper = facts.reviewed[document.id]
+    if skipped := facts.skipped_nationally.get(document.id):
+        instead = instead_of(skipped, facts.left_out)
         return BoardCell(stage.code, CellState.LEFT_OUT, due, 0, None, stage.name, left_out=instead)
-    return _done(facts, document.unit, stage, due, came=document.submitted_at, at=at)
+    sent = facts.finished.get((document.id, "submission"))
+    came = sent.paper.happened_at if sent and sent.paper else document.submitted_at
+    return replace(_done(facts, document.unit, stage, due, came=came, at=at), paper=paper)
 
 
 def _done(

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cache, cached_property
@@ -10,8 +11,10 @@ from functools import cache, cached_property
 from sqlalchemy import BindParameter, Executable, bindparam, case, exists, func, literal, null, or_, select, union_all
 from sqlalchemy.orm import Session, aliased
 
-from workflows.plans.models import Cycle, CycleDue, CycleUnit, Decision, Document, Step
+from workflows.calendar import came_late, late_from, moment_of
+from workflows.plans.models import Cycle, CycleDue, CycleUnit, Decision, Document, PaperKind, Step
 from workflows.plans.progress import WorkingDays
+from workflows.plans.provenance import Provenance, provenance_in
 from workflows.plans.queries.left_out import (
     CONSULTATION,
     LeftOutView,
@@ -19,8 +22,9 @@ from workflows.plans.queries.left_out import (
     left_out_by_stage,
     left_out_under,
 )
-from workflows.plans.standing import Pending, pending_of, standings_of
-from workflows.plans.states import Body, Level, Outcome, StepState, Subject
+from workflows.plans.skipped_reviews import skipped_decisions
+from workflows.plans.standing import WITH_SKIPS, Pending, pending_of, standings_of
+from workflows.plans.states import NATIONAL, Body, Level, Outcome, StepState, Subject
 from workflows.plans.steps import ANSWERS_REJECTION
 
 
@@ -33,6 +37,7 @@ class Finished:
     left_out: bool
     missed: bool  # one was done after its date, if only on the days off that follow it
     took: int | None  # working days of the longest that came after its date; None where none did
+    paper: Provenance | None = None  # the record that finished the stage
 
 
 @dataclass(frozen=True)
@@ -48,7 +53,9 @@ class Facts:
     pending: Mapping[int, Sequence[Pending]]
     finished: Mapping[tuple[int, str], Finished]  # by document and stage
     dues: Mapping[tuple[str, str], dt.datetime]  # by step and unit, "" for all
-    reviewed: Mapping[int, tuple[dt.datetime, str]]  # when and what cabinet decided, by document
+    reviewed: Mapping[
+        int, tuple[dt.datetime, Provenance | None]
+    ]  # when cabinet decided and by which letter, by document
     rejected: Mapping[int, tuple[str, str]]  # who did not approve last, and why, by document
     closed: frozenset[str]  # the clusters that have closed their inputs
     kept: frozenset[int]  # the documents that are not to be revised
@@ -64,6 +71,13 @@ class Facts:
     def left_out_by_stage(self) -> Mapping[tuple[int, str], LeftOutView]:
         """The same, by document and stage."""
         return left_out_by_stage(self.session, list(self.documents.values()), self.left_out)
+
+    @cached_property
+    def skipped_nationally(self) -> Mapping[int | None, Decision]:
+        """The last national decision that was skipped, for each plan that is past its review."""
+        ids = [document for document, standing in self.standings.items() if standing in WITH_SKIPS.values()]
+        skipped = skipped_decisions(self.session, ids) if ids else ()
+        return {one.document_id: one for one in skipped if one.body in NATIONAL}
 
     def due(self, step: str, unit: str) -> dt.datetime | None:
         """Return the date of a step for a unit: its own, else that of all."""
@@ -88,6 +102,7 @@ def read_facts(
     rejects = Decision.outcome == Outcome.REJECT
     decided = session.execute(
         select(Decision.document_id, Decision.at, Decision.outcome, Decision.body, Decision.comment)
+        .add_columns(Decision.meeting_date, Decision.paper_id)
         .where(Decision.document_id.in_(ids), or_(Decision.body == Body.CABINET, whether, rejects))
         .order_by(Decision.id)  # the latest counts
     ).all()
@@ -97,6 +112,10 @@ def read_facts(
         .outerjoin(Document, (Document.cycle_id == CycleUnit.cycle_id) & (Document.unit == CycleUnit.unit))
         .where(CycleUnit.cycle_id == cycle.id, CycleUnit.level == Level.CLUSTER)
     ).all()
+    finished, from_paper = _finished(session, cycle, ids)
+    papers = provenance_in(session, from_paper)
+    if papers:
+        finished |= _by_real_dates(session, finished, papers, working_days)
     return Facts(
         session=session,
         cycle=cycle,
@@ -105,9 +124,16 @@ def read_facts(
         documents={document.unit: document for document in documents},
         standings=standings_of(session, documents),
         pending=pending_of(session, documents, now),
-        finished=_finished(session, cycle, ids),
+        finished=finished,
         dues={(step, unit): due for step, unit, due in session.execute(dues)},
-        reviewed={one.document_id: (one.at, one.outcome) for one in decided if one.body == Body.CABINET},
+        reviewed={
+            one.document_id: (
+                moment_of(one.meeting_date, dt.time()) if one.paper_id else one.at,
+                papers.get(one.paper_id),
+            )
+            for one in decided
+            if one.body == Body.CABINET
+        },
         rejected={one.document_id: (one.body, one.comment) for one in decided if one.outcome == Outcome.REJECT},
         closed=frozenset(cluster.unit for cluster, closed_at in clusters if closed_at is not None),
         kept=frozenset(document for document, outcome in revising.items() if outcome == Outcome.NO_CHANGE),
@@ -138,6 +164,7 @@ def _of_finished() -> Executable:
             func.max(case(((Step.done_at > Step.due) & (Step.opened_at <= Step.due), 1), else_=0)).label("missed"),
             func.max(Step.id).label("last"),
             func.max(missing).label("missing"),
+            func.max(Step.paper_id).label("paper"),
         )
         .where(*of_plans, or_(Step.state == StepState.DONE, Step.outcome == Outcome.SKIPPED))
         .where(Step.element_id != ANSWERS_REJECTION)  # it is no drafting
@@ -145,17 +172,66 @@ def _of_finished() -> Executable:
         .subquery()
     )
     done = select(
-        *finished.c["document_id", "stage", "late", "missed"], Step.name, finished.c.missing, finished.c.took
+        *finished.c["document_id", "stage", "late", "missed"], Step.name, *finished.c["missing", "took", "paper"]
     ).join(Step, Step.id == finished.c.last)
     idle = consultations_without_tasks(documents).subquery()
-    skipped = select(idle.c.id, literal(CONSULTATION), literal(0), literal(0), idle.c.name, literal(1), null())
+    skipped = select(idle.c.id, literal(CONSULTATION), literal(0), literal(0), idle.c.name, literal(1), null(), null())
     return union_all(done, skipped)
 
 
-def _finished(session: Session, cycle: Cycle, documents: Sequence[int]) -> dict[tuple[int, str], Finished]:
+def _finished(
+    session: Session, cycle: Cycle, documents: Sequence[int]
+) -> tuple[dict[tuple[int, str], Finished], set[int]]:
+    """Return the finished stages, and the ids of the plans that have steps from paper."""
     rows = session.execute(_of_finished(), {"cycle": cycle.id, "documents": documents})
     found = sorted(rows, key=lambda row: row.missing)  # the last one counts
     return {
         (document_id, stage): Finished(name, late or 0, bool(is_missing), bool(missed), took)
-        for document_id, stage, late, missed, name, is_missing, took in found
-    }
+        for document_id, stage, late, missed, name, is_missing, took, _paper in found
+    }, {row.document_id for row in found if row.paper}
+
+
+def _by_real_dates(
+    session: Session,
+    finished: Mapping[tuple[int, str], Finished],
+    papers: Mapping[int, Provenance],
+    working_days: WorkingDays,
+) -> dict[tuple[int, str], Finished]:
+    """Return the stages that have paper records, with lateness counted to the date on the paper."""
+    plans, stages = {one.document_id for one in papers.values()}, {one.stage for one in papers.values()}
+    done = select(Step).where(Step.document_id.in_(plans), Step.stage.in_(stages), Step.state == StepState.DONE)
+    steps: dict[tuple[int | None, str], list[Step]] = defaultdict(list)
+    for step in session.scalars(done.where(Step.element_id != ANSWERS_REJECTION).order_by(Step.done_at, Step.id)):
+        steps[step.document_id, step.stage].append(step)
+    found = {}
+    for key, latest in {(one.document_id, one.stage): one for one in papers.values()}.items():
+        # Entering the amended draft does not change when an earlier consultation was held.
+        own = [step for step in steps[key] if not (latest.is_before_adoption and step.element_id == "amend_draft")]
+        late, took = list[int](), list[int]()
+        for step in own:
+            paper = papers.get(step.paper_id or 0)
+            if paper.is_after(step.due) if paper else step.due and step.done_at and step.done_at > step.due:
+                (took if came_late(step.due, step.opened_at) else late).append(
+                    days_late(session, step, paper, working_days)
+                )
+        is_one_of_many = latest.kind in {PaperKind.AGENCY_REPLY, PaperKind.FROM_MEMBER}
+        ended_it = not is_one_of_many and (not own or own[-1].paper_id == latest.id)
+        entered = finished.get(key)
+        found[key] = Finished(
+            name=entered.name if entered else "",
+            working_days_late=max(late, default=0),
+            left_out=bool(entered and entered.left_out),
+            missed=bool(late),
+            took=max(took, default=None),
+            paper=latest if ended_it else None,
+        )
+    return found
+
+
+def days_late(session: Session, step: Step, paper: Provenance | None, working_days: WorkingDays) -> int:
+    """Return how many working days late a finished step was, by the date on its paper if it has one."""
+    if paper is None:
+        return step.working_days_late or 0
+    if step.due is None or not paper.is_after(step.due):
+        return 0
+    return working_days(session, late_from(step.due, step.opened_at), paper.happened_at, paper.unit)

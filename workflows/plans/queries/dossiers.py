@@ -104,6 +104,7 @@ class Heard:
     notice: MeetingNotice | None
     left_out: RoundLeftOut
     opened_at: dt.datetime
+    paper_id: int | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -232,7 +233,8 @@ def criteria_decisions(session: Session, cycle_id: int) -> tuple[DecisionView, .
 def plan_in_force(session: Session, document: Document) -> Document | None:
     """Return the last plan of the same unit that was announced; None where none was here."""
     earlier = (Document.unit == document.unit, Document.state == DocumentState.ANNOUNCED, Document.id != document.id)
-    return session.scalar(select(Document).where(*earlier).order_by(Document.id.desc()).limit(1))
+    found = select(Document).join(Cycle, Cycle.id == Document.cycle_id).where(*earlier)
+    return session.scalar(found.order_by(Cycle.fiscal_year.desc(), Document.id.desc()).limit(1))
 
 
 def _named(file: PlanFile, document: Document, superseded_by: tuple[Upload, ...]) -> NamedFile:
@@ -305,6 +307,7 @@ def _heard(session: Session, ids: Sequence[int]) -> dict[int, list[Heard]]:
             notices.get(row.id),
             left_out[row.id],
             row.opened_at,
+            row.paper_id,
         )
         found[row.document_id].append(heard)
     return found

@@ -11,7 +11,8 @@ from sqlalchemy import BindParameter, ColumnElement, Select, exists, or_, select
 from sqlalchemy.orm import Session
 
 from workflows.plans.models import Consultation, Cycle, Decision, Document, LeftOutStep, Step
-from workflows.plans.states import Outcome
+from workflows.plans.paper_source import RECORD_LETTER
+from workflows.plans.states import NATIONAL, Outcome
 
 CONSULTING: Final = "consult"  # the step of a plan that calls its consultation
 CONSULTATION: Final = "consultation"  # its stage
@@ -112,8 +113,13 @@ def instead_of(decision: Decision, left_out: tuple[LeftOutView, ...]) -> LeftOut
 
 def instead_of_body(body: str, at: dt.datetime, left_out: Sequence[LeftOutView]) -> LeftOutView | None:
     """Return what stands instead of the decision that a body would have taken at a moment."""
-    found = (one for one in left_out if one.body.partition("@")[0] == body and one.at <= at)
+    found = (one for one in left_out if _replaces(one, body) and one.at <= at)
     return max(found, key=lambda one: one.at, default=None)
+
+
+def _replaces(skip: LeftOutView, body: str) -> bool:
+    """Tell whether a skip replaces a body's decision. The task that records a letter covers all national bodies."""
+    return body in NATIONAL if skip.element_id == RECORD_LETTER[1] else skip.body.partition("@")[0] == body
 
 
 def instead_of_one(session: Session, decision_id: int) -> LeftOutView | None:

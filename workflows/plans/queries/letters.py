@@ -37,6 +37,7 @@ class Called:
     planned: Mapping[str, object]
     time: dt.time | None
     dated: dt.date | None  # of the letter; None until it is signed
+    signed_in: str = ""  # the task
 
 
 def called_in(read: UnitOfWork, instance_id: str, *, until: str | None = None) -> Called:
@@ -44,20 +45,20 @@ def called_in(read: UnitOfWork, instance_id: str, *, until: str | None = None) -
     done = read.history.latest(instance_id, limit=_MOST_STEPS, kinds=("task_completed",))
     if until is not None:
         done = list(dropwhile(lambda line: line.details.get("task") != until, done))
-    dated = None
+    dated, signed_in = None, ""
     for line in done:
         said = mapping(line.details.get("variables"))
         if line.element_id == INVITING and said.get("outcome") == Outcome.SIGN:
-            dated = day(said, "document_date") or as_day(line.at)
+            dated, signed_in = day(said, "document_date") or as_day(line.at), text(line.details, "task")
         elif line.element_id == MEETING.element_id:
-            return Called(said, time_of_day(said, "meeting_time"), dated)
+            return Called(said, time_of_day(said, "meeting_time"), dated, signed_in)
     return Called({}, None, dated)
 
 
 def invitation_signed_in(read: UnitOfWork, document: Document, round_: int | None) -> Task | None:
     """Return the task by which the invitation of a round went out, or that of the last; None where none has."""
     invited = select(Consultation).where(
-        Consultation.document_id == document.id, Consultation.meeting_date.is_not(None)
+        Consultation.document_id == document.id, Consultation.meeting_date.is_not(None), Consultation.paper_id.is_(None)
     )
     rounds = read.session.scalars(invited.limit(_MOST_STEPS))
     runs = {str(one.process_instance_id) for one in rounds if round_ in {None, one.round}}

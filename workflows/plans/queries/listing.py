@@ -13,7 +13,9 @@ from sqlalchemy.orm import Session
 from engine import find_subjects
 from workflows.plans.models import Cycle, CycleUnit, Document
 from workflows.plans.queries.plan import PlanSummary, summary_of
+from workflows.plans.skipped_reviews import HAS_SKIPPED_REVIEW
 from workflows.plans.standing import Pending, is_overdue, pending_of, standings_of
+from workflows.plans.states import DocumentState
 from workflows.plans.visibility import Sight
 
 Columns = TypeVarTuple("Columns")
@@ -99,7 +101,9 @@ def list_plans(session: Session, sight: Sight, wish: PlanFilter, *, now: dt.date
             cycle_name=cycle.name,
             waiting=next(iter(pending[document.id]), None),
             others=max(0, sum(one.count for one in pending[document.id]) - 1),
-            since=document.announced_on or document.submitted_at or document.opened_at,
+            since=None
+            if document.is_registered
+            else document.announced_on or document.submitted_at or document.opened_at,
         )
         for document, cycle, unit in found
     )
@@ -174,6 +178,8 @@ def _conditions(session: Session, wish: PlanFilter, now: dt.datetime) -> list[Co
         conditions.append(or_(CycleUnit.cluster == wish.cluster, CycleUnit.unit == wish.cluster))
     if wish.state:
         conditions.append(Document.state == wish.state)
+    if wish.state == DocumentState.APPROVED:
+        conditions.append(~HAS_SKIPPED_REVIEW)
     if wish.text:
         conditions.append(Document.plan_key.in_(find_subjects(session.connection(), wish.text)))
     if wish.late:

@@ -10,12 +10,14 @@ from enum import StrEnum
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.calendar import came_late, day_of, end_of, late_from
+from workflows.calendar import came_late, day_of, end_of, late_from, moment_of
 from workflows.plans.enclosures import SIGNING
-from workflows.plans.models import Cycle, CycleDue, CycleUnit, Decision, Document, Step
+from workflows.plans.models import Cycle, CycleDue, Decision, Document, Step
 from workflows.plans.progress import WorkingDays
+from workflows.plans.provenance import Provenance
 from workflows.plans.queries.board import ACTIVE, BoardCell, CellState
-from workflows.plans.queries.left_out import LeftOutView, instead_of
+from workflows.plans.queries.board_facts import days_late
+from workflows.plans.queries.left_out import LeftOutView
 from workflows.plans.set_dates import last_return
 from workflows.plans.states import FINAL_STATES, Body, CycleKind, DocumentState, Level, Outcome, StepState
 from workflows.plans.steps import ANSWERS_POSTPONEMENT, ANSWERS_REJECTION, STAGE_NAMES, Stage, shown_in, stages_of
@@ -64,6 +66,13 @@ class StepView:
     outcome: str | None
     working_days_late: int
     working_days_left: int
+    paper_id: int | None = None
+    paper_at: dt.datetime | None = None  # the date on that paper; `done_at` is the time of entry
+
+    @property
+    def finished_at(self) -> dt.datetime | None:
+        """When it was really done."""
+        return self.paper_at or self.done_at
 
     @property
     def came_late(self) -> bool:
@@ -101,6 +110,7 @@ class StageView:
     rejection: Rejection | None = None
     is_closed: bool = False  # its cluster waits for the input no longer
     comes_again: bool = False  # it was gone through, and the plan has come back since
+    paper: Provenance | None = None  # the record that finished it
 
 
 @dataclass(frozen=True, slots=True)
@@ -120,17 +130,14 @@ def path_of(
     document: Document,
     steps: Sequence[StepView],
     *,
-    left_out: Sequence[LeftOutView],
     cells: Mapping[str, BoardCell],
     is_kept: bool = False,
 ) -> tuple[StageView, ...]:
     """Return the stages of a plan in their order; how late each is, its cell of the board says."""
-    unit = session.get(CycleUnit, (cycle.id, document.unit))
-    home = unit.cluster if unit is not None else None
     stages = stages_of(
         Level(document.level),
         reviews=cycle.kind == CycleKind.REVISION,
-        feeds_cluster=unit is not None and home is not None and unit.feeds(session.get(CycleUnit, (cycle.id, home))),
+        feeds_cluster=cells[INPUTS].state is not CellState.NONE,
     )
     rows = session.scalars(
         select(CycleDue)
@@ -141,7 +148,7 @@ def path_of(
     found = []
     for stage in stages:
         cell = cells[stage.code]
-        standing = _standing(session, document, stage, steps, left_out, cell=cell)
+        standing = _standing(session, document, stage, steps, cell=cell)
         due = dues.get(stage.due_step)
         found.append(
             StageView(
@@ -159,6 +166,7 @@ def path_of(
                 missed=cell.state is CellState.DONE_LATE,
                 rejection=standing.rejection,
                 is_closed=cell.state is CellState.CLOSED,
+                paper=cell.paper,
             )
         )
     back = last_return(session, document) if document.submitted_at is not None else None
@@ -188,6 +196,7 @@ def _with_again(stages: Sequence[StageView], steps: Sequence[StepView]) -> tuple
             came_late=False,
             missed=False,
             comes_again=True,
+            paper=None,
         )
         if stage.code in ahead and stage.state is StageState.DONE
         else stage
@@ -243,7 +252,7 @@ def _with_set_date(stage: StageView, steps: Sequence[StepView], back: Decision |
 
 def _with_lateness(stage: StageView, steps: Sequence[StepView]) -> StageView:
     """Mark a finished stage whose date had passed before its work came: it was neither in time nor at fault."""
-    if stage.state is not StageState.DONE or stage.missed or stage.came_late:
+    if stage.state is not StageState.DONE or stage.missed or stage.came_late or stage.paper:
         return stage
     came = [stage.started_at, *(one.opened_at for one in steps if one.stage == stage.code)]
     return replace(stage, came_late=any(came_late(stage.due, moment) for moment in came))
@@ -271,10 +280,18 @@ def next_stage(stages: Sequence[StageView], steps: Sequence[StepView]) -> StageV
     return replace(upcoming, due=None) if upcoming is not None and upcoming.comes_again and not at_work else upcoming
 
 
-def step_view(session: Session, step: Step, unit: str, *, now: dt.datetime, working_days: WorkingDays) -> StepView:
+def step_view(
+    session: Session,
+    step: Step,
+    unit: str,
+    *,
+    now: dt.datetime,
+    working_days: WorkingDays,
+    paper: Provenance | None = None,
+) -> StepView:
     """Return a task of a plan with its lateness up to now, or up to when it was done."""
     open_ = step.state == StepState.OPEN
-    late = step.working_days_late or 0
+    late = days_late(session, step, paper, working_days)
     left = 0
     if open_ and step.due is not None:
         late = working_days(session, late_from(step.due, step.opened_at), now, unit)
@@ -289,13 +306,15 @@ def step_view(session: Session, step: Step, unit: str, *, now: dt.datetime, work
         groups=tuple(filter(None, step.groups.split(","))),
         opened_at=step.opened_at,
         original_due=step.original_due,
-        due=step.due,
+        due=step.due if paper is None or paper.is_after(step.due) else None,  # a late entry makes nobody late
         done_at=step.done_at,
         actor=step.actor,
         capacity=step.capacity,
         outcome=step.outcome,
         working_days_late=late,
         working_days_left=left,
+        paper_id=step.paper_id,
+        paper_at=paper.happened_at if paper else None,
     )
 
 
@@ -304,15 +323,14 @@ def _standing(
     document: Document,
     stage: Stage,
     steps: Sequence[StepView],
-    left_out: Sequence[LeftOutView],
     *,
     cell: BoardCell,
 ) -> _Standing:
     if stage.code == REVIEW:
         if asked := [one for one in steps if one.element_id == ANSWERS_REJECTION and one.state == StepState.OPEN]:
             return _Standing(StageState.CURRENT, asked[0].opened_at)
-        return _review(session, document, tuple(left_out))
-    if stage.code == INPUTS and document.level == Level.CLUSTER:
+        return _review(session, document, cell)
+    if stage.code == INPUTS and document.level == Level.CLUSTER and cell.paper is None:
         return _inputs(document)
     mine = [step for step in steps if step.stage == stage.code]
     started = min((step.opened_at for step in mine), default=None)
@@ -321,11 +339,12 @@ def _standing(
         return _Standing(StageState.CURRENT, started)
     if cell.left_out is not None:
         return _Standing(StageState.LEFT_OUT, started, left_out=cell.left_out)
-    finished = max((step.done_at for step in mine if step.done_at is not None), default=None)
-    return _Standing(StageState.DONE if mine else StageState.UPCOMING, started, finished)
+    ends = [cell.paper.happened_at] if cell.paper else [step.finished_at for step in mine if step.finished_at]
+    finished = max(ends, default=None)
+    return _Standing(StageState.DONE if mine or cell.paper else StageState.UPCOMING, started, finished)
 
 
-def _review(session: Session, document: Document, left_out: tuple[LeftOutView, ...]) -> _Standing:
+def _review(session: Session, document: Document, cell: BoardCell) -> _Standing:
     """Return the national review, whose tasks are those of the cycle: it ends with what cabinet decided."""
     if document.state == DocumentState.SUBMITTED:
         return _Standing(StageState.CURRENT, document.submitted_at)
@@ -338,9 +357,9 @@ def _review(session: Session, document: Document, left_out: tuple[LeftOutView, .
         .limit(1)
     )
     if decided is not None and (document.state == DocumentState.APPROVED or document.state in FINAL_STATES):
-        instead = instead_of(decided, left_out)
-        state = StageState.DONE if instead is None else StageState.LEFT_OUT
-        return _Standing(state, document.submitted_at, decided.at, instead)
+        state = StageState.LEFT_OUT if cell.state is CellState.LEFT_OUT else StageState.DONE
+        at = moment_of(decided.meeting_date, dt.time()) if decided.paper_id and decided.meeting_date else decided.at
+        return _Standing(state, document.submitted_at, at, cell.left_out)
     return _Standing(StageState.UPCOMING)
 
 

@@ -10,8 +10,10 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.plans.documents import get_document
+from workflows.plans.enclosures import SIGNINGS
 from workflows.plans.models import Cycle, CycleUnit, Document, Step
 from workflows.plans.progress import WorkingDays
+from workflows.plans.provenance import provenance_in
 from workflows.plans.queries.board import row_of
 from workflows.plans.queries.cycle import calendar_of
 from workflows.plans.queries.gone_without import Unconsulted, why_unconsulted
@@ -36,8 +38,8 @@ from workflows.plans.queries.registers import (
 )
 from workflows.plans.queries.remarks import ObservationView, RemarksOfPlan, observations, remarks_in
 from workflows.plans.queries.rounds import ConsultationView, consultations_of
-from workflows.plans.standing import RESOLVED, SET_BACK, Pending, standings_of
-from workflows.plans.states import Level, StepState
+from workflows.plans.standing import RESOLVED, SET_BACK, WITH_SKIPS, Pending, standings_of
+from workflows.plans.states import DocumentState, Level, StepState
 from workflows.plans.steps import STAGES
 
 
@@ -55,12 +57,17 @@ class PlanSummary:
     cycle: str
     state: str
     instance_id: str | None
-    standing: str  # its state, `resolved`, `refused` or `deferred` (workflows.plans.standing)
+    standing: str  # see workflows.plans.standing.standings_of
 
     @property
     def awaits_circular(self) -> bool:
-        """Tell whether it has passed cabinet, of which its unit hears by circular."""
-        return self.standing == RESOLVED
+        """Tell whether the national review is over, of which its unit hears by circular."""
+        return self.standing in {RESOLVED, WITH_SKIPS[DocumentState.SUBMITTED]}
+
+    @property
+    def has_skipped_review(self) -> bool:
+        """Tell whether it is past the national review although a review step was skipped."""
+        return self.standing in WITH_SKIPS.values()
 
     @property
     def is_set_back(self) -> bool:
@@ -105,6 +112,12 @@ class PlanPage:
     url: str | None
     emenscr_code: str | None
 
+    @property
+    def sent_at(self) -> dt.datetime | None:
+        """When the plan was really submitted; after a signature on paper, `submitted_at` is the time of entry."""
+        signed = (step for step in self.steps if step.element_id in SIGNINGS and step.done_at == self.submitted_at)
+        return next(reversed([step.finished_at for step in signed]), self.submitted_at)
+
 
 def plan_summaries(
     session: Session, *, cycle: str | None = None, units: Sequence[str] | None = None
@@ -136,12 +149,18 @@ def plan_page(session: Session, plan_key: str, *, now: dt.datetime, working_days
     unit = session.get(CycleUnit, (document.cycle_id, document.unit))
     assert cycle is not None
     assert unit is not None
-    found = session.scalars(select(Step).where(Step.document_id == document.id).order_by(Step.opened_at, Step.id))
-    steps = tuple(step_view(session, step, document.unit, now=now, working_days=working_days) for step in found)
+    found = session.scalars(select(Step).where(Step.document_id == document.id).order_by(Step.opened_at, Step.id)).all()
+    papers = provenance_in(session, {document.id for step in found if step.paper_id})
+    steps = tuple(
+        step_view(
+            session, step, document.unit, now=now, working_days=working_days, paper=papers.get(step.paper_id or 0)
+        )
+        for step in found
+    )
     left_out = left_out_of(session, document)
     row = row_of(session, cycle, unit, now=now, working_days=working_days)
     cells = {one.stage: one for one in row.cells}
-    stages = path_of(session, cycle, document, steps, left_out=left_out, cells=cells, is_kept=row.is_kept)
+    stages = path_of(session, cycle, document, steps, cells=cells, is_kept=row.is_kept)
     if unit.joining:  # its first dates are those that it found
         first = {due.step: due.original_due for due in calendar_of(session, cycle.id, unit.unit)}
         of_stage = {stage.code: first.get(stage.due_step) for stage in STAGES[Level(unit.level)]}

@@ -12,6 +12,7 @@ from sqlalchemy.orm import Session
 from workflows.organization.name_order import name_order
 from workflows.plans.doubles import rival_books
 from workflows.plans.files import Upload, sealed_until, with_successors
+from workflows.plans.inputs import external_members
 from workflows.plans.models import (
     ClusterInput,
     Cycle,
@@ -92,6 +93,7 @@ class DecisionView:
     is_replaced: bool = False
     fix_by: dt.date | None = None
     task_id: str | None = None  # also of its corrections
+    paper_id: int | None = None
 
     @property
     def consents(self) -> bool:
@@ -121,6 +123,8 @@ class ReturnView:
     at: dt.datetime
     remarks: tuple[str, ...]
     is_rejection: bool
+    paper_id: int | None = None
+    decided_on: dt.date | None = None  # as a letter reports it
 
 
 @dataclass(frozen=True, slots=True)
@@ -147,6 +151,7 @@ class OwedView:
     summary: str
     needs: str
     source: str = ""  # of its data, and their date
+    paper_id: int | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -165,6 +170,7 @@ class InputView:
     joined_after_closing: bool = False  # the province was not in the cycle then
     to: str = ""  # the key of the cluster's plan, where something came
     id: int | None = None  # of what came
+    paper_id: int | None = None
 
     @property
     def in_time_but_closed(self) -> bool:
@@ -227,7 +233,7 @@ def decision_views(found: Sequence[Decision], left_out: tuple[LeftOutView, ...] 
         DecisionView(
             row.body, row.subject, row.outcome, row.edition_number, row.edition_hash, row.comment, row.meeting_no,
             row.meeting_date, row.actor, row.capacity, row.at, instead_of(row, left_out), row.id, row.word,
-            tuple(points_of(row.remarks)), row.correction, row.id in replaced, row.fix_by, row.task_id,
+            tuple(points_of(row.remarks)), row.correction, row.id in replaced, row.fix_by, row.task_id, row.paper_id,
         )
         for row in found
     )  # fmt: skip
@@ -260,6 +266,8 @@ def returned_to(session: Session, document: Document) -> ReturnView | None:
         found.at,
         remarks,
         found.outcome == Outcome.REJECT,
+        found.paper_id,
+        found.meeting_date if found.paper_id else None,
     )
 
 
@@ -268,7 +276,9 @@ def owed_to(session: Session, document: Document) -> tuple[OwedView, ...]:
     found = session.scalars(
         select(DataReturn).where(DataReturn.document_id == document.id).order_by(DataReturn.unit)
     ).all()
-    views = [OwedView(row.unit, row.name, row.returned_at, row.summary, row.needs, row.source) for row in found]
+    views = [
+        OwedView(row.unit, row.name, row.returned_at, row.summary, row.needs, row.source, row.paper_id) for row in found
+    ]
     return tuple(sorted(views, key=lambda view: (view.returned_at is not None, name_order(view.name))))
 
 
@@ -288,18 +298,19 @@ def inputs_to(session: Session, document: Document) -> tuple[InputView, ...]:
     ):
         rows.setdefault(row.province, []).append(row)
     views: list[InputView] = []
-    for member, began in members:
+    external = external_members(session, session.get_one(Cycle, document.cycle_id), document)
+    for member, began in (*((row[0], row[1]) for row in members), *((one, None) for one in external)):
         came: Sequence[ClusterInput] = rows.get(member.unit, ())
         joined = closed is not None and member.joining > home.joining and (began is None or began > closed)
         views += [
             InputView(
                 member.unit, member.name, row.received_at, row.late, row.state, row.projects, row.summary, row.comment,
                 after_closing=closed is not None and row.state != InputState.RECEIVED and row.received_at >= closed,
-                joined_after_closing=joined, to=document.plan_key, id=row.id,
+                joined_after_closing=joined, to=document.plan_key, id=row.id, paper_id=row.paper_id,
             )
             for row in came
         ]  # fmt: skip
-        if not came and member.feeds(home):
+        if not came and (member in external or member.feeds(home)):
             views.append(
                 InputView(
                     member.unit, member.name, None, late=False, state="", projects="", summary="", comment="",

@@ -74,6 +74,7 @@ class ConsultationView:
     is_published: bool
     left_out: RoundLeftOut
     notice: MeetingNotice | None = None
+    paper_id: int | None = None  # held before adoption: attendance and opinions are in its evidence
 
 
 def consultations_of(session: Session, document: Document) -> tuple[ConsultationView, ...]:
@@ -119,6 +120,7 @@ def _consultation(
         opened_at=row.opened_at,
         closed_at=row.closed_at,
         notice=notice,
+        paper_id=row.paper_id,
         left_out=left_out,
         sectors=tuple(
             SectorCount(sector, invited[sector], came[sector], uninvited[sector])
