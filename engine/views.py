@@ -105,6 +105,7 @@ class Overtaken:
     whole_files: tuple[str, ...]  # other files that both have changed
     merged: Mapping[str, bytes]  # with the newer version's changes there
     own_first: Mapping[str, bytes]  # with the draft's
+    ancestor: Mapping[str, bytes] | None = None  # an update is merged from these files instead of those of `base`
 
     @property
     def clashes(self) -> bool:

@@ -7,12 +7,15 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import Final
 
-from engine.bpmn.merging import merge_diagrams
+from engine.bpmn.merging import merge_diagrams, touched_parts
+from engine.drafts.form_merge import merge_forms
 from engine.drafts.rows import DraftRows, view
 from engine.drafts.service import Drafts, diagrams_of
+from engine.drafts.updates import source_of, store_source
 from engine.errors import DeploymentRejected, DraftChanged, InvalidArgument
 from engine.execution.transaction import Transaction
 from engine.services.authority import check
+from engine.services.bundles import form_ids
 from engine.services.deployments import Deployments
 from engine.states import DraftState
 from engine.views import Draft, Overtaken, ProcessDefinition
@@ -45,7 +48,10 @@ class CatchingUp:
             return None
         if (base := self._base_of(draft)) is None:
             return self._of_new_process(draft)
-        if (newer := self._deployments.latest(base.key)).bundle_hash == base.bundle_hash:
+        source = source_of(self._tx, draft_id)
+        ancestor = source.ancestor if source and not source.is_merged else None
+        newer = self._deployments.latest(base.key)
+        if ancestor is None and newer.bundle_hash == base.bundle_hash:
             return None
         own = self._rows.files(draft_id)
         is_sent = draft.state is not DraftState.EDITING and draft.base_id is not None
@@ -54,10 +60,25 @@ class CatchingUp:
         file = self._diagram_of(draft_id, base.key)
         if file is None:  # it has become another process
             return None
-        before, theirs = self._files_of(base, file), self._files_of(newer, file)
+        before = self._files_of(base, file) if ancestor is None else ancestor
+        theirs = self._files_of(newer, file)
         merged, own_first = (_together(before, own, theirs, own_wins=wins) for wins in (False, True))
         parts = tuple(dict.fromkeys((*merged.parts, *own_first.parts)))
-        return Overtaken(base, newer, parts, merged.whole_files, merged.files, own_first.files)
+        return Overtaken(base, newer, parts, merged.whole_files, merged.files, own_first.files, ancestor)
+
+    def offer_update(self, definition_id: int, release: Files, *, ancestor: Files, title: str) -> Draft | None:
+        """Implement `Proposals.offer_update`."""
+        if len(diagrams := diagrams_of(release)) != 1:
+            raise InvalidArgument(f"Expected one diagram, but there are {len(diagrams)}.", field="files")
+        current = self._files_of(self._deployments.get(definition_id), diagrams[0])
+        if _are_equivalent(current, _together(ancestor, release, current, own_wins=True).files, diagrams[0]):
+            return None
+        draft = self._drafts.create(release, title=title, base_id=definition_id, authors=())
+        store_source(self._tx, draft.id, ancestor=ancestor, release=release)
+        found = self.overtaken(draft.id)
+        if found is None or found.clashes:
+            return draft
+        return self.catch_up(draft.id, revision=draft.revision, newer_id=found.newer.id, keep="", note="")
 
     def catch_up(self, draft_id: int, *, revision: int, newer_id: int, keep: str, note: str) -> Draft:
         """Do what `Proposals.catch_up` tells."""
@@ -109,8 +130,15 @@ class CatchingUp:
         return {**beside, diagram: self._deployments.drawing(version.id)}
 
 
+def _are_equivalent(before: Files, after: Files, diagram: str) -> bool:
+    """Tell whether two sets of files differ at most in the layout of their diagram."""
+    if {**before, diagram: b""} != {**after, diagram: b""}:
+        return False
+    return all(one.only_moved for one in touched_parts(before[diagram], after[diagram], diagram))
+
+
 def _together(before: Files, own: Files, theirs: Files, *, own_wins: bool) -> _Together:
-    """Put diagrams together step by step; any other file that both have changed is kept as one of them has it."""
+    """Merge diagrams by step and forms by field. Any other file that both have changed is taken from one side."""
     files: dict[str, bytes] = {}
     parts: list[str] = []
     whole: list[str] = []
@@ -122,7 +150,13 @@ def _together(before: Files, own: Files, theirs: Files, *, own_wins: bool) -> _T
             if was and mine and other and name in diagrams_of(own):
                 with suppress(DeploymentRejected):
                     merged = merge_diagrams(was, mine, other, own_wins=own_wins, file=name)
-            if merged is None:
+            form = None
+            if was and mine and other and name.endswith(".form"):
+                form = merge_forms(was, mine, other, own_wins=own_wins)
+            if form is not None:
+                kept, has_conflict = form
+                whole += [name] if has_conflict else []
+            elif merged is None:
                 whole.append(name)
                 kept = mine if own_wins else other
             else:
@@ -130,4 +164,16 @@ def _together(before: Files, own: Files, theirs: Files, *, own_wins: bool) -> _T
                 kept = merged.content
         if kept is not None:
             files[name] = kept
-    return _Together(files, tuple(parts), tuple(whole))
+    return _Together(files | _forms_still_used(files, {**own, **theirs}), tuple(parts), tuple(whole))
+
+
+def _forms_still_used(merged: Files, available: Files) -> dict[str, bytes]:
+    """Return the forms that one side removed although a step of the merged diagram uses them."""
+    present, diagrams = form_ids(merged), [merged[name] for name in diagrams_of(merged)]
+    return {
+        name: available[name]
+        for form_id, name in form_ids(available).items()
+        if form_id not in present
+        and name not in merged
+        and any(f'formId="{form_id}"'.encode() in one for one in diagrams)
+    }

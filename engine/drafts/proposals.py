@@ -163,6 +163,25 @@ class Proposals:
         """
         return self._catching_up.catch_up(draft_id, revision=revision, newer_id=newer_id, keep=keep, note=note)
 
+    def offer_update(
+        self, definition_id: int, release: Mapping[str, bytes], *, ancestor: Mapping[str, bytes], title: str
+    ) -> Draft | None:
+        """Create a draft that merges the host's new release of a process into a customised version.
+
+        The draft has no editors. If there are conflicts, it is `overtaken` until somebody chooses with `catch_up`.
+        No draft is created if the version already has all changes of the release.
+
+        Args:
+            definition_id: The customised version in force.
+            release: One diagram and its other files.
+            ancestor: The release that the version derives from; empty if that is unknown.
+            title: The title of the draft.
+
+        Raises:
+            InvalidArgument: The release does not have exactly one diagram.
+        """
+        return self._catching_up.offer_update(definition_id, release, ancestor=ancestor, title=title)
+
     def adopt(self, draft_id: int, *, revision: int) -> Draft:
         """Answer for what others have edited in a draft, having read it: the actor is its only author from now on.
 

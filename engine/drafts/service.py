@@ -16,6 +16,7 @@ from engine.decisions import Outcome, decide, read_decisions
 from engine.drafts.migration_preview import DraftMigration
 from engine.drafts.rows import EDITED, Changes, DraftRows, view
 from engine.drafts.undo import DraftUndo
+from engine.drafts.updates import SOURCE, source_of
 from engine.errors import ExpressionError, InvalidArgument, LimitExceeded, StateConflict
 from engine.execution.transaction import Transaction
 from engine.execution.working_days import lent_functions
@@ -83,11 +84,17 @@ class Drafts:
 
     def events(self, draft_id: int) -> list[DraftEvent]:
         """Return what happened to a draft, the oldest first."""
-        statement = select(DraftEventRow.__table__).where(_E.draft_id == draft_id, _E.kind != EDITED).order_by(_E.id)
+        shown = _E.kind.not_in((EDITED, SOURCE))
+        statement = select(DraftEventRow.__table__).where(_E.draft_id == draft_id, shown).order_by(_E.id)
         return [
             DraftEvent(row.at, row.kind, row.actor, row.capacity, row.revision, row.note)
             for row in self._tx.connection.execute(statement)
         ]
+
+    def offered_release(self, draft_id: int) -> Mapping[str, bytes] | None:
+        """Return the unmerged files from which `Proposals.offer_update` made a draft, or None for any other draft."""
+        source = source_of(self._tx, draft_id)
+        return source.release if source else None
 
     def authors(self, draft_id: int) -> frozenset[str]:
         """Return who cannot be the second person for a draft: all who have edited it, and who has proposed it."""

@@ -167,6 +167,10 @@ class Deployments:
             new_ids=frozenset(definition.id for definition, created in found if created),
         )
 
+    def lock(self) -> None:
+        """Make other deployments and approvals wait until this transaction ends."""
+        hold_versions(self._tx)
+
     def get(self, definition_id: int) -> ProcessDefinition:
         """Return a version.
 

@@ -15,7 +15,7 @@ from engine import Actor, Task
 from tests.acceptance.conftest import EveryDayWorks, begun_story, days_between
 from tests.acceptance.story import LETTER, MEETING, NESDC, UNITS, Story
 from tests.support.turns import rounds
-from workflows.install import deploy_definitions
+from workflows.definitions import bundle
 from workflows.plans import agendas, commands
 from workflows.plans.cycles import get_cycle
 from workflows.plans.joining import join_cycle, proposed_dates
@@ -153,7 +153,7 @@ def test_a_plan_that_no_body_has_is_stuck_until_the_intake_is_opened_again(story
     story.open_cycle("TH-50", "TH-52")
     story.to_review("TH-50")
     assert stuck(story) == [f"{story.key('TH-50')}: nobody"]
-    deploy_definitions(story.engine)
+    story.engine.deploy(bundle("national-review"))
 
     with story.engine.unit_of_work(NESDC) as uow:
         commands.reopen_intake(uow, story.cycle)

@@ -20,7 +20,6 @@ from web.cli.doctor.database import _stuck
 from web.core.config.settings import Settings
 from web.task_forms import TaskForm, parse_form
 from workflows.definitions import bundle
-from workflows.install import deploy_definitions
 from workflows.organization.appointments import end_holding
 from workflows.organization.models import Holding
 from workflows.organization.roles import ADMIN
@@ -154,7 +153,7 @@ def test_a_plan_that_no_body_has_is_listed_with_its_reason_and_healed_by_its_but
         product.engine.deploy({"national-review.bpmn": OVER_AT_ONCE})
         story.open_cycle("TH-50", "TH-52")
         story.to_review("TH-50")
-        deploy_definitions(product.engine)
+        product.engine.deploy(bundle("national-review"))
 
         page = clerks.read(ADMIN, "/operations")
         (line,) = page.xpath("//section[@class='panel'][.//form[contains(@action, '/intake')]]")

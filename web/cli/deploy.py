@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 import click
 
@@ -13,6 +12,15 @@ from web.cli.output import say
 
 if TYPE_CHECKING:
     from engine import Deployment
+    from workflows.shipped.commands import Kept
+
+_NEXT_STEP: Final[dict[str, str]] = {
+    "editing": "They take effect when the draft is proposed and approved.",
+    "proposed": "The draft is waiting for approval.",
+    "approved": "The draft is approved and takes effect on its date.",
+    "deployed": "The draft was approved and later rolled back. To use it, put its version back in force.",
+    "discarded": "The draft was discarded. An administrator can restore it on that page.",
+}
 
 
 @click.command("deploy", short_help="Make diagrams and forms runnable.")
@@ -25,33 +33,53 @@ def command(ctx: click.Context, *, files: tuple[Path, ...], note: str, version_t
 
     Problems are written one a line, `file:element: rule: what is wrong · remedy`, and nothing is deployed (exit
     status 1). Files whose bytes are deployed already make no new version.
+
+    Without FILES, a version that the office has customised stays in force. If the shipped process has changed,
+    a draft offers both sets of changes for approval.
     """
     from engine import DeploymentRejected
     from web.cli.context import opened
-    from workflows.install import deploy_definitions
+    from workflows.shipped.commands import Kept, upgrade_all
+    from workflows.trials.scenarios import take_over_scenarios
 
     with opened() as engine:
         if not files:
             if note or version_tag:
                 raise click.UsageError("Expected FILES with --note or --version-tag, but there are none.")
-            _tell(deploy_definitions(engine))
+            for result in upgrade_all(engine, on_draft=take_over_scenarios):
+                if isinstance(result, Kept):
+                    _tell_kept(result)
+                else:
+                    _tell(result)
             return
         try:
-            _tell([engine.deploy(files, note=note, version_tag=version_tag)])
+            _tell(engine.deploy(files, note=note, version_tag=version_tag))
         except DeploymentRejected as rejected:
             write_problems(rejected.problems)
             click.echo(f"Nothing was deployed: {rejected.counted}.", err=True)
             ctx.exit(1)
 
 
-def _tell(deployments: Sequence[Deployment]) -> None:
-    for deployment in deployments:
-        write_problems(deployment.warnings)
-        for definition in deployment.definitions:
-            is_new = definition.id in deployment.new_ids
-            said = "deployed" if is_new else "unchanged, the same bytes are deployed already"
-            say(f"{definition.key} version {definition.version}: {said}")
-        for decision in deployment.decisions:
-            is_new = decision.deployed_at == deployment.at
-            said = "deployed" if is_new else "unchanged, the same bytes are deployed already"
-            say(f"decision {decision.key} version {decision.version}: {said}")
+def _tell(deployment: Deployment) -> None:
+    write_problems(deployment.warnings)
+    for definition in deployment.definitions:
+        is_new = definition.id in deployment.new_ids
+        said = "deployed" if is_new else "unchanged, the same bytes are deployed already"
+        say(f"{definition.key} version {definition.version}: {said}")
+    for decision in deployment.decisions:
+        is_new = decision.deployed_at == deployment.at
+        said = "deployed" if is_new else "unchanged, the same bytes are deployed already"
+        say(f"decision {decision.key} version {decision.version}: {said}")
+
+
+def _tell_kept(kept: Kept) -> None:
+    say(
+        f"{kept.definition.key} version {kept.definition.version}: kept, the office's customised version stays in force"
+    )
+    if kept.draft is None:
+        say("  The shipped process has no new changes.")
+        return
+    say(f"  The shipped changes are in draft {kept.draft.id}: /processes/drafts/{kept.draft.id}")
+    if kept.conflicts:
+        say(f"  Resolve the conflicts on that page first: {', '.join(kept.conflicts)}")
+    say(f"  {_NEXT_STEP[kept.draft.state]}")

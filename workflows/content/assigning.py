@@ -21,6 +21,7 @@ from workflows.organization.units import get_unit
 from workflows.plans.errors import PlanClosed, PlanNotFound
 from workflows.plans.known_parties import KnownParties
 from workflows.plans.models import Document
+from workflows.shipped.commands import deploy_if_missing
 from workflows.thai import shortened
 
 if TYPE_CHECKING:
@@ -77,8 +78,7 @@ def start_for_office(
 ) -> str:
     """Begin the run of an office's task on a plan, for whoever has asked the policy; returns its id."""
     with uow.as_system():
-        if not uow.deployments.find(process_id=process_id, limit=1):
-            uow.deployments.deploy(task_of_an_office(process_id))
+        deploy_if_missing(uow, process_id, task_of_an_office)
         key = matter_key(subject, get_unit(uow.session, document.unit).name_th)
         return uow.instances.start(process_id, {"plan": document.plan_key, "unit": document.unit, **asked}, key).id
 

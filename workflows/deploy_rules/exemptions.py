@@ -20,7 +20,7 @@ class Exemptions:
 
     def __init__(self, step: str, old: Ways, new: Ways, required: Collection[str]) -> None:
         self._step, self._old, self._new = step, old, new
-        self._shipped = shipped = _shipped(old.process.id) or old
+        self._shipped = shipped = shipped_ways(old.process.id) or old
         self._marks = {*required, *old.ends()} & new.process.elements.keys()
         asked = {old.when(flow) for flow in old.exceptions(step)}
         if step in shipped.process.elements:  # they stay exemptions, whatever was put between choice and step
@@ -89,7 +89,8 @@ class Exemptions:
 
 
 @cache
-def _shipped(process_id: str) -> Ways | None:
+def shipped_ways(process_id: str) -> Ways | None:
+    """Return the paths of a shipped process, or None for any other process."""
     if process_id not in ORDER:
         return None
     file = f"{process_id}.bpmn"

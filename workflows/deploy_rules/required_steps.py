@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Final
 
 from engine import ElementKind, Problem, Rule, Severity
 from workflows.definitions import flows_of, required_by
-from workflows.deploy_rules.exemptions import Exemptions
+from workflows.deploy_rules.exemptions import Exemptions, shipped_ways
 from workflows.deploy_rules.moved_steps import moved_steps
 from workflows.deploy_rules.ways import Line, Ways
 from workflows.organization.doers import UNIT, fixed_to_a_unit
@@ -94,6 +94,8 @@ def required_steps(_session: Session | None, file: str, process: Process, in_for
         return rule.problem(element_id=at.id, file=file, line=at.line, name=name, law=law, **facts)
 
     broken = _broken(laws, in_force, process) if laws else {}
+    if broken and (lawful := _rerouted_as_shipped(laws, in_force, process)):
+        broken = _broken(laws, in_force, process, lawful)
     gone = (one for one in in_force.elements.values() if one.id not in process.elements and one.id not in laws)
     return [
         *(finding(rule, step, laws[step], facts) for step, (rule, facts) in broken.items()),
@@ -101,12 +103,24 @@ def required_steps(_session: Session | None, file: str, process: Process, in_for
     ]
 
 
-def _broken(laws: Collection[str], in_force: Process, process: Process) -> dict[str, tuple[Rule, dict[str, str]]]:
+def _rerouted_as_shipped(laws: Collection[str], in_force: Process, process: Process) -> Collection[str]:
+    """Return the steps whose new paths come from the shipped diagram, also if it is merged with an office's changes."""
+    ways = Ways(process)
+    if {(flow.source, flow.target, ways.when(flow)[1]) for flow in process.flows.values()} == flows_of(process.id):
+        return laws
+    if (shipped := shipped_ways(process.id)) is None:
+        return ()
+    shipped_laws = required_by(process.id)
+    rerouted = shipped_laws.keys() & _broken(laws, in_force, shipped.process).keys()
+    return rerouted if rerouted and not _broken(shipped_laws, shipped.process, process) else ()
+
+
+def _broken(
+    laws: Collection[str], in_force: Process, process: Process, lawful: Collection[str] = ()
+) -> dict[str, tuple[Rule, dict[str, str]]]:
     """Return what is wrong with each step that the law asks for; what only follows from a move is said of the moved."""
     old, new, kept = Ways(in_force), Ways(process), laws_of(process)
     cut_off, moved = old.reached() - new.reached(), moved_steps(laws, in_force, process)
-    flows = {(flow.source, flow.target, new.when(flow)[1]) for flow in process.flows.values()}
-    is_shipped = flows == flows_of(process.id)
 
     def way_around(step: str, apart: Collection[str] = ()) -> Line | None:
         ways = (_way_around(one, old, new, laws, apart) for one in _with_scopes(step, in_force, process))
@@ -119,7 +133,7 @@ def _broken(laws: Collection[str], in_force: Process, process: Process) -> dict[
             found[step] = REQUIRED_STEP_GONE, {"how": _how_gone(before, now)}
         elif _units(now) != _units(before) and (fixed_to_a_unit(now) or not fixed_to_a_unit(before)):
             found[step] = REQUIRED_STEP_UNIT, {}
-        elif not is_shipped and (way := way_around(step)):
+        elif step not in lawful and (way := way_around(step)):
             causes = (one for one in moved if one != step and not way_around(step, [one]))
             blamed = next(causes, step if step in moved else None)
             if blamed is None:
@@ -128,7 +142,7 @@ def _broken(laws: Collection[str], in_force: Process, process: Process) -> dict[
                 found.setdefault(blamed, (REQUIRED_STEP_MOVED, {}))
         elif source := Exemptions(step, old, new, laws).reworded():
             found[step] = REQUIRED_STEP_EXEMPTED, {"source": source}
-        elif not is_shipped and not moved and (source := Exemptions(step, old, new, laws).out_of_turn()):
+        elif step not in lawful and not moved and (source := Exemptions(step, old, new, laws).out_of_turn()):
             found[step] = REQUIRED_STEP_DECIDED_ANEW, {"source": source}
     return found
 

@@ -32,7 +32,11 @@ def meanwhile_of(read: Reading, draft_id: int) -> Meanwhile | None:
     found = read.proposals.overtaken(draft_id)
     if found is None:
         return None
-    brought = changes_between(read, *(read.deployments.bundle(one.id) for one in (found.base, found.newer)))
+    before = read.deployments.bundle(found.base.id)
+    if found.ancestor is not None:
+        bundles = read.drafts.bundles(draft_id, instead=found.ancestor)
+        before = next((one for one in bundles if one.process.id == found.base.key), before)
+    brought = changes_between(read, before, read.deployments.bundle(found.newer.id))
     if not found.clashes:
         return Meanwhile(found.newer, brought, (), ())
     undone = changes_of(read, draft_id, found.merged, found.own_first)

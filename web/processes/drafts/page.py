@@ -60,6 +60,7 @@ class DraftPage:
     scenarios: Sequence[ScenarioLine]
     goes_back_to: ProcessDefinition | None  # the earlier version that it puts in force again as it was
     meanwhile: Meanwhile | None  # the version that has come since it was begun
+    is_update: bool  # an upgrade created it from a shipped process
 
     @property
     def caught_up(self) -> list[DraftEvent]:
@@ -141,6 +142,7 @@ def draft_page(
         scenarios=scenario_lines(read, draft_id),
         goes_back_to=read.proposals.goes_back_to(draft_id),
         meanwhile=meanwhile_of(read, draft_id),
+        is_update=read.drafts.offered_release(draft_id) is not None,
     )
     return render_template(
         "processes/draft.html",

@@ -1,0 +1,86 @@
+"""Merges two changes of a form field by field."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator
+from typing import Any, Final
+
+import orjson
+
+_FIELDS: Final = "components"
+_ABSENT: Final = object()
+
+
+def merge_forms(before: bytes, own: bytes, theirs: bytes, *, own_wins: bool) -> tuple[bytes, bool] | None:
+    """Return the merged form and whether there was a conflict, or None if the forms cannot be merged by field."""
+    try:
+        forms = [orjson.loads(one) for one in (before, own, theirs)]
+    except orjson.JSONDecodeError:
+        return None
+    if not all(isinstance(form, dict) for form in forms):
+        return None
+    merge = _Merge(own_wins=own_wins)
+    try:
+        merged = merge.value(*forms)
+        # If both sides put one field into different groups, the merged form would ask for it twice.
+        if Counter(_keys(merged)) - (Counter(_keys(forms[1])) | Counter(_keys(forms[2]))):
+            return None
+        return orjson.dumps(merged, option=orjson.OPT_INDENT_2 | orjson.OPT_APPEND_NEWLINE), merge.has_conflict
+    except (RecursionError, orjson.JSONEncodeError):
+        return None
+
+
+class _Merge:
+    def __init__(self, *, own_wins: bool) -> None:
+        self._own_wins = own_wins
+        self.has_conflict = False
+
+    def value(self, before: Any, own: Any, theirs: Any, name: str = "") -> Any:
+        if own in (before, theirs):
+            return theirs
+        if theirs == before:
+            return own
+        sides = (before, own, theirs)
+        if all(isinstance(side, dict) for side in sides) and own.get("type") == theirs.get("type"):
+            return self._entries(*sides)
+        if name == _FIELDS:
+            was, mine, other = map(_by_key, sides)
+            if was is not None and mine is not None and other is not None:
+                fields = self._entries(was, mine, other)
+                return [fields[key] for key in self._order(list(was), list(mine), list(other)) if key in fields]
+        self.has_conflict = True
+        return own if self._own_wins else theirs
+
+    def _entries(self, before: dict[str, Any], own: dict[str, Any], theirs: dict[str, Any]) -> dict[str, Any]:
+        merged = {
+            key: self.value(before.get(key, _ABSENT), own.get(key, _ABSENT), theirs.get(key, _ABSENT), key)
+            for key in theirs | own
+        }
+        return {key: value for key, value in merged.items() if value is not _ABSENT}
+
+    def _order(self, before: list[str], own: list[str], theirs: list[str]) -> list[str]:
+        """Use the order of the side that moved fields. A field of the other side follows its predecessor."""
+        shared = set(before).intersection(own, theirs)
+        was, mine, other = ([key for key in side if key in shared] for side in (before, own, theirs))
+        order, rest = (theirs, own) if self.value(was, mine, other) == other else (own, theirs)
+        for index, key in enumerate(rest):
+            if key not in order:
+                order.insert(order.index(rest[index - 1]) + 1 if index else 0, key)
+        return order
+
+
+def _by_key(fields: Any) -> dict[str, Any] | None:
+    if not isinstance(fields, list) or not all(isinstance(field, dict) for field in fields):
+        return None
+    found = {str(one.get("key") or one.get("path") or one.get("id") or one.get("type")): one for one in fields}
+    return found if len(found) == len(fields) else None
+
+
+def _keys(field: Any) -> Iterator[str]:
+    if isinstance(field, dict):
+        if "key" in field:
+            yield str(field["key"])
+        if isinstance(children := field.get(_FIELDS), list):
+            for child in children:
+                yield from _keys(child)

@@ -1,0 +1,59 @@
+"""Stores the source of an update: a draft that brings the host's new release of a process to a customised version."""
+
+from __future__ import annotations
+
+import hashlib
+from dataclasses import dataclass
+from typing import Final
+
+import orjson
+from sqlalchemy import insert, select
+
+from engine.execution.transaction import Transaction
+from engine.services.bundles import Files
+from engine.services.decision_versions import keep_content
+from engine.store import DraftEventRow, ResourceRow
+
+_E: Final = DraftEventRow.__table__.c
+_R: Final = ResourceRow.__table__.c
+SOURCE: Final = "update_source"
+"""The kind of event that lists the hashes of an update's files. The draft's history does not show it."""
+
+
+@dataclass(frozen=True, slots=True)
+class UpdateSource:
+    """The two releases between which an update was made. Editing the draft does not change them."""
+
+    ancestor: Files
+    release: Files
+    is_merged: bool
+
+
+def store_source(tx: Transaction, draft_id: int, *, ancestor: Files, release: Files) -> None:
+    """Store both releases with a new draft."""
+    note = orjson.dumps({"ancestor": _store(tx, ancestor), "release": _store(tx, release)}).decode()
+    event = {"draft_id": draft_id, "at": tx.now, "kind": SOURCE, "revision": 1, "note": note}
+    tx.connection.execute(insert(DraftEventRow), {**event, "actor": tx.actor.id, "capacity": tx.actor.capacity})
+
+
+def source_of(tx: Transaction, draft_id: int) -> UpdateSource | None:
+    """Return the source of an update, or None for any other draft."""
+    events = select(_E.kind, _E.note).where(_E.draft_id == draft_id, _E.kind.in_((SOURCE, "merged", "undoes_newer")))
+    notes = {row.kind: row.note for row in tx.connection.execute(events)}
+    if SOURCE not in notes:
+        return None
+    hashes = orjson.loads(notes.pop(SOURCE))
+    return UpdateSource(_load(tx, hashes["ancestor"]), _load(tx, hashes["release"]), is_merged=bool(notes))
+
+
+def _store(tx: Transaction, files: Files) -> dict[str, str]:
+    hashes = {name: hashlib.sha256(content).hexdigest() for name, content in files.items()}
+    for name, sha256 in hashes.items():
+        keep_content(tx, sha256, files[name])
+    return hashes
+
+
+def _load(tx: Transaction, hashes: dict[str, str]) -> Files:
+    rows = tx.connection.execute(select(_R.sha256, _R.content).where(_R.sha256.in_(list(hashes.values()))))
+    contents = {row.sha256: bytes(row.content) for row in rows}
+    return {name: contents[sha256] for name, sha256 in hashes.items()}

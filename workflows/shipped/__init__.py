@@ -1,0 +1,1 @@
+"""Deploys the shipped processes without replacing the versions that an office has customised."""

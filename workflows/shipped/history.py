@@ -1,0 +1,130 @@
+"""Works out which shipped release the version in force derives from, and whether the office has changed it."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from functools import cache
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from workflows.plans.models import Setting
+
+if TYPE_CHECKING:
+    from engine import Draft, ProcessDefinition, UnitOfWork
+
+Files = Mapping[str, bytes]
+
+
+@dataclass(frozen=True, slots=True)
+class Version:
+    """A deployed version and the shipped release that it derives from; `release` is empty if none is known."""
+
+    definition: ProcessDefinition
+    files: Files
+    release: Files
+    is_customised: bool
+
+
+@dataclass(frozen=True, slots=True)
+class Update:
+    """A draft that offered a shipped release."""
+
+    draft: Draft
+    release: Files
+
+
+def fingerprint(files: Files) -> str:
+    """Return a hash of the names and contents of files."""
+    lines = (f"{name} {hashlib.sha256(files[name]).hexdigest()}\n" for name in sorted(files))
+    return hashlib.sha256("".join(lines).encode()).hexdigest()
+
+
+def mark_shipped(uow: UnitOfWork, definition: ProcessDefinition) -> None:
+    """Record that a version is exactly what the program ships, so that a later release may replace it."""
+    uow.session.merge(Setting(name=_mark(definition), value=definition.bundle_hash))
+
+
+def updates_of(uow: UnitOfWork, process_id: str) -> list[Update]:
+    """Return the drafts that offered shipped releases of a process, newest first."""
+    found: list[Update] = []
+    after = None
+    while page := uow.drafts.find(process_id=process_id, after=after):
+        found += [Update(draft, files) for draft in page if (files := uow.drafts.offered_release(draft.id))]
+        after = page[-1].id
+    return found
+
+
+def version_in_force(uow: UnitOfWork, process_id: str, updates: Sequence[Update]) -> Version | None:
+    """Return the newest version of a process with its origin, or None if the process is not deployed."""
+    definitions = list(_definitions(uow, process_id))[::-1]
+    approved = _approved_releases(definitions, updates)
+    versions: list[Version] = []
+    releases: list[Files] = []  # in the order in which the installation adopted them
+    for definition in definitions:
+        files = uow.deployments.files(definition.id)
+        files[f"{process_id}.bpmn"] = files.pop(definition.file)
+        is_marked = uow.session.get(Setting, _mark(definition)) is not None
+        if definition.id in approved:
+            release = approved[definition.id]
+        elif is_marked or fingerprint(files) in _unmarked_releases():
+            release = files
+        else:
+            release = _parent(uow, definition, files, versions).release if versions else {}
+        if is_marked or release not in releases:
+            releases.append(release)
+        # A rollback to an older shipped release is the office's decision too.
+        versions.append(Version(definition, files, release, is_customised=files != releases[-1]))
+    return versions[-1] if versions else None
+
+
+def _definitions(uow: UnitOfWork, process_id: str) -> Iterator[ProcessDefinition]:
+    after = None
+    while page := uow.deployments.find(process_id=process_id, after=after):
+        yield from page
+        after = page[-1].id
+
+
+def _approved_releases(definitions: Sequence[ProcessDefinition], updates: Sequence[Update]) -> dict[int, Files]:
+    """Map versions to the release merged into them. An update that changed nothing counts for the version it kept."""
+    found = {}
+    for update in reversed(updates):
+        if (deployment := update.draft.deployment_id) is not None:
+            ids = [one.id for one in definitions if one.deployment_id <= deployment]
+            found[max(ids, default=0)] = update.release
+    return found
+
+
+def _parent(uow: UnitOfWork, definition: ProcessDefinition, files: Files, earlier: Sequence[Version]) -> Version:
+    """Return the version that another was made from: its draft's base, or else the most similar one."""
+    newest_first = earlier[::-1]
+    if same := next((one for one in newest_first if one.files == files), None):
+        return same
+    approval = uow.drafts.approvals([definition.deployment_id]).get(definition.deployment_id)
+    if approval and not any(event.kind == "undoes_newer" for event in uow.drafts.events(approval.draft_id)):
+        base_id = uow.drafts.get(approval.draft_id).base_id
+        if base := next((one for one in earlier if one.definition.id == base_id), None):
+            return base
+    # Comparing is slow, so each release takes part only as shipped and in its latest customised version.
+    candidates: dict[tuple[str, bool], Version] = {}
+    for one in newest_first:
+        candidates.setdefault((fingerprint(one.release), one.is_customised), one)
+    return min(candidates.values(), key=lambda one: _distance(one.files, files, f"{definition.key}.bpmn"))
+
+
+def _distance(before: Files, after: Files, diagram: str) -> int:
+    from engine import touched_parts
+
+    elements = sum(not one.only_moved for one in touched_parts(before[diagram], after[diagram]))
+    return elements + sum(before.get(name) != after.get(name) for name in {*before, *after} - {diagram})
+
+
+def _mark(definition: ProcessDefinition) -> str:
+    return f"shipped:{definition.key}:{definition.version}"
+
+
+@cache
+def _unmarked_releases() -> frozenset[str]:
+    lines = Path(__file__).with_name("unmarked_releases.txt").read_text("utf-8").splitlines()
+    return frozenset(line.split()[-1] for line in lines if not line.startswith("#"))
