@@ -98,7 +98,9 @@ def test_a_cycle_is_in_mid_air_with_one_late_province_and_last_year_stands_behin
     assert not engine.incidents()
     assert engine.verify_audit().verified
     with engine.reading() as read:
-        assert len(read.session.scalars(select(Document)).all()) == 2 * (len(PROVINCES) + 1)
+        plans = read.session.scalars(select(Document)).all()
+        assert sum(not plan.is_registered for plan in plans) == 2 * (len(PROVINCES) + 1)
+        assert [plan.plan_key for plan in plans if plan.is_registered] == ["FY2566-REG1/TH-52"]
 
 
 def test_each_province_has_content_of_its_own_with_gaps_overlaps_and_remarks_to_close(engine: ProcessEngine) -> None:

@@ -88,6 +88,12 @@ def is_kept_out(walls: Walls, route: Route, who: Identity) -> bool:
     return access.kind is Kind.ROLE and who.standing != ANONYMOUS and role_now(who) not in access.roles
 
 
+def standing_at(walls: Walls, route: Route, thing: Thing, who: Identity) -> str:
+    """A page that asks for a role and names no record answers that role alike in every unit."""
+    by_role = thing is Thing.NOTHING and access_of(walls.product.app, route.endpoint).kind is Kind.ROLE
+    return who.role if by_role and who.far else who.standing
+
+
 def role_now(who: Identity) -> str:
     """Return the role in which somebody acts, wherever they do; nothing where they have no position."""
     return "" if who.standing == NO_POSITION else who.role
@@ -194,7 +200,7 @@ def test_the_answers_are_those_of_the_table(walls: Walls, route: Route) -> None:
         if answer is None:
             continue
         check_headers(answer, secure=False)
-        got, expected = answered(route, answer), line.answer(who.standing)
+        got, expected = answered(route, answer), line.answer(standing_at(walls, route, line.thing, who))
         if got is Answer.FORBIDDEN:
             refused.add(role_now(who))
         if got != expected:

@@ -33,6 +33,7 @@ from workflows.plans.enclosures import INVITING
 from workflows.plans.models import FileRead, PlanFile
 from workflows.plans.read_log import editions_holding
 from workflows.plans.states import Outcome
+from workflows.registration.audit import matches_trail
 
 MOST_READERS: Final = 1_000
 _STILL_THERE: Final = (PlanFile.id == FileRead.file_id) & (PlanFile.sha256 == FileRead.sha256)
@@ -51,6 +52,14 @@ def report(cycle: str, unit: str) -> str:
         wanted = wanted.outerjoin_from(FileRead, PlanFile, _STILL_THERE)
         readers = read.session.execute(wanted.group_by(*same).order_by(first, *same).limit(MOST_READERS + 1)).all()
         view = build_view(read, current_user, document)
+        if document.is_registered:
+            return render_template(
+                "registration/report.html",
+                view=view,
+                matches=matches_trail(read, document.plan_key),
+                differences=compare(read, document, view.page).differences,
+                proof=proof_of(read),
+            )
         moved_by = {change.actor for due in view.dates for change in due.reissues}
         course = course_of(read, view.page)
         between = {one.actor for turn in course for one in turn.followed if one.actor}

@@ -88,12 +88,13 @@ def show(*, plan: str, edition: int | None, as_json: bool, language: str | None)
     from web.cli.context import opened
     from workflows.content.blocking import open_findings
     from workflows.content.queries import edition_content
+    from workflows.registration.queries import find_registered
 
     with opened() as engine, engine.reading() as read:
-        found = edition_content(read, plan, edition)
+        found, registered = edition_content(read, plan, edition), find_registered(read.session, plan)
         findings = open_findings(read, found)
     with speaking(language):
-        tell_edition(found, findings, as_json=as_json)
+        tell_edition(found, findings, as_json=as_json, registered=registered)
 
 
 @command.command()

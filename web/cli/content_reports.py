@@ -26,6 +26,8 @@ from workflows.content.queries import EditionContent
 from workflows.content.sums import unread_amounts
 from workflows.content.tree import Content
 from workflows.content.values import Kind
+from workflows.plans.states import DocumentState
+from workflows.registration.queries import Registered
 
 
 def tell_import(proposal: Proposal, *, done: bool, as_json: bool) -> None:
@@ -93,14 +95,18 @@ def tell_text(plan: str, proposal: TextProposal, *, done: bool, as_json: bool) -
         say(_("Nothing has been changed."))
 
 
-def tell_edition(found: EditionContent, findings: Sequence[Finding], *, as_json: bool) -> None:
+def tell_edition(
+    found: EditionContent, findings: Sequence[Finding], *, as_json: bool, registered: Registered | None = None
+) -> None:
     """Tell what an edition holds, and what is to mend in it."""
     content, sha256 = found.content, hashlib.sha256(found.file).hexdigest()
     if as_json:
         about = {"plan": content.frame.plan, "edition": found.edition, "sealed": found.sealed, "sha256": sha256}
+        about |= {"registered": _registration(registered)} if registered else {}
         say_json({**about, "content": json.loads(found.file), "findings": list(map(_finding, findings))})
         return
     state = _("Handed in, so it can no longer change.") if found.sealed else _("Working copy")
+    state = registered.document.title if registered else state
     say(" · ".join((content.frame.plan, _("Edition %(number)s", number=found.edition), state)))
     say(f"SHA-256 {sha256}")
     counts = Counter(item.body.kind for item in content.items.values())
@@ -117,6 +123,17 @@ def tell_edition(found: EditionContent, findings: Sequence[Finding], *, as_json:
                 )
             )
     _show_gaps(content, findings)
+
+
+def _registration(registered: Registered) -> Mapping[str, object]:
+    return {
+        "letter": registered.registration.letter,
+        "approved_on": registered.registration.approved_on.isoformat(),
+        "recorded_by": registered.request.asked_by,
+        "operator": registered.request.operator or None,
+        "confirmed_by": registered.request.answered_by,
+        "superseded": registered.document.state == DocumentState.SUPERSEDED,
+    }
 
 
 def _show_guesses(proposal: Proposal) -> None:

@@ -292,6 +292,8 @@ def render_page(
     problems: Sequence[UploadProblem] = (),
 ) -> str:
     """Return the page with one of its parts, or with all; what was refused is shown with what is wrong."""
+    if document.is_registered:
+        return render_template("registration/plan.html", view=view, problems=problems)
     shown = [entry for entry in view.tabs if tab in (ALL, entry.code)]
     codes = {entry.code for entry in shown}
     runs = runs_of(read, document) if "diagram" in codes else []

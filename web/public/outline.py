@@ -147,7 +147,7 @@ def _entries(content: Content, item: Item[Body]) -> Iterator[Entry]:
 def _work(content: Content, uid: str, body: Project | Activity, name: str) -> Entry:
     places = [*body.places, *(place for one in content.parts(uid, Activity) for place in one.body.places)]
     money = content.money(uid)
-    satang = sum(money.values())
+    satang = (body.stated_total or 0) if isinstance(body, Project) and not money else sum(money.values())
     brief = [(_("Where it is"), places_in_words(places)), (_("Money in the plan"), money_words(satang))]
     details = [(_("Who does it"), ", ".join(one.name for one in body.parties if one.name))]
     if isinstance(body, Project):

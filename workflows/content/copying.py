@@ -6,10 +6,12 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.content.errors import ContentBegun
 from workflows.content.kinds import Activity, Body, Indicator, Project
+from workflows.content.models import ContentObject
 from workflows.content.queries import edition_content
 from workflows.content.results import add_results
 from workflows.content.sealing import file_of
@@ -27,7 +29,11 @@ if TYPE_CHECKING:
 def can_carry_over(session: Session, document: Document) -> bool:
     """Tell whether the unit of a plan has announced an earlier one with content."""
     last = announced_last(session, document)
-    return last is not None and file_of(session, last) is not None
+    if last is None or file_of(session, last) is None:
+        return False
+    if not session.get_one(Document, last.document_id).is_registered:
+        return True
+    return session.scalar(select(ContentObject.uid).filter_by(document_id=last.document_id).limit(1)) is not None
 
 
 def carry_over(uow: UnitOfWork, plan_key: str) -> int:

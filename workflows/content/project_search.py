@@ -19,7 +19,7 @@ from workflows.content.sums import SIGNS_OF_UNREAD, totals_of, unread_in_file
 from workflows.lists.areas import DISTRICT, PROVINCE
 from workflows.plans.models import Consultation, Cycle, CycleUnit, Document, Edition, PlanFile
 from workflows.plans.reach import READS, Reached, reader_of
-from workflows.plans.states import EditionState, FileRole
+from workflows.plans.states import DocumentState, EditionState, FileRole
 from workflows.plans.visibility import Sight
 
 MOST_POINTS: Final = 2_000
@@ -87,6 +87,7 @@ def searched_by(session: Session, sight: Sight, capacity: str, *, cycle: str = "
         .join(Edition, Edition.document_id == Document.id)
         .join(PlanFile, PlanFile.edition_id == Edition.id)
         .where(PlanFile.role == FileRole.CONTENT, Edition.number.in_(candidates), sight.of_units())
+        .where(Document.state != DocumentState.SUPERSEDED)
         .order_by(Cycle.code != cycle, Cycle.fiscal_year.desc(), Cycle.id.desc(), Edition.number.desc())
         .limit(_MOST_EDITIONS)
     )

@@ -7,7 +7,7 @@ import fcntl
 import hashlib
 import os
 import tempfile
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
@@ -21,6 +21,7 @@ from workflows.files.limits import CHUNK, Limits
 from workflows.files.recognition import recognise
 from workflows.files.scanning import NoScanner, Scanner
 
+OPAQUE: Final = "application/octet-stream"
 _INCOMING: Final = "incoming-"
 _FULL: Final = frozenset({errno.ENOSPC, errno.EDQUOT, errno.EFBIG})
 
@@ -101,14 +102,28 @@ class DirectoryStore:
             ScannerUnavailable: The virus scanner does not answer.
             StoreFull: There is no room on the disk.
         """
+
+        def inspect(path: Path) -> str:
+            kind = recognise(path, name=name, declared=declared, kinds=(*self._kinds, *also), limits=self._limits)
+            self._scanner.check(path)
+            return kind.media_type
+
+        return self._receive(source, inspect)
+
+    def put_opaque(self, source: IO[bytes]) -> StoredFile:
+        """Store bytes that only a parser will read. Only their size is checked, so they must never be served."""
+        incoming = self._receive(source, lambda _path: OPAQUE)
+        incoming.keep()
+        return incoming.stored
+
+    def _receive(self, source: IO[bytes], inspect: Callable[[Path], str]) -> IncomingFile:
         with _room(self._root) as target:
             path = Path(target.name)
             try:
                 sha256, size = self._copy(source, target)
                 target.flush()
                 os.fsync(target.fileno())
-                kind = recognise(path, name=name, declared=declared, kinds=(*self._kinds, *also), limits=self._limits)
-                self._scanner.check(path)
+                media_type = inspect(path)
             except OSError as error:
                 path.unlink(missing_ok=True)
                 if error.errno in _FULL:
@@ -117,7 +132,7 @@ class DirectoryStore:
             except BaseException:
                 path.unlink(missing_ok=True)
                 raise
-        return _Incoming(self, path, StoredFile(sha256, size, kind.media_type))
+        return _Incoming(self, path, StoredFile(sha256, size, media_type))
 
     def put(self, source: IO[bytes]) -> StoredFile:
         """Store an accepted file; raises what `receive` raises."""

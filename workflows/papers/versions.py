@@ -27,6 +27,7 @@ from workflows.papers.style import (
     shipped_source,
 )
 from workflows.plans.models import Cycle, Document
+from workflows.plans.states import CycleState
 
 LARGEST_FONT: Final = 3 * 1024**2
 MOST_FONTS: Final = 50
@@ -55,7 +56,8 @@ def styles_for(session: Session, document: Document, *, at: dt.datetime | None =
 
 def cycles_held(session: Session, some: Sequence[Template]) -> dict[str, list[str]]:
     """Return by version the names of the newest cycles for which it is in force, in its unit or in all others."""
-    cycles = session.scalars(select(Cycle).order_by(Cycle.fiscal_year.desc(), Cycle.id.desc()).limit(_CYCLES)).all()
+    real = select(Cycle).where(Cycle.state != CycleState.REGISTERED)
+    cycles = session.scalars(real.order_by(Cycle.fiscal_year.desc(), Cycle.id.desc()).limit(_CYCLES)).all()
     held: dict[str, list[str]] = {}
     for unit in {"", *(one.unit for one in some)}:
         for cycle in reversed(cycles):

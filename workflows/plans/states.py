@@ -20,6 +20,7 @@ class CycleState(StrEnum):
     PREPARING = "preparing"
     ISSUED = "issued"
     CLOSED = "closed"
+    REGISTERED = "registered"  # it never ran: it only holds the years of one registered plan
 
 
 class Level(StrEnum):
@@ -40,9 +41,12 @@ class DocumentState(StrEnum):
     ANNOUNCED = "announced"
     UNCHANGED = "unchanged"
     REJECTED = "rejected"
+    SUPERSEDED = "superseded"  # a mistaken registration that another has replaced
 
 
-FINAL_STATES: Final = frozenset({DocumentState.ANNOUNCED, DocumentState.UNCHANGED, DocumentState.REJECTED})
+FINAL_STATES: Final = frozenset(
+    {DocumentState.ANNOUNCED, DocumentState.UNCHANGED, DocumentState.REJECTED, DocumentState.SUPERSEDED}
+)
 
 
 class EditionState(StrEnum):
@@ -62,6 +66,7 @@ class ReviewStage(StrEnum):
     REGIONAL = "regional"
     POLICY = "policy"
     FINAL = "final"
+    REGISTERED = "registered"  # it was reviewed before its unit adopted the installation
 
 
 class Body(StrEnum):

@@ -178,7 +178,7 @@ class Player:
     def _upload(self, scene: Scene, actor: Actor) -> int:
         edition = None
         for role in scene.upload:
-            stored = self._store.put(io.BytesIO(_pdf(f"{scene.plan or scene.key} {role} {scene.at.isoformat()}")))
+            stored = self._store.put(io.BytesIO(sample_pdf(f"{scene.plan or scene.key} {role} {scene.at.isoformat()}")))
             with self._engine.unit_of_work(actor) as uow:
                 key = scene.plan or scene.key
                 edition = commands.attach_file(uow, key, stored, name=_FILE_NAMES[role], role=role).edition
@@ -250,7 +250,7 @@ class Player:
         ]
 
 
-def _pdf(words: str) -> bytes:
+def sample_pdf(words: str) -> bytes:
     """A small but real PDF: one empty page, whose title says what it stands for."""
     parts = [
         b"<< /Type /Catalog /Pages 2 0 R >>",

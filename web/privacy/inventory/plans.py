@@ -28,6 +28,7 @@ TABLES: Final = (
             "SAANPHAEN_KEEP_READS days",
         ),
     ),
+    table("plan_registration", Way.BY_LAW, "text:letter", RECORD),
     table("plan_file", Way.BY_LAW, "plain:role,media_type,sha256,capacity text:name person:uploaded_by", RECORD),
     table(
         "plan_return_file",

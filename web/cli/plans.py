@@ -1,0 +1,135 @@
+"""`saanphaen plans`: register a plan that was approved before its unit adopted the installation."""
+
+from __future__ import annotations
+
+import datetime as dt
+from pathlib import Path
+from typing import TYPE_CHECKING, Final
+
+import click
+
+from web.cli.language import speaking
+
+if TYPE_CHECKING:
+    from workflows.approvals.commands import Attachment
+    from workflows.errors import DomainError
+    from workflows.registration.lists import ListFile
+
+_FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
+_BUDDHIST_YEARS: Final = range(2500, 2700)
+
+
+@click.group("plans")
+def command() -> None:
+    """Plans of provinces and clusters."""
+
+
+@command.command(short_help="Register the plan in force.")
+@click.option("--unit", required=True, metavar="CODE", help="The province or cluster, such as TH-55.")
+@click.option("--period", required=True, metavar="YEARS", help="In the Buddhist era, such as 2566-2570.")
+@click.option("--approved-on", required=True, metavar="DATE", help="An ISO date, such as 2022-04-05.")
+@click.option("--letter", required=True, help="The number of the approval letter.")
+@click.option("--projects", type=_FILE, help="The project list.")
+@click.option("--indicators", type=_FILE, help="The indicator list.")
+@click.option("--book", type=_FILE, help="The plan book. It becomes public.")
+@click.option("--supersedes", default="", metavar="KEY", help="The mistaken registration that this one replaces.")
+@click.option("--json", "as_json", is_flag=True, help='Print {"plan": KEY}.')
+def register(
+    *, unit: str, period: str, approved_on: str, letter: str, projects: Path | None, indicators: Path | None,
+    book: Path | None, supersedes: str, as_json: bool,
+) -> None:  # fmt: skip
+    """Seal and publish a plan that was approved on paper, and print its key for `saanphaen content show`.
+
+    The audit trail names your system account. Counts, totals and notes on the lists go to standard error.
+    """
+    from web.accounts.account_log import operator_name
+    from web.cli.context import become_service, opened, read_settings
+    from web.cli.output import say, say_json
+    from web.registration.words import list_facts, total_facts
+    from workflows.approvals.requests import run_as_operator
+    from workflows.content.imports.lines import ListKind
+    from workflows.errors import DomainError
+    from workflows.lists.sheets import LARGEST
+    from workflows.registration.commands import RegisterPlan
+    from workflows.registration.lists import read_lists
+    from workflows.registration.period import Period
+    from workflows.registration.queries import check_unit, registered_for
+    from workflows.thai import tidy
+
+    unit, day, operator, settings = unit.strip().upper(), _date(approved_on), operator_name(), read_settings()
+    paths = {ListKind.PROJECTS: projects, ListKind.INDICATORS: indicators}
+    files = {kind: _read(path, LARGEST) for kind, path in paths.items() if path}
+    book_file = _read(book, settings.largest_file) if book else None
+    if book_file:
+        become_service(settings)  # the service must be able to read the stored file
+    with speaking(None), opened() as engine:
+        try:
+            years = Period.parse(period)
+            with engine.reading() as read:
+                check_unit(read, read.actor, unit)
+                lists = read_lists(read.session, unit, years, files)
+            registration = RegisterPlan(
+                unit=unit, period=years, approved_on=day, letter=tidy(letter), lists=lists, supersedes=supersedes,
+                book=_store(*book_file) if book_file else None,
+            )  # fmt: skip
+            with engine.unit_of_work() as uow:
+                run_as_operator(uow, registration, operator=operator)
+                key = registered_for(uow.session, [unit])[0].document.plan_key
+        except DomainError as error:
+            raise _refusal(error) from error
+        for label, text in (*total_facts(registration), *list_facts(registration)):
+            for line in text.splitlines():
+                click.echo("".join(filter(str.isprintable, f"{label}: {line}")), err=True)
+    if as_json:
+        say_json({"plan": key})
+    else:
+        say(key)
+
+
+def _date(text: str) -> dt.date:
+    from workflows.thai import BUDDHIST_ERA
+
+    if text[:4].isdecimal() and int(text[:4]) in _BUDDHIST_YEARS:
+        meant = f"{int(text[:4]) - BUDDHIST_ERA}{text[4:]}"
+        message = f"Expected a Gregorian year, but {text[:4]} is of the Buddhist era. Write {meant}."
+        raise click.BadParameter(message, param_hint="--approved-on")
+    try:
+        return dt.date.fromisoformat(text)
+    except ValueError as error:
+        raise click.BadParameter("Expected an ISO date, such as 2022-04-05.", param_hint="--approved-on") from error
+
+
+def _read(path: Path, limit: int) -> ListFile:
+    from workflows.registration.lists import ListFile
+
+    with path.open("rb") as file:
+        return ListFile(path.name, file.read(limit + 1))
+
+
+def _store(name: str, data: bytes) -> Attachment:
+    from io import BytesIO
+
+    from web.cli.context import read_settings
+    from web.core.composition import file_store
+    from workflows.approvals.commands import Attachment
+    from workflows.errors import DomainError
+    from workflows.files.kinds import KIND_OF_TYPE
+    from workflows.files.names import clean_name
+
+    try:
+        incoming = file_store(read_settings()).receive(BytesIO(data), name=name)
+    except DomainError as error:
+        error.facts["field"] = "book"
+        raise
+    incoming.keep()
+    return Attachment(clean_name(name, KIND_OF_TYPE[incoming.stored.media_type]), incoming.stored)
+
+
+def _refusal(error: DomainError) -> click.ClickException:
+    from web.registration.words import error_words
+
+    field, earlier = str(error.facts.get("field", "")), error.facts.get("registered")
+    option = f"--{field.replace('_', '-')}: " if field else ""
+    words = error_words(error) if "file_name" in error.facts else error.message
+    remedy = f" To supersede it, add --supersedes {earlier}" if earlier else ""
+    return click.ClickException(f"{option}{words}{remedy} [{error.code}]")

@@ -1,0 +1,64 @@
+"""Describes a registration and its errors, for pages and for the command line."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from typing import Final, cast
+
+from flask_babel import gettext as _
+
+from web.core.refusal_words import own_words
+from web.text.lists import baht, finding_words, place_words, refusal_words, year_words
+from workflows.errors import DomainError
+from workflows.lists.errors import FileUnreadable
+from workflows.lists.findings import Place
+from workflows.registration.commands import RegisterPlan
+from workflows.registration.lists import ListReport
+from workflows.thai import BUDDHIST_ERA
+
+_MOST_ROWS: Final = 20
+
+
+def total_facts(command: RegisterPlan) -> Iterator[tuple[str, str]]:
+    """Yield the counts and totals to compare with the plan book."""
+    lists, period = command.lists, command.period
+    yield _("Number of projects"), f"{lists.projects:,}"
+    yield _("Number of indicators"), f"{lists.indicators:,}"
+    if lists.projects:
+        yield _("Total (baht)"), baht(lists.satang)
+    for year, satang in lists.by_year:
+        is_inside = period.first <= year + BUDDHIST_ERA <= period.last
+        yield year_words(year), baht(satang) if is_inside else f"{baht(satang)} · {_('outside the plan period')}"
+    if lists.without_year:
+        yield _("Not divided by year (baht)"), baht(lists.without_year)
+
+
+def list_facts(command: RegisterPlan) -> Iterator[tuple[str, str]]:
+    """Yield each list with everything that its reader left out or found odd."""
+    for report in command.lists.reports:
+        yield list_label(report.kind), "\n".join((report.name, *_notes(report)))
+
+
+def list_label(kind: str) -> str:
+    """Return the name of a list's field."""
+    return str(_("Project list") if kind == "projects" else _("Indicator list"))
+
+
+def error_words(error: DomainError) -> str:
+    """Return what is wrong and how to correct it."""
+    if isinstance(error, FileUnreadable):
+        return " ".join(refusal_words(error, str(error.facts["file_name"])))
+    return _with_rows(own_words(error) or error.message, cast("Sequence[Place]", error.facts.get("rows", ())))
+
+
+def _notes(report: ListReport) -> list[str]:
+    rows: defaultdict[str, list[Place]] = defaultdict(list)
+    for finding in report.findings:
+        rows[finding_words(finding)] += [finding.at] if finding.at else []
+    return [_with_rows(words, places) for words, places in rows.items()]
+
+
+def _with_rows(words: str, rows: Sequence[Place]) -> str:
+    more = f" +{len(rows) - _MOST_ROWS}" if len(rows) > _MOST_ROWS else ""
+    return f"{words} ({', '.join(map(place_words, rows[:_MOST_ROWS]))}{more})" if rows else words

@@ -1,0 +1,1 @@
+"""Registers a plan that was approved before its unit adopted the installation."""

@@ -1,0 +1,117 @@
+"""Turns the project and indicator lists of a registration into content, and reports what was not imported."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field, replace
+from typing import Final, NamedTuple
+
+from sqlalchemy.orm import Session
+
+from workflows.content.codec import checked, clean
+from workflows.content.errors import ContentTooLarge
+from workflows.content.imports.lines import Doubt, ListKind, State
+from workflows.content.imports.proposal import Proposal, propose
+from workflows.content.imports.reading import read_list
+from workflows.content.kinds import Indicator, Project
+from workflows.content.matching import Surroundings
+from workflows.content.rows import MOST_OBJECTS, file_of_items
+from workflows.content.tree import Content, Frame
+from workflows.errors import DomainError
+from workflows.lists.errors import no_table
+from workflows.lists.findings import Code, Finding
+from workflows.organization.units import get_unit
+from workflows.registration.errors import RowsRejected
+from workflows.registration.period import Period
+from workflows.thai import BUDDHIST_ERA
+
+_LONGEST_NAME: Final = 200
+
+
+class ListFile(NamedTuple):
+    """A list as it was uploaded."""
+
+    name: str
+    data: bytes
+
+
+@dataclass(frozen=True, slots=True)
+class ListReport:
+    """Which file was read, and what its reader noticed. The file is not kept, because it may hold personal data."""
+
+    kind: str
+    name: str
+    sha256: str
+    size: int
+    findings: tuple[Finding, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class Lists:
+    """The content that will be sealed, and its totals."""
+
+    reports: tuple[ListReport, ...] = ()
+    content: str = field(default="", compare=False)  # a canonical file; its ids differ at every reading
+    projects: int = 0
+    indicators: int = 0
+    by_year: tuple[tuple[int, int], ...] = ()  # Gregorian year and satang
+    without_year: int = 0  # satang of the projects that state only a total
+
+    @property
+    def satang(self) -> int:
+        """The money of all projects."""
+        return self.without_year + sum(amount for _year, amount in self.by_year)
+
+
+def read_lists(session: Session, unit: str, period: Period, files: Mapping[ListKind, ListFile]) -> Lists:
+    """Read the lists as a content import does.
+
+    Raises:
+        DomainError: A list cannot be read, or a row would be lost. The fact `field` is the kind of the list.
+    """
+    first, last = period.first - BUDDHIST_ERA, period.last - BUDDHIST_ERA
+    level = get_unit(session, unit).kind
+    content = Content(Frame(plan="", unit=unit, level=level, first_year=first, last_year=last, fiscal_year=first), ())
+    around, reports = Surroundings.of(session, unit), []
+    for kind, file in sorted(files.items()):  # indicators come first, because projects refer to them
+        name = clean(file.name)[:_LONGEST_NAME]
+        try:
+            proposal = _import(content, kind, file.data, around)
+        except DomainError as error:
+            error.facts |= {"field": str(kind), "file_name": name}
+            raise
+        content, findings = proposal.after, (*proposal.findings, *_unread_cells(proposal))
+        reports.append(ListReport(str(kind), name, hashlib.sha256(file.data).hexdigest(), len(file.data), findings))
+    projects = content.every(Project)
+    return Lists(
+        reports=tuple(reports),
+        content=file_of_items(content.frame, content.items.values()).decode(),
+        projects=len(projects),
+        indicators=len(content.every(Indicator)),
+        by_year=tuple(content.money().items()),
+        without_year=sum(one.body.stated_total or 0 for one in projects if not content.money(one.uid)),
+    )
+
+
+def _import(content: Content, kind: ListKind, data: bytes, around: Surroundings) -> Proposal:
+    listed = read_list(data, content.frame, kind)
+    if not listed.lines:
+        raise no_table(str(kind), [])
+    # The ids in an exported workbook belong to the plan that it was exported from.
+    proposal = propose(content, replace(listed, lines=[replace(one, uid=None) for one in listed.lines]), around)
+    if rejected := [line.at for line in proposal.lines if line.state is State.LEFT]:
+        raise RowsRejected(rows=rejected)
+    if len(proposal.after.items) > MOST_OBJECTS:
+        raise ContentTooLarge
+    for item in proposal.items:
+        checked(item.body)
+    return proposal
+
+
+def _unread_cells(proposal: Proposal) -> Iterator[Finding]:
+    for line in proposal.lines:
+        for cell in line.cells:
+            is_text = cell.doubt is Doubt.SMALL_AMOUNT and isinstance(cell.new, str)
+            if is_text or cell.doubt is Doubt.UNREADABLE or cell.state is State.LEFT:
+                yield Finding(code=Code.UNREADABLE, at=line.at, field=cell.field, text=str(cell.new))
