@@ -107,6 +107,7 @@ scale: setup ## several machines on this one: web processes behind nginx, worker
 .PHONY: bench
 bench: setup system ## measure speed, storage and memory beside bare SQL, on SQLite and PostgreSQL (BENCH="--quick http" narrows it)
 	$(BIN)/saanphaen bench $(BENCH)
+	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.adoption)
 
 .PHONY: format
 format: $(VENV)/.ready ## put the code in the agreed form

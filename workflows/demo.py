@@ -25,7 +25,9 @@ from workflows.replay.cast import LOCAL, NU1, PROVINCES, agency_of, district_of,
 from workflows.replay.clock import ScriptClock
 from workflows.replay.fresh import holds_work
 from workflows.replay.invented import Round, invented_uid
+from workflows.replay.paper_reply import record_reply
 from workflows.replay.player import Player
+from workflows.replay.registered import register_plan
 from workflows.replay.scenes import BESIDE_CONTENT, meeting
 from workflows.replay.script import Scene, Writing, at
 
@@ -103,7 +105,7 @@ def load(
         player = Player(
             engine, clock=clock, cast=lambda office, when: office_holder(engine, office, when), store=store, site=site
         )
-        scenes = [scene for scene in _scenes(today) if scene.at <= now]
+        scenes = [scene for scene in _scenes(today, store) if scene.at <= now]
         total = len(scenes) + (len(history) if has_history else 0)
         done = 0
         if has_history:  # last year's cycle: plans in force, and a remark that this year's edition must answer
@@ -117,6 +119,7 @@ def load(
             done += 1
             _tell(progress, done, total)
         player.pass_time(now)
+        register_plan(engine, store, now)
         with engine.unit_of_work() as uow:
             _mark(uow.session).value = now.isoformat()
     finally:
@@ -149,10 +152,10 @@ def _tell(progress: Progress | None, done: int, total: int) -> None:
         progress(done, total)
 
 
-def _scenes(today: dt.date) -> Iterator[Scene | Writing]:
+def _scenes(today: dt.date, store: FileStore) -> Iterator[Scene | Writing]:
     yield from _criteria(today)
     for unit in PROVINCES:
-        yield from _until_survey(today, unit)
+        yield from _until_survey(today, unit, store)
     for unit, sent in (("TH-50", -17), ("TH-51", -16), ("TH-52", -14)):
         yield _scene(
             today, sent, unit, "cluster_input",
@@ -201,22 +204,24 @@ def _criteria(today: dt.date) -> Iterator[Scene]:
     )  # fmt: skip
 
 
-def _until_survey(today: dt.date, unit: str) -> Iterator[Scene]:
+def _until_survey(today: dt.date, unit: str, store: FileStore) -> Iterator[Scene | Writing]:
     yield _scene(
         today, -34, unit, "work_plan",
         note="ประชุมคณะทำงานทุกสัปดาห์", questions="ผลการดำเนินงาน ปัญหาและความต้องการของพื้นที่",
     )  # fmt: skip
     late = unit == "TH-58"  # one agency still owes its data, the province its input to the cluster
     offices = [f"{LOCAL}@{unit}-PAO", district_of(unit), *([] if late else [agency_of(unit)])]
+    data = {
+        "summary": "ผลการดำเนินงานเป็นไปตามเป้าหมายร้อยละ 82",
+        "needs": "แหล่งน้ำเพื่อการเกษตร",
+        "source": "ทะเบียนของหน่วยงาน",
+    }
     for days, office in enumerate(offices, start=-28):
-        yield Scene(
-            at=_moment(today, days), key=f"{CYCLE}/{unit}", element="return_data", office=office,
-            variables={
-                "summary": "ผลการดำเนินงานเป็นไปตามเป้าหมายร้อยละ 82",
-                "needs": "แหล่งน้ำเพื่อการเกษตร",
-                "source": "ทะเบียนของหน่วยงาน",
-            },
-        )  # fmt: skip
+        moment, key = _moment(today, days), f"{CYCLE}/{unit}"
+        if late and office == offices[0]:
+            yield Writing(at=moment, key=key, act=partial(record_reply, office=office, answers=data, store=store))
+        else:
+            yield Scene(at=moment, key=key, element="return_data", office=office, variables=data)
     if not late:
         yield _scene(today, -19, unit, "analysis", summary="รายได้ครัวเรือนเพิ่มขึ้น แต่ฝุ่นละอองยังเป็นปัญหาหลัก")
         yield _scene(today, -16, unit, "survey", respondents=412, summary="ประชาชนให้ความสำคัญกับน้ำและคุณภาพอากาศ")

@@ -57,11 +57,11 @@ def decided(body, outcome, on=ADOPTED, **texts):
 
 
 class LoneOffice:
-    """The installation on its adoption day, with a plan at its first task. People are named as in `NAMES`."""
+    """The installation on its adoption day, with a plan at its first task unless `kind` is None."""
 
     def __init__(self, url, data_dir, unit="TH-55", kind=CycleKind.NEW_PLAN, *, serves=None):
         self.unit, self.clock = unit, ManualClock(f"{ADOPTED}T09:30:00+07:00")
-        self.cycle = f"FY2571-{'NEW' if kind is CycleKind.NEW_PLAN else 'REV'}"
+        self.cycle = f"FY2571-{'REV' if kind is CycleKind.REVISION else 'NEW'}"
         self.key = f"{self.cycle}/{unit}"
         self.positions = {"admin": "system_admin@TH"} | {who: f"{role}@{unit}" for who, role in ROLES[unit].items()}
         fill_once(url, ("lone office", unit, kind, serves), lambda: self._prepare(url, kind, serves or unit))
@@ -75,6 +75,8 @@ class LoneOffice:
             self.serve(serves)
             for person, position in dict(self.positions).items():
                 self.employ(person, position)
+            if kind is None:
+                return
             with self.engine.unit_of_work(self.actor("admin")) as uow:
                 office = {"name_th": "สำนักงานเกษตรจังหวัดน่าน", "name_en": "", "sector": "regional", "owes_data": True}
                 add_unit(uow.session, "TH-55-A1", kind=UnitKind.AGENCY, parent="TH-55", **office)

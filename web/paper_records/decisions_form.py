@@ -62,7 +62,7 @@ def _section(read: Reading, document: Document, body: Body) -> dict[str, object]
     fields = [
         choice_field(f"{body}_outcome", _("Outcome"), required=False, values=outcomes),
         past_date(f"{body}_date", _("Date of the decision"), required=False),
-        text_field(f"{body}_meeting", _("Meeting number"), hint="3/2569", longest=40, required=False),
+        text_field(f"{body}_meeting", _("Meeting number"), longest=40, required=False),
         long_text(f"{body}_observations", _("Observations, one per line")),
         long_text(f"{body}_reason", _("Reason, if the plan did not pass")),
     ]

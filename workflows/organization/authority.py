@@ -174,13 +174,7 @@ class Authority:
                 raise _refused(act, actor, task)
             return
         if act not in REPAIRS or not administers(groups):
-            try:
-                self._check_doer(session, act, task, actor, at, groups=groups)
-            except NotAuthorized:
-                if act != "complete" or not self._from_paper(session, task.id):
-                    raise
-        if act in {"reopen", CORRECTS} and self._from_paper(session, task.id):
-            raise _refused(act, actor, task)
+            self._check_doer_or_recorder(session, act, task, actor, at, groups=groups)
         if act == "assign" and not (assignee and self.may_do(session, task, assignee, at)):
             raise NotAuthorized(
                 f"Expected to {act} the task to somebody who may do it, but {assignee!r} may not.",
@@ -312,6 +306,17 @@ class Authority:
         """Tell whether somebody heads a unit, or the province in which an office lies; administrators head all."""
         groups = self._directory.groups_of(session, actor, at)
         return administers(groups) or is_head_of(groups, unit) or is_head_of(groups, province_of(unit) or unit)
+
+    def _check_doer_or_recorder(
+        self, session: Session, act: str, task: Task, actor: Actor, at: dt.datetime, *, groups: frozenset[str]
+    ) -> None:
+        try:
+            self._check_doer(session, act, task, actor, at, groups=groups)
+        except NotAuthorized:
+            if act != "complete" or not self._from_paper(session, task.id):
+                raise
+        if act in {"reopen", CORRECTS} and self._from_paper(session, task.id):
+            raise _refused(act, actor, task)
 
     def _check_doer(
         self, session: Session, act: str, task: Task, actor: Actor, at: dt.datetime, *, groups: frozenset[str]

@@ -27,6 +27,7 @@ from workflows.plans.inputs import ACCEPT, is_signed
 from workflows.plans.intact import ensure_intact
 from workflows.plans.known_days import first_meeting_day
 from workflows.plans.models import Cycle, Document, Edition, PaperKind, Step
+from workflows.plans.own_calendar import required_steps
 from workflows.plans.paper_source import RECORD_LETTER, audited, is_before_adoption, paper_of_task
 from workflows.plans.papers import DECIDED, by_what_right, papers_of
 from workflows.plans.pins import pinned_in
@@ -34,7 +35,7 @@ from workflows.plans.printing import ensure_printed
 from workflows.plans.review import screened_edition
 from workflows.plans.sendings import ensure_sent, hand_in, send_on, sent_last, stays_in_consultation
 from workflows.plans.states import CONSENTING, ENDING, Outcome
-from workflows.plans.steps import CALENDAR, steps_of
+from workflows.plans.steps import CALENDAR
 from workflows.plans.values import as_day, code, day, number, rows, text
 from workflows.plans.written import objections_to
 
@@ -113,7 +114,7 @@ def _ending(session: Session, event: engine.events.TaskCompleted, outcome: str) 
 def _calendar(session: Session, event: engine.events.TaskCompleted, _now: dt.datetime) -> None:
     cycle = find_cycle(session, event.business_key or "")
     given = {text(row, "step"): day(row, "due") for row in rows(event.variables.get("calendar"))}
-    asked = steps_of(cycle.kind) if cycle is not None else CALENDAR
+    asked = required_steps(session, cycle, given) if cycle is not None else CALENDAR
     missing = [step.name for step in asked if given.get(step.code) is None]
     if missing:
         raise CalendarRefused(f"Expected a date for every step, but not so for: {', '.join(missing)}.")

@@ -52,7 +52,7 @@ TABLES: Final = (
     table(
         "org_scope",
         Way.BY_LAW,
-        "plain:serves,capacity person:actor",
+        "plain:serves text:capacity person:actor",
         ("who set whom the installation serves", DUTY, ADMINISTRATORS, ARCHIVED),
     ),
     table("org_adoption", Way.NONE, "plain:unit", NOTHING),

@@ -1,0 +1,1 @@
+"""Benchmarks that `make bench` runs after those of `saanphaen bench`."""
