@@ -12,7 +12,7 @@ from workflows.notifications import MessageKind, Notice, notify
 from workflows.notifications.muting import withdraw
 from workflows.organization.capacities import holders_of_any, split_capacity
 from workflows.organization.roles import split_group
-from workflows.plans.enclosures import SIGNING
+from workflows.plans.enclosures import INVITING, SIGNING, SIGNINGS
 from workflows.plans.models import Document, PaperKind, Step
 from workflows.plans.paper_source import paper_of_task
 from workflows.plans.results import Next
@@ -30,7 +30,7 @@ def tell_of_signing(session: Session, event: object, now: dt.datetime) -> None:
             withdraw(session, _holders(session, positions, now), key, now=now)
         return
     position, order = split_capacity(event.capacity)
-    paper = paper_of_task(session, event.task_id) if positions else None
+    paper = paper_of_task(session, event.task_id) if positions and event.element_id in {INVITING, *SIGNINGS} else None
     source: dict[str, object]
     if paper is not None and paper.kind == PaperKind.WET_SIGNATURE:
         position, source = positions[0], {"paper": paper.id}
