@@ -19,6 +19,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
 
     from web import (
         accounts,
+        approvals,
         audit,
         clocks,
         cycles,
@@ -31,6 +32,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
         notifications,
         operations,
         opinions,
+        paper_records,
         papers,
         plans,
         privacy,
@@ -38,6 +40,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
         projects,
         public,
         refused,
+        registration,
         rights,
         staffing,
         substitutes,
@@ -101,10 +104,18 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
     app.context_processor(lambda: {"locale": select_locale()})
 
     install_preferences(app)
-    for shared in (places, picking, public.blueprint, projects.sealed, opinions.blueprint):
+    for shared in (
+        places,
+        picking,
+        registration.blueprint,
+        approvals.blueprint,
+        public.blueprint,
+        projects.sealed,
+        opinions.blueprint,
+    ):
         app.register_blueprint(shared)
     accounts.install_accounts(app)
-    of_content = (findings, papers, writing)
+    of_content = (findings, paper_records, papers, writing)
     for room in (*of_content, projects, plans, processes, opinions):
         room.install_panels(parts.panels)
     rooms = (processes, operations, cycles, holidays, deadlines, clocks, ladders, enclosures, staffing, substitutes)

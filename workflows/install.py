@@ -24,6 +24,7 @@ from engine import (
     Ports,
     TaskHandler,
 )
+from workflows.approvals.commands import register
 from workflows.arrivals import ArrivalKeeper, Arrivals
 from workflows.arrivals.nobodys import tell_of_vacant
 from workflows.calendar import BANGKOK, DueDates, UnitCalendar, WorkingDaysBetween, seed_holidays
@@ -54,31 +55,37 @@ from workflows.organization.geography import NATION, areas_or_nation
 from workflows.organization.lapsing import LapsedTasks
 from workflows.organization.models import Unit
 from workflows.organization.outlasting import cut_what_outlasts
-from workflows.organization.roles import ROLES, UnitKind
-from workflows.organization.units import cluster_at, get_unit, seed_units
+from workflows.organization.roles import ROLES
+from workflows.organization.units import seed_units
 from workflows.organization.words import keep_words
+from workflows.paper_records import external_decisions
+from workflows.paper_records.options import COMMANDS as PAPER_COMMANDS
+from workflows.paper_records.options import expire_requests
 from workflows.papers.orders import Orders
 from workflows.plans.added_returns import tell_of_returns
 from workflows.plans.answering import keep_answers
 from workflows.plans.authorship import authors_among, wrote
-from workflows.plans.cycles import UnitOfCycle
+from workflows.plans.cycles import UnitOfCycle, unit_of_cycle
 from workflows.plans.deciding import BodiesDecide
 from workflows.plans.due_dates import CycleDueDates
 from workflows.plans.endings import wind_up_stopped
-from workflows.plans.errors import CycleRefused
 from workflows.plans.handlers import Handlers
 from workflows.plans.known_parties import KnownParties
 from workflows.plans.letter_numbers import keep_letter_number
+from workflows.plans.paper_source import is_from_paper
 from workflows.plans.parties import Parties
 from workflows.plans.printing import printed_by
 from workflows.plans.progress import Progress, WorkingDays
+from workflows.plans.provenance import finished_at
 from workflows.plans.sent_unsealed import seal_what_was_sent
 from workflows.plans.signed_for import tell_of_signing
-from workflows.plans.states import FileRole, Level
+from workflows.plans.states import FileRole
 from workflows.plans.submissions import check_submission
 from workflows.plans.undo_handlers import INVERSES
 from workflows.plans.written import examined_by, written_by
 from workflows.recounts import Recounting
+from workflows.registration.commands import RegisterPlan
+from workflows.shipped.commands import deploy_if_missing, upgrade_all
 
 if TYPE_CHECKING:
     from engine import ProcessEngine
@@ -105,7 +112,8 @@ def known_work() -> list[str]:
 
 
 def _handlers(parties: Parties) -> dict[str, TaskHandler]:
-    return guarded(Handlers(parties).table()) | ConsultationHandlers(parties).table()
+    by_letter: dict[str, TaskHandler] = {external_decisions.WORK: external_decisions.store_decisions}
+    return guarded(Handlers(parties).table()) | ConsultationHandlers(parties).table() | by_letter
 
 
 def rules() -> tuple[DefinitionRule, ...]:
@@ -129,7 +137,7 @@ def open_engine(
         url: `sqlite://` (in memory), `sqlite:///file.db` or `postgresql://…`.
         clock: The source of time; the system's, unless given.
         migrate: Bring an older database to this version.
-        deploy: Deploy the shipped processes, where their bytes are new.
+        deploy: Deploy the shipped processes that are new or changed; customised versions stay in force.
         outbox: Names of events that are kept for sending too (e.g. "TaskCompleted").
         duties: The host's own, beside those of the domain.
         patience: How long a server may take for each answer; however long it takes, unless given.
@@ -142,7 +150,7 @@ def open_engine(
     follow_terms(tell_of_other_end)
     know_authors(partial(authors_among, changed_by=changed_by))
     directory = Directory()
-    authority = Authority(directory, wrote=partial(wrote, changed_by=changed_by))
+    authority = Authority(directory, wrote=partial(wrote, changed_by=changed_by), from_paper=is_from_paper)
     positions = OrganizationPositions()
     engine = open_with(
         url,
@@ -153,7 +161,11 @@ def open_engine(
         working_days=WorkingDaysBetween(areas_of),
         identity=directory,
         authority=authority,
-        listeners=(ClockKeeper(areas_of=areas_of, basis_of=basis_of), ArrivalKeeper(), ProposalNotices()),
+        listeners=(
+            ClockKeeper(areas_of=areas_of, basis_of=basis_of, finished_at=finished_at),
+            ArrivalKeeper(),
+            ProposalNotices(),
+        ),
         duties=(
             LapsedTasks(authority, left=tell_of_vacant),
             HandedOver(authority),
@@ -204,6 +216,7 @@ def open_with(
     from engine import ProcessEngine
 
     keep_words()
+    register(*PAPER_COMMANDS, RegisterPlan)
     written_by(FileRole.CONTENT, seal_and_index)
     examined_by(FileRole.CONTENT, objections)
     printed_by(Orders())
@@ -234,6 +247,7 @@ def open_with(
             follow_owners,
             Progress(working_days=working_days, stage_of=stage_of),
             tell_of_signing,
+            expire_requests,
             *listeners,
         ),
         duties=duties,
@@ -242,17 +256,14 @@ def open_with(
 
 
 def deploy_definitions(engine: ProcessEngine, *, actor: Actor = SYSTEM) -> list[Deployment]:
-    """Deploy the shipped processes; what was deployed before with the same bytes makes no new version."""
-    return [engine.deploy(bundle(process_id), actor=actor) for process_id in ORDER]
+    """Deploy the shipped processes, except those that the office has customised; the same bytes make no version."""
+    return [result for result in upgrade_all(engine, actor=actor) if isinstance(result, Deployment)]
 
 
 def deploy_missing(engine: ProcessEngine) -> int:
     """Deploy those shipped processes that no version is there of, whatever others have become; returns how many."""
-    with engine.reading() as read:
-        missing = [process_id for process_id in ORDER if not read.deployments.find(process_id=process_id, limit=1)]
-    for process_id in missing:
-        engine.deploy(bundle(process_id))
-    return len(missing)
+    with engine.unit_of_work() as uow:
+        return sum(deploy_if_missing(uow, process_id, bundle) for process_id in ORDER)
 
 
 def is_prepared(engine: ProcessEngine) -> bool:
@@ -275,17 +286,7 @@ def units_for_cycle(session: Session, codes: Sequence[str], at: dt.datetime) -> 
         UnknownUnit: There is no unit with such a code.
         CycleRefused: One is neither a province nor a cluster.
     """
-    return [_unit_of_cycle(session, code, at) for code in codes]
-
-
-def _unit_of_cycle(session: Session, code: str, at: dt.datetime) -> UnitOfCycle:
-    unit = get_unit(session, code)
-    if unit.kind == UnitKind.PROVINCE:
-        name = unit.name_th.removeprefix("จังหวัด")
-        return UnitOfCycle(code, Level.PROVINCE, name, unit.parent or "", cluster_at(session, code, at))
-    if unit.kind == UnitKind.CLUSTER:
-        return UnitOfCycle(code, Level.CLUSTER, unit.name_th, unit.parent or "")
-    raise CycleRefused(f"Expected provinces and clusters, but {code} is a {unit.kind}.", unit=code)
+    return [unit_of_cycle(session, code, at) for code in codes]
 
 
 def recounting() -> Recounting:

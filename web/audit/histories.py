@@ -20,15 +20,19 @@ from web.core.composition import Reading, composition
 from web.core.run_words import KINDS, TOLD_KINDS, element_names
 from web.processes.runs.history import RunLine, run_history
 from web.processes.text.run_data import words_in
+from web.registration.page import trail_facts
 from web.text import labels
 from workflows.plans.models import Document
+from workflows.plans.paper_source import RECORDED_FROM_PAPER
 from workflows.plans.papers import AUTHORITY, DECIDED, KEPT_CHANGED, LETTER_KEPT, PRINTED, SENT, SUPERSEDED_BY
 from workflows.plans.values import mapping, rows, text
 from workflows.plans.warrants import read_warrant
+from workflows.registration.audit import REGISTERED, SUPERSEDED
 
-_OF_PAPERS: Final = (SENT, DECIDED, KEPT_CHANGED, LETTER_KEPT)
+_OF_PAPERS: Final = (SENT, DECIDED, KEPT_CHANGED, LETTER_KEPT, REGISTERED, SUPERSEDED)
+_WITH_HASHES: Final = (*_OF_PAPERS, RECORDED_FROM_PAPER)
 _ACTS: Final = [kind for kind in dict.fromkeys((*_OF_PAPERS, *TOLD_KINDS, *KINDS)) if kind not in HistoryFilter.ROUTINE]
-USUAL: Final = [kind for kind in _ACTS if kind in {*TOLD_KINDS, *_OF_PAPERS}]
+USUAL: Final = [kind for kind in _ACTS if kind in {*TOLD_KINDS, *_WITH_HASHES}]
 """What is shown until an act is chosen: all but the machine's own book-keeping."""
 _MOST_LINES: Final = 2**31 - 1  # that the column of their numbers holds
 
@@ -88,12 +92,18 @@ def told(read: Reading, entries: Sequence[HistoryEntry]) -> list[Found]:
                 outcome=line.outcome,
                 comment=line.comment,
                 more=line.more,
-                facts=list(_papers(entry)) if entry.kind in {SENT, DECIDED, KEPT_CHANGED} else (),
-                hashes=list(_hashes(entry.details, levels.get(key, ""))) if entry.kind in _OF_PAPERS else (),
+                facts=_facts(read, entry),
+                hashes=list(_hashes(entry.details, levels.get(key, ""))) if entry.kind in _WITH_HASHES else (),
                 proof=f"{where} · SHA-256 {entry.hash}",
             )
         )
     return found
+
+
+def _facts(read: Reading, entry: HistoryEntry) -> list[str]:
+    if entry.kind in {REGISTERED, SUPERSEDED}:
+        return list(trail_facts(read, entry.details))
+    return list(_papers(entry)) if entry.kind in {SENT, DECIDED, KEPT_CHANGED} else []
 
 
 def _papers(entry: HistoryEntry) -> Iterator[str]:
@@ -120,6 +130,8 @@ def _edition(details: Mapping[str, object]) -> str:
 
 def _hashes(details: Mapping[str, object], level: str) -> Iterator[str]:
     """Yield the edition and each of its files with their hashes."""
+    if scan := text(mapping(details.get("paper")), "scan"):
+        yield f"{_('Scan of the paper')} · SHA-256 {scan}"
     if "hash" in details:
         yield f"{_edition(details)} · SHA-256 {text(details, 'hash')}"
     for name, whose in (

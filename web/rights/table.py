@@ -11,6 +11,7 @@ from collections.abc import Iterable
 from typing import Final
 
 from web.accounts import access as accounts
+from web.approvals import access as approvals
 from web.audit import access as audit
 from web.clocks import access as clocks
 from web.core import access as core
@@ -25,12 +26,14 @@ from web.ladders import access as ladders
 from web.notifications import access as notifications
 from web.operations import access as operations
 from web.opinions import access as opinions
+from web.paper_records import access as paper_records
 from web.papers import access as papers
 from web.plans import access as plans
 from web.privacy import access as privacy
 from web.processes import access as processes
 from web.projects import access as projects
 from web.public import access as public
+from web.registration import access as registration
 from web.rights import access as rights
 from web.rights.words import HEADINGS
 from web.staffing import access as staffing
@@ -40,11 +43,14 @@ from web.writing import access as writing
 
 _ROOMS: Final = (
     core, accounts, tasks, plans, writing, cycles, processes, audit, clocks, deadlines,
+    approvals,
     findings,
+    paper_records,
     opinions,
     papers,
     projects,
     public,
+    registration,
     enclosures, first_steps, holidays, ladders, notifications, operations, privacy, rights, staffing, substitutes,
 )  # fmt: skip
 ROUTES: Final = tuple(

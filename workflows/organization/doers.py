@@ -17,12 +17,14 @@ OFFICE: Final = "starting_office"
 OWN_WORK: Final = "external."
 """How the types of work begin that programs of an office do; all others are the product's, and need a plan."""
 _OF_PLANS: Final = {"provincial-plan": UnitKind.PROVINCE, "cluster-plan": UnitKind.CLUSTER}
-PLANNING: Final = frozenset({*_OF_PLANS, "consultation", "national-review", "planning-cycle"})
+PLANNING: Final = frozenset({*_OF_PLANS, "consultation", "external-review", "national-review", "planning-cycle"})
 """The processes that begin with a cycle, or by each other."""
 PART_OF_A_PLAN: Final = "plan-part"
 """The process that begins when the writers of a plan give a part of it to an office."""
 ANSWERS_OF_AN_OFFICE: Final = "opinion-answers"
 """That which begins when they give it opinions to answer."""
+REGISTRATION: Final = "plan-registration"
+"""The process that holds the audit trail of a registered plan."""
 _AREAS: Final = (UnitKind.PROVINCE, UnitKind.CLUSTER, UnitKind.REGION)
 _AT_VALUE: Final = re.compile(rf'"(\w+)@"\s*\+\s*({UNIT}|{OFFICE})(?![\w.]|\s*\+)')
 _NAMED: Final = re.compile(r"\w+@[\w-]+")
@@ -59,7 +61,7 @@ def fixed_to_a_unit(task: Element) -> bool:
 
 def stands_alone(process: Process) -> bool:
     """Tell whether people start a process: it is none of planning, its work needs no plan, it has a plain start."""
-    needs_plan = process.id in {*PLANNING, PART_OF_A_PLAN, ANSWERS_OF_AN_OFFICE} or any(
+    needs_plan = process.id in {*PLANNING, PART_OF_A_PLAN, ANSWERS_OF_AN_OFFICE, REGISTRATION} or any(
         map(_is_work_on_plans, process.elements.values())
     )
     return not needs_plan and bool(_starts(process))

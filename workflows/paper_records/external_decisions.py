@@ -151,6 +151,7 @@ def store_decisions(context: HandlerContext) -> Mapping[str, object]:
         reported = [{**letter, "body": body} for body in bodies_ahead(document)]
     cycle = session.get_one(Cycle, document.cycle_id)
     edition = get_edition(session, document, number(context.variables, "edition") or 0)
+    review: dict[str, object] = {}
     for values in reported:
         body = Body(text(values, "body"))
         about = decisions.About(cycle=cycle, body=body, document=document, edition=edition, paper=paper)
@@ -158,8 +159,8 @@ def store_decisions(context: HandlerContext) -> Mapping[str, object]:
         stored = decisions.record(session, about, {**values, **source}, actor=actor, now=context.now)
         if stored.outcome != Outcome.DEFER:
             document.review_stage = _PASSED[body] if stored.outcome in FORWARD else ReviewStage.AWAITED
-    final = document.review_stage == ReviewStage.FINAL
-    return {"review": {**message_of(stored, final=final), "circular": paper.reference if paper and final else None}}
+        review = message_of(stored, final=document.review_stage == ReviewStage.FINAL)
+    return {"review": {**review, "circular": paper.reference if paper and review["final"] else None}}
 
 
 def _check_decision(uow: UnitOfWork, document: Document, decision: ReportedDecision, ahead: Sequence[Body]) -> None:
