@@ -195,8 +195,6 @@ def _values(read: Reading, parcel: Parcel, items: Sequence[Item], subjects: Mapp
 
 def _why(read: Reading, message: Message) -> str:
     """Say why this person is told, so that nobody wonders."""
-    if "confirmation" in message.facts:
-        return str(_("You get this because a record from paper needs two people of its office."))
     by_kind = {
         MessageKind.PROPOSAL_WAITS: _(
             "You are told because a second administrator has to approve changes of processes."
@@ -216,6 +214,8 @@ def _why(read: Reading, message: Message) -> str:
         MessageKind.TAKEN_BACK: _("You are told because this task was yours."),
         **dict.fromkeys(IN_ONES_NAME, _("You are told because this lets somebody else act in your name.")),
     }
+    if "confirmation" in message.facts:
+        by_kind[message.kind] = _("You get this because a record from paper needs two people of its office.")
     if message.facts.get("unsignable") or message.facts.get("away"):
         by_kind[message.kind] = _("You are told because you can see to it that somebody does this work.")
     if message.kind is MessageKind.ACTED_FOR and message.facts.get("own"):
