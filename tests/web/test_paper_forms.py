@@ -12,6 +12,7 @@ from lxml import html
 from tests.acceptance.story import A_PDF
 from tests.support.by_forms import words
 from tests.support.paper_records import ADOPTED, AGENCY, LoneOffice, ago, decided
+from tests.support.pdf_text import bare_text_of
 from workflows.approvals.models import ApprovalFile, ApprovalRequest
 from workflows.notifications.models import Notification
 from workflows.plans.files import unused_of
@@ -100,6 +101,7 @@ def test_a_returned_request_opens_filled_in_and_is_confirmed_from_the_inbox(nan)
     assert secretary.post(f"{first}/refuse", {"note": "มติคืออนุมัติ"}).status_code == 303
     told = nan.rows(Notification, Notification.person_id == "planner")[-1]
     assert "มติคืออนุมัติ" in words(read(planner, "/notifications"))
+    assert read(planner, f"/tasks/{nan.task('record_letter').id}").xpath("//a[@data-from-paper]/@href") == [first]
     again = read(planner, f"/notifications/{told.id}").xpath("//a[contains(@href, 'again=')]/@href")[0]
     send(planner, read(planner, again), cabinet_outcome="approve")
     (waiting,) = read(secretary, "/").xpath("//ul[@aria-labelledby='group-confirmations']//a/@href")
@@ -166,3 +168,26 @@ def test_an_agencys_data_and_opinion_are_recorded_in_the_agencys_own_forms(nan):
 
     assert [(one.speaker, one.text) for one in nan.rows(Opinion)] == [("สำนักงานเกษตรจังหวัดน่าน", "ขอเพิ่มฝาย")]
     assert "ขอเพิ่มฝาย" in words(read(planner, last_request(nan)))
+
+
+def test_a_resubmission_on_paper_has_a_clean_print_a_new_number_and_the_signers_warnings(nan):
+    nan.start_after("committee")
+    first = {"document_number": "นน 0017.2/1001", "document_date": ago(12)}
+    nan.do("governor", "sign_submission", "sign", comment="ส่งแบบภายหลัง", **first)
+    nan.receive(decided("central_team", "return", ago(10), reason="แก้ไข"))  # after the letter's date, before its entry
+    nan.do("planner", "correct", edition=nan.upload("corrected.pdf"), substance_changed=False)
+    secretary, letter = nan.browser("secretary"), f"/plans/{nan.key}/letters/submission.pdf"
+    draft = bare_text_of(secretary.get(letter).data)
+    nan.allow_wet_signatures()
+    printed = bare_text_of(secretary.get(letter).data)
+
+    answers = {**first, "document_date": ADOPTED, "outcome": "sign", "comment": "ส่งแบบภายหลัง"}
+    page = send(secretary, form_of(nan, secretary, "sign_submission"), scan=A_PDF, **answers)
+    assert wrong_fields(page) == ["document_number"]
+    send(secretary, page, document_number="นน 0017.2/1002")
+
+    assert len(printed) < len(draft), "the watermark is gone"
+    for shown in (page, read(nan.browser("admin"), last_request(nan))):
+        assert "ฉบับนี้ไม่ใช่ฉบับที่ ก.บ.จ. มีมติครั้งล่าสุด" in words(shown)
+        (code,) = shown.xpath("//dt[contains(., 'พิมพ์ในหนังสือ')]/following-sibling::dd[1]")
+        assert code.text_content() in printed

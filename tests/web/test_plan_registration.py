@@ -202,11 +202,13 @@ def test_a_kept_list_cannot_be_used_as_the_scan(product):
     assert fields_in_error(send(planner, kept | {"scan:kept": kept["projects:kept"]})) == ["scan"]
 
 
-def test_totals_without_years_are_searched_and_published(product):
+def test_totals_without_years_are_shown_apart_and_every_sum_says_that_it_leaves_them_out(product):
     totals = quoted((*HEAD[:2], "งบประมาณ"), ("ฝายห้วยหลวง", "ชลประทาน", 765_432))
     on_page(product, filled(projects=upload(totals, "totals.csv")))
-    for path in (f"/plans/{KEY}", "/projects", "/p/TH-52/FY2566-REG1/projects"):
+    for path in (f"/plans/{KEY}", "/p/TH-52/FY2566-REG1/projects"):
         assert "765,432" in browser_of(product, PLANNER).get(path).text, path
+    for path in ("/projects", f"/plans/{KEY}/projects"):
+        assert "หรือปีไม่ชัดเจน 1 รายการ" in browser_of(product, PLANNER).get(path).text, path
 
 
 @pytest.mark.parametrize("position", ["province_strategy@TH-50", "auditor@TH", NESDC])

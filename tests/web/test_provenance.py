@@ -13,6 +13,7 @@ from sqlalchemy import select
 
 from engine import RepairAct, RepairPlan, RepairStep
 from tests.support.paper_records import ADOPTED, AGENCY, NAMES, LoneOffice, ago, decided
+from tests.support.pdf_text import bare, bare_text_of
 from tests.support.web import new_browser
 from tests.web.test_audit_report import behind_the_back
 from workflows.calendar import read_calendar
@@ -104,6 +105,7 @@ def test_the_public_reads_the_office_and_no_name(nan):
     assert (WET in page, page.count(EARLIER)) == (True, 3)
     assert [name for name in NAMES.values() if name in page] == []
     assert LETTER in read(visitor, f"/p/TH-55/{nan.cycle}/projects")
+    assert bare("นร 1112/ว 77") in bare_text_of(visitor.get("/p/TH-55/share/summary.pdf").data)
 
 
 def test_the_audit_trail_names_the_recorder_as_such_and_detects_a_changed_record(nan):

@@ -12,7 +12,7 @@ from tests.web.test_plan_pages import LAMPANG, PLANNER
 from workflows.content import commands
 from workflows.content.kinds import Project
 
-LEFT_OUT = "ไม่รวมจำนวนเงินที่ตัวเลขหรือหน่วยนับไม่ชัดเจน {} รายการ"
+LEFT_OUT = "ไม่รวมจำนวนเงินที่ตัวเลข หน่วยนับ หรือปีไม่ชัดเจน {} รายการ"
 NOTES = "//*[@data-amounts-left-out]"
 
 

@@ -22,6 +22,7 @@ class Description:
     effect: str  # one sentence on what confirming does
     result_url: str = ""  # where the result can be seen
     form_url: str = ""  # the form that sent it; it is opened with `again=<request>` to correct a refused request
+    warnings: str = ""  # markup to read before confirming
 
 
 HEADINGS: Final[dict[str, LazyString]] = {}

@@ -117,8 +117,8 @@ def tell_edition(
         if n := unread_amounts(content):
             say(
                 ngettext(
-                    "without %(num)d amount of unclear number or unit",
-                    "without %(num)d amounts of unclear number or unit",
+                    "without %(num)d amount of unclear number, unit or year",
+                    "without %(num)d amounts of unclear number, unit or year",
                     n,
                 )
             )

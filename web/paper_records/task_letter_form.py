@@ -5,9 +5,10 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator, Mapping, Sequence
 
-from flask import request
+from flask import render_template, request
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
+from markupsafe import Markup
 
 from engine import Task
 from web.approvals.descriptions import Description, describes
@@ -22,6 +23,8 @@ from workflows.paper_records.errors import PaperIncomplete
 from workflows.paper_records.recording import DATE, NUMBER
 from workflows.paper_records.task_letters import RecordClusterLetter, RecordReply, TaskLetter
 from workflows.paper_records.wet_signatures import RecordSignature
+from workflows.papers.letter_facts import code_on_letters
+from workflows.plans.documents import get_document, get_edition
 from workflows.plans.showing import Shown, read_shown
 from workflows.plans.values import rows
 
@@ -52,9 +55,18 @@ def title_of(read: Reading, task: Task, kind: type[object]) -> str:
     return f"{directory().group_title(read.session, task.candidate_groups[0])}: {task.name}"
 
 
-def edition_facts(shown: Sequence[Shown]) -> list[tuple[str, str]]:
-    """Return the signed edition with its hash."""
-    return [(_("Signed edition"), f"{one.edition}\nSHA-256 {one.hash}") for one in shown]
+def edition_facts(read: Reading, shown: Sequence[Shown]) -> Iterator[tuple[str, str]]:
+    """Yield the signed edition with its hash, and the code to compare with the scan."""
+    for one in shown:
+        edition = get_edition(read.session, get_document(read.session, one.plan_key), one.edition)
+        yield _("Signed edition"), f"{one.edition}\nSHA-256 {one.hash}"
+        yield _("Code that the printed letter shows"), code_on_letters(read.session, edition)
+
+
+def signer_warnings(read: Reading, task: Task) -> Markup:
+    """Return the warnings that the signer of an open task would see online."""
+    panels = composition().panels.of(read, task) if task.ended_at is None else []
+    return Markup(render_template("paper_records/_warnings.html", panels=panels, task=task))  # noqa: S704 (a template)
 
 
 def _task_form(read: Reading, task: Task, kind: type[TaskLetter]) -> TaskForm:
@@ -87,13 +99,14 @@ def _describe(read: Reading, command: TaskLetter) -> Description:
     facts = [(_("Task"), title_of(read, task, kind)), *told(answered, recorded=True)]
     effect = _("When you confirm, the task is completed from this letter.")
     if isinstance(command, RecordSignature):
-        facts += edition_facts(read_shown(command.shown))
+        facts += edition_facts(read, read_shown(command.shown))
         effect = _("When you confirm, the task is completed from this letter and the signer is notified.")
     return Description(
         facts,
         effect,
         result_url=plan_url("paper_records.index" if kind is RecordReply else "plans.plan", task.business_key),
         form_url=plan_url("paper_records.record", task.business_key, task.id),
+        warnings=signer_warnings(read, task) if kind is RecordSignature else "",
     )
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Final
 
+from flask import url_for
 from flask_babel import gettext as _
 from flask_login import current_user
 
@@ -11,7 +12,7 @@ from engine import Task
 from web.core.composition import Reading
 from web.core.panels import Panel, Panels
 from web.paper_records.letter_fields import plan_url
-from workflows.approvals.queries import waiting_for
+from workflows.approvals.queries import latest_about
 from workflows.organization.geography import NATION
 from workflows.organization.scope import served
 from workflows.paper_records import before_adoption
@@ -21,6 +22,7 @@ from workflows.paper_records.wet_signatures import RecordSignature, are_allowed
 from workflows.plans.documents import drafts_for, find_document
 from workflows.plans.models import Document
 from workflows.plans.paper_source import RECORD_LETTER
+from workflows.repairs import RequestState
 
 _FIRST_TASKS: Final = frozenset({"decide_review", "work_plan", "close_gathering", "plan_meeting"})
 _COLLECTING: Final = "close_collection"
@@ -38,8 +40,11 @@ def _panel(read: Reading, task: Task) -> Panel | None:
     if document is None or (link := _link(read, task, document)) is None:
         return None
     title, url, subject = link
-    if subject and waiting_for(read.session, subject) is not None:
+    last = latest_about(read.session, subject) if subject else None
+    if last is not None and last.state == RequestState.WAITING:
         title = _("See the record that is waiting for confirmation")
+    elif last is not None and last.state == RequestState.REFUSED and last.asked_by == current_user.person_id:
+        title, url = _("Correct the record that was returned"), url_for("confirmations.show", number=last.id)
     context = {"url": url, "is_main": task.element_id in LETTER_TASKS}
     only = (task.process_id, task.element_id) == RECORD_LETTER
     return Panel("from-paper", title, "paper_records/_link.html", context, first=True, replaces_form=only)

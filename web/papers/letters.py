@@ -25,6 +25,7 @@ from web.tasks.drafts import find_draft
 from web.tasks.page import read_form
 from web.text.minutes import minutes_advice
 from workflows.content.errors import SealBroken
+from workflows.paper_records.wet_signatures import are_allowed, is_signature
 from workflows.papers.errors import NotPrinted
 from workflows.papers.letter_kinds import LetterKind
 from workflows.papers.letters import SUFFIXES, bytes_kept, keep_letter, order_of, prints_of, standing
@@ -95,6 +96,8 @@ def _asked(read: Reading, document: Document, kind: str, task_id: str) -> Occasi
 def _answer_draft(it: Occasion, suffix: str) -> Response:
     with reading() as read:
         order = order_of(read, _as_typed(read, it), site=composition().settings.site_on_paper)
+        if is_signature(it.task, it.document) and are_allowed(read.session, it.document, read.now):
+            order = replace(order, facts=replace(order.facts, is_draft=False))  # this print is signed by hand
     with ONE_AT_A_TIME:
         made = order.print(suffix)[0][suffix]
     return answer_letter(it.document, it.kind, suffix, made, is_draft=order.facts.is_draft)

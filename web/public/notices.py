@@ -13,11 +13,13 @@ from flask_babel import gettext as _
 
 from web.core.composition import Reading, reading
 from web.core.cpu_slots import computing
+from web.core.provenance import public_provenance
 from web.core.route_guards import public
 from web.public import plain_words
 from web.public.blueprint import blueprint, full_address, shared
 from web.public.outline import outline_of
 from workflows.opinions import public as seen
+from workflows.opinions.stages import Station
 from workflows.papers.errors import NotPrinted
 from workflows.papers.notices import Notice, NoticeKind, Part, printed_notice
 from workflows.thai import shortened
@@ -89,9 +91,14 @@ def _parts(read: Reading, plan: seen.PublicPlan, *, in_full: bool) -> list[Part]
         rows = [(shortened(one.name, 120), one.hint) for one in topics[:_MOST_TOPICS]]
         rows += [(_("Read the other topics on the site"), "")] if topics[_MOST_TOPICS:] else []
         stages = (
-            (f"{one.stage}. {plain_words.STAGES[one.stage]}", plain_words.day_words(plan, one)) for one in plan.stations
+            (f"{one.stage}. {plain_words.STAGES[one.stage]}", _day_with_source(plan, one)) for one in plan.stations
         )
         parts += [Part(_("What the plan is about"), tuple(rows)), Part(_("How far the plan has come"), tuple(stages))]
     if heard and (forum := seen.find_forum(read, heard)) and not forum.is_over:
         parts.append(Part(_("The forum"), tuple(plain_words.forum_facts(forum)), is_labelled=True))
     return [one for one in parts if one.rows]
+
+
+def _day_with_source(plan: seen.PublicPlan, station: Station) -> str:
+    day = plain_words.day_words(plan, station)
+    return f"{day}\n{public_provenance(station.paper)}" if station.paper else day

@@ -44,6 +44,7 @@ class Entry:
     details: Facts = ()
     satang: int = 0
     districts: frozenset[str] = frozenset()
+    undivided: int = 0  # a total without years, which no sum of the plan includes
 
     @property
     def said(self) -> str:
@@ -147,8 +148,11 @@ def _entries(content: Content, item: Item[Body]) -> Iterator[Entry]:
 def _work(content: Content, uid: str, body: Project | Activity, name: str) -> Entry:
     places = [*body.places, *(place for one in content.parts(uid, Activity) for place in one.body.places)]
     money = content.money(uid)
-    satang = (body.stated_total or 0) if isinstance(body, Project) and not money else sum(money.values())
+    satang = sum(money.values())
     brief = [(_("Where it is"), places_in_words(places)), (_("Money in the plan"), money_words(satang))]
+    undivided = (body.stated_total or 0) if isinstance(body, Project) and not satang else 0
+    if undivided:
+        brief[-1] = (_("Money not divided by year"), money_words(undivided))
     details = [(_("Who does it"), ", ".join(one.name for one in body.parties if one.name))]
     if isinstance(body, Project):
         details = [
@@ -161,7 +165,7 @@ def _work(content: Content, uid: str, body: Project | Activity, name: str) -> En
             *details,
         ]
     districts = frozenset(one.area[:DISTRICT] for one in places if one.area and one.area.isdecimal())
-    return Entry(uid, body.kind, name, None, _filled(brief), _filled(details), satang, districts)
+    return Entry(uid, body.kind, name, None, _filled(brief), _filled(details), satang, districts, undivided)
 
 
 def _brief(body: Body) -> Iterator[tuple[str, str]]:

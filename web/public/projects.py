@@ -61,7 +61,8 @@ def _listed(content: Content) -> dict[str, object]:
         found = {uid for one in outline.found(sought) for uid in (one.uid, content.items[one.uid].parent)}
         rows = [one for one in rows if one.uid in found]
     page, satang = paged(rows, lambda one: len(one.said)), sum(one.satang for one in rows)
-    return {"districts": districts, "chosen": chosen, "page": page, "satang": satang}
+    undivided = sum(one.undivided for one in rows)
+    return {"districts": districts, "chosen": chosen, "page": page, "satang": satang, "undivided": undivided}
 
 
 def _districts(listed: Sequence[Entry], *, with_province: bool) -> list[District]:

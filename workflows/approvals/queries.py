@@ -38,6 +38,12 @@ def waiting_for(session: Session, subject: str) -> ApprovalRequest | None:
     return session.scalar(about.where(ApprovalRequest.state == RequestState.WAITING).limit(1))
 
 
+def latest_about(session: Session, subject: str) -> ApprovalRequest | None:
+    """Return the latest request about a subject, in any state."""
+    about = select(ApprovalRequest).where(ApprovalRequest.subject == subject)
+    return session.scalar(about.order_by(ApprovalRequest.id.desc()).limit(1))
+
+
 def files_of(session: Session, request: ApprovalRequest) -> Sequence[ApprovalFile]:
     """Return the attachments of a request."""
     attached = select(ApprovalFile).where(ApprovalFile.request_id == request.id)

@@ -10,7 +10,7 @@ from workflows.plans.states import FileRole
 
 
 def old_books(session: Session, content: PlanFile) -> list[str]:
-    """Return the names of the books beside a file of content, where all of them came with other content."""
+    """Return the names of the books beside a file of content, where all of them came with other content or none."""
     number = select(Edition.number).where(Edition.id == content.edition_id).scalar_subquery()
     files = session.execute(
         select(PlanFile.edition_id, PlanFile.role, PlanFile.name, PlanFile.sha256)
@@ -22,5 +22,5 @@ def old_books(session: Session, content: PlanFile) -> list[str]:
     contents = {one.edition_id: one.sha256 for one in files if one.role == FileRole.CONTENT}
     came_in = {one.sha256: one.edition_id for one in files if one.role == FileRole.PLAN}
     books = [one for one in files if one.role == FileRole.PLAN and one.edition_id == content.edition_id]
-    are_old = all(contents.get(came_in[one.sha256], content.sha256) != content.sha256 for one in books)
+    are_old = all(contents.get(came_in[one.sha256]) != content.sha256 for one in books)
     return [one.name for one in books] if are_old else []

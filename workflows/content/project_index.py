@@ -43,8 +43,7 @@ def _index(session: Session, sha256: str) -> int:
     rows = [
         {
             "sha256": sha256, "uid": one.uid, "position": one.position, "name": one.name, "leads": one.leads,
-            "places": one.places, "satang": min(one.satang if one.money else one.stated_total, 2**63 - 1),
-            "words": one.words,
+            "places": one.places, "satang": min(one.satang, 2**63 - 1), "words": one.words,
             "offices": _listed(one.offices), "areas": _listed(area.removeprefix("TH-") for area in one.areas),
             "points": " ".join(map(",".join, one.points)), "ministries": one.ministries,
         }

@@ -37,7 +37,6 @@ class Summary:
     points: Sequence[tuple[str, str]]  # latitude and longitude
     words: str  # name, places and offices as they are searched
     ministries: str  # those among the sources of the money that it asks for, as typed
-    stated_total: int = 0  # it counts where a list gave no years
 
     @property
     def satang(self) -> int:
@@ -80,7 +79,6 @@ def _summary(project: _Said, position: int, activities: Sequence[_Said]) -> Summ
         leads=_joined(one.get("name") or one.get("unit", "") for one in parties if one["part"] == Part.LEADS),
         places=called,
         money=money,
-        stated_total=project["body"].get("stated_total") or 0,
         ministries=_joined(filter(_OF_A_MINISTRY.search, dict.fromkeys(one.get("source", "") for one in asked))),
         offices=frozenset(one["unit"] for one in parties if one.get("unit")),
         areas=areas,

@@ -22,8 +22,9 @@ from workflows.plans.models import PlanFile
 _MOST_KNOWN: Final = 2_000
 _OF_A_YEAR: Final = "money."
 _STATED: Final = "total"
-SIGNS_OF_UNREAD: Final = (f'"field":"{_OF_A_YEAR}', f'"field":"{_STATED}"')
-"""A canonical file that has neither leaves no amount out."""
+_OWN_TOTAL: Final = '"stated_total":'
+SIGNS_OF_UNREAD: Final = (f'"field":"{_OF_A_YEAR}', f'"field":"{_STATED}"', _OWN_TOTAL)
+"""A canonical file that has none of these leaves no amount out."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -79,14 +80,15 @@ def asked_in(entries: Iterable[Mapping[str, Any]]) -> Counter[int]:
 
 
 def unread_amounts(content: Content, uid: str | None = None) -> int:
-    """Count the amounts of an object or the plan that are no numbers, and so in no sum."""
+    """Count the amounts of an object or the plan that are in no sum, because they are no numbers or have no year."""
     return unread_by_project(content, uid).total()
 
 
 def unread_by_project(content: Content, uid: str | None = None) -> Counter[str]:
-    """Count them by project; a project's total only where it has no other. Only what keeps a text is looked at."""
+    """Count them by project; a project's total only where it has no other."""
     of_years: Counter[str] = Counter()
-    stated: set[str] = set()
+    items: Iterable[Item[Body]] = content.within(uid) if uid else content.every(Project)
+    stated = {one.uid for one in items if isinstance(one.body, Project) and one.body.stated_total}
     for item in [one for one in content.within(uid) if one.body.typed] if uid else content.with_typed:
         project = item.parent if isinstance(item.body, Activity) and item.parent else item.uid
         of_years.update(project for one in item.body.typed if one.field.startswith(_OF_A_YEAR))
@@ -101,6 +103,8 @@ def unread_in_file(written: bytes) -> Counter[str]:
 
 def may_have_unread(written: bytes) -> bool:
     """Tell whether a canonical file, or a part of one, may have such an amount."""
+    if _OWN_TOTAL.encode() in written:
+        return True
     return b'"typed":[' in written and any(sign.encode() in written for sign in SIGNS_OF_UNREAD)
 
 

@@ -11,10 +11,9 @@ from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from engine import HandlerContext, Task
+from engine import HandlerContext
 from workflows.approvals.commands import Attachment, Command, Target
 from workflows.approvals.models import ApprovalRequest
-from workflows.calendar import day_of
 from workflows.organization.geography import NATION
 from workflows.organization.roles import group
 from workflows.paper_records import recording
@@ -24,9 +23,9 @@ from workflows.plans import decisions
 from workflows.plans.documents import drafters_of, get_document, get_edition
 from workflows.plans.errors import LetterRequired, ObservationRequired, ReasonRequired
 from workflows.plans.intact import ensure_intact
-from workflows.plans.known_days import PlanDay, TaskDays
 from workflows.plans.models import STANDS, Cycle, CycleUnit, Decision, Document, PaperKind
 from workflows.plans.paper_source import RECORD_LETTER, paper_of_latest
+from workflows.plans.queries.letters import submission_letters
 from workflows.plans.review import message_of
 from workflows.plans.sources import ensure_said_by
 from workflows.plans.states import CONSENTING, FORWARD, NATIONAL, Body, Outcome, ReviewStage
@@ -86,7 +85,7 @@ class RecordDecisions(Command):
             raise PlanMovedOn
         recording.ensure_position(uow, drafters_of(document))
         recording.ensure_new(uow, document, self.letter, kind=PaperKind.EXTERNAL_DECISION, sender=NATION)
-        ahead, earliest = bodies_ahead(document), _last_event(uow, task, document)
+        ahead, earliest = bodies_ahead(document), _last_event(uow, document)
         if not self.decisions:
             raise PaperIncomplete(field=f"{ahead[0]}_outcome")
         for decision in self.decisions:
@@ -177,9 +176,9 @@ def _check_decision(uow: UnitOfWork, document: Document, decision: ReportedDecis
         raise
 
 
-def _last_event(uow: UnitOfWork, task: Task, document: Document) -> dt.date | None:
-    """Return the day of the submission, or of the last national decision if that is later."""
-    submitted = TaskDays(uow.session, task, today=day_of(uow.now)).of(PlanDay.SUBMITTED)
+def _last_event(uow: UnitOfWork, document: Document) -> dt.date | None:
+    """Return the date of the submission letter, or of the last national decision if that is later."""
+    submitted = next((dated for _number, dated in submission_letters(uow, document)), None)
     national = (Decision.document_id == document.id, Decision.body.in_(NATIONAL), STANDS)
     decided = uow.session.scalar(select(func.max(Decision.meeting_date)).where(*national))
     return max(filter(None, (submitted, decided)), default=None)

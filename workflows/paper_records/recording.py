@@ -29,9 +29,11 @@ from workflows.paper_records.errors import (
     ProcessBlocked,
 )
 from workflows.plans.documents import get_document
+from workflows.plans.letter_numbers import comparable_number
 from workflows.plans.models import Document, PaperKind, PaperRecord, Step
 from workflows.plans.paper_source import RECORDED_FROM_PAPER, audited
-from workflows.thai import canonical, tidy
+from workflows.plans.queries.letters import submission_letters
+from workflows.thai import tidy
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -92,13 +94,16 @@ def ensure_date(uow: UnitOfWork, date: dt.date, *, earliest: dt.date | None, fie
 
 def ensure_new(uow: UnitOfWork, document: Document, letter: Letter, *, kind: PaperKind, sender: str) -> None:
     """Refuse a letter without a number, or one that is on record. Offices restart their numbers each year."""
-    if not (number := _comparable(letter.number)):
+    if not (number := comparable_number(letter.number)):
         raise PaperIncomplete(field=NUMBER)
     same_sender = (PaperRecord.document_id == document.id, PaperRecord.kind == kind, PaperRecord.sender == sender)
-    for known in uow.session.scalars(select(PaperRecord).where(*same_sender)):
-        is_same_period = known.dated.year == letter.dated.year or abs(known.dated - letter.dated) < _HALF_A_YEAR
-        if is_same_period and _comparable(known.reference) == number:
-            raise LetterRecordedAlready(field=NUMBER, request_id=known.request_id)
+    known = [(one.reference, one.dated) for one in uow.session.scalars(select(PaperRecord).where(*same_sender))]
+    if kind is PaperKind.WET_SIGNATURE:
+        known += submission_letters(uow, document)
+    for reference, dated in known:
+        is_same_period = dated.year == letter.dated.year or abs(dated - letter.dated) < _HALF_A_YEAR
+        if is_same_period and comparable_number(reference) == number:
+            raise LetterRecordedAlready(field=NUMBER)
 
 
 def store(
@@ -152,8 +157,3 @@ def complete(
         raise ProcessBlocked
     if paper.kind == PaperKind.BEFORE_ADOPTION or (task.due_at is not None and paper.dated <= day_of(task.due_at)):
         uow.session.execute(step.values(working_days_late=0))
-
-
-def _comparable(number: str) -> str:
-    """Return a letter number without the spaces, dots, digit style and leading ที่ that vary between typists."""
-    return canonical(number).removeprefix("ที่").replace(" ", "").replace(".", "").casefold()

@@ -39,7 +39,7 @@ from workflows.plans.cycles import due_row
 from workflows.plans.documents import find_edition
 from workflows.plans.enclosures import INVITING, SIGNINGS
 from workflows.plans.known_parties import KnownParties
-from workflows.plans.models import Cycle, Document, Step
+from workflows.plans.models import Cycle, Document, Edition, Step
 from workflows.plans.states import Body, EditionState, Level
 from workflows.plans.values import day, lines, text
 from workflows.thai import canonical
@@ -48,6 +48,8 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 _MOST: Final = 5_000
+_NESDC: Final = "สำนักงานสภาพัฒนาการเศรษฐกิจและสังคมแห่งชาติ"
+_MINISTRY: Final = "กระทรวงมหาดไทย"  # it passes circulars on to the provinces under its own numbers
 _CIRCULARS: Final = frozenset({LetterKind.DATA_REQUEST, LetterKind.INVITATION, LetterKind.INVITED})
 
 
@@ -72,6 +74,7 @@ def facts_of(read: UnitOfWork, it: Occasion, head: Letterhead, site: str) -> Fac
         "ติดต่อ": head.contact,
         **dict(zip(("ผู้ลงนาม", "ตำแหน่ง", "ผู้บันทึก", "ตำแหน่งผู้บันทึก"), (*signer, *writer), strict=True)),
         "หนังสือเวียน": f"{canonical(cycle.circular_number)}{circular_date}" if cycle.circular_number else "",
+        "ผู้ออกหนังสือเวียน": _MINISTRY if (cycle.circular_number or "").startswith("มท") else _NESDC,
         "ที่อยู่ระบบ": site,
         **_of_edition(read, it),
     }
@@ -110,18 +113,25 @@ def _signatory(read: UnitOfWork, it: Occasion, head: Letterhead) -> tuple[str, s
     return name, head.post or position_title(read.session, position)
 
 
+def code_on_letters(session: Session, edition: Edition) -> str:
+    """Return the verification code that letters print: that of the edition's forms, or else of the edition itself."""
+    file = file_of(session, edition)
+    totals = totals_of(session, file.id, file.sha256) if file is not None else None
+    return (file.sha256 if file is not None and totals is not None and totals.projects else edition.hash)[:CODE]
+
+
 def _of_edition(read: UnitOfWork, it: Occasion) -> Said:
     wanted = edition_of(read, it)
     edition = find_edition(read.session, it.document, wanted) if wanted else None
     if edition is None or edition.state == EditionState.DRAFT:
         return {"ฉบับที่": str(wanted or BLANK)}
-    said = {"ฉบับที่": str(wanted), "รหัสตรวจสอบ": edition.hash[:CODE]}
+    said = {"ฉบับที่": str(wanted), "รหัสตรวจสอบ": code_on_letters(read.session, edition)}
     file = file_of(read.session, edition)
     if file is None or (totals := totals_of(read.session, file.id, file.sha256)) is None or not totals.projects:
         return said
-    unread = f" (ไม่รวมจำนวนเงินที่ตัวเลขหรือหน่วยนับไม่ชัดเจน {totals.unread} รายการ)" if totals.unread else ""
+    unread = f" (ไม่รวมจำนวนเงินที่ตัวเลข หน่วยนับ หรือปีไม่ชัดเจน {totals.unread} รายการ)" if totals.unread else ""
     money = f"{PLAIN.number(PLAIN.amount(totals.satang))} บาท{unread}"
-    return {**said, "รหัสตรวจสอบ": file.sha256[:CODE], "จำนวนโครงการ": f"{totals.projects:,}", "งบรวม": money}
+    return {**said, "จำนวนโครงการ": f"{totals.projects:,}", "งบรวม": money}
 
 
 def _data_request(read: UnitOfWork, it: Occasion) -> Found:

@@ -22,7 +22,7 @@ from workflows.papers.wording import Wording
 Issues = Sequence[tuple[Subject, Sequence[Subject]]]
 """Each issue with its projects."""
 
-_UNREAD: Final = "หมายเหตุ: ยอดรวมนี้ไม่รวมจำนวนเงินที่ตัวเลขหรือหน่วยนับไม่ชัดเจน {} รายการ"
+_UNREAD: Final = "หมายเหตุ: ยอดรวมนี้ไม่รวมจำนวนเงินที่ตัวเลข หน่วยนับ หรือปีไม่ชัดเจน {} รายการ"
 _NO_ISSUE: Final = "ยังไม่ระบุประเด็นการพัฒนา"
 _OPTIONAL: Final = "{แผนงานย่อย}"
 """A plan need have none, so its line is left out; in other lines a dash shows what lacks."""

@@ -15,6 +15,7 @@ from sqlalchemy.orm import Session
 from engine import HistoryEntry
 from workflows.approvals.models import ApprovalFile
 from workflows.calendar import moment_of
+from workflows.plans.enclosures import AMENDING, INVITING, MEETING
 from workflows.plans.models import Document, PaperKind, PaperRecord, Step
 from workflows.plans.values import mapping, number, text
 
@@ -50,6 +51,12 @@ class Provenance:
     def is_after(self, due: dt.datetime | None) -> bool:
         """Tell whether the paper missed a deadline. Deadlines do not apply before adoption."""
         return due is not None and not self.is_before_adoption and self.happened_at > due
+
+
+def is_implied(step: Step, paper: Provenance | None) -> bool:
+    """Tell whether a step only led to a meeting before adoption. The minutes do not say when it was done."""
+    leads_up = step.element_id in {MEETING.element_id, INVITING, AMENDING.element_id}
+    return leads_up and paper is not None and paper.is_before_adoption
 
 
 def provenance_in(session: Session, document_ids: Collection[int]) -> dict[int, Provenance]:

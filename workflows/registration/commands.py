@@ -23,6 +23,7 @@ from workflows.organization.scope import adopt, adopted_on
 from workflows.organization.units import get_unit
 from workflows.plans.cycles import add_units, open_plans, unit_of_cycle
 from workflows.plans.documents import add_edition, seal
+from workflows.plans.letter_numbers import comparable_number
 from workflows.plans.models import Cycle, Document, PlanFile
 from workflows.plans.states import CycleKind, CycleState, DocumentState, EditionState, FileRole, ReviewStage
 from workflows.registration import audit, errors
@@ -30,7 +31,6 @@ from workflows.registration.lists import Lists
 from workflows.registration.models import Registration
 from workflows.registration.period import Period
 from workflows.registration.queries import Registered, check_permission, check_unit, find_registered, registered_for
-from workflows.thai import canonical
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -62,7 +62,7 @@ class RegisterPlan(Command):
     def check(self, uow: UnitOfWork) -> Target:
         check_unit(uow, uow.actor, self.unit)
         self._check_date(uow)
-        if not (_comparable(self.letter) and self.letter.isprintable() and len(self.letter) <= LONGEST_LETTER):
+        if not (comparable_number(self.letter) and self.letter.isprintable() and len(self.letter) <= LONGEST_LETTER):
             raise errors.LetterInvalid(field="letter")
         if self.scan is None and uow.actor.id != SYSTEM.id:
             raise errors.ScanMissing(field="scan")
@@ -119,7 +119,9 @@ class RegisterPlan(Command):
 
     def _check_other_plans(self, session: Session) -> None:
         for registration, document, *_rest in registered_for(session, [self.unit]):
-            if document.plan_key != self.supersedes and _comparable(registration.letter) == _comparable(self.letter):
+            if document.plan_key != self.supersedes and comparable_number(registration.letter) == comparable_number(
+                self.letter
+            ):
                 raise errors.LetterRepeated(field="letter", registered=document.plan_key)
         # A later revision may exist: the registered plan is then the one that it revised.
         rival = session.scalar(
@@ -168,7 +170,3 @@ class RegisterPlan(Command):
         else:
             name_in_draft(session, edition, as_file(copy.frame, ()), actor=actor, now=now)
         seal(session, edition, EditionState.DECIDED, now=now, with_papers=False)
-
-
-def _comparable(letter: str) -> str:
-    return "".join(canonical(letter).casefold().split()).removeprefix("ที่")

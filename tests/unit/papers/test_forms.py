@@ -93,7 +93,7 @@ def test_a_total_says_how_many_amounts_it_leaves_out(fields: str, has_money: boo
     forms = filled(as_file(plan(project={"typed": typed}, activity={} if has_money else {"money": ()})), DRAFT, Style())
 
     told = [note for sheet in (*forms.summary, *forms.briefs) for note in sheet.notes if "ไม่รวม" in note]
-    assert told == ([f"หมายเหตุ: ยอดรวมนี้ไม่รวมจำนวนเงินที่ตัวเลขหรือหน่วยนับไม่ชัดเจน {count} รายการ"] * 3 if count else [])
+    assert told == ([f"หมายเหตุ: ยอดรวมนี้ไม่รวมจำนวนเงินที่ตัวเลข หน่วยนับ หรือปีไม่ชัดเจน {count} รายการ"] * 3 if count else [])
 
 
 def test_the_forms_say_only_what_there_is_and_keep_words_together() -> None:

@@ -164,6 +164,9 @@ def _positions_of(process_id: str, element_id: str, level: str) -> list[str]:
         "sign_invitation": [f"{head}@{{unit}}"],
         "return_data": [position for position in partners if position.startswith(("agency", "local"))],
         "give_opinion": partners,
+        "record_letter": [],  # a national installation has no external bodies
+        "record_cluster_letter": [],
+        "record_member_input": [],
         "screen": ["central_team@TH"],
         "regional_review": ["regional_subcommittee@{region}"],
         "policy_resolution": ["policy_committee@TH"],

@@ -90,3 +90,14 @@ def letter_of(read: UnitOfWork, task: Task) -> str:
     done = read.history.latest(task.instance_id, limit=_MOST_STEPS, kinds=("task_completed",))
     said = next((line.details.get("variables") for line in done if line.details.get("task") == task.id), None)
     return text(mapping(said), "document_number")
+
+
+def submission_letters(read: UnitOfWork, document: Document) -> list[tuple[str, dt.date]]:
+    """Return the number and date of each letter that submitted a plan, the latest first."""
+    done = read.history.latest(str(document.process_instance_id), limit=_MOST_STEPS, kinds=("task_completed",))
+    signed = ((mapping(line.details.get("variables")), line.at) for line in done if line.element_id == SIGNING)
+    return [
+        (text(given, "document_number"), day(given, "document_date") or as_day(at))
+        for given, at in signed
+        if given.get("outcome") != Outcome.RETURN
+    ]

@@ -13,7 +13,7 @@ from workflows.plans.documents import get_document
 from workflows.plans.enclosures import SIGNINGS
 from workflows.plans.models import Cycle, CycleUnit, Document, Step
 from workflows.plans.progress import WorkingDays
-from workflows.plans.provenance import provenance_in
+from workflows.plans.provenance import is_implied, provenance_in
 from workflows.plans.queries.board import row_of
 from workflows.plans.queries.cycle import calendar_of
 from workflows.plans.queries.gone_without import Unconsulted, why_unconsulted
@@ -156,6 +156,7 @@ def plan_page(session: Session, plan_key: str, *, now: dt.datetime, working_days
             session, step, document.unit, now=now, working_days=working_days, paper=papers.get(step.paper_id or 0)
         )
         for step in found
+        if not is_implied(step, papers.get(step.paper_id or 0))
     )
     left_out = left_out_of(session, document)
     row = row_of(session, cycle, unit, now=now, working_days=working_days)
