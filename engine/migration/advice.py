@@ -56,6 +56,7 @@ ADVICE: Final[Mapping[str, str]] = {
     "no_scope": "There are no variables of their own; set those of the process.",
     "nothing_to_retry": "Nothing can be tried again; resolve the incident instead.",
     "not_alone": "Ending a run goes with no other step; make it a plan of its own.",
+    "skip_inside": "Another run waits for the result of the called process; skip the open task in that process.",
     "no_basis": "A decision is left out only by a law or rule; name it as `basis`.",
     "is_called": "Another run has called this one; end that.",
 }

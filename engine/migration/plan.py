@@ -77,6 +77,7 @@ class ObstacleCode(StrEnum):
     NOT_ALONE = "not_alone"  # ending a run goes with no other step
     NO_BASIS = "no_basis"  # a decision is left out by a law or rule, and none is named
     IS_CALLED = "is_called"  # what another run has called ends with that
+    SKIP_INSIDE = "skip_inside"  # another run waits for a message from the called process
 
 
 @dataclass(frozen=True, slots=True)

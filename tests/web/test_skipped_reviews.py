@@ -74,6 +74,15 @@ def test_the_status_says_that_a_review_was_skipped(drafting, skipped, stage, sta
     assert "ได้รับความเห็นชอบ" not in words(planner.get(PUBLIC).text)
     drafting.act(LAMPANG, "announce", {"announced_on": drafting.day()})
     check(f"ประกาศใช้โดย{SKIPPED}")
+    for path, done, own in (
+        ("/plans", "announced", "skipped_published"),
+        (f"/cycles/{CYCLE}", "done", "review_skipped"),
+    ):
+        assert f"/plans/{LAMPANG}" not in auditor.get(f"{path}?state={done}").text
+        filtered = html.fromstring(auditor.get(f"{path}?state={own}").text)
+        assert filtered.xpath(f'//a[@href="/plans/{LAMPANG}"]')
+        assert SKIPPED in filtered.xpath('string(//select[@name="state"]/option[@selected])')
+        assert not filtered.find_class("chip-done")
 
     page, public = (html.fromstring(planner.get(path).text) for path in (f"/plans/{LAMPANG}", PUBLIC))
     assert "is-left_out" in page.get_element_by_id(f"stage-{stage}").classes
@@ -84,6 +93,16 @@ def test_the_status_says_that_a_review_was_skipped(drafting, skipped, stage, sta
     assert SKIPPED in planner.get(f"{PUBLIC}/projects").text
     governor = drafting.browser(drafting.holder("governor@TH-52").actor.id)
     assert SKIPPED in governor.get("/notifications").text
+
+
+def test_skipping_the_announcement_too_does_not_read_as_in_force(drafting):
+    to_circular(drafting, NATIONAL)
+    drafting.act(CYCLE, "circulate", {"document_number": "ว 1", "document_date": drafting.day()})
+    skip(drafting, LAMPANG, "announce")
+
+    page = html.fromstring(drafting.browser("demo-th52-planner").get(f"/plans/{LAMPANG}").text)
+    assert SKIPPED in page.find_class("answer")[0].text_content()
+    assert "มีผลใช้แล้ว" not in page.text_content()
 
 
 def test_a_plan_that_every_body_reviewed_reads_as_approved(drafting):

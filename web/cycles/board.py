@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from itertools import groupby
 
 from werkzeug.datastructures import MultiDict
 
 from web.text.areas import areas_asked
-from workflows.plans.queries import Board, BoardRow, Standing, tally
+from workflows.plans.queries import Board, BoardRow, CellState, Standing, tally
 
 MOST_FOLDS = 40
 Namer = Callable[[str], str]
@@ -100,6 +100,7 @@ class BoardView:
 
 def arrange(board: Board, wish: Wish, *, region_name: Namer, cluster_name: Namer) -> BoardView:
     """Sort the rows into regions and clusters, cut to what is asked for."""
+    board = _without_empty_columns(board)
     rows = [row for row in board.rows if _asked(row, wish)]
     regions = tuple(
         RegionGroup(
@@ -128,6 +129,17 @@ def arrange(board: Board, wish: Wish, *, region_name: Namer, cluster_name: Namer
 def by_cluster(board: Board, cluster_name: Namer) -> tuple[ClusterGroup, ...]:
     """Return the clusters with their counts, for the overview."""
     return tuple(_clusters(board.rows, Wish("", "", None, ()), cluster_name))
+
+
+def standings_shown(board: Board) -> list[Standing]:
+    """Return the standings that get a column and a filter. Skipped reviews appear only where they occur."""
+    return [one for one, count in tally(board.rows).items() if count or one is not Standing.REVIEW_SKIPPED]
+
+
+def _without_empty_columns(board: Board) -> Board:
+    used = {cell.stage for row in board.rows for cell in row.cells if cell.state is not CellState.NONE}
+    rows = (replace(row, cells=tuple(cell for cell in row.cells if cell.stage in used)) for row in board.rows)
+    return replace(board, stages=tuple(stage for stage in board.stages if stage.code in used), rows=tuple(rows))
 
 
 def _asked(row: BoardRow, wish: Wish) -> bool:

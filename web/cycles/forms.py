@@ -71,8 +71,8 @@ def _opening(_locale: str, unit: str) -> FormSchema:
             "validate": {"required": True},
         },
         _year("fiscal_year", _("Fiscal year (B.E.)")),
-        _year("plan_from", _("First year of the plan (B.E.)")),
-        _year("plan_to", _("Last year of the plan (B.E.)")),
+        _period_year("plan_from", _("First year of the plan (B.E.)"), unit),
+        _period_year("plan_to", _("Last year of the plan (B.E.)"), unit),
         _first_step(unit)
         if unit != NATION
         else {
@@ -175,6 +175,17 @@ def _reissue(_locale: str) -> FormSchema:
 def _year(key: str, label: str) -> Mapping[str, object]:
     limits = {"required": True, "min": EARLIEST, "max": LATEST}
     return {"type": "number", "key": key, "label": label, "validate": limits, "decimalDigits": 0}
+
+
+def _period_year(key: str, label: str, unit: str) -> Mapping[str, object]:
+    if unit == NATION:
+        return _year(key, label)
+    return {
+        **_year(key, label),
+        "description": _("If this is empty, a revision keeps the years of its plan and a new plan runs for five."),
+        "validate": {"min": EARLIEST, "max": LATEST},
+        "saanphaen": {"folded": "always"},
+    }
 
 
 def _first_step(unit: str) -> Mapping[str, object]:

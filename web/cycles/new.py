@@ -37,6 +37,7 @@ from workflows.plans.cycle_permissions import may_open_cycle
 from workflows.plans.cycles import NewCycle, find_cycle
 from workflows.plans.errors import CycleRefused
 from workflows.plans.models import Cycle, CycleUnit
+from workflows.plans.periods import nearest_period
 from workflows.plans.queries import CycleSummary, cycles
 from workflows.plans.states import Body, CycleKind, CycleState, Level, Outcome
 
@@ -147,7 +148,9 @@ def _start(read: Reading, asked: str) -> Start:
     if last is None or asked == NOTHING:
         year = fiscal_year(read.now) + 1
         if own_unit():
-            return Start(_statutory(year), frozenset(), None)
+            first, final = _period_of(read.session, year)
+            kind = CycleKind.REVISION if first < year <= final else CycleKind.NEW_PLAN
+            return Start(_likely(year, kind, first, final), frozenset(), None)
         return Start(criteria | _likely(year, CycleKind.NEW_PLAN, year, year + PLAN_YEARS - 1), frozenset(), None)
     row = read.session.scalars(select(Cycle).where(Cycle.code == last.code)).one()
     year = max(last.fiscal_year, fiscal_year(read.now) if own_unit() else 0) + 1
@@ -164,10 +167,28 @@ def _start(read: Reading, asked: str) -> Start:
     return Start(values, frozenset(units), last)
 
 
-def _statutory(year: int) -> dict[str, object]:
-    """Return the plan period that a fiscal year lies in: a new plan in its first year, otherwise a revision."""
+def _period_of(session: Session, year: int) -> tuple[int, int]:
+    """Return the nearest period of the served unit's plans; without a plan, the national period of a fiscal year."""
     first = year - (year - PERIOD_START) % PLAN_YEARS
-    return _likely(year, CycleKind.NEW_PLAN if year == first else CycleKind.REVISION, first, first + PLAN_YEARS - 1)
+    return nearest_period(session, own_unit(), year) or (first, first + PLAN_YEARS - 1)
+
+
+def _chosen_period(session: Session, bound: BoundForm) -> tuple[int, int]:
+    """Return the period that was typed. Years left empty follow from the kind of cycle and its fiscal year."""
+    year, first, last = (int(str(bound.values.get(key) or 0)) for key in ("fiscal_year", "plan_from", "plan_to"))
+    if first or bound.values["kind"] == CycleKind.NEW_PLAN:
+        first = first or year
+        return first, last or first + PLAN_YEARS - 1
+    first, known_last = _period_of(session, year)
+    last = last or known_last
+    if not first <= year <= last:
+        message = _(
+            "The plan to revise covers %(first)s–%(last)s. Enter a fiscal year in that period, or choose a new plan.",
+            first=first,
+            last=last,
+        )
+        add_error(bound, "fiscal_year", message)
+    return first, last
 
 
 def _usual_criteria(read: Reading) -> str:
@@ -180,8 +201,7 @@ def _likely(year: int, kind: CycleKind, first: int, last: int) -> dict[str, obje
     return {
         "fiscal_year": str(year),
         "kind": kind.value,
-        "plan_from": str(first),
-        "plan_to": str(last),
+        **({} if own_unit() else {"plan_from": str(first), "plan_to": str(last)}),
         "cabinet_verb": Outcome.APPROVE_WITH_OBSERVATIONS.value,
         "notice_days": str(NOTICE_DAYS),
         "ending_body": Body.CABINET.value,
@@ -192,7 +212,8 @@ def _described(session: Session, bound: BoundForm, chosen: Sequence[str]) -> dic
     """Return the checked values; None when something is wrong, which then stands in the form."""
     values = dict(bound.values)
     if values:
-        first, last = int(str(values["plan_from"])), int(str(values["plan_to"]))
+        first, last = _chosen_period(session, bound)
+        values |= {"plan_from": first, "plan_to": last}
         if last < first:
             add_error(bound, "plan_to", _("The last year of the plan must not be before the first one."))
         exists = _same_cycle(session, values)

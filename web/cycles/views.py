@@ -15,7 +15,7 @@ from web.core.composition import Reading, directory, reading
 from web.core.route_guards import signed_in
 from web.core.skip_marks import skip_marks
 from web.core.visibility import sight
-from web.cycles.board import Wish, arrange, by_cluster
+from web.cycles.board import Wish, arrange, by_cluster, standings_shown
 from web.cycles.words import CHIPS, STANDING_ICONS, CellWords, present_words, set_back_lines
 from web.tasks.holders import whom
 from web.text.areas import cluster_name, region_name
@@ -110,7 +110,7 @@ def show(code: str) -> str:
             set_back=SET_BACK,
             set_back_lines=set_back_lines(found.rows),
             active=ACTIVE,
-            standings=list(Standing),
+            standings=standings_shown(found),
             standing_icons=STANDING_ICONS,
             chips=CHIPS,
             plan_url=lambda row: url_for("plans.plan", cycle=code, unit=row.unit) if row.plan_key else "",
@@ -135,7 +135,7 @@ def overview(code: str) -> str:
             most=max(len(group.rows) for group in groups),
             units=len(found.rows),
             whole=tally(found.rows),
-            standings=list(Standing),
+            standings=standings_shown(found),
             standing_icons=STANDING_ICONS,
         )
 

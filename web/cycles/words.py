@@ -38,6 +38,7 @@ STANDING_ICONS = {
     Standing.DUE_SOON: "clock",
     Standing.ON_TIME: "hourglass-split",
     Standing.WAITING: "three-dots",
+    Standing.REVIEW_SKIPPED: "exclamation-triangle",
     Standing.DONE: "check-lg",
     Standing.REJECTED: "x-lg",
 }
@@ -46,6 +47,7 @@ CHIPS = {
     Standing.CAME_LATE: "chip-due",
     Standing.DUE_SOON: "chip-due",
     Standing.ON_TIME: "chip-brand",
+    Standing.REVIEW_SKIPPED: "chip-due text-wrap",
     Standing.DONE: "chip-done",
     Standing.WAITING: "",
     Standing.REJECTED: "",

@@ -15,12 +15,14 @@ from web.text.areas import areas_asked, cluster_name, is_within, region_name
 from web.text.labels import pending_words
 from workflows.plans.enclosures import OPINING
 from workflows.plans.queries import PlanFilter, PlanList, PlanRow, choices, list_plans
+from workflows.plans.queries.listing import SKIPPED_STATES
 from workflows.plans.states import DocumentState
 from workflows.plans.steps import STAGE_NAMES
 
 LATE, CAME_LATE = "late", "came_late"
 LATENESS = (LATE, CAME_LATE)
 """Beside the states of plans, what the filter may ask for."""
+STATES = (*LATENESS, *DocumentState, *SKIPPED_STATES)
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,7 +45,7 @@ class Wish:
             cycle=query.get("cycle", "")[:50],
             region=region,
             cluster=cluster,
-            state=state if state in {*LATENESS, *DocumentState} else "",
+            state=state if state in STATES else "",
             text=clean_text(query.get("q", ""))[:100],
             page=int(page) if page.isdecimal() and len(page) < 5 else 1,  # noqa: PLR2004  # more pages than there are
         )

@@ -7,11 +7,12 @@ from dataclasses import dataclass
 
 from flask import url_for
 
-from engine import Instance, InstanceState
+from engine import Instance, InstanceState, TaskFilter
 from web.core.composition import Reading
 from web.core.diagrams import Step, standing_of, steps_of
 from web.core.route_guards import opens
 from workflows.plans.models import Document
+from workflows.plans.paper_source import RECORD_LETTER
 
 MOST_RUNS = 50
 
@@ -67,5 +68,7 @@ def repair_url(read: Reading, document: Document) -> str:
     """Return where the reader puts a plan right; empty for whoever may not, and where its process is not under way."""
     if document.process_instance_id is None or not opens("processes.repair"):
         return ""
-    run = read.instances.get(str(document.process_instance_id))
+    # The national review starts the review by letter, so the plan's own run has no link to it.
+    letters = read.tasks.find(TaskFilter(business_key=document.plan_key, element_id=RECORD_LETTER[1]), limit=1)
+    run = read.instances.get(letters[0].instance_id if letters else str(document.process_instance_id))
     return url_for("processes.repair", instance_id=run.id) if run.state is InstanceState.ACTIVE else ""

@@ -119,7 +119,7 @@ def _sentence_at_rest(page: PlanPage) -> str:
     state, handed_in = page.summary.state, long_date(page.sent_at)
     last = {DocumentState.ANNOUNCED: "announce", DocumentState.UNCHANGED: "sign_unchanged"}.get(DocumentState(state))
     if skipped := next((one for one in page.left_out if one.element_id == last), None):
-        return f"{labels.label(labels.PLAN_STATES, state)} · {skipped.name}: {skipped_by(skipped)}"
+        return f"{labels.label(labels.PLAN_STANDINGS, page.summary.standing)} · {skipped.name}: {skipped_by(skipped)}"
     if page.summary.has_skipped_review and page.announced_on:
         return str(_("Published on %(date)s, although a review step was skipped.", date=long_date(page.announced_on)))
     ends: dict[str, str] = {

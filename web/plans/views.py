@@ -7,14 +7,13 @@ from flask_login import current_user
 
 from web.core.composition import reading
 from web.core.route_guards import signed_in
-from web.plans.list_page import LATENESS, Wish, read_list
+from web.plans.list_page import STATES, Wish, read_list
 from web.plans.page import ALL, build_view, render_page, visible_document
 from web.plans.runs import chosen_run, runs_of
 from web.text.ladders import present_names
 from workflows.organization.lanes import with_present_names
 from workflows.plans.cycles import plan_key
 from workflows.plans.errors import PlanNotFound
-from workflows.plans.states import DocumentState
 
 blueprint = Blueprint("plans", __name__, url_prefix="/plans")
 
@@ -27,7 +26,7 @@ def index() -> str:
         return render_template(
             "plans/index.html",
             view=read_list(read, Wish.from_query(request.args)),
-            states=[*LATENESS, *DocumentState],
+            states=STATES,
         )
 
 

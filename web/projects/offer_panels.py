@@ -71,6 +71,14 @@ def waiting_panel(read: Reading, task: Task) -> Panel | None:
 
 
 @blueprint.app_template_global()
+def has_offers(plan_key: str) -> bool:
+    """Tell whether a plan can receive or send offers. A province needs a cluster plan in the same cycle."""
+    with reading_at_hand() as read:
+        document = get_document(read.session, plan_key)
+        return document.level == Level.CLUSTER or find_cluster(read.session, document) is not None
+
+
+@blueprint.app_template_global()
 def lines_of_inputs(rows: Sequence[InputView]) -> list[list[Line]]:
     """Return the lines of each input; for the cluster each with its offer, and the edition sealed before its answer."""
     with reading_at_hand() as read:

@@ -12,6 +12,7 @@ from web.public import plain_words
 from web.public.blueprint import PLAN, ROUND, blueprint, shared
 from web.public.outline import outline_of
 from workflows.opinions import public as seen
+from workflows.plans.states import DocumentState
 from workflows.registration.queries import find_registered
 
 
@@ -66,6 +67,9 @@ def _standing(code: str, cycle: str | None) -> Response:
         plan = seen.find_plan(session, unit, cycle, now=read.now)
         heard = plan.rounds[0] if plan and plan.rounds else None
         draft = seen.find_draft(session, heard) if heard and heard.is_open else None
+        years = seen.plans_of(session, unit)
+        announced = next((key for key, one in years.items() if one.state == DocumentState.ANNOUNCED), None)
+        shown = plan.at["cycle"] if plan else None
         page = render_template(
             "public/status.html",
             unit=unit,
@@ -76,7 +80,8 @@ def _standing(code: str, cycle: str | None) -> Response:
             outline=draft and outline_of(draft),
             totals=heard and seen.totals_of(session, heard),
             forum=heard and seen.find_forum(read, heard),
-            years=seen.plans_of(session, unit),
+            in_force=announced not in {None, shown} and seen.find_plan(session, unit, announced, now=read.now),
+            years={key: one for key, one in years.items() if key not in {shown, announced}},
             beside=seen.units_beside(session, unit, now=read.now),
             words=plain_words,
         )

@@ -175,6 +175,7 @@ STANDINGS: dict[str, LazyString] = {
     "due_soon": _l("Due soon"),
     "on_time": _l("On time"),
     "waiting": _l("Nothing open"),
+    "review_skipped": PLAN_STANDINGS["skipped_published"],
     "done": PLAN_STATES["announced"],
     "rejected": PLAN_STATES["rejected"],
 }

@@ -26,7 +26,7 @@ from workflows.opinions.rounds import Round, get_round
 from workflows.opinions.screening import veiled
 from workflows.opinions.stages import Stage, Station, stations_of
 from workflows.organization.models import Unit
-from workflows.organization.scope import served_units
+from workflows.organization.scope import is_external, served_units
 from workflows.organization.units import cluster_at, members_at
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import IS_IN, Consultation, Cycle, Document, Edition, Opinion, PlanFile
@@ -174,12 +174,14 @@ def find_plan(session: Session, unit: Unit, cycle: str | None, *, now: dt.dateti
     """Return the plan of a cycle; without one that which takes opinions, else the newest, else None.
 
     Raises:
-        PlanNotFound: The unit has begun none in the cycle that is named.
+        PlanNotFound: The unit has begun none in the cycle that is named, or is external and has none at all.
     """
     plans = plans_of(session, unit)
     if cycle and cycle not in plans:
         raise PlanNotFound(f"Expected a plan of {unit.code} in {cycle!r}, but there is none.", plan=cycle)
     if not plans:
+        if is_external(session, unit.code, now):
+            raise PlanNotFound(f"Expected a unit that plans here, but {unit.code} is external.", plan=unit.code)
         return None
     if not cycle:
         heard = {one.document.id for one in _open_rounds(session, now, Document.unit == unit.code)}

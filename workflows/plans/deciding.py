@@ -13,10 +13,21 @@ from typing import Final
 from sqlalchemy import ColumnElement, select, update
 from sqlalchemy.orm import Session
 
-from engine import ElementKind, LeftOut, Process, Variables, walk_from
+from engine import (
+    ElementKind,
+    LeftOut,
+    Obstacle,
+    ObstacleCode,
+    Process,
+    RepairRefused,
+    RepairVerdict,
+    Variables,
+    walk_from,
+)
 from workflows.notifications import MessageKind, Notice, notify
 from workflows.organization.capacities import holders_of_any
 from workflows.plans.models import Document, LeftOutStep, Step
+from workflows.plans.paper_source import RECORD_LETTER
 from workflows.plans.states import Body, DocumentState, Outcome
 from workflows.plans.steps import ANSWERS_REJECTION
 from workflows.plans.subjects import messages_of, subjects_of
@@ -114,6 +125,7 @@ class BodiesDecide:
 
     def leave_out(self, session: Session, left_out: LeftOut, now: dt.datetime) -> Variables:
         """Keep that a body's decision was left out and by whom, tell the body, and return what stands instead of it."""
+        _ensure_plan_gets_result(left_out)
         known = _known(left_out)
         groups = {group for task in left_out.tasks for group in task.candidate_groups}
         convener = text(known, "convener") or text(left_out.instance.variables, "convener")
@@ -126,6 +138,13 @@ class BodiesDecide:
             "comment": left_out.reason,
             "outcomes": [{**plan, **said} for plan in rows(known.get("plans"))],
         }
+
+
+def _ensure_plan_gets_result(left_out: LeftOut) -> None:
+    """Refuse to skip the call of a review by letter, because only the called process tells the plan to continue."""
+    run = left_out.instance
+    if run.process_id == RECORD_LETTER[0] and run.parent_id and left_out.element_id == run.parent_element_id:
+        raise RepairRefused(RepairVerdict(run.parent_id, 0, (Obstacle(ObstacleCode.SKIP_INSIDE, left_out.element_id),)))
 
 
 def _taken(process: Process) -> dict[str, set[str]]:

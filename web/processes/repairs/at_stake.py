@@ -11,8 +11,10 @@ from web.core.composition import Reading, composition, directory
 from web.text import labels
 from web.text.formatting import short_date
 from workflows.organization.roles import split_group
+from workflows.paper_records.external_decisions import bodies_ahead
 from workflows.plans.concerning import editions_before
 from workflows.plans.documents import get_document
+from workflows.plans.paper_source import RECORD_LETTER
 from workflows.plans.queries.registers import DecisionView, decisions_of, last_word
 from workflows.plans.states import Outcome
 
@@ -29,6 +31,11 @@ def taken_by(read: Reading, tasks: Sequence[Task]) -> list[str]:
 
 def undecided(read: Reading, task: Task) -> Iterator[str]:
     """Yield which edition lies before a task, and its body's last word; of an agenda only the plans it was against."""
+    if (task.process_id, task.element_id) == RECORD_LETTER:
+        ahead = bodies_ahead(get_document(read.session, task.business_key or ""))
+        names = ", ".join(labels.label(labels.BODIES, body) for body in ahead)
+        yield _("The review of each of these bodies is recorded as skipped: %(bodies)s", bodies=names)
+        return
     editions = editions_before(read.session, task)
     bodies = {split_group(group)[0] for group in task.candidate_groups}
     plans = composition().panels.subjects(read, sorted(editions))

@@ -29,6 +29,8 @@ from web.processes.repairs.unaffected import left_as_it_is
 from web.processes.repairs.values import RunValues
 from web.processes.text.repairs import obstacle_words, place_words, waiting_words
 from web.processes.text.run_data import told_data, words_in
+from workflows.plans.documents import find_document
+from workflows.plans.paper_source import RECORD_LETTER
 
 MOST_SHOWN: Final = 100
 
@@ -43,7 +45,7 @@ class Told:
     opened: Sequence[str]
     times: Sequence[str]
     data: Sequence[str]
-    ends: bool  # the whole run
+    ends: bool  # the whole plan, not just a process that works for it
     stays: Sequence[str] = ()  # what was taken from a value that is corrected
     unsigned: Sequence[str] = ()  # what leaves the unit without a signature
     signers: Sequence[Signer] = ()  # whom it would pass over
@@ -66,6 +68,9 @@ def told(read: Reading, plan: RepairPlan, verdict: RepairVerdict) -> Told:
     passes_over = leaves_out or any(one.code is ObstacleCode.DECIDED_THERE for one in verdict.obstacles)
     tasks = [read.tasks.get(one.task.id) for one in verdict.ended if one.task is not None]
     passed = [words for task in tasks for words in undecided(read, task)] if leaves_out else []
+    finishes = not verdict.obstacles and str(verdict.state) in {"completed", "cancelled"}
+    ends = finishes and _is_whole_plan(read, run)
+    follows = [_what_follows(run, leaves_out=leaves_out)] if finishes and not ends else []
 
     def waits(one: Waiting, due: dt.datetime | None) -> str:
         return " · ".join(
@@ -79,15 +84,27 @@ def told(read: Reading, plan: RepairPlan, verdict: RepairVerdict) -> Told:
         possible=verdict.possible,
         reasons=list(dict.fromkeys(obstacle_words(one, names) for one in verdict.obstacles)),
         ended=[*(waits(one, one.due_at) for one in verdict.ended), *_cancelled_inside(read, run, verdict)],
-        opened=[waits(one, None if one.element_id in times else one.due_at) for one in verdict.opened],
+        opened=[waits(one, None if one.element_id in times else one.due_at) for one in verdict.opened] + follows,
         times=told_times(verdict.times, names),
         data=[words for step in plan.steps for words in _data(read, run, step, verdict)],
-        ends=not verdict.obstacles and str(verdict.state) in {"completed", "cancelled"},
+        ends=ends,
         stays=what_stays(read, plan),
         unsigned=goes_unsigned(read, run, {one.element_id for one in verdict.ended}) if leaves_out else (),
         signers=awaited_signers(read, run.id) if passes_over else (),
         at_stake=[*passed, *taken_by(read, tasks)],
     )
+
+
+def _what_follows(run: Instance, *, leaves_out: bool) -> str:
+    """Say what follows the end of a called process. The verdict covers only the repaired run."""
+    if leaves_out and run.process_id == RECORD_LETTER[0]:
+        return str(_("The planners get the task to announce the plan."))
+    return str(_("This part is finished, and the process that started it continues."))
+
+
+def _is_whole_plan(read: Reading, run: Instance) -> bool:
+    document = find_document(read.session, run.business_key or "")
+    return run.parent_id is None or (document is not None and str(document.process_instance_id) == run.id)
 
 
 def _cancelled_inside(read: Reading, run: Instance, verdict: RepairVerdict) -> Iterator[str]:

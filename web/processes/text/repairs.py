@@ -70,6 +70,10 @@ OBSTACLES: Final[Mapping[ObstacleCode, LazyString]] = {
         "decided again; if only the recording has failed, try that again."
     ),
     ObstacleCode.NO_BASIS: _l("Write the law or rule by which the plan goes on without “%(step)s”."),
+    ObstacleCode.SKIP_INSIDE: _l(
+        "Without “%(step)s” the plan would never get a result. Open the plan, choose “Put it right”, and skip its "
+        "open task there."
+    ),
     ObstacleCode.NOT_ALONE: _l("Ending the matter goes with nothing else."),
 }
 _OF_THE_GATE: Final = {one.__name__: one.code for one in (EffectsMissing, OpinionsUnanswered, WindowOpen)}

@@ -55,6 +55,7 @@ class Standing(StrEnum):
     DUE_SOON = "due_soon"
     ON_TIME = "on_time"
     WAITING = "waiting"  # nothing of it is open now
+    REVIEW_SKIPPED = "review_skipped"  # announced, although a review step was skipped
     DONE = "done"  # a plan is in force: announced, or kept as it was
     REJECTED = "rejected"
 
@@ -196,7 +197,7 @@ def _row(facts: Facts, unit: CycleUnit, *, with_added: bool) -> BoardRow:
         plan_state=facts.standings[document.id] if document is not None else DocumentState.PLANNED,
         cells=cells,
         worst=max((cell.working_days for cell in cells if cell.state is CellState.LATE), default=0),
-        standing=_standing(cells, document),
+        standing=_standing(facts, cells, document),
         pending=tuple(pending),
         is_kept=is_kept,
     )
@@ -309,7 +310,7 @@ def _with_skipped(cells: Sequence[BoardCell], *, ended: bool) -> tuple[BoardCell
     )
 
 
-def _standing(cells: Sequence[BoardCell], document: Document | None) -> Standing:
+def _standing(facts: Facts, cells: Sequence[BoardCell], document: Document | None) -> Standing:
     if any(cell.state is CellState.LATE and not cell.came_late for cell in cells):
         return Standing.LATE
     states = {cell.state for cell in cells}
@@ -322,4 +323,6 @@ def _standing(cells: Sequence[BoardCell], document: Document | None) -> Standing
             return standing
     if document is None or document.state not in FINAL_STATES:
         return Standing.WAITING
+    if facts.standings[document.id] in WITH_SKIPS.values():
+        return Standing.REVIEW_SKIPPED
     return Standing.REJECTED if document.state == DocumentState.REJECTED else Standing.DONE

@@ -14,13 +14,15 @@ from engine import find_subjects
 from workflows.plans.models import Cycle, CycleUnit, Document
 from workflows.plans.queries.plan import PlanSummary, summary_of
 from workflows.plans.skipped_reviews import HAS_SKIPPED_REVIEW
-from workflows.plans.standing import Pending, is_overdue, pending_of, standings_of
+from workflows.plans.standing import WITH_SKIPS, Pending, is_overdue, pending_of, standings_of
 from workflows.plans.states import DocumentState
 from workflows.plans.visibility import Sight
 
 Columns = TypeVarTuple("Columns")
 PAGE = 50
 LAST_PAGE = 1_000
+SKIPPED_STATES = {WITH_SKIPS[state]: state for state in (DocumentState.APPROVED, DocumentState.ANNOUNCED)}
+"""Filters for plans with a skipped review, each with the state whose own filter excludes those plans."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -176,9 +178,11 @@ def _conditions(session: Session, wish: PlanFilter, now: dt.datetime) -> list[Co
         conditions.append(CycleUnit.region == wish.region)
     if wish.cluster:
         conditions.append(or_(CycleUnit.cluster == wish.cluster, CycleUnit.unit == wish.cluster))
-    if wish.state:
+    if wish.state in SKIPPED_STATES:
+        conditions += [Document.state == SKIPPED_STATES[wish.state], HAS_SKIPPED_REVIEW]
+    elif wish.state:
         conditions.append(Document.state == wish.state)
-    if wish.state == DocumentState.APPROVED:
+    if wish.state in SKIPPED_STATES.values():
         conditions.append(~HAS_SKIPPED_REVIEW)
     if wish.text:
         conditions.append(Document.plan_key.in_(find_subjects(session.connection(), wish.text)))

@@ -1,0 +1,22 @@
+"""Finds the period of the plan that a cycle of one province or cluster revises."""
+
+from __future__ import annotations
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.plans.models import Cycle, Document
+from workflows.plans.states import DocumentState
+
+
+def nearest_period(session: Session, unit: str, year: int) -> tuple[int, int] | None:
+    """Return the first and last year of the unit's plan that covers a fiscal year, else those of its latest plan."""
+    covers = (Cycle.plan_from <= year) & (Cycle.plan_to >= year)
+    found = session.execute(
+        select(Cycle.plan_from, Cycle.plan_to)
+        .join(Document, Document.cycle_id == Cycle.id)
+        .where(Document.unit == unit, Document.state.not_in((DocumentState.SUPERSEDED, DocumentState.REJECTED)))
+        .order_by(covers.desc(), Cycle.fiscal_year.desc(), Cycle.id.desc())
+        .limit(1)
+    ).first()
+    return (found.plan_from, found.plan_to) if found else None
