@@ -131,7 +131,7 @@ def test_without_scripts_parts_open_files_are_sent_and_the_limit_is_told(
 
     page.get_by_role("link", name="ประวัติ").click()
     expect(page.get_by_text("สำรวจความคิดเห็นประชาชน")).to_be_visible()
-    page.get_by_role("link", name="เอกสาร").click()
+    page.get_by_role("link", name="เอกสาร", exact=True).click()
     product.app.config["MAX_CONTENT_LENGTH"] = 100_000
     choose(page, large)
     expect(page.locator("[data-refused]")).to_contain_text("ไฟล์ที่ส่งใหญ่เกินกำหนด ส่งได้ครั้งละไม่เกิน 98 kB")

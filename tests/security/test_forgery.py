@@ -47,6 +47,7 @@ LEFT_BY: Final = {
     "feeds.feed": {("note_address", "used_at")},
 }
 NOT_IN_THE_WALLS: Final = {
+    "paper_records.record",
     "projects.show",
     "projects.remove_form",
     "projects.list_show",

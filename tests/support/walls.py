@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, Final
 
-from sqlalchemy import select
+from sqlalchemy import delete, select
 from sqlalchemy.orm import Session
 from werkzeug.datastructures import MultiDict
 from werkzeug.test import TestResponse
@@ -33,7 +33,7 @@ from workflows.content.rows import as_file, frame_of
 from workflows.lists.findings import Place
 from workflows.lists.staff import StaffLine, StaffList
 from workflows.notifications import MessageKind, Notice, notify
-from workflows.notifications.models import Notification
+from workflows.notifications.models import Delivery, Notification
 from workflows.notifications.own_settings import add_address
 from workflows.opinions import receipts
 from workflows.organization.acting import ActingKind, make_order
@@ -336,6 +336,8 @@ def _paper_record(world: Walls) -> None:
     scan = Attachment("scan.pdf", world.product.app.extensions["saanphaen"].files.put(io.BytesIO(PDF)))
     with world.product.engine.unit_of_work(Actor(_colleague("province_strategy"), "province_strategy@TH-52")) as uow:
         submit(uow, RecordEarlierWork(LAMPANG, (DoneStage("work_plan", world.product.day(-9), file=scan),)))
+        uow.session.execute(delete(Delivery))
+        uow.session.execute(delete(Notification))  # `_messages` gives everybody exactly one
 
 
 def _deadlines(world: Walls) -> None:

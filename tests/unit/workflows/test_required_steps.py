@@ -21,6 +21,7 @@ from workflows.deploy_rules.exempting_answers import exempting_answers
 from workflows.deploy_rules.required_steps import NEED_GROUNDS, laws_of, required_steps
 
 Edit = Callable[[str], str]
+IN_THE_RELEASE = [process_id for process_id in ORDER if process_id != "external-review"]
 RELEASED = Path(__file__).parents[2] / "fixtures/releases/1a77777/files"
 COMMITTEE, SIGNATURE, CONSULTATION, REVIEW = "committee_resolution", "sign_submission", "consult", "await_outcome"
 
@@ -242,7 +243,7 @@ def test_a_consultation_cannot_end_before_its_meeting() -> None:
     }
 
 
-@pytest.mark.parametrize("process_id", ORDER)
+@pytest.mark.parametrize("process_id", IN_THE_RELEASE)
 def test_the_shipped_version_follows_the_released_one_which_has_no_marks(process_id: str) -> None:
     released = (RELEASED / f"{process_id}-1/{process_id}.bpmn").read_text()
     step = next(iter(laws_of(process(shipped(process_id)))))
@@ -298,7 +299,7 @@ def test_no_field_of_an_added_form_frees_a_plan_of_its_consultation(process_id, 
     assert exempting_answers("a.bpmn", new, new) == []
 
 
-@pytest.mark.parametrize("process_id", ORDER)
+@pytest.mark.parametrize("process_id", IN_THE_RELEASE)
 def test_the_shipped_forms_free_of_nothing_that_those_of_the_last_release_asked_for(process_id) -> None:
     released = {path.name: path.read_bytes() for path in (RELEASED / f"{process_id}-1").iterdir()}
     old = process(released[f"{process_id}.bpmn"].decode()), released

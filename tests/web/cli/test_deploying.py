@@ -19,10 +19,11 @@ def test_the_shipped_processes_are_deployed_once(prepared: Command) -> None:
         "consultation",
         "provincial-plan",
         "cluster-plan",
+        "external-review",
         "national-review",
         "planning-cycle",
     ]
-    assert second.stdout.count("unchanged, the same bytes are deployed already") == 5
+    assert second.stdout.count("unchanged, the same bytes are deployed already") == 6
 
 
 def test_files_and_folders_are_deployed_with_note_and_tag(prepared: Command, tmp_path: Path) -> None:

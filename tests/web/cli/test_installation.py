@@ -47,6 +47,8 @@ SPEAK_OF_ONE = {
     "calendar list": ("--year", "2570"),
     "calendar withdraw": ("1", "--note", "x"),
     "clocks explain": ("--start", "2026-12-24", "--days", "3", "--unit", "working"),
+    "plans register": ("--unit", "TH-55", "--period", "2566-2570", "--approved-on", "2022-04-05", "--letter", "x"),
+    "scope": (),
     "content carry-over": ("FY2571-NEW/TH-52",),
     "content diff": ("FY2571-NEW/TH-52@1", "FY2571-NEW/TH-52@2"),
     "content export": ("FY2571-NEW/TH-52", "--format", "json", "{folder}/x.json"),
