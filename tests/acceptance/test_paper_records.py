@@ -10,10 +10,12 @@ import pytest
 
 from engine import SYSTEM, NotAuthorized
 from tests.support.paper_records import ADOPTED, AGENCY, LoneOffice, ago, decided
+from web.accounts.unattended import unattended
 from workflows.approvals import requests
 from workflows.approvals.models import ApprovalRequest
 from workflows.calendar import day_of
 from workflows.errors import DomainError
+from workflows.notifications import MessageKind
 from workflows.notifications.models import Notification
 from workflows.organization.capacities import filled
 from workflows.organization.second_person import SecondPersonNeeded
@@ -267,6 +269,11 @@ def test_a_planner_records_an_agencys_reply_alone_but_nothing_else(nan):
     nan.do("planner", "work_plan", note="แผนงาน", questions="ข้อมูล")
     reply = RecordReply(nan.task("return_data").id, nan.letter("นน 0009/12"), {"summary": "ข้าว", "source": "ทะเบียน"})
 
+    nan.engine.run_due()
+    with nan.engine.reading() as read:
+        assert unattended(read, demo=False) == []
+    assert nan.rows(Notification, Notification.kind == MessageKind.NOBODYS_TASK) == []
+
     nan.submit(reply)
 
     (data,), (paper,) = nan.rows(DataReturn), nan.rows(PaperRecord)
@@ -286,9 +293,11 @@ def test_a_province_records_what_it_sent_to_its_external_cluster(nan):
 def test_a_cluster_records_its_external_members_input_and_a_late_one_is_an_addendum(database_url, tmp_path):
     with closing(LoneOffice(database_url, tmp_path, "NU2")) as cluster:
 
-        def record(projects):
+        def record(projects, dated=ADOPTED):
             task = cluster.task("record_member_input")
-            cluster.confirm(cluster.submit(RecordClusterLetter(task.id, cluster.letter(), {"projects": projects})))
+            cluster.confirm(
+                cluster.submit(RecordClusterLetter(task.id, cluster.letter(dated=dated), {"projects": projects}))
+            )
 
         assert cluster.open() == ["close_gathering", *["record_member_input"] * 4]
         record("ถนน")
@@ -304,6 +313,8 @@ def test_a_cluster_records_its_external_members_input_and_a_late_one_is_an_adden
         ]
 
         cluster.start_after("submission")
+        record("สะพาน", ago(90))
+        assert (cluster.rows(ClusterInput)[-1].state, "settle_addendum" in cluster.open()) == ("received", False)
         cluster.receive(APPROVED)
         cluster.announce()
         assert (cluster.open(), cluster.rows(Cycle)[0].state) == ([], "closed")

@@ -94,11 +94,11 @@ class LoneOffice:
         with self.engine.unit_of_work(SYSTEM) as uow:
             serve(uow.session, unit, actor=SYSTEM, now=uow.now)
 
-    def employ(self, person, position):
+    def employ(self, person, position, by=SYSTEM):
         self.positions[person] = position
         with self.engine.unit_of_work(SYSTEM) as uow:
             register_person(uow.session, NAMES.get(person, person), person_id=person)
-            appoint(uow.session, person, position, start=uow.now, actor=uow.actor, now=uow.now)
+            appoint(uow.session, person, position, start=uow.now, actor=by, now=uow.now)
             hashed = hash_password(PASSWORD)
             create_account(uow.session, person_id=person, login=person, password_hash=hashed, now=uow.now)
 

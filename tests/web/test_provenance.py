@@ -251,3 +251,14 @@ def test_a_cluster_lists_the_letters_of_its_external_members_and_those_who_sent_
 
         assert rows.count(CIRCULAR) == 1
         assert [name for name in ("แพร่", "น่าน", "พะเยา", "เชียงราย") if name not in rows] == []
+
+
+def test_the_audit_report_marks_a_confirmer_whom_the_recorder_has_just_appointed(nan):
+    nan.start_after("committee")
+    nan.employ("newcomer", "province_strategy@TH-55", by=nan.actor("planner"))
+    nan.confirm(nan.submit(nan.earlier_work("submission")), by="newcomer")
+
+    page = html.fromstring(nan.browser("auditor").get(f"/audit/plans/{nan.key}").text)
+
+    confirmers = [one.text_content() for one in page.xpath("//*[@data-confirmer]")]
+    assert sorted(("newcomer" in one, "ผู้บันทึกเพิ่งแต่งตั้ง" in one) for one in confirmers) == [(False, False), (True, True)]

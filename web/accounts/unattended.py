@@ -10,7 +10,7 @@ from sqlalchemy import select
 
 from engine import TaskFilter
 from web.accounts.models import Account, who_signs_in
-from workflows.arrivals.nobodys import is_before_any_plan, persons_of, tell_of_shut_out
+from workflows.arrivals.nobodys import is_before_any_plan, may_come_on_paper, persons_of, tell_of_shut_out
 from workflows.organization.capacities import active_among, capacities_of, holders_of_any
 from workflows.organization.vacancies import existing
 
@@ -112,6 +112,8 @@ def _among(read: UnitOfWork, tasks: Sequence[Task], *, demo: bool) -> Iterator[U
         if by_position or not can_come.isdisjoint(persons_of(task)) or (is_vacant and is_before_any_plan(task)):
             continue
         account = next((people.accounts[group] for group in groups if group in people.accounts), None)
+        if account is None and may_come_on_paper(read.session, task):
+            continue
         exists = not there.isdisjoint(groups)
         persons = persons_of(task) if task.assignee or not groups else ()
         yield Unattended(

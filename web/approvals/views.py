@@ -18,6 +18,7 @@ from workflows.approvals.commands import command_of
 from workflows.approvals.models import ApprovalRequest
 from workflows.errors import DomainError
 from workflows.files.kinds import PDF
+from workflows.organization.last_administrator import can_sign_in
 from workflows.repairs import RequestAnswered, RequestState
 
 blueprint = Blueprint("confirmations", __name__, url_prefix="/confirmations")
@@ -108,7 +109,9 @@ def _page(number: int, *, problem: str = "") -> str:
     with reading() as read:
         asked = _readable(read, number)
         waits = asked.state == RequestState.WAITING
-        confirmers = sorted(queries.confirmers(read.session, asked, read.now)) if waits else []
+        confirmers = (
+            sorted(can_sign_in(read.session, queries.confirmers(read.session, asked, read.now))) if waits else []
+        )
         return render_template(
             "approvals/show.html",
             asked=asked,

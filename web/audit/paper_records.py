@@ -2,15 +2,18 @@
 
 from __future__ import annotations
 
+import datetime as dt
 from dataclasses import dataclass
 
 from flask_babel import gettext as _
+from sqlalchemy import select
 
 from web.audit.lines import lines_of
 from web.core.composition import Reading, composition
 from web.core.provenance import staff_provenance
+from workflows.approvals.models import ApprovalRequest
 from workflows.files.intact import damage_of
-from workflows.plans.models import Document
+from workflows.plans.models import Document, PaperRecord
 from workflows.plans.paper_source import RECORDED_FROM_PAPER
 from workflows.plans.provenance import Provenance, provenance_in
 from workflows.plans.queries import PlanPage
@@ -42,6 +45,15 @@ def check_papers(read: Reading, document: Document, page: PlanPage) -> CheckedPa
         if paper.scan_sha256 and damage_of(composition().files, paper.scan_sha256):
             checked.differences.append(f"{staff_provenance(read, paper.id)}: {_('The scan is altered or missing.')}")
     return checked
+
+
+def confirmations_of(read: Reading, document: Document) -> dict[int, tuple[str, str, dt.datetime]]:
+    """Return, by record, who confirmed it, in which capacity and when."""
+    confirmed = select(PaperRecord, ApprovalRequest.answered_capacity).join(ApprovalRequest)
+    rows = read.session.execute(confirmed.where(PaperRecord.document_id == document.id))
+    return {
+        paper.id: (paper.confirmed_by, capacity, paper.entered_at) for paper, capacity in rows if paper.confirmed_by
+    }
 
 
 def _shown(paper: Provenance) -> dict[str, object]:

@@ -20,6 +20,7 @@ from web.audit.centre import (
 )
 from web.audit.comparing import compare
 from web.audit.course import course_of
+from web.audit.paper_records import confirmations_of
 from web.audit.proof import proof_of
 from web.audit.signatures import decided_before, people_in, rights_of, rights_to_skip, shortcut_to, signed_at
 from web.audit.views import blueprint
@@ -70,10 +71,12 @@ def report(cycle: str, unit: str) -> str:
         acts = [(one.actor, one.capacity, one.at) for one in decisions]
         acts += [(one.actor, one.capacity, one.at) for one in compared.letters]
         acts += [(one.actor or "", one.capacity or "", one.done_at) for one in invitations if one.done_at]
-        rights = rights_of(read, acts, compared.decided)
+        confirmations = confirmations_of(read, document)
+        rights = rights_of(read, [*acts, *confirmations.values()], compared.decided)
         skippers = rights_to_skip(read, view.page.left_out)
         named = {current_user.person_id, *(one.person_id for one in readers), *moved_by, *between}
         named |= people_in([*rights.values(), *skippers.values()]) | {who for who, _at in skippers}
+        named |= {who for who, _capacity, _at in confirmations.values()}
         return render_template(
             "audit/report.html",
             view=view,
@@ -91,6 +94,7 @@ def report(cycle: str, unit: str) -> str:
             invitations=invitations,
             compared=compared,
             rights=rights,
+            confirmations=confirmations,
             skippers=skippers,
             said_of=[],
             committee_skipped=committee_skipped(view.page.decisions, unresolved),

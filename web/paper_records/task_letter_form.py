@@ -5,10 +5,9 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator, Mapping, Sequence
 
-from flask import render_template, request
+from flask import request
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
-from markupsafe import Markup
 
 from engine import Task
 from web.approvals.descriptions import Description, describes
@@ -16,6 +15,7 @@ from web.approvals.forms import CommandForm, bind, earlier_command, unmark_optio
 from web.core.composition import Reading, composition, directory, evaluate
 from web.core.form_days import days_of_task
 from web.core.page_forms import schema
+from web.core.panels import Panel
 from web.paper_records.letter_fields import letter_fields, letter_in, long_text, plan_url, scan_field
 from web.task_forms import TaskForm, told
 from web.text.formatting import bangkok_date
@@ -63,10 +63,10 @@ def edition_facts(read: Reading, shown: Sequence[Shown]) -> Iterator[tuple[str, 
         yield _("Code that the printed letter shows"), code_on_letters(read.session, edition)
 
 
-def signer_warnings(read: Reading, task: Task) -> Markup:
+def signer_warnings(read: Reading, task: Task) -> list[tuple[Task, Panel]]:
     """Return the warnings that the signer of an open task would see online."""
     panels = composition().panels.of(read, task) if task.ended_at is None else []
-    return Markup(render_template("paper_records/_warnings.html", panels=panels, task=task))  # noqa: S704 (a template)
+    return [(task, panel) for panel in panels if panel.warns]
 
 
 def _task_form(read: Reading, task: Task, kind: type[TaskLetter]) -> TaskForm:
@@ -106,7 +106,7 @@ def _describe(read: Reading, command: TaskLetter) -> Description:
         effect,
         result_url=plan_url("paper_records.index" if kind is RecordReply else "plans.plan", task.business_key),
         form_url=plan_url("paper_records.record", task.business_key, task.id),
-        warnings=signer_warnings(read, task) if kind is RecordSignature else "",
+        warnings=signer_warnings(read, task) if kind is RecordSignature else (),
     )
 
 

@@ -95,7 +95,7 @@ def record(cycle: str, unit: str, task_id: str) -> ResponseReturnValue:
             "task_title": task_letter_form.title_of(read, task, kind),
             "shown": write_shown(shown),
             "edition": list(task_letter_form.edition_facts(read, shown)),
-            "warnings": task_letter_form.signer_warnings(read, task) if shown else "",
+            "warnings": task_letter_form.signer_warnings(read, task) if shown else (),
         }
     return _answer(form, make, document, kind, context)
 

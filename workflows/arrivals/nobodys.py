@@ -16,9 +16,10 @@ from workflows.organization.authority import appointing
 from workflows.organization.barring import signs
 from workflows.organization.capacities import active_among, filled, holders_of_any
 from workflows.organization.closed_accounts import closed_among
-from workflows.organization.geography import province_of
+from workflows.organization.geography import NATION, province_of
 from workflows.organization.last_administrator import can_sign_in
 from workflows.organization.roles import ADMIN, split_group
+from workflows.organization.scope import served
 from workflows.organization.titles import position_title
 from workflows.organization.vacancies import existing
 
@@ -31,6 +32,12 @@ _LOOKED_AT: Final = 50
 def is_before_any_plan(task: Task) -> bool:
     """Tell whether a task of a national body is open from the first day of a cycle, also where none is staffed."""
     return (task.process_id, task.element_id) == ("national-review", "close_intake")
+
+
+def may_come_on_paper(session: Session, task: Task) -> bool:
+    """Tell whether a task asks an agency for data where the installation serves one unit, so that paper is usual."""
+    is_request = (task.process_id, task.element_id) == ("provincial-plan", "return_data")
+    return is_request and not task.assignee and served(session) != NATION
 
 
 def persons_of(task: Task) -> tuple[str, ...]:
@@ -47,7 +54,7 @@ def tell_of_nobodys(session: Session, tasks: Collection[Task], now: dt.datetime)
         notify(session, list(_notices_of_unnamed(session, unnamed, now)), now=now)
     held = filled(session, {group for task in offered for group in task.candidate_groups}, now)
     waiting = {task.candidate_groups[0]: task for task in offered if held.isdisjoint(task.candidate_groups)}
-    if waiting:
+    if waiting := {position: task for position, task in waiting.items() if not may_come_on_paper(session, task)}:
         notify(session, list(_notices(session, waiting, now)), now=now)
 
 

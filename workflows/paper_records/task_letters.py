@@ -104,10 +104,10 @@ class RecordClusterLetter(TaskLetter):
         kind, sender, _other = _parties(task, document)
         paper = recording.store_letter(uow, request, task, self.letter, kind=kind, sender=sender)
         recording.complete(uow, task, paper, self.variables)
-        if kind is PaperKind.FROM_MEMBER:
-            name, key, variables = keep_external_input(uow.session, document, paper, self.answers)
+        is_input = kind is PaperKind.FROM_MEMBER
+        if is_input and (message := keep_external_input(uow.session, document, paper, self.answers)):
             with uow.as_system():
-                uow.messages.correlate(name, key, variables)
+                uow.messages.correlate(*message)
 
 
 def _parties(task: Task, document: Document) -> tuple[PaperKind, str, str]:

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from engine import Actor
 from workflows.organization.geography import provinces
-from workflows.organization.scope import is_external, served_at
+from workflows.organization.scope import adopted_on, is_external, served_at
 from workflows.organization.units import members_at
 from workflows.plans.cycles import due_row, units_of
 from workflows.plans.documents import find_document, get_edition
@@ -97,19 +97,26 @@ def external_cluster(session: Session, province: Document, now: dt.datetime) -> 
 
 def keep_external_input(
     session: Session, cluster: Document, paper: PaperRecord, given: Mapping[str, object]
-) -> tuple[str, str, dict[str, object]]:
-    """Store an external member's input. Returns the name, key and variables of the message for the cluster."""
+) -> tuple[str, str, dict[str, object]] | None:
+    """Store an external member's input. Returns the name, key and variables of the message for the cluster.
+
+    A punctual letter from before adoption reached the cluster on paper. It is no addendum, and needs no message if
+    the collection has closed here.
+    """
     due = due_row(session, session.get_one(Cycle, cluster.cycle_id), "cluster_inputs", paper.sender)
-    is_addendum, key = takes_only_addenda(cluster), input_key(cluster.plan_key, paper.sender)
+    is_closed, key = takes_only_addenda(cluster), input_key(cluster.plan_key, paper.sender)
+    is_late = due is not None and paper.dated > as_day(due.due)
+    is_addendum = is_closed and (is_late or paper.dated >= adopted_on(session, cluster.unit, paper.entered_at))
     session.add(
         ClusterInput(
             document_id=cluster.id, province=paper.sender, projects=text(given, "projects"), comment="",
             summary=text(given, "summary"), received_at=paper.entered_at, sent_by=paper.recorded_by, paper_id=paper.id,
-            late=due is not None and paper.dated > as_day(due.due),
-            state=InputState.ADDENDUM if is_addendum else InputState.RECEIVED,
+            late=is_late, state=InputState.ADDENDUM if is_addendum else InputState.RECEIVED,
         )
     )  # fmt: skip
     session.flush()
+    if is_closed and not is_addendum:
+        return None
     name = provinces()[paper.sender].name_th
     told = {"unit": paper.sender, "name": name, "late": is_addendum, "key": key, "signed": is_signed(cluster)}
     message = (ADDENDUM_MESSAGE, cluster.plan_key) if is_addendum else ("cluster-input", key)

@@ -47,6 +47,7 @@ def planning_data(session: Session, unit: str, cycle: str, day: dt.date) -> dict
         "level": str(Level.CLUSTER if is_cluster else Level.PROVINCE),
         "convener": group("cluster_head" if is_cluster else "governor", unit),
         "secretariat": group("cluster_office" if is_cluster else "province_strategy", unit),
+        "recorders": group("cluster_office" if is_cluster else "province_strategy", unit),
         "edition": 1,
         OFFICE: session.scalar(agencies.order_by(Unit.name_order).limit(1)) or unit,
     }

@@ -66,7 +66,7 @@ def _always(**found: object) -> Answers:
 
 def _opened(variables: Variables) -> Mapping[str, object]:
     member = {"unit": PROVINCE, "name": "ลำปาง", "input_key": f"{text(variables, 'plan_key')}/{PROVINCE}"}
-    return {"agencies": [_AGENCY], "members": [member]}
+    return {"agencies": [_AGENCY], "members": [member], "external_members": [], "external_cluster": None}
 
 
 def _issued(variables: Variables) -> Mapping[str, object]:
@@ -87,7 +87,7 @@ def _plan(variables: Variables) -> dict[str, object]:
 
 
 def _bundle(variables: Variables) -> Mapping[str, object]:
-    return {"bundle": 1, "awaited": [{**_plan(variables), "screened": False, "status": "รอแผน"}]}
+    return {"bundle": 1, "by_letter": False, "awaited": [{**_plan(variables), "screened": False, "status": "รอแผน"}]}
 
 
 def _regions(variables: Variables) -> Mapping[str, object]:
@@ -134,8 +134,9 @@ _ANSWERS: Final[Mapping[str, Answers]] = {
     "consultation.keep_answers": _always(must_amend=False),
     "consultation.close": _nothing,
     "review.open_bundle": _bundle,
-    "review.log_arrival": _always(arrival=_SUBMISSION | {"settled": False, "objection": False}),
+    "review.log_arrival": _always(arrival=_SUBMISSION | {"settled": False, "objection": False, "recorders": None}),
     "review.record_screening": _always(review=_REVIEW | {"final": False}),
+    "review.record_letter": _always(review=_REVIEW),
     "review.place": _always(place={"formed": None, "turn": None}),
     "review.form_bundle": lambda variables: {"formed": _formed(variables), "more": False},
     "review.agenda": lambda variables: {"plans": [_plan(variables)], "ends": True},

@@ -56,6 +56,7 @@ WORK: Final[dict[str, LazyString]] = {
     "consultation.close": _l("Close a consultation"),
     "review.open_bundle": _l("Open the bundle for the review"),
     "review.log_arrival": _l("Log a plan that arrived"),
+    "review.record_letter": _l("Store the decisions of a letter"),
     "review.record_screening": _l("Record the screening"),
     "review.place": _l("Put a screened plan into a bundle"),
     "review.form_bundle": _l("Close the intake and form the bundle"),
