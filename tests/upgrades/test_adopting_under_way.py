@@ -1,0 +1,36 @@
+"""A cycle that began on the diagrams of a release goes on by letter once the installation serves one province."""
+
+from __future__ import annotations
+
+from contextlib import closing
+from pathlib import Path
+
+from tests.support import paper_records
+from tests.support.paper_records import LoneOffice, decided
+from workflows import install
+from workflows.definitions import ORDER, bundle
+from workflows.plans.models import Document
+
+RELEASED = Path(__file__).parents[1] / "fixtures/releases/7c84de6d/files"
+
+
+def deploy_released(engine):
+    for folder in (RELEASED / f"{process_id}-1" for process_id in ORDER):
+        if folder.exists():
+            engine.deploy({path.name: path.read_bytes() for path in folder.iterdir()})
+
+
+def test_a_migrated_national_review_takes_the_decision_from_a_letter(database_url, tmp_path, monkeypatch):
+    monkeypatch.setattr(install, "deploy_definitions", deploy_released)
+    monkeypatch.setattr(paper_records, "fill_once", lambda _url, _key, fill: fill())
+    with closing(LoneOffice(database_url, tmp_path)) as nan:
+        review = nan.task("close_intake").instance_id
+        for process_id in ORDER:
+            nan.engine.deploy(bundle(process_id))
+        assert nan.engine.migrate(nan.engine.plan_migration("national-review", 1, 2), review).obstacles == ()
+
+        nan.start_after("submission")
+        nan.receive(decided("cabinet", "approve"))
+        nan.announce()
+
+        assert (nan.rows(Document)[0].state, nan.open()) == ("announced", [])
