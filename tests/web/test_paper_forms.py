@@ -8,15 +8,18 @@ from contextlib import closing
 
 import pytest
 from lxml import html
+from sqlalchemy import update
 
 from tests.acceptance.story import A_PDF
 from tests.support.by_forms import words
 from tests.support.paper_records import ADOPTED, AGENCY, LoneOffice, ago, decided
-from tests.support.pdf_text import bare_text_of
+from tests.support.pdf_text import bare, bare_text_of
 from workflows.approvals.models import ApprovalFile, ApprovalRequest
+from workflows.content import commands
+from workflows.content.kinds import Project
 from workflows.notifications.models import Notification
 from workflows.plans.files import unused_of
-from workflows.plans.models import DataReturn, Decision, Opinion
+from workflows.plans.models import Cycle, DataReturn, Decision, Opinion
 
 MARKUP = "<script>alert(1)</script>"
 LETTER = {"document_number": "นร 1112/ว 77", "document_date": ADOPTED}
@@ -191,3 +194,30 @@ def test_a_resubmission_on_paper_has_a_clean_print_a_new_number_and_the_signers_
         assert "ฉบับนี้ไม่ใช่ฉบับที่ ก.บ.จ. มีมติครั้งล่าสุด" in words(shown)
         (code,) = shown.xpath("//dt[contains(., 'พิมพ์ในหนังสือ')]/following-sibling::dd[1]")
         assert code.text_content() in printed
+
+
+@pytest.mark.parametrize(
+    ("number", "sender"), [("มท 0227.1/ว 5", "กระทรวงมหาดไทย"), ("นร 1112/ว 5", "สำนักงานสภาพัฒนาการเศรษฐกิจ")]
+)
+def test_the_submission_letter_names_the_sender_of_the_circular(nan, number, sender):
+    nan.start_after("committee")
+    with nan.engine.unit_of_work() as uow:
+        uow.session.execute(update(Cycle).values(circular_number=number))
+
+    letter = nan.browser("secretary").get(f"/plans/{nan.key}/letters/submission.pdf")
+
+    assert bare(f"อ้างถึง หนังสือ{sender}") in bare_text_of(letter.data)
+
+
+def test_a_book_from_before_adoption_is_reported_as_old_once_content_is_added(nan):
+    nan.start_after("submission")
+    nan.receive(decided("central_team", "return", reason="แก้ไข"))
+    planner, task = nan.browser("planner"), f"/tasks/{nan.task('correct').id}"
+    nan.engine.claim(nan.task("correct").id, nan.actor("planner"))
+    assert read(planner, task).xpath("//*[@data-old-book]") == []
+
+    with nan.engine.unit_of_work(nan.actor("planner")) as uow:
+        commands.add(uow, nan.key, Project(name="ฝายห้วยหลวง"))
+
+    (warning,) = read(planner, task).xpath("//*[@data-old-book]")
+    assert "ยังเป็นไฟล์เดิม" in warning.text_content()

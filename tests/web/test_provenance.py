@@ -173,6 +173,9 @@ def test_skipping_the_letter_does_not_read_as_approval(nan):
 
     assert "ข้ามขั้นตอนการพิจารณา รอประกาศใช้" in read(planner, f"/plans/{nan.key}")
     assert NAMES["admin"] in read(planner, f"/plans/{nan.key}", '//*[@id="stage-review"]')
+    announcement = bare_text_of(planner.get(f"/plans/{nan.key}/letters/announcement.pdf").data)
+    assert bare("จึงประกาศใช้") in announcement
+    assert bare("คณะรัฐมนตรี") not in announcement
 
 
 @pytest.mark.parametrize("letter", ["invitation", "submission", "unchanged"])
