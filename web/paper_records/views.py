@@ -10,6 +10,7 @@ from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from flask_login import current_user
 
+from engine import Task
 from web.approvals.descriptions import HEADINGS
 from web.approvals.forms import CommandForm
 from web.core.composition import Reading, reading, transact
@@ -95,9 +96,8 @@ def record(cycle: str, unit: str, task_id: str) -> ResponseReturnValue:
             "task_title": task_letter_form.title_of(read, task, kind),
             "shown": write_shown(shown),
             "edition": list(task_letter_form.edition_facts(read, shown)),
-            "warnings": task_letter_form.signer_warnings(read, task) if shown else (),
         }
-    return _answer(form, make, document, kind, context)
+    return _answer(form, make, document, kind, context, signed=task if shown else None)
 
 
 @blueprint.route("/before-adoption", methods=["GET", "POST"])
@@ -136,6 +136,8 @@ def _answer(
     document: Document,
     kind: type[Command],
     context: Mapping[str, object],
+    *,
+    signed: Task | None = None,
 ) -> ResponseReturnValue:
     if request.method == "POST" and form.receive():
         try:
@@ -143,8 +145,8 @@ def _answer(
                 return sent
         except DomainError as incomplete:
             form.show(incomplete)
-    heading = HEADINGS[kind.kind]
-    page = render_template(
-        "paper_records/form.html", form=form, document=document, command=kind, heading=heading, **context
-    )
+    context = {**context, "form": form, "document": document, "command": kind, "heading": HEADINGS[kind.kind]}
+    with reading() as read:  # the warnings query the database while they are rendered
+        warnings = task_letter_form.signer_warnings(read, signed) if signed else ()
+        page = render_template("paper_records/form.html", warnings=warnings, **context)
     return page, 422 if form.errors else 200
