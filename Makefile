@@ -109,6 +109,11 @@ bench: setup system ## measure speed, storage and memory beside bare SQL, on SQL
 	$(BIN)/saanphaen bench $(BENCH)
 	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.adoption)
 
+.PHONY: docs
+docs: $(VENV)/.ready ## build the searchable manual into build/docs/html; a broken internal link fails the build
+	$(BIN)/sphinx-build --quiet --fail-on-warning --conf-dir docs --doctree-dir build/docs/cache . build/docs/html
+	@echo "Open build/docs/html/index.html in a browser."
+
 .PHONY: format
 format: $(VENV)/.ready ## put the code in the agreed form
 	$(BIN)/ruff check --fix .
