@@ -9,7 +9,9 @@ import signal
 import subprocess
 import sys
 import tempfile
+import time
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from functools import lru_cache
 from importlib.util import find_spec
@@ -30,6 +32,7 @@ SECONDS: Final = 30
 MEMORY: Final = 2 * 1024**3
 _PROJECTS_AT_ONCE: Final = 500
 _PATIENCE: Final = 4
+_POLL_SECONDS: Final = 0.1
 _HERE: Final = Path(__file__).parent
 _IMPORTS: Final = re.compile(r"""\b(?:import|include)\s*\(?\s*"|"@\w+/""")
 _LINE: Final = re.compile(r"┌─ .*?:(\d+):\d+")
@@ -192,24 +195,44 @@ def _typeset(order: Mapping[str, object], fonts: Sequence[bytes], seconds: int) 
             for number, font in enumerate(fonts):
                 (folder / "fonts" / f"{number}.ttf").write_bytes(font)
             (folder / "order.json").write_bytes(orjson.dumps(order))
-            ran = subprocess.run(  # noqa: S603 (our own file; what people wrote is in the folder)
-                [sys.executable, "-IS", str(_HERE / "typesetter.py"), name, str(seconds), str(MEMORY), _packages()],
-                env={"RAYON_NUM_THREADS": "1", "MALLOC_ARENA_MAX": "1"},  # and none of the installation's secrets
-                cwd=folder,
-                stdin=subprocess.DEVNULL,
-                capture_output=True,
-                timeout=seconds * _PATIENCE,
-                check=False,
-            )
-    except subprocess.TimeoutExpired as error:
-        raise NotPrinted(Trouble.TIME, f"not done after {seconds * _PATIENCE} s") from error
+            ran = _run_typesetter(folder, seconds)
     except OSError as error:
         raise NotPrinted(Trouble.MACHINE, error.strerror or type(error).__name__) from error
     if b"memory allocation" in ran.stderr or b"MemoryError" in ran.stderr:
-        raise NotPrinted(Trouble.MEMORY, f"more than {MEMORY // 1024**2} MB of memory")
+        raise _out_of_memory()
     if -ran.returncode in {signal.SIGKILL, signal.SIGXCPU}:
         raise NotPrinted(Trouble.TIME, f"not done after {seconds} s")
     if ran.returncode:
         raise NotPrinted(Trouble.MACHINE, f"the typesetter ended with {ran.returncode}")
     said, _break, made = ran.stdout.partition(b"\n")
     return orjson.loads(said), made
+
+
+def _run_typesetter(folder: Path, seconds: int) -> subprocess.CompletedProcess[bytes]:
+    """Run the typesetter and watch its time and memory, because macOS does not enforce a memory limit."""
+    import psutil
+
+    deadline = time.monotonic() + seconds * _PATIENCE
+    with subprocess.Popen(  # noqa: S603 (our own file; what people wrote is in the folder)
+        [sys.executable, "-IS", _HERE / "typesetter.py", folder, str(seconds), str(MEMORY), _packages()],
+        env={"RAYON_NUM_THREADS": "1", "MALLOC_ARENA_MAX": "1"},  # and none of the installation's secrets
+        cwd=folder,
+        stdin=subprocess.DEVNULL,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.PIPE,
+    ) as process:
+        try:
+            while time.monotonic() < deadline:
+                with suppress(subprocess.TimeoutExpired):
+                    output, errors = process.communicate(timeout=_POLL_SECONDS)
+                    return subprocess.CompletedProcess(process.args, process.returncode, output, errors)
+                with suppress(psutil.Error, OSError):  # it has just ended, or the service may not inspect processes
+                    if psutil.Process(process.pid).memory_info().rss > MEMORY:
+                        raise _out_of_memory()
+        finally:
+            process.kill()
+    raise NotPrinted(Trouble.TIME, f"not done after {seconds * _PATIENCE} s")
+
+
+def _out_of_memory() -> NotPrinted:
+    return NotPrinted(Trouble.MEMORY, f"more than {MEMORY // 1024**2} MB of memory")

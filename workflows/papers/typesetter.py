@@ -10,6 +10,7 @@ import json
 import os
 import resource
 import sys
+from contextlib import suppress
 from pathlib import Path
 from typing import Any, Final
 
@@ -20,8 +21,10 @@ _EVERY_FONT: Final = """#for (font, style, weight) in json(bytes(sys.inputs.font
 
 def main(folder: Path, seconds: int, memory: int) -> None:
     """Answer which fonts the folder has, and with a template its PDF or what is wrong with it."""
-    for kind, most in ((resource.RLIMIT_CPU, seconds), (resource.RLIMIT_AS, memory), (resource.RLIMIT_CORE, 0)):
+    for kind, most in ((resource.RLIMIT_CPU, seconds), (resource.RLIMIT_CORE, 0)):
         resource.setrlimit(kind, (most, most))
+    with suppress(AttributeError, ValueError, OSError):  # macOS refuses this limit; the parent watches memory too
+        resource.setrlimit(resource.RLIMIT_AS, (memory, memory))
     import typst
 
     order = json.loads((folder / "order.json").read_bytes())

@@ -165,6 +165,20 @@ def test_a_template_that_fails_is_stopped_and_names_its_line(monkeypatch, source
     assert (refused.value.trouble, refused.value.line) == (trouble, line)
 
 
+@pytest.mark.parametrize("change", ["del resource.RLIMIT_AS", "resource.RLIMIT_AS = -1"], ids=["missing", "refused"])
+def test_without_an_address_space_limit_printing_works_and_memory_is_still_limited(monkeypatch, change) -> None:
+    start = subprocess.Popen
+    code = f"import resource, runpy, sys; {change}; del sys.argv[0]; runpy.run_path(sys.argv[0], run_name='__main__')"
+    monkeypatch.setattr(subprocess, "Popen", lambda given, **more: start([*given[:2], "-c", code, *given[2:]], **more))
+    monkeypatch.setattr(pdf, "MEMORY", 200 * 1024**2)
+    greedy = '#let kept = "abcdefghij" * 30000000\n#for a in range(99999) { for b in range(99999) { } }'
+
+    assert printed(Format.PDF, FILE, DRAFT, Style()).startswith(b"%PDF")
+    with pytest.raises(NotPrinted) as refused:
+        printed(Format.PDF, FILE, DRAFT, Style(source=greedy))
+    assert refused.value.trouble is Trouble.MEMORY
+
+
 def test_the_typesetter_can_make_no_socket() -> None:
     code = "import runpy, socket, sys; runpy.run_path(sys.argv[1])['shut'](); socket.socket()"
     typesetter = Path(pdf.__file__).with_name("typesetter.py")

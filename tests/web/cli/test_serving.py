@@ -1,14 +1,42 @@
-"""`saanphaen serve` and `demo`: what they refuse to serve."""
+"""`saanphaen serve` and `demo`: where they start, and what they refuse to serve."""
 
 from __future__ import annotations
 
+import os
+import socket
+import subprocess
+import sys
 from pathlib import Path
+from urllib.request import urlopen
 
 import pytest
 
 from tests.support.command import Command
 from web.core.config.running_processes import running
 from web.core.config.settings import Settings
+
+
+def test_the_server_answers_without_linux_system_calls(prepared: Command) -> None:
+    program = (
+        "import os, resource, select\n"
+        "for module, name in (os, 'sched_getaffinity'), (resource, 'RLIMIT_AS'), (select, 'epoll'):\n"
+        "    vars(module).pop(name, None)\n"
+        "from web.cli import main; main()"
+    )
+    settings = {"SAANPHAEN_SETTINGS": "", "SAANPHAEN_SECRET_KEY": "k" * 40, "SAANPHAEN_WORKERS": "1"}
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        port = listener.getsockname()[1]
+        server = subprocess.Popen(
+            [sys.executable, "-c", program, "serve", "--socket", str(listener.fileno())],
+            env=os.environ | prepared.environment | settings,
+            pass_fds=[listener.fileno()],
+        )
+    try:
+        with urlopen(f"http://127.0.0.1:{port}/sign-in", timeout=120) as answer:
+            assert b'type="password"' in answer.read()
+    finally:
+        server.terminate()
+        server.wait(60)
 
 
 def test_serving_needs_a_secret_key(command: Command) -> None:

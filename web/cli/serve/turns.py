@@ -38,7 +38,8 @@ class Turns:
         self._set_threads = set_threads
         self._most = threads
         self._patience = patience if in_turn else 0
-        self._cores = max(1, len(os.sched_getaffinity(0)) // workers)  # this process's share
+        cores = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
+        self._cores = max(1, cores // workers)  # this process's share
         self._lock = threading.Lock()
         self._begun: dict[int, float] = {}  # when the requests at work began, by their threads
         self._computing: list[threading.Event] = []  # in the order of coming; set for those that have a core
