@@ -19,11 +19,10 @@ from hypothesis.internal.conjecture import providers
 from engine import open_database, upgrade
 from tests.support.compiled_once import keep_templates_in, share_what_is_compiled
 from tests.support.large_pages import LARGE_PAGES, gather_in_large_pages
-from tests.support.longest_first import place_of
 from tests.support.made_once import migrate_empty_files_once, servers
 from tests.support.no_installation import know_no_installation
 from tests.support.quick_storage import UNSYNCED, OnOneLine, keep_temporary_files_in_memory
-from tests.support.turns import IN_FULL, in_turn
+from tests.support.turns import IN_FULL
 from tests.support.warm_starts import Starter, starter
 from web.accounts import passwords
 from web.cli.bench.throwaway_postgres import Postgres, find_binaries, throw_away_server
@@ -33,6 +32,8 @@ if TYPE_CHECKING:
     from tests.support.driver import Driver
     from tests.support.post_office import PostOffice
     from tests.support.product import Product
+
+pytest_plugins = ["tests.support.suites"]
 
 # The same examples each time; other work may slow any single one down. `make fuzz` looks for new ones.
 settings.register_profile("shared machine", deadline=None, derandomize=True, database=None)
@@ -49,23 +50,11 @@ migrate_empty_files_once()
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    """Name the marks that are acted on here; give the workers, and nothing that they start, memory in large pages."""
+    """Give the workers, and nothing that they start, memory in large pages."""
     if hasattr(config, "workerinput"):
         os.environ.pop("GLIBC_TUNABLES", None)
     elif config.getoption("numprocesses", None):
         os.environ.setdefault("GLIBC_TUNABLES", LARGE_PAGES)
-    config.addinivalue_line(
-        "markers", "repeats_sql: others send its statements to PostgreSQL; there it runs only in full"
-    )
-    config.addinivalue_line("markers", "cases_repeat_sql: all its cases run on SQLite; on PostgreSQL they take turns")
-
-
-@pytest.hookimpl(trylast=True)
-def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """Begin with the modules that take longest, so that at the end no worker is alone with one."""
-    resting = set() if IN_FULL else set(_repeating_sql(items))
-    items[:] = [item for item in items if item not in resting]
-    items.sort(key=lambda item: place_of(item.nodeid))
 
 
 @pytest.hookimpl(wrapper=True)
@@ -248,21 +237,6 @@ def mail_server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[PostOffice
 
     with post_office(tmp_path_factory.mktemp("mail")) as opened:
         yield opened
-
-
-def _repeating_sql(items: list[pytest.Item]) -> Iterator[pytest.Item]:
-    """Yield the runs on PostgreSQL that are left to the full form."""
-    cases: dict[str, list[pytest.Item]] = {}
-    for item in items:
-        given = item.callspec.params if hasattr(item, "callspec") else {}
-        if given.get("database_url", given.get("opened")) != "postgresql":
-            continue
-        if item.get_closest_marker("repeats_sql"):
-            yield item
-        elif item.get_closest_marker("cases_repeat_sql"):
-            cases.setdefault(item.nodeid.partition("[")[0], []).append(item)
-    for name, alike in cases.items():
-        yield from set(alike) - set(in_turn(sorted(alike, key=lambda item: item.nodeid), name, every=4))
 
 
 def _prepared(url: str) -> Iterator[Postgres]:

@@ -16,7 +16,7 @@ from werkzeug.test import TestResponse
 
 from tests.security.test_headers import check_headers
 from tests.support.identities import ANONYMOUS, NO_POSITION, Identity, identities
-from tests.support.turns import in_turn, one_of_each
+from tests.support.turns import IN_FULL, counts, in_turn, one_of_each
 from tests.support.wall_requests import address_of, form_of
 from tests.support.walls import Walls
 from web.core.access_terms import (
@@ -193,12 +193,17 @@ def test_the_answers_are_those_of_the_table(walls: Walls, route: Route) -> None:
     asked = list(asking(walls, route))
     # A declaration refuses roles whatever they ask for, wherever they are: those of these who ask take turns.
     refused = resting_of(sorted({role_now(who) for _, who in asked if who in kept_out}), route.endpoint, every=6)
+    rule = rule_of(walls.product.app, route)
+    counts["matrix"] += sum(
+        bool(address_of(walls, who, rule, line.thing)) for line in route.lines for who in identities()
+    )
     for line, who in asked:
-        if who in kept_out and role_now(who) in refused:
+        if who in kept_out and role_now(who) in refused and not IN_FULL:
             continue
         answer = ask(walls, route, line, who)
         if answer is None:
             continue
+        counts["matrix_checked"] += 1
         check_headers(answer, secure=False)
         got, expected = answered(route, answer), line.answer(standing_at(walls, route, line.thing, who))
         if got is Answer.FORBIDDEN:

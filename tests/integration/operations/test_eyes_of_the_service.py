@@ -8,6 +8,7 @@ import pwd
 import shutil
 import socket
 import subprocess
+import sys
 import sysconfig
 import tempfile
 from collections.abc import Iterator
@@ -48,8 +49,8 @@ def open_place() -> Iterator[Path]:
 def test_root_serves_as_the_account_of_the_service(open_place: Path) -> None:
     """Pages and worker started by root belong to the service's account, and so does what they write."""
     python = Path("/usr/bin/python3.11")  # one that every account may read
-    if os.geteuid() != 0 or not python.exists():
-        return
+    if os.geteuid() != 0 or not python.exists() or sys.version_info[:2] != (3, 11):
+        pytest.skip("needs root, and the tests must run on the system's Python 3.11")
     url = f"sqlite:///{open_place / 'data' / 'x.db'}"
     (open_place / "data").mkdir()
     open_engine(url).close()
@@ -113,8 +114,8 @@ def test_root_looks_with_the_rights_of_the_service(
 def test_whatever_the_service_may_not_use_is_named_with_the_command_that_mends_it(
     sqlite_url: str, no_pages: dict[str, str], open_place: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    if os.geteuid() != 0:  # others have only their own eyes
-        return
+    if os.geteuid() != 0:
+        pytest.skip("only root can check another account's permissions")
     monkeypatch.setattr(checks, "unreadable_program", lambda: None)
     import_module("web.accounts.openid_client")  # while root can still read it
     open_engine(sqlite_url).close()

@@ -16,13 +16,14 @@ from engine.bpmn.layout import with_layout
 from engine.bpmn.reader import read
 from engine.validation import validate
 from tests.support.bpmn_xml import bpmn_file, flow, line
+from tests.support.reference_data import files_or_skip
 
 DI = "{http://www.omg.org/spec/BPMN/20100524/DI}"
 DC = "{http://www.omg.org/spec/DD/20100524/DC}"
 WAYPOINT = "{http://www.omg.org/spec/DD/20100524/DI}waypoint"
 HERE = Path(__file__).resolve().parents[3]
 SHIPPED = sorted((HERE / "workflows" / "definitions").glob("*.bpmn"))
-MODELS = sorted((HERE.parent / "shared" / "conformance" / "miwg").glob("*.bpmn"))
+MODELS = files_or_skip("conformance/miwg/*.bpmn")
 
 Rectangle = tuple[float, float, float, float]
 

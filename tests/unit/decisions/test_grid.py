@@ -10,9 +10,9 @@ from lxml import etree
 
 from engine.bpmn.rules import UnreadableXml
 from engine.decisions import DecisionGrids, Grid, GridColumn, GridRule, new_decision
+from tests.support.reference_data import files_or_skip
 from tests.unit.decisions.models import ask, decision, dmn, input_data, literal, needs, read, table
 
-KIT = sorted((Path(__file__).resolve().parents[3] / "shared" / "conformance" / "dmn-tck").rglob("*.dmn"))
 TABLE = table(["amount", "kind"], ["who"], [["< 10", '"a"', '"head"'], ["-", "-", '"governor"']], policy="FIRST")
 FILE = dmn(
     '<!-- ours --><extensionElements><x:y xmlns:x="urn:x" z="1"/></extensionElements>'
@@ -34,17 +34,14 @@ def written(grids: DecisionGrids, grid: Grid) -> str:
     return grids.written().decode()
 
 
-def test_files_of_the_conformance_kit_survive_being_written_back() -> None:
-    changed = []
-    for path in KIT:
-        data = path.read_bytes()
-        grids = DecisionGrids(data, path.name)
-        for grid in grids.grids():
-            grids.write(grid)
-        if canonical(grids.written()) != canonical(data):
-            changed.append(path.name)
+@pytest.mark.parametrize("path", files_or_skip("conformance/dmn-tck/**/*.dmn"), ids=lambda path: path.stem)
+def test_files_of_the_conformance_kit_survive_being_written_back(path: Path) -> None:
+    data = path.read_bytes()
+    grids = DecisionGrids(data, path.name)
+    for grid in grids.grids():
+        grids.write(grid)
 
-    assert changed == []
+    assert canonical(grids.written()) == canonical(data)
 
 
 def test_a_grid_shows_the_table_and_names_what_it_cannot_show() -> None:

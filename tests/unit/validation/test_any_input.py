@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import sys
 from collections.abc import Callable
 from pathlib import Path
@@ -14,8 +13,8 @@ from hypothesis import strategies as st
 from engine.validation import validate
 from tests.support.bpmn_xml import bpmn_file, flow, line
 from tests.support.mutants import RICH
+from tests.support.reference_data import files_or_skip
 
-CONFORMANCE = Path(__file__).resolve().parents[3].parent / "shared" / "conformance" / "miwg"
 SHIPPED = Path(__file__).resolve().parents[3] / "workflows" / "definitions"
 
 
@@ -43,13 +42,8 @@ def test_any_text_may_stand_in_an_attribute(text: str):
     answer(bpmn_file(f'<bpmn:startEvent id="s"/><bpmn:userTask id="u" name="{text}">{setting}</bpmn:userTask>'))
 
 
-@pytest.mark.parametrize("path", sorted(CONFORMANCE.glob("*.bpmn")) or [None], ids=lambda path: path and path.stem)
-def test_the_models_of_the_interchange_group_are_read_and_every_reason_is_told(path: Path | None):
-    if path is None:
-        if os.environ.get("CI"):
-            pytest.fail(f"Expected the reference models in {CONFORMANCE}, but there are none.")
-        pytest.skip(f"the reference models are not in {CONFORMANCE}")
-
+@pytest.mark.parametrize("path", files_or_skip("conformance/miwg/*.bpmn"), ids=lambda path: path.stem)
+def test_the_models_of_the_interchange_group_are_read_and_every_reason_is_told(path: Path):
     result = validate({path.name: path.read_bytes()})
 
     assert result.definitions

@@ -176,8 +176,8 @@ def test_what_the_environment_says_wins_over_what_is_usual(alone: Machine, monke
 
 
 def test_what_root_brought_back_is_given_to_the_service(monkeypatch: pytest.MonkeyPatch) -> None:
-    if os.geteuid() != 0:  # only root can give
-        return
+    if os.geteuid() != 0:
+        pytest.skip("only root can change the owner of a file")
     monkeypatch.setattr(steps, "unreadable_program", lambda: None)  # the tests' own may stand in root's home
     with tempfile.TemporaryDirectory() as name:  # pytest's own folders are for one account alone
         Path(name).chmod(0o755)

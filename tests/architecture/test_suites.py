@@ -1,0 +1,63 @@
+"""Sampling reaches every case over time, and `make test` covers every area."""
+
+from __future__ import annotations
+
+import itertools
+from collections import Counter
+from pathlib import Path
+
+import pytest
+
+from tests.support import suites, turns
+
+ROOT = Path(__file__).resolve().parents[2]
+MODULES = [path.relative_to(ROOT) for path in ROOT.glob("tests/**/test_*.py")]
+
+
+@pytest.fixture(autouse=True)
+def sampling(monkeypatch):
+    monkeypatch.setattr(turns, "IN_FULL", False)
+    monkeypatch.setattr(turns, "counts", Counter())
+
+
+def test_different_commits_reach_every_combination_of_nested_samples(monkeypatch):
+    reached = set()
+    for commit in range(200):
+        monkeypatch.setattr(turns, "SEED", f"{commit:08x}")
+        reached |= {(*turns.in_turn(range(6), "route", every=6), *turns.in_turn("ab", "body", every=2))}
+
+    assert reached == set(itertools.product(range(6), "ab"))
+
+
+def test_one_seed_repeats_its_sample_and_counts_the_rest():
+    first = turns.in_turn(range(12), "routes", every=4)
+
+    assert (len(first), turns.counts["cases"]) == (3, 9)
+    assert turns.in_turn(range(12), "routes", every=4) == first
+
+
+def test_a_full_run_leaves_nothing_out(monkeypatch):
+    monkeypatch.setattr(turns, "IN_FULL", True)
+
+    assert turns.one_of_each("aab", "letters", kind=str) == ["a", "a", "b"]
+    assert turns.has_turn("any", every=1000)
+    assert turns.counts.total() == 0
+
+
+def test_sources_without_git_have_a_seed(monkeypatch):
+    monkeypatch.setenv("PATH", "")
+
+    assert turns.commit_of(ROOT) == "0"
+
+
+def test_every_rule_names_an_existing_test():
+    for rule in suites.RULES:
+        path, _, name = rule.removeprefix("!").partition("::")
+        assert (ROOT / path).exists(), rule
+        assert not name or f"def {name.partition('[')[0]}" in (ROOT / path).read_text("utf-8"), rule
+
+
+def test_only_fault_injection_has_no_module_in_the_core_suite():
+    covered = {path.parent for path in MODULES if not suites.is_listed(path.as_posix())}
+
+    assert {path.parent for path in MODULES} - covered == {Path("tests/reliability")}
