@@ -35,9 +35,11 @@ from web.accounts.users import blueprint as users
 from web.core.composition import EXTENSION, Composition, Reading, composition, directory, reading, unit_of_work
 from web.core.extensions import login_manager
 from web.core.identity import Capacity, SignedIn
+from web.core.preferences import select_locale
 from web.core.proxies import present_request
 from web.core.route_guards import is_background
 from web.text.ladders import note_role_names
+from web.text.names import load_translations
 from workflows.notifications import ask_unread_ahead, unread_count
 from workflows.organization.closed_accounts import know_closed
 from workflows.organization.last_administrator import keep_administrator
@@ -81,6 +83,7 @@ def _load(token: str) -> SignedIn | None:
         ask_unread_ahead(read.session, opened.person_id)
         capacities = tuple(directory().capacities_of(read.session, opened.person_id, read.now))
         note_role_names(read.session)
+        load_translations(read.session, select_locale())
         stamp = stamp_of(capacities, settings)
         goes_on = stamp == opened.authority or _has_moved(read, opened, capacities)
         user = SignedIn(

@@ -170,6 +170,10 @@ RULES: Final[Mapping[str, LazyString]] = {
         "A due date is changed only by an order that has been made and fits how the date stands now. Check the order "
         "and the new day."
     ),
+    "translation_changes_formula": _l(
+        "Copy the formulas of the Thai text unchanged. Translate only the words around them and in quotation marks."
+    ),
+    "translation_invalid": _l("Use at most 4,000 characters, and remove any invisible control characters."),
     "role_name_taken": _l("Another role has this name. Give another one."),
     "file_refused": _l(
         "Only whole documents of an accepted kind and size are taken, without password or macros. Save it anew as "

@@ -18,6 +18,7 @@ from flask_babel import ngettext
 
 from web.text import labels
 from web.text.history_folding import repeats
+from web.text.names import translated
 from web.text.template_texts import install_texts, language
 from web.text.typed_text import as_typed, told_too_long, with_whole_places
 from workflows import calendar
@@ -307,6 +308,7 @@ def install_formatting(app: Flask) -> None:
         clock_time=clock_time,
         number=number,
         as_typed=as_typed,
+        translated=translated,
         with_whole_places=with_whole_places,
         has_marker=has_marker,
         file_size=file_size,

@@ -53,6 +53,12 @@ TABLES: Final = (
         ("who said for which acts a second person is asked", DUTY, ADMINISTRATORS, "for good, as proof"),
     ),
     table(
+        "name_translation",
+        Way.REPLACED,
+        "plain:source,english,capacity person:saved_by",
+        ("who changed a translation", DUTY, ADMINISTRATORS, "for good, as proof"),
+    ),
+    table(
         "org_role_name",
         Way.REPLACED,
         "plain:role,name_th,name_en,title_th,title_en,capacity person:saved_by text:reason",

@@ -1,0 +1,83 @@
+"""The shipped translations, keyed by their Thai source text, and the lookup that combines them with custom ones."""
+
+from __future__ import annotations
+
+import csv
+import re
+from collections.abc import Mapping
+from functools import cache, lru_cache
+from pathlib import Path
+from typing import Final
+
+from workflows.organization.geography import clusters, provinces, regions
+from workflows.organization.roles import ROLES
+
+_THAI: Final = re.compile("[\u0e01-\u0e2e]")
+_PLACEHOLDER: Final = re.compile(r"\\\{(([a-z]+)\d?)\\\}")
+_MATCHES: Final = {"name": ".+?", "word": r"\S+", "number": r"\d+", "text": ".+"}
+_LONGEST_GENERATED: Final = 400
+
+
+class Catalogue:
+    """Translates names. Custom translations take precedence over shipped ones."""
+
+    def __init__(self, custom: Mapping[str, str]) -> None:
+        self._custom = custom
+
+    def find(self, text: str) -> str | None:
+        """Return the English for a whole text, or None if there is none."""
+        key = source_key(text)
+        return self._custom.get(key) or _shipped(key)
+
+
+SHIPPED: Final = Catalogue({})
+
+
+def source_key(text: str) -> str:
+    """Return the key of a text. Line breaks and repeated spaces do not count."""
+    return " ".join(text.split())
+
+
+def has_thai(text: str) -> bool:
+    """Return whether a text contains Thai letters."""
+    return _THAI.search(text) is not None
+
+
+def _shipped(key: str) -> str | None:
+    return _names().get(key) or (_generated(key) if len(key) <= _LONGEST_GENERATED and has_thai(key) else None)
+
+
+@lru_cache(maxsize=4096)
+def _generated(key: str) -> str | None:
+    """Translate a generated name, such as a plan's title. A pattern applies only if every name in it is known."""
+    for pattern, english in _patterns():
+        if match := pattern.fullmatch(key):
+            parts = {
+                name: _shipped(part) if name.startswith(("name", "word")) else part
+                for name, part in match.groupdict().items()
+            }
+            if all(parts.values()):
+                return english.format_map(parts)
+    return None
+
+
+@cache
+def _names() -> dict[str, str]:
+    names = {role.name_th: role.name_en for role in ROLES.values()}
+    names |= {area.name_th: area.name_en for area in (*regions().values(), *clusters().values())}
+    for province in provinces().values():
+        names[province.name_th] = names[f"จังหวัด{province.name_th}"] = province.name_en
+    return names | _read("holidays") | _read("planning") | _read("processes")
+
+
+@cache
+def _patterns() -> list[tuple[re.Pattern[str], str]]:
+    return [
+        (re.compile(_PLACEHOLDER.sub(lambda found: f"(?P<{found[1]}>{_MATCHES[found[2]]})", re.escape(thai))), english)
+        for thai, english in _read("patterns").items()
+    ]
+
+
+def _read(name: str) -> dict[str, str]:
+    with Path(__file__).with_name(f"{name}.csv").open(encoding="utf-8", newline="") as file:
+        return {source_key(row["thai"]): row["english"] for row in csv.DictReader(file)}
