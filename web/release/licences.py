@@ -42,7 +42,13 @@ READ_IN_THE_TEXT: Final[Mapping[str, str]] = {
         "BSD-3-Clause",
     ),
     **dict.fromkeys(("grimp", "import-linter"), "BSD-2-Clause"),
+    **dict.fromkeys(("accessible-pygments", "alabaster"), "BSD-3-Clause"),
+    **{
+        f"sphinxcontrib-{name}": "BSD-2-Clause"
+        for name in ("applehelp", "devhelp", "htmlhelp", "jsmath", "qthelp", "serializinghtml")
+    },
     "bpmn-js": "LicenseRef-bpmn-io",
+    "docutils": "BSD-2-Clause AND BSD-3-Clause",  # the rest is public domain; its one GPL file is not in the wheel
     "python-dateutil": "Apache-2.0 AND BSD-3-Clause",
     "pysqlite3": "Zlib",
     "pytest-timeout": "MIT",
