@@ -24,6 +24,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
         clocks,
         cycles,
         deadlines,
+        demo,
         enclosures,
         findings,
         first_steps,
@@ -64,6 +65,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
     from web.core.route_guards import enforce_access, opens
     from web.core.security_headers import install_security_headers
     from web.core.sent_forms import page_of_forms
+    from web.help import blueprint as guide
     from web.operations import healthz, metrics
     from web.text.formatting import install_formatting
 
@@ -107,6 +109,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
     for shared in (
         places,
         picking,
+        guide,
         registration.blueprint,
         approvals.blueprint,
         public.blueprint,
@@ -122,7 +125,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
     for room in (tasks, plans, *rooms, audit, rights, privacy, first_steps, healthz, metrics, *of_content, projects):
         app.register_blueprint(room.blueprint)
     notifications.install_notifications(app)
-    for part in (second_person, signers, confirm_effects, refused):
+    for part in (second_person, signers, confirm_effects, refused, demo):
         part.register(app)
     enforce_access(app)
     return app

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Callable, Iterator, Sequence
+from concurrent.futures import Executor
 from functools import partial
 from typing import TYPE_CHECKING
 
@@ -77,9 +78,17 @@ def is_demo(engine: ProcessEngine) -> bool:
 
 
 def load(
-    database_url: str, *, now: dt.datetime, store: FileStore, progress: Progress | None = None, site: str = ""
+    database_url: str,
+    *,
+    now: dt.datetime,
+    store: FileStore,
+    progress: Progress | None = None,
+    site: str = "",
+    pool: Executor | None = None,
 ) -> bool:
     """Fill an empty database with the demo, whose papers lead to `site`; tells whether it had to.
+
+    With a `pool`, the official forms are rendered in parallel with the rest.
 
     Raises:
         DemoRefused: The database holds work that the demo did not make, or only a part of what it makes.
@@ -103,7 +112,12 @@ def load(
             writing.seed_references(uow.session, uow.now)
             units = install.units_for_cycle(uow.session, [*PROVINCES, NU1], uow.now)
         player = Player(
-            engine, clock=clock, cast=lambda office, when: office_holder(engine, office, when), store=store, site=site
+            engine,
+            clock=clock,
+            cast=lambda office, when: office_holder(engine, office, when),
+            store=store,
+            site=site,
+            pool=pool,
         )
         scenes = [scene for scene in _scenes(today, store) if scene.at <= now]
         total = len(scenes) + (len(history) if has_history else 0)
@@ -228,17 +242,21 @@ def _until_survey(today: dt.date, unit: str, store: FileStore) -> Iterator[Scene
 
 
 def _hearings(today: dt.date) -> Iterator[Scene]:
-    for unit, planned, held in (("TH-51", -8, -3), ("TH-50", -6, 4), ("TH-52", -1, 6)):
+    for unit, planned, held in (("TH-51", -8, -3), ("TH-50", -6, 4), ("TH-52", -1, 15)):
         yield _scene(
             today, planned, unit, "plan_meeting",
-            meeting_date=_workday(today, held), place="หอประชุมศาลากลาง", channel="hybrid",
+            meeting_date=_workday(today, held), place="หอประชุมศาลากลาง (Provincial Hall)", channel="hybrid",
             invitations=[
                 {"sector": "civil", "name": "กลุ่มผู้ใช้น้ำ (สมมติ)"},
                 {"sector": "business", "name": "สภาอุตสาหกรรมจังหวัด (สมมติ)"},
             ],
         )  # fmt: skip
-        if unit == "TH-52":
-            continue  # the invitation waits for the governor of Lampang
+        if unit == "TH-52":  # the tour starts here: a returned form is already filled in, and goes to the governor
+            yield Scene(
+                at=_moment(today, planned), key=f"{CYCLE}/{unit}", element="sign_invitation", outcome="return",
+                comment="โปรดตรวจสอบสถานที่แล้วเสนออีกครั้ง / Please check the venue and submit again.",
+            )  # fmt: skip
+            continue
         number = f"{_LETTERS[unit]} 0017.2/ว 812"
         yield Scene(
             at=_moment(today, planned + 1), key=f"{CYCLE}/{unit}", element="sign_invitation", outcome="sign",

@@ -88,7 +88,7 @@ def test_a_cycle_is_in_mid_air_with_one_late_province_and_last_year_stands_behin
         ("TH-50", "hold_meeting"),
         ("TH-50", "give_opinion"),
         ("TH-51", "committee_resolution"),
-        ("TH-52", "sign_invitation"),
+        ("TH-52", "plan_meeting"),
         ("TH-58", "return_data"),
         ("TH-58", "close_collection"),
         ("TH-58", "cluster_input"),
@@ -142,11 +142,11 @@ def test_the_people_of_the_demo_have_work_each_in_their_own_inbox(engine: Proces
         "civil_society@TH-50-BASIN",
         "cluster_office@NU1",
         "district_office@TH-50-5001",
-        "governor@TH-52",
         "local_government@TH-50-PAO",
         "nesdc@TH",
         "province_committee@TH-51",
         "province_strategy@TH-50",
+        "province_strategy@TH-52",
         "province_strategy@TH-58",
     }
 

@@ -45,7 +45,6 @@ ALLOWED = {
     ("web/cli/bench/feel.py", "runs code"): "the floor is Python's own eval of tests that stand in this file",
     ("web/cli/bench/", "starts programs"): "servers of its own, without a shell",
     ("web/cli/demo.py", "connects out"): "opens the socket that the demo listens on",
-    ("web/cli/demo.py", "starts programs"): "its own commands serve and worker, without a shell",
     ("web/cli/serve/", "connects out"): "the socket that it listens on, and lines that callers have opened; opens none",
     ("web/cli/serve/processes.py", "runs code"): "memory for a filter of the kernel on its listening socket",
     ("web/cycles/words.py", "raw markup"): "an empty one, where there is no icon",

@@ -172,7 +172,7 @@ def capacity() -> Response:
 @public
 def demo_switch() -> Response:
     """Become a demo person; exists in demo mode only, and only on this machine."""
-    if not _is_demo():
+    if not is_demo_visitor():
         abort(404)
 
     def act(uow: UnitOfWork) -> Entrance | None:
@@ -277,7 +277,7 @@ def _code_page(problem: str = "") -> str:
 
 def _sign_in_page(problem: str = "", wanted: str = "") -> str:
     groups: Sequence[DemoUnit] = ()
-    demo, settings = _is_demo(), composition().settings
+    demo, settings = is_demo_visitor(), composition().settings
     if demo:
         with reading() as read:
             groups = directory().demo_people(read.session, read.now)
@@ -295,7 +295,7 @@ def _sign_in_page(problem: str = "", wanted: str = "") -> str:
     )
 
 
-def _is_demo() -> bool:
+def is_demo_visitor() -> bool:
     """Tell whether one click may make a visitor somebody: in demo mode, to a browser of this machine."""
     if not composition().settings.demo:
         return False

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
@@ -17,7 +17,7 @@ from web.core.config.service_account import acting_as, become, may, own_account,
 from web.core.config.settings import Settings
 
 if TYPE_CHECKING:
-    from engine import Duty, ProcessEngine
+    from engine import Clock, Duty, ProcessEngine
 
 _TOLD: Final = "saanphaen.database"
 _OF_LIBRARIES: Final = frozenset({"HTTPS_PROXY", "NO_PROXY", "REQUESTS_CA_BUNDLE", "SSL_CERT_FILE"})
@@ -34,8 +34,11 @@ def read_settings(*, signs: bool = False) -> Settings:
         SettingsError: Some settings cannot be used.
     """
     file = settings_file()
-    if file is None:
-        return read_environment(signs=signs)
+    settings = read_environment(signs=signs) if file is None else _read_with_file(file, signs=signs)
+    return settings.with_demo_mailbox() if settings.demo else settings
+
+
+def _read_with_file(file: SettingsFile, *, signs: bool) -> Settings:
     for name, setting in file.settings.items():
         if name.startswith("PG") or name in _OF_LIBRARIES:
             os.environ.setdefault(name, setting.value)
@@ -134,7 +137,7 @@ def opened(*, duties: Sequence[Duty] = (), tell: Callable[[str], None] | None = 
     url = settings.database_url
     ensure_installed(url)
     (tell or tell_database)(url)
-    engine = open_engine(url, duties=duties)
+    engine = open_engine(url, clock=clock_of(settings), duties=duties)
     try:
         keep_administrator(engine, who_signs_in(demo=settings.demo))
         know_closed(engine, whose_is_closed())
@@ -142,6 +145,24 @@ def opened(*, duties: Sequence[Duty] = (), tell: Callable[[str], None] | None = 
         yield engine
     finally:
         engine.close()
+
+
+def clock_of(settings: Settings) -> Clock | None:
+    """Return the demo clock in demo mode, and otherwise None, which selects the system clock.
+
+    Raises:
+        DemoRefused: Demo mode is set, but the demo did not create the database.
+    """
+    if not settings.demo:
+        return None
+    from web.core.demo_clock import DemoClock
+    from workflows.demo import DemoRefused, is_demo
+    from workflows.install import open_engine
+
+    with closing(open_engine(settings.database_url)) as engine:
+        if not is_demo(engine):
+            raise DemoRefused
+    return DemoClock(settings.demo_dir)
 
 
 def tell_database(url: str) -> None:

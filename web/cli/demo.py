@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import dataclasses
+import gc
 import os
+import shutil
 import signal
 import socket
-import subprocess
-import sys
 import time
 from pathlib import Path
 from types import FrameType
@@ -15,14 +15,14 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
+from web.cli import demo_processes
 from web.cli.output import progress, say
 from web.core.config.file import VARIABLE
 
 if TYPE_CHECKING:
     from web.core.config.settings import Settings
 
-_PATIENCE: Final = 60.0  # seconds until the pages must answer
-_GOODBYE: Final = 20.0  # seconds that the parts have to end by themselves
+_REPORT_SECONDS: Final = 10.0
 _PULSE: Final = 0.2
 _HALF_DONE: Final = ".loading"
 
@@ -41,6 +41,7 @@ def command(*, port: int | None, fresh: bool) -> None:
     wanted = _settings(port)
     with _listening(wanted.host, wanted.port) as listener:
         settings = dataclasses.replace(wanted, port=int(listener.getsockname()[1]))
+        click.echo("Preparing the demo …", err=True)
         make_folder(settings.database_url)
         _fill(settings, fresh=fresh)
         _run(settings, listener)
@@ -87,16 +88,24 @@ def _fill(settings: Settings, *, fresh: bool) -> None:
 def _load(settings: Settings, url: str) -> None:
     from engine import SystemClock
     from web.accounts.demo import create_demo_accounts
+    from web.core.demo_clock import DemoClock
+    from web.demo.people import add_email_addresses
     from workflows import demo
     from workflows.files.store import DirectoryStore
     from workflows.install import open_engine
 
     store = DirectoryStore(settings.data_dir / "files")
-    with progress("Loading demo data") as tell:
-        demo.load(url, now=SystemClock().now(), store=store, progress=tell, site=settings.site_on_paper)
-    engine = open_engine(url, migrate=True)
+    gc.freeze()  # the collector need not scan the imported modules again, here or in a forked process
+    with demo_processes.renderers() as pool, progress("Loading demo data", in_pipe=True) as tell:
+        now, site = SystemClock().now(), settings.site_on_paper
+        is_new = demo.load(url, now=now, store=store, progress=tell, site=site, pool=pool)
+    if is_new and settings.demo_dir.exists():  # the clock and mailbox of an earlier database
+        shutil.rmtree(settings.demo_dir)
+    engine = open_engine(url, clock=DemoClock(settings.demo_dir))
     try:
         create_demo_accounts(engine)
+        with engine.unit_of_work() as uow:
+            add_email_addresses(uow)
     finally:
         engine.close()
 
@@ -130,27 +139,29 @@ def _run(settings: Settings, listener: socket.socket) -> None:
     asked = _Asked()
     signal.signal(signal.SIGTERM, asked)
     signal.signal(signal.SIGINT, asked)
-    number = listener.fileno()
-    parts = {
-        "worker": _start(settings, "worker"),
-        "serve": _start(settings, "serve", "--socket", str(number), hands_over=number),
-    }
-    told = False
+    environment = _environment(settings)
+    server = demo_processes.start(["serve", "--socket", str(listener.fileno())], environment)
+    parts = [server, demo_processes.start(["worker"], environment)]
+    is_ready, report_at = False, time.monotonic()
+    detector = demo_processes.StallDetector(time.monotonic())
     try:
-        deadline = time.monotonic() + _PATIENCE
         while not asked.to_stop:
-            ended = [name for name, process in parts.items() if process.poll() is not None]
-            if ended:
+            if ended := [process.name for process in parts if not process.is_alive()]:
                 raise click.ClickException(f"Expected both parts to go on, but `saanphaen {ended[0]}` has ended.")
-            if not told and _answers(settings):
-                told = True
-                say(f"Saanphaen is ready: {_address(settings)} (Ctrl-C stops it)")
-                sys.stdout.flush()
-            if not told and time.monotonic() > deadline:
-                raise click.ClickException(f"Expected the pages to answer within {_PATIENCE:.0f} s, but they do not.")
+            if not is_ready:
+                if (now := time.monotonic()) >= report_at:
+                    click.echo("Starting the web server …", err=True)
+                    report_at = now + _REPORT_SECONDS
+                if is_ready := _answers(settings):
+                    say(f"Saanphaen is ready: {_address(settings)} (Ctrl-C stops it)")
+                elif detector.is_stalled(now, demo_processes.cpu_seconds(server)):
+                    raise click.ClickException(
+                        f"The web server has made no progress for {demo_processes.STALL_SECONDS:.0f} s."
+                        " Start the demo again with SAANPHAEN_LOG_LEVEL=INFO to see its log."
+                    )
             time.sleep(_PULSE)
     finally:
-        _stop(list(parts.values()))
+        demo_processes.stop(parts)
 
 
 class _Asked:
@@ -162,9 +173,8 @@ class _Asked:
         self.to_stop = True
 
 
-def _start(settings: Settings, *command: str, hands_over: int | None = None) -> subprocess.Popen[bytes]:
-    environment = {
-        **os.environ,
+def _environment(settings: Settings) -> dict[str, str]:
+    return {
         VARIABLE: "",
         "SAANPHAEN_DEMO": "1",
         "SAANPHAEN_DATABASE_URL": settings.database_url,
@@ -173,26 +183,6 @@ def _start(settings: Settings, *command: str, hands_over: int | None = None) -> 
         "SAANPHAEN_LOG_LEVEL": os.environ.get("SAANPHAEN_LOG_LEVEL", "WARNING"),
         "SAANPHAEN_LOG_FORMAT": os.environ.get("SAANPHAEN_LOG_FORMAT", "text"),
     }
-    # Its standard input closes when this process ends, however that is: then the part ends too.
-    return subprocess.Popen(  # noqa: S603 - our own command
-        [sys.executable, "-m", "web.cli", *command, "--with-parent"],
-        stdin=subprocess.PIPE,
-        env=environment,
-        pass_fds=() if hands_over is None else (hands_over,),
-    )
-
-
-def _stop(parts: list[subprocess.Popen[bytes]]) -> None:
-    for process in parts:
-        if process.poll() is None:
-            process.terminate()
-    deadline = time.monotonic() + _GOODBYE
-    for process in parts:
-        try:
-            process.wait(max(0.1, deadline - time.monotonic()))
-        except subprocess.TimeoutExpired:
-            process.kill()
-            process.wait()
 
 
 def _answers(settings: Settings) -> bool:

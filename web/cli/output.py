@@ -44,8 +44,18 @@ def table(title: str, heads: Sequence[str], rows: Iterable[Sequence[object]], *,
 
 
 @contextmanager
-def progress(words: str) -> Iterator[Tell]:
-    """Show how far something has come, on standard error; nothing remains of it in a pipe."""
+def progress(words: str, *, in_pipe: bool = False) -> Iterator[Tell]:
+    """Show a progress bar on standard error. Without a terminal, show nothing, or with `in_pipe` a line per tenth."""
+    if in_pipe and not sys.stderr.isatty():
+        tenths: set[int] = set()
+
+        def report(done: int, total: int) -> None:
+            if (tenth := 10 * done // total) not in tenths:
+                tenths.add(tenth)
+                click.echo(f"{words}: {10 * tenth} %", err=True)
+
+        yield report
+        return
     from rich.progress import BarColumn, MofNCompleteColumn, Progress, TextColumn, TimeElapsedColumn
 
     columns = (TextColumn("{task.description}"), BarColumn(), MofNCompleteColumn(), TimeElapsedColumn())

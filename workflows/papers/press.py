@@ -18,8 +18,9 @@ from workflows.content.errors import SealBroken
 from workflows.duties import OrderedWork
 from workflows.papers.errors import NotPrinted, Trouble
 from workflows.papers.forms import Format, paper_name
-from workflows.papers.manuscripts import Failed, manuscript_of
+from workflows.papers.manuscripts import Failed, Manuscript, manuscript_of
 from workflows.papers.models import Job, Paper, Printing, PrintState
+from workflows.papers.style import Style
 from workflows.plans.models import PlanFile
 
 if TYPE_CHECKING:
@@ -111,7 +112,7 @@ class Press(OrderedWork[tuple[int, int, int]]):
             manuscript = manuscript_of(read.session, file, site=self._site, now=read.now)
         papers = []
         for form in Format:
-            body, style = manuscript.print(form, failed)
+            body, style = self._render(file_id, manuscript, form, failed)
             manuscript = replace(manuscript, styles=[style])  # all papers are of one version
             facts = {"name": paper_name(manuscript.level, form), "sha256": hashlib.sha256(body).hexdigest()}
             papers.append(Paper(file_id=file_id, format=form, size=len(body), body=body, **facts))
@@ -119,6 +120,9 @@ class Press(OrderedWork[tuple[int, int, int]]):
                 self._note(file_id, turn, made=len(papers), due_at=self._engine.clock.now() + LEASE)
         told = {"version": manuscript.styles[0].version, "troubles": orjson.dumps(troubles).decode()}
         self._note(file_id, turn, *papers, state=PrintState.READY, due_at=None, made=len(papers), **told)
+
+    def _render(self, _file_id: int, manuscript: Manuscript, form: Format, failed: Failed, /) -> tuple[bytes, Style]:
+        return manuscript.print(form, failed)
 
     def _note(self, file_id: int, holder: int, /, *papers: Paper, **values: object) -> bool:
         """Write how far an order is; False, and nothing is written, where another has taken or ended it."""

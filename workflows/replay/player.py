@@ -5,6 +5,7 @@ from __future__ import annotations
 import datetime as dt
 import io
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from concurrent.futures import Executor
 from typing import TYPE_CHECKING
 
 from sqlalchemy import select
@@ -16,11 +17,10 @@ from workflows.content.queries import edition_content
 from workflows.errors import DomainError
 from workflows.files.store import FileStore
 from workflows.organization.roles import split_group
-from workflows.papers.press import Press
 from workflows.plans import commands
 from workflows.plans.cycles import due_row, get_cycle
 from workflows.plans.documents import drafters_of, get_document
-from workflows.plans.enclosures import AMENDING, ANSWERING, PUBLISHING
+from workflows.plans.enclosures import AMENDING, ANSWERING, DECIDING, PUBLISHING
 from workflows.plans.models import Pin, Step
 from workflows.plans.pins import add_pin
 from workflows.plans.queries import subjects
@@ -29,6 +29,7 @@ from workflows.plans.values import mapping, rows, text
 from workflows.replay.answering import answer_rest, show_effects
 from workflows.replay.cast import Performer
 from workflows.replay.clock import ScriptClock
+from workflows.replay.parallel_press import ParallelPress
 from workflows.replay.report import StepLine
 from workflows.replay.script import Reissue, Scene, Writing
 
@@ -60,13 +61,20 @@ class Player:
     """Plays a script on an engine."""
 
     def __init__(
-        self, engine: ProcessEngine, *, clock: ScriptClock, cast: Cast, store: FileStore, site: str = ""
+        self,
+        engine: ProcessEngine,
+        *,
+        clock: ScriptClock,
+        cast: Cast,
+        store: FileStore,
+        site: str = "",
+        pool: Executor | None = None,
     ) -> None:
         self._engine = engine
         self._clock = clock
         self._cast = cast
         self._store = store
-        self._press = Press(engine, site=site)
+        self._press = ParallelPress(engine, site=site, pool=pool)
 
     def play(self, scenes: Iterable[Scene | Reissue | Writing]) -> Iterator[Sequence[StepLine]]:
         """Play scenes in the order of their moments; yields the lines of each.
@@ -81,9 +89,10 @@ class Player:
                 yield ()
                 continue
             lines = self._reissue(scene) if isinstance(scene, Reissue) else self._complete(scene)
-            self._press.print_due()
+            self._press.start()
             self._engine.run_due()  # whoever has to go on with it hears so now, not over night
             yield lines
+        self._press.finish()
 
     def pass_time(self, until: dt.datetime) -> None:
         """Let the days go by, each with what falls due over night and what offices are told when they open."""
@@ -100,6 +109,8 @@ class Player:
             self._engine.run_due()
 
     def _complete(self, scene: Scene) -> Sequence[StepLine]:
+        if scene.element in DECIDING:
+            self._press.finish(scene.key)
         task = self._find(scene)
         performer = self._cast(scene.office or task.candidate_groups[0], scene.at)
         variables = dict(scene.variables)

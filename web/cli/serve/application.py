@@ -10,6 +10,7 @@ from functools import partial
 from flask import Flask
 
 from web import create_app
+from web.cli.context import clock_of
 from web.cli.serve.processes import listening, run_processes
 from web.core.assets import manifest
 from web.core.config.databases import shown
@@ -28,12 +29,7 @@ def make_application(settings: Settings) -> Flask:
         AssetsMissing: The front end has not been built.
     """
     manifest()
-    engine = open_engine(settings.database_url, patience=settings.database_patience)
-    if settings.demo:
-        from workflows.demo import DemoRefused, is_demo
-
-        if not is_demo(engine):
-            raise DemoRefused
+    engine = open_engine(settings.database_url, clock=clock_of(settings), patience=settings.database_patience)
     return create_app(settings, engine=engine, people=OrganizationDirectory())
 
 

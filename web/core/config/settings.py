@@ -6,10 +6,10 @@ import ipaddress
 import re
 import secrets
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import timedelta
 from pathlib import Path
-from urllib.parse import urlsplit
+from urllib.parse import quote, urlsplit
 
 from web.core.config.file import MACHINE
 from web.core.config.file import VARIABLE as FILE_VARIABLE
@@ -35,7 +35,7 @@ class Settings:
     database_patience: timedelta = timedelta(seconds=10)  # that PostgreSQL has for each answer to a page
     data_dir: Path = Path("var")  # uploads, the demo's secret key
     secret_key: str = field(default="", repr=False)  # signs cookies; at least 32 characters
-    demo: bool = False  # lists demo people on the sign-in page; loopback only
+    demo: bool = False  # one-click sign-in, demo clock and mailbox; loopback and demo databases only
     host: str = "127.0.0.1"
     port: int = 8000
     workers: int = 2  # processes of `saanphaen serve`
@@ -142,6 +142,16 @@ class Settings:
                 f"SAANPHAEN_SECRET_KEY: expected at least {MIN_SECRET} characters; `saanphaen secret` makes one"
             )
         return self
+
+    def with_demo_mailbox(self) -> Settings:
+        """Return these settings with all email going to the demo's mailbox, even if a mail server is configured."""
+        mailbox = f"demo:{quote(str(self.demo_dir.absolute()))}"
+        return replace(self, smtp_url=mailbox, mail_from="saanphaen@demo.example", site_url=self.site_on_paper)
+
+    @property
+    def demo_dir(self) -> Path:
+        """The folder with the demo's clock offset and mailbox."""
+        return self.data_dir / "demo-state"
 
     @property
     def largest_file(self) -> int:

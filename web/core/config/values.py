@@ -122,7 +122,7 @@ def _smtp(text: str) -> str:
     if text:
         from web.core.smtp import read_address as read_server
 
-        read_server(text)
+        read_server(text, allow_demo=False)
     return text
 
 

@@ -15,6 +15,7 @@ from typing_extensions import override
 
 from web.core.hosts import addresses_of
 from web.core.smtp.answers import MailRefused, MailUnavailable, of_message, of_receiver, of_sender
+from web.core.smtp.demo_mailbox import DemoMailbox
 from web.core.smtp.servers import Server
 from web.core.smtp.writing import Attachment, write
 
@@ -77,12 +78,15 @@ class Line:
 
 
 @contextmanager
-def connected(server: Server, *, patience: float = _FOR_AN_ANSWER) -> Iterator[Line]:
+def connected(server: Server, *, patience: float = _FOR_AN_ANSWER) -> Iterator[Line | DemoMailbox]:
     """Open a line to a mail server, signed in where there is a user.
 
     Raises:
         MailUnavailable: It does not answer, or not as it should.
     """
+    if server.demo_dir is not None:
+        yield DemoMailbox(server.demo_dir)
+        return
     talk = None
     try:
         talk = _dial(server, patience)

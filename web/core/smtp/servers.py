@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
+from pathlib import Path
 from typing import Final
 from urllib.parse import unquote, urlsplit
 
@@ -18,9 +19,10 @@ class Server:
     port: int
     user: str = ""
     password: str = field(default="", repr=False)
+    demo_dir: Path | None = None  # the demo stores emails there and connects to no server
 
 
-def read_address(url: str) -> Server:
+def read_address(url: str, *, allow_demo: bool = True) -> Server:
     """Read `smtp://[user:password@]host[:port]`; `smtps://` speaks TLS at once, `smtp+starttls://` after a greeting.
 
     Raises:
@@ -32,6 +34,8 @@ def read_address(url: str) -> Server:
         port = parts.port
     except ValueError as error:
         raise ValueError(expected) from error
+    if allow_demo and parts.scheme == "demo":  # written by Settings.with_demo_mailbox
+        return Server("demo", "demo", 0, demo_dir=Path(unquote(parts.path)))
     if parts.scheme not in _PORTS or not parts.hostname or parts.path.strip("/") or parts.query:
         raise ValueError(expected)
     user, password = unquote(parts.username or ""), unquote(parts.password or "")

@@ -1,0 +1,108 @@
+"""Routes and template values of the demo tools. They answer only browsers on the same machine."""
+
+from __future__ import annotations
+
+import threading
+from typing import Final
+
+from flask import Blueprint, Flask, abort, flash, redirect, render_template, request, url_for
+from flask_babel import force_locale
+from flask_babel import gettext as _
+from werkzeug.wrappers import Response
+
+from engine import SYSTEM
+from web.accounts.sign_in import is_demo_visitor
+from web.core.composition import composition, reading, transact
+from web.core.preferences import LANGUAGES, select_locale, speak
+from web.core.proxies import present_app
+from web.core.route_guards import public
+from web.core.smtp.demo_mailbox import DemoMailbox
+from web.demo.fast_forward import FastForward
+from web.demo.mailbox import read_email
+from web.demo.people import ADMINISTRATOR, PLANNER, TOUR_PEOPLE, set_language
+from web.text.formatting import bangkok_date
+
+PAGE_SIZE: Final = 30
+_SHARE_LANGUAGE: Final = frozenset({"accounts.demo_switch", "preferences.language", "demo.advance"})
+_ADVANCING: Final = threading.Lock()
+blueprint = Blueprint("demo", __name__, url_prefix="/demo")
+
+
+def install_demo(app: Flask) -> None:
+    """Register the demo tools on an application whose engine runs on the demo clock."""
+    app.register_blueprint(blueprint)
+    app.jinja_env.globals.update(demo_toolbar=_toolbar, demo_uses=_uses)
+
+
+@blueprint.before_request
+def _only_local_visitors() -> None:
+    if not is_demo_visitor():
+        abort(404)
+
+
+@blueprint.before_app_request
+def _share_language() -> None:
+    """Apply the visitor's language to all invented people before it matters for a page or an email."""
+    if request.method == "POST" and request.endpoint in _SHARE_LANGUAGE and is_demo_visitor():
+        if (chosen := request.form.get("language", "")) in LANGUAGES:
+            speak(chosen)
+        transact(lambda uow: set_language(uow, select_locale()), actor=SYSTEM)
+
+
+@blueprint.post("/clock")
+@public
+def advance() -> Response:
+    """Advance the clock to the next working day or the next escalation, then show the mailbox."""
+    target = request.form.get("to")
+    if target not in {"day", "escalation"}:
+        abort(400)
+    with _ADVANCING:
+        forward = FastForward(present_app())
+        if target == "day":
+            forward.to_next_working_day()
+        elif not forward.to_next_escalation():
+            flash(_("No deadline is about to escalate. Complete a task to start a new deadline."), "due")
+    return redirect(url_for("demo.mailbox"), code=303)
+
+
+@blueprint.get("/mailbox")
+@public
+def mailbox() -> str:
+    """List the emails to all recipients: the latest day first, and each day's escalations first."""
+    files = _mailbox().files()
+    page = max(request.args.get("page", 1, type=int), 1)
+    with reading() as read:
+        emails = [read_email(read, file) for file in files[(page - 1) * PAGE_SIZE : page * PAGE_SIZE]]
+    emails.sort(key=lambda email: (bangkok_date(email.sent_at), email.is_escalation), reverse=True)
+    older = page + 1 if len(files) > page * PAGE_SIZE else None
+    return render_template("demo/mailbox.html", emails=emails, older=older, now=composition().engine.clock.now())
+
+
+def _mailbox() -> DemoMailbox:
+    return DemoMailbox(composition().settings.demo_dir)
+
+
+def _toolbar() -> dict[str, object] | None:
+    """Return the toolbar's values without a database query, because error pages show it too."""
+    if not is_demo_visitor():
+        return None
+    return {"people": TOUR_PEOPLE, "now": composition().engine.clock.now(), "emails": len(_mailbox().files())}
+
+
+def _uses() -> list[dict[str, object]]:
+    """Return the three uses of the start page, each with its texts in every language."""
+    starts = ((PLANNER, "tasks.inbox"), (ADMINISTRATOR, "processes.index"), (PLANNER, "demo.mailbox"))
+    texts = {language: _use_texts(language) for language in LANGUAGES}
+    return [
+        {"person": person, "next": url_for(page), "texts": {code: each[index] for code, each in texts.items()}}
+        for index, (person, page) in enumerate(starts)
+    ]
+
+
+def _use_texts(language: str) -> list[tuple[str, str]]:
+    with force_locale(language):
+        return [
+            (_("Work an inbox"), _("Submit a meeting invitation as the planner, then sign it as the governor.")),
+            (_("Change a diagram"), _("Edit a process as one administrator, then approve it as the other.")),
+            (_("Watch a deadline escalate"), _("Advance the clock and read the email that a superior receives.")),
+        ]
