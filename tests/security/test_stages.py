@@ -1,4 +1,4 @@
-"""Who sees what of a plan, stage by stage: each line of the table in docs/organization.md, asked as everybody it names."""
+"""Check each row of the table in docs/concepts/plan-visibility.md for each group of users."""
 
 from __future__ import annotations
 
@@ -31,25 +31,25 @@ from workflows.plans.documents import get_edition, seal
 from workflows.plans.models import DataReturn, Document, PlanFile, Withholding
 from workflows.plans.states import NAMING_PEOPLE, EditionState, FileRole, Sector
 
-MANUAL: Final = Path(__file__).parents[2] / "docs/organization.md"
+MANUAL: Final = Path(__file__).parents[2] / "docs/concepts/plan-visibility.md"
 CLUSTER: Final = f"{CYCLE}/NU1"
 _ABOVE: Final = {
-    "reviewers": ("central_team", "regional_subcommittee"),
-    "auditors, administrators": ("auditor", "system_admin"),
+    "Reviewers": ("central_team", "regional_subcommittee"),
+    "Auditors, administrators": ("auditor", "system_admin"),
 }
 WHO: Final = {
-    LAMPANG: {"its unit": ("province_strategy", "governor"), "partners": ("agency", "business", "cluster_office")},
-    CLUSTER: {"its unit": ("cluster_office", "cluster_head"), "partners": ("province_strategy", "governor")},
+    LAMPANG: {"Owner": ("province_strategy", "governor"), "Partners": ("agency", "business", "cluster_office")},
+    CLUSTER: {"Owner": ("cluster_office", "cluster_head"), "Partners": ("province_strategy", "governor")},
 }
 _OF_A_RECORD: Final = re.compile(r"(?<=[/=])\d+\b|(?<=step=)\w+")  # links that differ in no more take turns
 SPEAKER: Final = "นางสาวผู้พูด สมมติ"
 DATA: Final = "ผลผลิตครั่ง"
-OF_PROVINCES: Final = "other offices' typed data; the analysis, once handed in"  # a cluster asks no offices
+OF_PROVINCES: Final = "Other offices' data and the analysis, after submission"  # a cluster asks no offices
 
 
 def read_table() -> dict[str, dict[str, bool]]:
     """Return of each line who is answered."""
-    section = MANUAL.read_text(encoding="utf-8").split("## Who sees what, stage by stage")[1].split("\n## ")[0]
+    section = MANUAL.read_text(encoding="utf-8").split("## What each group can read")[1].split("\n## ")[0]
     head, _rule, *lines = (
         [cell.strip() for cell in line.strip("|").split("|")] for line in section.splitlines() if line.startswith("|")
     )
@@ -148,22 +148,22 @@ def reads_rules(walls: Walls, role: str, _plan: str) -> bool:
 
 Stage = Callable[[Session, Document, dt.datetime], None]
 LINES: Final[dict[str, tuple[Stage | None, Callable[[Walls, str, str], bool]]]] = {
-    "a working copy": (None, reads_the_draft),
-    "an edition that went to the unit's own committee": (send_on, reads_the_draft),
-    "an edition in consultation, and those sent on after it": (consult, reads_the_draft),
-    "an edition that was handed in": (hand_in, reads_the_draft),
-    "the names of those who came to a consultation and spoke": (consult, reads_names),
-    "minutes that were handed in": (hand_in, partial(reads_the_draft, kind=FileRole.MINUTES)),
-    "sign-in sheets and other lists of people": (hand_in, partial(reads_the_draft, kind=FileRole.ATTENDANCE)),
-    "people's own opinion forms, letters and questionnaires": (
+    "The working copy": (None, reads_the_draft),
+    "An edition submitted only to the owner's committee": (send_on, reads_the_draft),
+    "An edition in consultation, and later submitted editions": (consult, reads_the_draft),
+    "An edition submitted for national review": (hand_in, reads_the_draft),
+    "Names of attendees and speakers at a consultation": (consult, reads_names),
+    "Minutes submitted with the plan": (hand_in, partial(reads_the_draft, kind=FileRole.MINUTES)),
+    "Attendance sheets and other lists of people": (hand_in, partial(reads_the_draft, kind=FileRole.ATTENDANCE)),
+    "Individuals' opinion forms, letters and questionnaires": (
         hand_in,
         partial(reads_the_draft, kind=FileRole.OPINIONS),
     ),
-    "an attachment, survey or plan book that its unit withholds": (withhold, reads_withheld),
+    "An attachment, survey or plan book that the owner withholds": (withhold, reads_withheld),
     OF_PROVINCES: (collect, reads_data),
-    "the invitation, without its list": (consult, opens_invitation),
-    "saying why a step of the unit is late": (None, explains),
-    "versions of processes, repairs, ladders, orders": (None, reads_rules),
+    "The consultation invitation, without the list of invitees": (consult, opens_invitation),
+    "Entering the reason why the owner's step is overdue": (None, explains),
+    "Process versions, repairs, escalation policies and orders": (None, reads_rules),
 }
 
 

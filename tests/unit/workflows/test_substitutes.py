@@ -8,11 +8,11 @@ from pathlib import Path
 from workflows.organization.roles import ROLES
 from workflows.organization.substitute_rules import SUBSTITUTES, Substitutes
 
-MANUAL = Path(__file__).parents[3] / "docs/organization.md"
+MANUAL = Path(__file__).parents[3] / "docs/administration/acting.md"
 
 
 def test_the_manual_has_the_table_of_those_who_may_act_for_others() -> None:
-    section = MANUAL.read_text(encoding="utf-8").split("### Who may act for whom")[1].split("\n**")[0]
+    section = MANUAL.read_text(encoding="utf-8").split("## Who may act for whom")[1].split("\n## ")[0]
     told = {}
     for line in section.splitlines():
         roles, *able = ([*re.findall(r"`([a-z_]+)`", cell)] for cell in line.strip("|").split("|"))
