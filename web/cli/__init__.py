@@ -96,13 +96,16 @@ class Commands(click.Group):
     "--settings",
     type=click.Path(dir_okay=False, readable=False, path_type=Path),  # whoever reads it says why it cannot
     metavar="FILE",
-    help="Settings of the installation; default: SAANPHAEN_SETTINGS, else /etc/saanphaen/environment.",
+    help="Read the settings from FILE. Default: SAANPHAEN_SETTINGS, or /etc/saanphaen/environment.",
 )
 def cli(settings: Path | None) -> None:
-    """สานแผน: statutory planning of Thailand's provinces, as a process engine with a web application.
+    """Saanphaen (สานแผน) runs the statutory planning process of Thailand's provinces.
 
-    `saanphaen init` begins an installation. Settings stand in its file, or in the environment, which wins
-    (docs/configuration.md). Exit status: 0 done, 1 refused or a problem was found, 2 wrong usage, 130 interrupted.
+    Run `saanphaen demo` to try it, or `saanphaen init` to set up an installation. Environment variables override the
+    settings file (see docs/configuration.md).
+
+    Exit status: 0 on success, 1 if the request was refused or a problem was found, 2 for a usage error, 130 if
+    interrupted.
     """
     del settings  # whoever needs them asks for the file: web.cli.opening
 

@@ -16,28 +16,36 @@ if TYPE_CHECKING:
 
 @click.group("audit")
 def command() -> None:
-    """The audit trail: verify it, anchor it, hand the anchors out."""
+    """Verify, sign and export the audit log.
+
+    The audit log consists of hash chains. An anchor is a signed record of the latest hashes. Stored outside the
+    database, it proves that the log has not been rewritten.
+    """
 
 
 @command.command()
 @click.option(
-    "--anchors", type=click.Path(exists=True, path_type=Path), help="Anchors kept elsewhere: a file, or a folder."
+    "--anchors",
+    type=click.Path(exists=True, path_type=Path),
+    help="A file or folder with anchors that were stored outside the database.",
 )
 @click.option(
     "--public-key",
     "public_keys",
     type=click.Path(exists=True, dir_okay=False, path_type=Path),
     multiple=True,
-    help="Of the anchors; several after a change of keys. Default: of the key that is set.",
+    help="A public key to check the anchors with. Repeat it if the key has changed. Default: the configured key.",
 )
-@click.option("--json", "as_json", is_flag=True, help="For machines.")
+@click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
 @click.pass_context
 def verify(ctx: click.Context, *, anchors: Path | None, public_keys: tuple[Path, ...], as_json: bool) -> None:
-    """Recompute every chain of the history and compare it with anchors; exit status 1 when something does not hold.
+    """Check that the audit log has not been altered.
 
-    The first line that was altered, removed or moved is named for each chain that does not hold. With anchors that
-    were kept elsewhere also a history that was rewritten as a whole, cut, or lost whole instances, is found. Without
-    --anchors those are taken that the database itself keeps.
+    The command recomputes every hash chain and compares it with the anchors (signed records of earlier hashes). For
+    each broken chain, it reports the first entry that was changed, removed or moved, and it exits with status 1.
+
+    By default it uses the anchors in the database. Pass external copies with --anchors to also detect a log that was
+    completely rewritten, was truncated or has lost whole process instances.
     """
     from engine import AnchorSeries, PublicKey, read_anchors
     from web.cli.context import opened, read_settings
@@ -60,10 +68,11 @@ def verify(ctx: click.Context, *, anchors: Path | None, public_keys: tuple[Path,
 @command.command()
 @click.argument("file", type=click.Path(dir_okay=False, path_type=Path), required=False)
 def keygen(file: Path | None) -> None:
-    """Make a key that signs anchors, in FILE (default: SAANPHAEN_AUDIT_KEY), and its public half in FILE.pub.
+    """Generate the key pair that signs audit anchors.
 
-    Only the owner may read FILE; keep it outside the database, and a copy where you keep backups. FILE.pub goes to
-    those who shall verify. A file that is there already is never overwritten.
+    The private key is written to FILE (default: SAANPHAEN_AUDIT_KEY), readable only by its owner. Keep it outside the
+    database, and store a copy in a safe place. The public key is written to FILE.pub; give it to anyone who verifies
+    the audit log. Existing files are never overwritten.
     """
     from engine import SigningKey
     from web.cli.context import read_settings
@@ -82,7 +91,11 @@ def keygen(file: Path | None) -> None:
 
 @command.command()
 def anchor() -> None:
-    """Anchor the chains that have changed since the last anchor, now; `saanphaen worker` does it at intervals."""
+    """Sign the current state of the audit log.
+
+    The new anchor covers the hash chains that changed since the last anchor. `saanphaen worker` also does this at
+    regular intervals.
+    """
     from engine import SigningKey
     from web.cli.context import opened, read_settings
 
@@ -101,12 +114,14 @@ def anchor() -> None:
 
 @command.command()
 @click.argument("folder", type=click.Path(file_okay=False, path_type=Path))
-@click.option("--history", is_flag=True, help="Also all lines of the history, for verifying without the database.")
+@click.option("--history", is_flag=True, help="Also export the audit entries, for verification without the database.")
 def export(*, folder: Path, history: bool) -> None:
-    """Write all anchors into FOLDER, a file each, with the public key and how to verify; what is there stays.
+    """Export the audit anchors to FOLDER.
 
-    With --history also `history.txt`, all lines of the history, and `people.csv`, the names of the people in it. They
-    hold personal data.
+    The command writes one file per anchor, the public key and verification instructions. Existing files are kept.
+
+    With --history it also writes `history.txt` (all audit entries) and `people.csv` (the names of the people in them).
+    Both contain personal data.
     """
     from web.audit.anchors.delivery import write_anchor
     from web.audit.anchors.exports import write_guide, write_history

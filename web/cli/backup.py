@@ -10,19 +10,19 @@ import click
 from web.cli.output import say, say_json, stages
 
 
-@click.command("backup", short_help="Write everything into one file, online.")
+@click.command("backup", short_help="Back up the database and uploads to one file.")
 @click.argument("file", type=click.Path(dir_okay=False, path_type=Path), required=False)
-@click.option("--json", "as_json", is_flag=True, help="For machines: the manifest.")
+@click.option("--json", "as_json", is_flag=True, help="Print the backup's manifest as JSON.")
 @click.pass_context
 def command(ctx: click.Context, *, file: Path | None, as_json: bool) -> None:
-    """Write database, uploaded files and a manifest into FILE while people go on working, and check it.
+    """Back up the database and uploaded files to FILE while the services keep running.
 
-    The audit trail inside the copy is verified and FILE is read again from end to end. Exit status 1 with FILE
-    written: the audit trail does not hold, or uploaded files are missing or altered; what it is, is told. The secret
-    key and the anchors' key are not in it: keep them elsewhere.
+    The command verifies the audit log in the copy and reads FILE back to check it. If the audit log is broken, or an
+    upload is missing or altered, it still writes FILE, reports the problem and exits with status 1. The backup does not
+    contain the secret key or the audit signing key; store those separately.
 
-    Without FILE it is the nightly backup: a new file in SAANPHAEN_BACKUP_DIR, of which the last good ones stay,
-    whatever their age (SAANPHAEN_BACKUPS_KEPT). Started by root, it works as the account of the service then.
+    Without FILE, it creates a nightly backup in SAANPHAEN_BACKUP_DIR and keeps the newest SAANPHAEN_BACKUPS_KEPT good
+    backups there. When root starts a nightly backup, it runs as the service account.
     """
     from engine import SystemClock
     from web.backups.create import make_backup

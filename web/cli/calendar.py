@@ -32,22 +32,26 @@ _YEARS: Final = range(2500, 2700)  # of the Buddhist era: one of the common era 
 _YEAR: Final = _Year(_YEARS[0], _YEARS[-1])
 _NUMBER: Final = click.IntRange(1, 2**63 - 1)
 _KINDS: Final = ("annual", "substitution", "special", "regional")
-_NOTE = click.option("--note", required=True, help="Why: the announcement behind it. It stands in every history.")
-_DRY = click.option("--dry-run", is_flag=True, help="Only tell what would move.")
+_NOTE = click.option(
+    "--note", required=True, help="The reason, such as an announcement. It is recorded with each due date that moves."
+)
+_DRY = click.option("--dry-run", is_flag=True, help="Show which due dates would move, without changing anything.")
 
 
 @click.group("calendar")
 def command() -> None:
-    """Days off by area, with their sources."""
+    """Manage the holidays used to calculate due dates."""
 
 
 @command.command("list")
-@click.option("--year", required=True, type=_YEAR, help="Of either era: 2570 or 2027.")
-@click.option("--fiscal", is_flag=True, help="The fiscal year, from 1 October of the year before.")
-@click.option("--area", default="", help="What an office there has: TH, NORTH, TH-52. All areas, unless given.")
-@click.option("--json", "as_json", is_flag=True, help="For machines.")
+@click.option("--year", required=True, type=_YEAR, help="The year, in the Buddhist era (2570) or common era (2027).")
+@click.option("--fiscal", is_flag=True, help="Use the fiscal year, which starts on 1 October of the previous year.")
+@click.option(
+    "--area", default="", help="Only holidays that apply in this area, such as TH, NORTH or TH-52. Default: all areas."
+)
+@click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
 def list_(*, year: int, fiscal: bool, area: str, as_json: bool) -> None:
-    """List the days off of a year."""
+    """List the holidays of a year."""
     found = _read_year(year, area, fiscal=fiscal)
     if as_json:
         say_json([_as_json(holiday) for holiday in found])
@@ -61,12 +65,17 @@ def list_(*, year: int, fiscal: bool, area: str, as_json: bool) -> None:
 
 
 @command.command()
-@click.option("--date", "day", required=True, type=Day(), help="YYYY-MM-DD.")
-@click.option("--name", required=True)
-@click.option("--kind", type=click.Choice(_KINDS), default="special", show_default=True)
-@click.option("--area", default="TH", show_default=True, help="The nation, a region (NORTH) or a province (TH-52).")
-@click.option("--source", help="Resolution or announcement with number and date; nothing where it is not known.")
-@click.option("--announced-on", type=Day(), help="YYYY-MM-DD.")
+@click.option("--date", "day", required=True, type=Day(), help="The date of the holiday, as YYYY-MM-DD.")
+@click.option("--name", required=True, help="The name of the holiday.")
+@click.option("--kind", type=click.Choice(_KINDS), default="special", show_default=True, help="The kind of holiday.")
+@click.option(
+    "--area",
+    default="TH",
+    show_default=True,
+    help="Where it applies: the nation (TH), a region (NORTH) or a province (TH-52).",
+)
+@click.option("--source", help="The number and date of the resolution or announcement, if known.")
+@click.option("--announced-on", type=Day(), help="The date of the announcement, as YYYY-MM-DD.")
 @_NOTE
 @_DRY
 def add(
@@ -80,7 +89,7 @@ def add(
     note: str,
     dry_run: bool,
 ) -> None:
-    """Add a day off."""
+    """Add a holiday."""
     from workflows.calendar import Change, Kind, SeedHoliday
 
     holiday = SeedHoliday(day, name, Kind(kind), area, source, announced_on)
@@ -92,7 +101,10 @@ def add(
 @_NOTE
 @_DRY
 def withdraw(*, number: int, note: str, dry_run: bool) -> None:
-    """Make the day off with this number (see `list`) a working day."""
+    """Turn a holiday back into a working day.
+
+    Identify the holiday by the number that `saanphaen calendar list` shows.
+    """
     from workflows.calendar import Change
 
     _change(Change(withdraw=[number]), note, dry_run=dry_run)
@@ -102,7 +114,10 @@ def withdraw(*, number: int, note: str, dry_run: bool) -> None:
 @click.argument("day", type=Day())
 @_NOTE
 def announced(*, day: dt.date, note: str) -> None:
-    """Note that all days off are announced until a day: what is due before it is no longer provisional."""
+    """Mark the holiday list as complete up to a date.
+
+    Due dates before that date are no longer shown as provisional.
+    """
     from workflows.calendar import Change
 
     _change(Change(announced_until=day), note, dry_run=False)
@@ -110,15 +125,15 @@ def announced(*, day: dt.date, note: str) -> None:
 
 @command.command("import")
 @click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
-@click.option("--area", default="TH", show_default=True, help="Of the lines that name none.")
+@click.option("--area", default="TH", show_default=True, help="The area for rows that do not specify one.")
 @_NOTE
 @_DRY
 @click.pass_context
 def import_(ctx: click.Context, *, file: Path, area: str, note: str, dry_run: bool) -> None:
-    """Take the days off of a table (Excel, LibreOffice, CSV) or iCalendar file into the calendar.
+    """Import holidays from a file.
 
-    What stands there already, or is worked by the civil service, is passed over. The exit status is 1 when lines could
-    not be read; the others are taken.
+    The file may be in Excel, LibreOffice, CSV or iCalendar format. Holidays that already exist, and days on which the
+    civil service works, are skipped. If some rows cannot be read, the others are imported and the exit status is 1.
     """
     from web.text.areas import find_area
     from web.text.lists import notices_of
@@ -154,11 +169,14 @@ def import_(ctx: click.Context, *, file: Path, area: str, note: str, dry_run: bo
 
 @command.command()
 @click.argument("file", type=click.Path(dir_okay=False, path_type=Path))
-@click.option("--year", required=True, type=_YEAR, help="Of either era: 2570 or 2027.")
-@click.option("--fiscal", is_flag=True, help="The fiscal year, from 1 October of the year before.")
-@click.option("--area", default="", help="What an office there has. All areas, unless given.")
+@click.option("--year", required=True, type=_YEAR, help="The year, in the Buddhist era (2570) or common era (2027).")
+@click.option("--fiscal", is_flag=True, help="Use the fiscal year, which starts on 1 October of the previous year.")
+@click.option("--area", default="", help="Only holidays that apply in this area. Default: all areas.")
 def export(*, file: Path, year: int, fiscal: bool, area: str) -> None:
-    """Write the days off of a year into a file: FILE.ics for calendars, FILE.csv for spreadsheets."""
+    """Export the holidays of a year to FILE.
+
+    Use the extension .ics for calendar programs or .csv for spreadsheets.
+    """
     from engine import SystemClock
     from workflows.calendar.exports import as_csv, as_icalendar
 

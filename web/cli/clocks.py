@@ -20,25 +20,34 @@ _UNITS: Final = {"working": "working days", "calendar": "calendar days", "months
 
 @click.group("clocks")
 def command() -> None:
-    """Statutory clocks: due dates in working or calendar days."""
+    """Calculate due dates in working or calendar days."""
 
 
 @command.command()
-@click.option("--start", required=True, type=Day(), help="The day of the event, YYYY-MM-DD.")
-@click.option("--days", "number", required=True, type=int, help="How many of the unit; negative counts back.")
+@click.option("--start", required=True, type=Day(), help="The date to count from, as YYYY-MM-DD.")
+@click.option(
+    "--days",
+    "number",
+    required=True,
+    type=int,
+    help="The length of the period, in --unit. A negative number counts backwards.",
+)
 @click.option(
     "--unit",
     required=True,
     type=click.Choice(["working", "calendar", "months", "years"]),
-    help="What is counted: working days, calendar days, months or years.",
+    help="The unit of the period: working days, calendar days, months or years.",
 )
-@click.option("--area", default="TH", show_default=True, help="Whose holidays: a province such as TH-52, or TH.")
-@click.option("--json", "as_json", is_flag=True, help="For machines.")
+@click.option(
+    "--area", default="TH", show_default=True, help="Use the holidays of this province (TH-52) or of the nation (TH)."
+)
+@click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
 def explain(*, start: dt.date, number: int, unit: str, area: str, as_json: bool) -> None:
-    """Count a due date and tell every day that was passed over, with its reason and source.
+    """Calculate a due date and explain the result.
 
-    The first day is not counted; a last day that is no working day rolls on to the next one.
-    Holidays come from the installation's database where there is one, else from the shipped table.
+    The output lists every skipped day with its reason and source. The start date is not counted. If the period ends on
+    a non-working day, it is extended to the next working day. Holidays come from the installation's database, or from
+    the built-in list if there is no database.
     """
     from workflows.calendar.errors import PeriodTooLong
     from workflows.calendar.seed import FIRST_YEAR

@@ -32,34 +32,58 @@ def _side(context: click.Context, parameter: click.Parameter, text: str) -> tupl
 
 
 _plan = click.argument("plan", callback=_plan_key)
-_edition = click.option("--edition", type=click.IntRange(1, 1_000_000), metavar="N", help="Default: the newest.")
-_json = click.option("--json", "as_json", is_flag=True, help="For machines.")
+_edition = click.option(
+    "--edition",
+    type=click.IntRange(1, 1_000_000),
+    metavar="N",
+    help="The edition (numbered version) of the plan. Default: the newest.",
+)
+_json = click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
 
 
 @click.group("content")
 def command() -> None:
-    """The content of plans: projects, indicators and all else. A plan's key is CYCLE/UNIT, as in its address."""
+    """Import, export and compare the content of plans.
+
+    Content means a plan's chapters, projects and indicators. Identify a plan by the key in its URL, CYCLE/UNIT, for
+    example FY2571-NEW/TH-50.
+    """
 
 
 @command.command("import")
 @click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
-@click.option("--plan", required=True, metavar="KEY", callback=_plan_key, help="Into whose working copy.")
 @click.option(
-    "--kind", type=click.Choice(["projects", "indicators", "text"]), help="Default: what the file looks like."
+    "--plan",
+    required=True,
+    metavar="KEY",
+    callback=_plan_key,
+    help="The plan whose draft receives the content, as CYCLE/UNIT.",
 )
-@click.option("--dry-run", is_flag=True, help="Only tell what would be done.")
-@click.option("--confirm", multiple=True, metavar="CODE", help="Say yes to a guess that was told, or to `all`.")
+@click.option(
+    "--kind",
+    type=click.Choice(["projects", "indicators", "text"]),
+    help="What the file contains. Default: detect it from the file.",
+)
+@click.option("--dry-run", is_flag=True, help="Show what would change, without saving anything.")
+@click.option(
+    "--confirm",
+    multiple=True,
+    metavar="CODE",
+    help="Accept the guess that an earlier run reported under CODE, or `all` guesses.",
+)
 @_json
 @language_option
 def import_(
     *, file: Path, plan: str, kind: str | None, dry_run: bool, confirm: tuple[str, ...], as_json: bool,
     language: str | None,
 ) -> None:  # fmt: skip
-    """Take a list of projects or indicators, an exported workbook, or the text of a document of Word into a plan.
+    """Import projects, indicators or text into a plan.
 
-    What the plan has already is found again; what the file does not name stays, and so does what people have typed.
-    A name that only resembles a known one stays as typed, unless it is confirmed.
-    The exit status is 1 when some of the file was not taken; the rest is.
+    FILE is a list of projects or indicators, a workbook exported from Saanphaen, or a Word document. Its items are
+    matched with those already in the plan. Items missing from the file, and text that users typed, are kept. A name
+    that only resembles a known name is left as written unless you accept the match with --confirm.
+
+    If part of the file cannot be imported, the rest is imported and the exit status is 1.
     """
     from web.cli.content_reports import tell_import, tell_text
     from workflows.lists.documents.reading import is_document
@@ -83,7 +107,10 @@ def import_(
 @_json
 @language_option
 def show(*, plan: str, edition: int | None, as_json: bool, language: str | None) -> None:
-    """Show the content of an edition with its findings: as it was sealed, or of a draft as it stands."""
+    """Show a plan's content and check results.
+
+    A submitted edition is shown as it was submitted. A draft is shown in its current state.
+    """
     from web.cli.content_reports import tell_edition
     from web.cli.context import opened
     from workflows.content.blocking import open_findings
@@ -103,7 +130,10 @@ def show(*, plan: str, edition: int | None, as_json: bool, language: str | None)
 @_json
 @language_option
 def diff(*, old: tuple[str, int | None], new: tuple[str, int | None], as_json: bool, language: str | None) -> None:
-    """Tell what has changed from one edition to another, each as CYCLE/UNIT@EDITION; without a number, the newest."""
+    """Show the differences between two plan editions.
+
+    Write each edition as CYCLE/UNIT@NUMBER. Omit @NUMBER for the newest edition.
+    """
     from web.cli.content_differences import tell_differences
     from web.cli.context import opened, read_settings
     from workflows.content.queries import edition_content
@@ -122,13 +152,18 @@ def diff(*, old: tuple[str, int | None], new: tuple[str, int | None], as_json: b
     "form",
     required=True,
     type=click.Choice(["json", "xlsx", "docx", "pdf", "form-xlsx", "form-pdf", "book-pdf", "book-docx"]),
+    help="The output format.",
 )
 @_edition
 def export(*, plan: str, file: Path, form: str, edition: int | None) -> None:
-    """Write an edition: json is its very file, xlsx its projects and indicators, which can be imported again.
+    """Export one edition of a plan.
 
-    pdf and docx are the forms จ.1 and จ.1-1, form-xlsx and form-pdf are จ.1 alone, book-pdf and book-docx the plan
-    book: as they were printed for the edition, else printed now.
+    The format json is the edition's content file. The format xlsx lists its projects and indicators, and can be
+    imported again.
+
+    The formats pdf and docx contain the official forms จ.1 (project list) and จ.1-1 (project briefs). The formats
+    form-xlsx and form-pdf contain only the project list, and book-pdf and book-docx the complete plan book. A document
+    that was already generated for the edition is reused; otherwise it is generated now.
     """
     from web.core.spreadsheet_writer import as_workbook
     from web.projects.exports import as_sheets
@@ -151,7 +186,10 @@ def export(*, plan: str, file: Path, form: str, edition: int | None) -> None:
 @_plan
 @language_option
 def carry_over(*, plan: str, language: str | None) -> None:
-    """Begin an empty plan with the content that its unit has announced last."""
+    """Copy the previous plan into an empty plan.
+
+    The content comes from the plan that the same province or cluster announced most recently.
+    """
     from flask_babel import gettext as _
 
     from web.cli.context import opened
@@ -167,7 +205,10 @@ def carry_over(*, plan: str, language: str | None) -> None:
 @command.command()
 @language_option
 def reindex(*, language: str | None) -> None:
-    """Make anew, from the sealed editions, what the search over projects and the map read."""
+    """Rebuild the index for project search and the map.
+
+    The index is built from the sealed (submitted, read-only) editions of all plans.
+    """
     from flask_babel import gettext as _
 
     from web.cli.context import opened

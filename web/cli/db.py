@@ -16,13 +16,13 @@ if TYPE_CHECKING:
 
 @click.group("db")
 def command() -> None:
-    """The database: its revision, up and down."""
+    """Show, upgrade or downgrade the database schema."""
 
 
-@command.command(short_help="Bring the database up to this version.")
-@click.option("--revision", default="head", show_default=True, help="How far.")
+@command.command(short_help="Upgrade the schema to this version.")
+@click.option("--revision", default="head", show_default=True, help="The schema revision to upgrade to.")
 def upgrade(revision: str) -> None:
-    """Bring the database up to this version of the product; an empty one gets its tables."""
+    """Upgrade the database schema to this version of Saanphaen. In an empty database, create the tables."""
     from engine import current_revision
     from engine import upgrade as bring_up
     from web.core.config.databases import make_folder
@@ -40,13 +40,16 @@ def upgrade(revision: str) -> None:
     )
 
 
-@command.command(short_help="Bring the database down to a revision.")
+@command.command(short_help="Downgrade the schema to a revision.")
 @click.argument("revision")
 @click.confirmation_option(
     "--yes", prompt="What later revisions keep is deleted with them. Have you a backup, and is it meant so?"
 )
 def downgrade(revision: str) -> None:
-    """Bring the database down to REVISION (`base` removes all tables); what later revisions keep is lost."""
+    """Downgrade the database schema to REVISION.
+
+    This deletes the data in tables and columns that later revisions added. The revision `base` removes all tables.
+    """
     from engine import current_revision
     from engine import downgrade as bring_down
     from web.core.config.databases import ensure_installed
@@ -60,10 +63,10 @@ def downgrade(revision: str) -> None:
     say(f"Downgraded: {before or 'empty'} → {after or 'empty'}.")
 
 
-@command.command(short_help="Name the revisions of database and product.")
+@command.command(short_help="Show the current and required revisions.")
 @click.pass_context
 def current(ctx: click.Context) -> None:
-    """Name the revision of the database and of this product; exit status 1 when they differ."""
+    """Show the database's schema revision and the one this version needs. Exit with status 1 if they differ."""
     from engine import head_revision
     from web.core.config.databases import revision_at
 

@@ -19,21 +19,30 @@ _UNREADABLE: Final = 2
 _MOST_FILES: Final = 200
 
 
-@click.command("decide", short_help="Make a decision of a DMN file.")
+@click.command("decide", short_help="Evaluate a decision in a DMN file.")
 @click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
 @click.argument("decision")
-@click.option("--input", "inputs", callback=read_variables, help="Input data: a file with a JSON object, or `-`.")
-@click.option("--now", callback=read_moment, help="The moment of now(), ISO 8601 with its offset. Default: this one.")
-@click.option("--json", "as_json_", is_flag=True, help="Write one JSON object: value, tables, failures, problems.")
+@click.option(
+    "--input",
+    "inputs",
+    callback=read_variables,
+    help="A file with the input data as a JSON object, or `-` for standard input.",
+)
+@click.option(
+    "--now", callback=read_moment, help="The value of now(), in ISO 8601 with a UTC offset. Default: the current time."
+)
+@click.option("--json", "as_json_", is_flag=True, help="Print a JSON object with value, tables, failures and problems.")
 @click.pass_context
 def command(
     ctx: click.Context, *, file: Path, decision: str, inputs: dict[str, Any], now: dt.datetime, as_json_: bool
 ) -> None:
-    """Make DECISION (the id or name of a decision or decision service) of FILE, and write its value as JSON.
+    """Evaluate DECISION in the DMN file FILE and print its value as JSON.
 
-    Texts are read as the dates, times and durations that the model declares. Files that FILE imports are found beside
-    it. Exit status 1: a problem of the file stands in the way, or the value is null because something does not fit
-    (told on standard error); 2: the file is no DMN, or has no such decision.
+    DECISION is the id or name of a decision or decision service. Input strings are converted to dates, times and
+    durations where the model declares those types. Imported files must be in the same folder as FILE.
+
+    The exit status is 1 if the model has an error or the evaluation fails; the cause goes to standard error. It is 2 if
+    FILE is not a DMN file or does not contain DECISION.
     """
     from engine import UNREADABLE_TEXTS, FeelError, Limits, decide, needed_with, read_decisions
     from workflows.calendar import BANGKOK

@@ -23,19 +23,20 @@ _NEXT_STEP: Final[dict[str, str]] = {
 }
 
 
-@click.command("deploy", short_help="Make diagrams and forms runnable.")
+@click.command("deploy", short_help="Deploy process diagrams and forms.")
 @click.argument("files", nargs=-1, type=click.Path(exists=True, path_type=Path))
-@click.option("--note", default="", help="Why this version; kept with it.")
+@click.option("--note", default="", help="The reason for this version, which is stored with it.")
 @click.option("--version-tag", help="A name for the version, such as 2570-rev.")
 @click.pass_context
 def command(ctx: click.Context, *, files: tuple[Path, ...], note: str, version_tag: str | None) -> None:
-    """Make FILES (diagrams with their forms, or folders of them) runnable; without FILES, the shipped processes.
+    """Deploy FILES (BPMN diagrams and their forms, or folders of them) as one bundle.
 
-    Problems are written one a line, `file:element: rule: what is wrong · remedy`, and nothing is deployed (exit
-    status 1). Files whose bytes are deployed already make no new version.
+    If validation fails, nothing is deployed and the exit status is 1. Each problem is printed on one line as
+    `file:element: rule: what is wrong · remedy`. Deploying unchanged files does not create a new version.
 
-    Without FILES, a version that the office has customised stays in force. If the shipped process has changed,
-    a draft offers both sets of changes for approval.
+    Without FILES, the command deploys the processes that ship with Saanphaen. A process that your office has customised
+    stays in force. If the shipped process has changed too, the command creates a draft that merges both sets of
+    changes, for administrators to approve.
     """
     from engine import DeploymentRejected
     from web.cli.context import opened

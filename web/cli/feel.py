@@ -34,18 +34,25 @@ class _ExpressionCommand(click.Command):
 
 @click.command("feel", cls=_ExpressionCommand, short_help="Evaluate a FEEL expression.")
 @click.argument("expression")
-@click.option("--context", "variables", callback=read_variables, help="Variables: a file with a JSON object, or `-`.")
-@click.option("--now", callback=read_moment, help="The moment of now(), ISO 8601 with its offset. Default: this one.")
-@click.option("--json", "as_json_", is_flag=True, help="Write one JSON object: value, unknown, error.")
+@click.option(
+    "--context",
+    "variables",
+    callback=read_variables,
+    help="A file with the variables as a JSON object, or `-` for standard input.",
+)
+@click.option(
+    "--now", callback=read_moment, help="The value of now(), in ISO 8601 with a UTC offset. Default: the current time."
+)
+@click.option("--json", "as_json_", is_flag=True, help="Print a JSON object with value, unknown and error.")
 @click.pass_context
 def command(
     ctx: click.Context, *, expression: str, variables: dict[str, Any], now: dt.datetime, as_json_: bool
 ) -> None:
-    """Evaluate EXPRESSION, FEEL with or without the `=` that diagrams write before it, and write its value as JSON.
+    """Evaluate EXPRESSION and print its value as JSON.
 
-    Dates, times and durations are written as ISO 8601 texts, ranges as FEEL writes them. Names that are neither in
-    the context nor in the language are null; they are told on standard error. Exit status 1: the text is no FEEL, or
-    passes a limit.
+    EXPRESSION is written in FEEL, the expression language of process diagrams; a leading `=` is optional. Dates, times
+    and durations are printed as ISO 8601 strings, and ranges in FEEL notation. Unknown names evaluate to null and are
+    reported on standard error. The exit status is 1 if the expression is invalid or exceeds a limit.
     """
     from engine import FeelError, as_json, compile_expression
     from workflows.calendar import BANGKOK

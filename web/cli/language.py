@@ -9,7 +9,7 @@ from contextlib import contextmanager
 import click
 
 language_option = click.option(
-    "--language", type=click.Choice(["th", "en"]), help="Of the sentences; default: of the terminal."
+    "--language", type=click.Choice(["th", "en"]), help="The language of the output. Default: the terminal's locale."
 )
 
 

@@ -8,12 +8,13 @@ from pathlib import Path
 import click
 
 
-@click.command("layout", short_help="Write a diagram with a drawing, where it has none.")
+@click.command("layout", short_help="Add a diagram layout to a BPMN file.")
 @click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
 def command(*, file: Path) -> None:
-    """Write the diagram FILE to standard output with a layout; one that is drawn already comes out unchanged.
+    """Print the BPMN file FILE with an automatic diagram layout.
 
-    The drawing is added at the end, and nothing else changes. Exit status 1: the file cannot be read as BPMN XML.
+    The layout is appended and nothing else changes. A file that already has a layout is printed unchanged. The exit
+    status is 1 if FILE is not readable BPMN XML.
     """
     from engine import with_layout
 

@@ -24,20 +24,30 @@ if TYPE_CHECKING:
 _FORMS: Final = ("csv", "xlsx", "json")
 _WAYS: Final = ("paper", "meeting", "line", "agency", "invited", "public")
 _NAMED: Final = 20
-_round = click.option("--round", "key", required=True, metavar="KEY", help="CYCLE/UNIT/NUMBER, or a plan's newest.")
-_json = click.option("--json", "as_json", is_flag=True, help="For machines.")
+_round = click.option(
+    "--round",
+    "key",
+    required=True,
+    metavar="KEY",
+    help="The round, as CYCLE/UNIT/NUMBER. Omit /NUMBER for the plan's newest round.",
+)
+_json = click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
 
 
 @click.group("opinions")
 def command() -> None:
-    """The opinions of rounds of consultation. A round's key is FY2571-NEW/TH-50/1; without the number, the newest."""
+    """Import and export opinions from consultations.
+
+    A plan is consulted on in numbered rounds. Identify a round by its key, such as FY2571-NEW/TH-50/1. Omit the number
+    for the plan's newest round.
+    """
 
 
 @command.command()
 @_json
 @language_option
 def rounds(*, as_json: bool, language: str | None) -> None:
-    """List the rounds with their keys, the newest first."""
+    """List consultation rounds and keys, newest first."""
     from flask_babel import gettext as _
 
     from web.cli.context import opened
@@ -59,15 +69,22 @@ def rounds(*, as_json: bool, language: str | None) -> None:
 @command.command("import")
 @click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
 @_round
-@click.option("--way", type=click.Choice(_WAYS), default="paper", show_default=True, help="Of rows that name none.")
-@click.option("--dry-run", is_flag=True, help="Only tell what would be done.")
+@click.option(
+    "--way",
+    type=click.Choice(_WAYS),
+    default="paper",
+    show_default=True,
+    help="How the opinions were received, for rows that do not say.",
+)
+@click.option("--dry-run", is_flag=True, help="Show what would change, without saving anything.")
 @_json
 @language_option
 def import_(*, file: Path, key: str, way: str, dry_run: bool, as_json: bool, language: str | None) -> None:
-    """Take a list of up to 20,000 rows into a round, in one transaction.
+    """Import opinions into a consultation round.
 
-    The same file again adds only its new rows. Columns of names and numbers of persons are not kept.
-    The exit status is 1 when some rows were not taken; the rest is.
+    FILE may have up to 20,000 rows, which are imported in one transaction. Importing the same file again adds only new
+    rows. Columns with people's names and personal numbers are discarded. If some rows cannot be imported, the others
+    are imported and the exit status is 1.
     """
     from flask_babel import gettext as _
 
@@ -110,13 +127,25 @@ def import_(*, file: Path, key: str, way: str, dry_run: bool, as_json: bool, lan
 @command.command()
 @click.argument("file", required=False, type=click.Path(dir_okay=False, allow_dash=True, path_type=Path))
 @_round
-@click.option("--format", "form", type=click.Choice(_FORMS), help="Default: as FILE ends; without FILE, csv.")
+@click.option(
+    "--format",
+    "form",
+    type=click.Choice(_FORMS),
+    help="The output format. Default: the extension of FILE, or csv without FILE.",
+)
 @_json
-@click.option("--language", type=click.Choice(["th", "en"]), default="th", show_default=True, help="Of the table.")
+@click.option(
+    "--language",
+    type=click.Choice(["th", "en"]),
+    default="th",
+    show_default=True,
+    help="The language of the table's labels.",
+)
 def export(*, file: Path | None, key: str, form: str | None, as_json: bool, language: str) -> None:
-    """Write all opinions of a round with their answers, to FILE or to standard output.
+    """Export a round's opinions with their answers.
 
-    Names and numbers of persons are veiled; what is held, withheld or withdrawn comes without its words.
+    The output goes to FILE, or to standard output. People's names and personal numbers are masked. Opinions that are
+    held for moderation, withheld or withdrawn are exported without their text.
     """
     from flask_babel import gettext as _
 

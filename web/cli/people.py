@@ -21,33 +21,38 @@ if TYPE_CHECKING:
 
 @click.group("people")
 def command() -> None:
-    """People, their offices and positions."""
+    """Import people with their offices and positions."""
 
 
 @command.command("import")
 @click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
-@click.option("--province", help="Whose list it is: TH-52. Else the one that most of its offices name.")
-@click.option("--dry-run", is_flag=True, help="Only tell what would be done.")
 @click.option(
-    "--returned", type=click.Path(dir_okay=False, path_type=Path), help="Write what is not taken to this .xlsx."
+    "--province", help="The list's province, such as TH-52. Default: the province named by most of its offices."
+)
+@click.option("--dry-run", is_flag=True, help="Show what would change, without saving anything.")
+@click.option(
+    "--returned", type=click.Path(dir_okay=False, path_type=Path), help="Write the rejected rows to this .xlsx file."
 )
 @click.option("--planner", multiple=True, metavar="NAME", help="Give this person the office's planning role.")
 @click.option("--leave-out", multiple=True, metavar="NAME", help="Do not import this person.")
-@click.option("--secretary", metavar="NAME", help="The secretary of the provincial committee, if it has none.")
-@click.option("--json", "as_json", is_flag=True, help="For machines.")
+@click.option(
+    "--secretary", metavar="NAME", help="Appoint this person as secretary of the provincial committee, if it has none."
+)
+@click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
 @language_option
 @click.pass_context
 def import_(
     ctx: click.Context, *, file: Path, province: str | None, dry_run: bool, returned: Path | None, as_json: bool,
     planner: tuple[str, ...], leave_out: tuple[str, ...], secretary: str | None, language: str | None,
 ) -> None:  # fmt: skip
-    """Take a list of staff into the register: people, offices that are new, who has which position.
+    """Import people, offices and positions from a staff list.
 
-    Whoever the register has already is found again, and only what the list says otherwise is changed. Nobody is ended
-    whom the list no longer names. The exit status is 1 when lines were not taken; the others are.
+    People who already exist are updated where the list differs. People missing from the list keep their positions. If
+    some rows are rejected, the others are imported and the exit status is 1.
 
-    People whose job title shows no planning duties are skipped. At a terminal the command asks who plans for an office
-    that would have nobody, and who the committee's secretary is. NAME is a full name or an email address of the list.
+    People whose job title shows no planning duties are skipped. In a terminal, the command asks you to choose a planner
+    for each office that would have none, and the committee's secretary. NAME is a full name or an email address from
+    the list.
     """
     from web.cli.people_choices import Flags, at_terminal
 

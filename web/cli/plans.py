@@ -21,26 +21,34 @@ _BUDDHIST_YEARS: Final = range(2500, 2700)
 
 @click.group("plans")
 def command() -> None:
-    """Plans of provinces and clusters."""
+    """Register a plan that was approved on paper."""
 
 
 @command.command(short_help="Register the plan in force.")
 @click.option("--unit", required=True, metavar="CODE", help="The province or cluster, such as TH-55.")
-@click.option("--period", required=True, metavar="YEARS", help="In the Buddhist era, such as 2566-2570.")
-@click.option("--approved-on", required=True, metavar="DATE", help="An ISO date, such as 2022-04-05.")
+@click.option(
+    "--period",
+    required=True,
+    metavar="YEARS",
+    help="The years that the plan covers, in the Buddhist era, such as 2566-2570.",
+)
+@click.option(
+    "--approved-on", required=True, metavar="DATE", help="The approval date in ISO format, such as 2022-04-05."
+)
 @click.option("--letter", required=True, help="The number of the approval letter.")
-@click.option("--projects", type=_FILE, help="The project list.")
-@click.option("--indicators", type=_FILE, help="The indicator list.")
-@click.option("--book", type=_FILE, help="The plan book. It becomes public.")
+@click.option("--projects", type=_FILE, help="The file that lists the plan's projects.")
+@click.option("--indicators", type=_FILE, help="The file that lists the plan's indicators.")
+@click.option("--book", type=_FILE, help="The complete plan document. It becomes public.")
 @click.option("--supersedes", default="", metavar="KEY", help="The mistaken registration that this one replaces.")
 @click.option("--json", "as_json", is_flag=True, help='Print {"plan": KEY}.')
 def register(
     *, unit: str, period: str, approved_on: str, letter: str, projects: Path | None, indicators: Path | None,
     book: Path | None, supersedes: str, as_json: bool,
 ) -> None:  # fmt: skip
-    """Seal and publish a plan that was approved on paper, and print its key for `saanphaen content show`.
+    """Register and publish a plan that was approved on paper. Its content becomes read-only.
 
-    The audit trail names your system account. Counts, totals and notes on the lists go to standard error.
+    The command prints the plan's key, which you can pass to `saanphaen content show`. Counts, totals and notes about
+    the imported lists go to standard error. The audit log records your system account.
     """
     from web.accounts.account_log import operator_name
     from web.cli.context import become_service, opened, read_settings

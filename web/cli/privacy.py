@@ -15,26 +15,34 @@ if TYPE_CHECKING:
 
     from web.privacy.person import Subject
 
-_also = click.option("--also", multiple=True, metavar="NAME", help="Another way in which the name is written.")
+_also = click.option(
+    "--also", multiple=True, metavar="NAME", help="Another spelling of the person's name. May be repeated."
+)
 _named = click.option(
-    "--named", is_flag=True, help="PERSON is a name as written in plans, of nobody in the organisation."
+    "--named", is_flag=True, help="Treat PERSON as a name that appears in plans, instead of the id of a staff member."
 )
 _person = click.argument("person")
 
 
 @click.group("privacy")
 def command() -> None:
-    """Personal data (PDPA): export, anonymise, sweep; docs/privacy.md tells what is kept."""
+    """Export, anonymise and delete personal data.
+
+    These commands support Thailand's Personal Data Protection Act (PDPA). See docs/privacy.md.
+    """
 
 
 @command.command()
 @_person
 @_named
 @_also
-@click.option("--out", type=click.Path(dir_okay=False, path_type=Path), required=True, help="File to write, JSON.")
-@click.option("--reason", default="", help="Who asked for it, and when; kept in the record of such requests.")
+@click.option("--out", type=click.Path(dir_okay=False, path_type=Path), required=True, help="The JSON file to write.")
+@click.option("--reason", default="", help="Who requested the export and when, for the log of such requests.")
 def export(*, person: str, named: bool, also: tuple[str, ...], out: Path, reason: str) -> None:
-    """Write everything of PERSON (an id of the organisation) to a file that only you can read."""
+    """Export all data about one person.
+
+    PERSON is the person's id in the staff register. The output file is readable only by you.
+    """
     import os
 
     from web.cli.context import opened
@@ -60,12 +68,17 @@ def export(*, person: str, named: bool, also: tuple[str, ...], out: Path, reason
 @_person
 @_named
 @_also
-@click.option("--reason", required=True, help="Why; kept for good, also in the audit trail: do not write the name.")
-@click.option("--yes", is_flag=True, help="Do it without asking.")
+@click.option(
+    "--reason",
+    required=True,
+    help="The reason. It stays in the audit log permanently, so do not include the person's name.",
+)
+@click.option("--yes", is_flag=True, help="Do not ask for confirmation.")
 def anonymise(*, person: str, named: bool, also: tuple[str, ...], reason: str, yes: bool) -> None:
-    """Take PERSON out of everything that is kept; shows first what goes and what stays by law.
+    """Remove a person's identity from the stored data.
 
-    The audit trail still verifies afterwards. Refused while the person holds a position or has open tasks.
+    The command first shows what it will remove and what the law requires it to keep. The audit log still verifies
+    afterwards. A person who holds a position or has open tasks cannot be anonymised.
     """
     from web.cli.context import opened
     from web.privacy.anonymisation import anonymise as take_out
@@ -84,9 +97,12 @@ def anonymise(*, person: str, named: bool, also: tuple[str, ...], reason: str, y
 
 
 @command.command()
-@click.option("--apply", is_flag=True, help="Remove it; without this nothing is changed.")
+@click.option("--apply", is_flag=True, help="Delete the listed data. Without this option nothing is changed.")
 def sweep(*, apply: bool) -> None:
-    """Show what is over its time (settings SAANPHAEN_KEEP_…), and files that no plan refers to; --apply removes it."""
+    """List or delete expired data and unused files.
+
+    The SAANPHAEN_KEEP_* settings define when data expires. A file is unused if no plan refers to it.
+    """
     from web.cli.context import opened, read_settings
     from web.core.composition import file_store
     from web.privacy import retention
@@ -111,7 +127,10 @@ def sweep(*, apply: bool) -> None:
 
 @command.command()
 def inventory() -> None:
-    """Write what is kept of persons, why and how long, as a Markdown table."""
+    """List the kinds of personal data that are stored.
+
+    The output is a Markdown table with the purpose and retention period of each kind.
+    """
     from web.privacy.inventory_page import as_markdown
 
     say(as_markdown())

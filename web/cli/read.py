@@ -24,9 +24,10 @@ if TYPE_CHECKING:
 
 @click.group("read")
 def command() -> None:
-    """Show what is read from a list or a document, without storing anything or asking a database.
+    """Preview how a list or document would be imported.
 
-    The exit status is 1 when the file cannot be read; what is odd about its lines is told with them.
+    These commands store nothing and need no database. They print warnings together with the rows. The exit status is 1
+    if the file cannot be read.
     """
 
 
@@ -34,8 +35,8 @@ def _kind(function: Callable[..., None]) -> click.Command:
     """Make the command of a kind of list."""
     for option in (
         language_option,
-        click.option("--json", "as_json", is_flag=True, help="For machines."),
-        click.option("--province", required=True, help="Whose list it is: TH-52."),
+        click.option("--json", "as_json", is_flag=True, help="Print the result as JSON."),
+        click.option("--province", required=True, help="The province that the list belongs to, such as TH-52."),
         click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path)),
     ):
         function = option(function)
@@ -44,7 +45,7 @@ def _kind(function: Callable[..., None]) -> click.Command:
 
 @_kind
 def staff(*, file: Path, province: str, **how: Any) -> None:
-    """Read a list of staff: Excel, LibreOffice, CSV, or a table of a web page."""
+    """Preview a staff list (Excel, LibreOffice, CSV or HTML)."""
     from workflows.lists.staff import read_staff
 
     def read() -> StaffList:
@@ -55,7 +56,7 @@ def staff(*, file: Path, province: str, **how: Any) -> None:
 
 @_kind
 def projects(*, file: Path, province: str, **how: Any) -> None:
-    """Read a list of projects with their money year by year."""
+    """Preview a project list with its yearly budgets."""
     from workflows.lists.projects import read_projects
     from workflows.organization.geography import provinces_around
 
@@ -67,7 +68,7 @@ def projects(*, file: Path, province: str, **how: Any) -> None:
 
 @_kind
 def indicators(*, file: Path, province: str, **how: Any) -> None:
-    """Read the values of indicators by area and year."""
+    """Preview indicator values by area and year."""
     from workflows.lists.indicators import read_indicators
     from workflows.organization.geography import provinces_around
 
@@ -79,7 +80,10 @@ def indicators(*, file: Path, province: str, **how: Any) -> None:
 
 @_kind
 def opinions(*, file: Path, province: str, **how: Any) -> None:
-    """Read a list of opinions; columns of names and numbers of persons are left out."""
+    """Preview a list of opinions.
+
+    Columns with people's names and personal numbers are discarded.
+    """
     from workflows.lists.opinions import read_opinions
 
     def read() -> OpinionList:
@@ -90,11 +94,14 @@ def opinions(*, file: Path, province: str, **how: Any) -> None:
 
 @command.command()
 @click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
-@click.option("--province", help="Whose text it is: TH-52. Nothing depends on it.")
-@click.option("--json", "as_json", is_flag=True, help="For machines.")
+@click.option("--province", help="A province code, such as TH-52. It does not affect how the document is read.")
+@click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
 @language_option
 def documents(*, file: Path, province: str | None, as_json: bool, language: str | None) -> None:
-    """Read a document of Word: its headings, paragraphs, lists and tables."""
+    """Preview a Word document.
+
+    The output shows its headings, paragraphs, lists and tables.
+    """
     from web.cli.read_documents import as_compared, show_text
     from web.text.documents import refusal_words
     from workflows.lists.documents.reading import read_text

@@ -11,21 +11,34 @@ _MOST_NAMED = 20
 
 @click.group("references")
 def command() -> None:
-    """Trees of codes that plans serve: regional targets, the national plan, master plans."""
+    """Manage the higher-level goals that plans link to.
+
+    A reference tree is a versioned hierarchy of goals, such as regional targets, the national plan or master plans.
+    """
 
 
 @command.command("import")
 @click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
-@click.option("--tree", required=True, metavar="CODE", help="The same in all its versions, such as region or nesd.")
-@click.option("--title", required=True, help="As writers read it.")
-@click.option("--from", "year", required=True, type=click.IntRange(2500, 2699), help="First fiscal year (B.E.).")
-@click.option("--source", required=True, help="The resolution or address from which it is taken.")
-@click.option("--region", metavar="CODE", help="Whose plans serve it, such as NORTH. Default: all of the nation.")
+@click.option(
+    "--tree", required=True, metavar="CODE", help="The code shared by all versions of the tree, such as region or nesd."
+)
+@click.option("--title", required=True, help="The title shown to plan authors.")
+@click.option(
+    "--from",
+    "year",
+    required=True,
+    type=click.IntRange(2500, 2699),
+    help="The first fiscal year in which it applies, in the Buddhist era.",
+)
+@click.option("--source", required=True, help="The resolution or URL that the tree comes from.")
+@click.option("--region", metavar="CODE", help="The region it applies to, such as NORTH. Default: the whole nation.")
 def import_(*, file: Path, tree: str, title: str, year: int, source: str, region: str | None) -> None:
-    """Keep a version of a tree: nested JSON with id, name and, if any, children, kpi, selectable.
+    """Import a version of a reference tree.
 
-    Earlier versions stay; a shipped tree (strategy, master, nesd) gives way to one of its code.
-    What a plan serves and the new version lacks becomes a finding.
+    The file is nested JSON. Each node has id and name, and optionally children, kpi and selectable.
+
+    Earlier versions are kept. An imported tree overrides the built-in tree with the same code (strategy, master or
+    nesd). If a plan links to a goal that the new version lacks, the plan's content checks report it.
     """
     from web.cli.context import opened
     from web.cli.output import say
@@ -45,7 +58,7 @@ def import_(*, file: Path, tree: str, title: str, year: int, source: str, region
 
 @command.command("list")
 def list_() -> None:
-    """List the versions that were imported."""
+    """List the imported versions of reference trees."""
     from web.cli.context import opened
     from web.cli.output import say
     from workflows.references.trees import all_versions

@@ -14,17 +14,21 @@ if TYPE_CHECKING:
     from workflows.replay import ReplayResult, StepLine
 
 
-@click.command("replay", short_help="Play a real year on its real calendar.")
+@click.command("replay", short_help="Simulate a past planning cycle with its real dates.")
 @click.argument("year", type=click.Choice(["fy2570"]))
-@click.option("--json", "as_json", is_flag=True, help="For machines.")
-@click.option("--database-url", default="sqlite://", help="An empty database to keep it in; default is in memory.")
+@click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
+@click.option(
+    "--database-url",
+    default="sqlite://",
+    help="An empty database in which to store the result. Default: run in memory.",
+)
 @click.pass_context
 def command(ctx: click.Context, *, year: str, as_json: bool, database_url: str) -> None:
-    """Play the revised edition of a fiscal year for four northern provinces and their cluster.
+    """Simulate one fiscal year's plan revision for four northern provinces and their cluster.
 
-    Tells each step with actor, planned and actual date and working days late, then whether the audit trail holds;
-    exit status 1 when it does not. Dates that are not on record are marked `assumed`. With a database to keep it in
-    the uploaded files are kept in SAANPHAEN_DATA_DIR of the environment.
+    For each step, the command prints the actor, the planned and actual dates, and the delay in working days. Dates
+    without a documented source are marked `assumed`. It then verifies the audit log, and exits with status 1 if that
+    fails. With --database-url, uploads are stored in the folder named by the environment variable SAANPHAEN_DATA_DIR.
     """
     from web.cli.context import read_environment
     from web.core.config.databases import is_kept, make_folder

@@ -10,17 +10,20 @@ import click
 from web.cli.output import say, stages
 
 
-@click.command("restore", short_help="Bring a backup back.")
+@click.command("restore", short_help="Restore a backup.")
 @click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
-@click.option("--force", is_flag=True, help="Replace a database that holds data.")
-@click.option("--despite-audit", is_flag=True, help="Also a backup whose audit trail did not hold.")
+@click.option("--force", is_flag=True, help="Replace a database that already contains data.")
+@click.option(
+    "--despite-audit", is_flag=True, help="Restore even if the backup's audit log was broken when it was made."
+)
 def command(*, file: Path, force: bool, despite_audit: bool) -> None:
-    """Put the backup FILE into the empty database that the settings name, and its files into the data folder.
+    """Restore the backup FILE into the configured database, which must be empty, and the data folder.
 
-    Stop `serve` and `worker` first: a database in use is refused. FILE is read from end to end and its audit trail
-    verified before anything is touched; then the database is loaded whole or not at all, and verified again. With
-    --force a SQLite file that was there is kept beside the new one; on PostgreSQL the tables are replaced in one
-    transaction. A backup of an older version comes back as it was: `saanphaen db upgrade` brings it up.
+    Stop `serve` and `worker` first. The command checks the whole file and its audit log before it changes anything. It
+    then loads the database atomically and verifies it again.
+
+    With --force, an existing SQLite file is kept next to the new one; on PostgreSQL the tables are replaced in one
+    transaction. After restoring a backup from an older version, run `saanphaen db upgrade`.
     """
     from web.backups.restore import restore_backup
     from web.cli.context import read_settings, settings_file, tell_database

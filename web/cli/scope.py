@@ -13,14 +13,18 @@ if TYPE_CHECKING:
     from engine import ProcessEngine
 
 
-@click.command("scope", short_help="Show or change whom the installation serves.")
-@click.option("--serves", metavar="UNIT", help="A province (TH-55), a cluster (NU2) or the nation (TH).")
-@click.option("--json", "as_json", is_flag=True, help="Write the result as JSON.")
+@click.command("scope", short_help="Show or change the area the installation serves.")
+@click.option(
+    "--serves",
+    metavar="UNIT",
+    help="The new area: a province (TH-55), a cluster of provinces (NU2) or the nation (TH).",
+)
+@click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
 @language_option
 def command(*, serves: str | None, as_json: bool, language: str | None) -> None:
-    """Show whom the installation serves, or change it with --serves.
+    """Show the area that the installation serves, or change it with --serves.
 
-    Open tasks stay as they are. Auditors see each change with the name of the operator.
+    A change does not affect open tasks. Auditors can see each change and the name of the operator who made it.
     """
     from web.cli.context import opened
 

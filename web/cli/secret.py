@@ -9,7 +9,7 @@ import click
 from web.cli.output import say
 
 
-@click.command("secret", short_help="Write a new secret key.")
+@click.command("secret", short_help="Generate a secret key.")
 def command() -> None:
-    """Write a new key for SAANPHAEN_SECRET_KEY; nothing is stored."""
+    """Print a random key for SAANPHAEN_SECRET_KEY. The key is not stored."""
     say(secrets.token_urlsafe(48))

@@ -10,13 +10,19 @@ from web.cli.feel_values import read_variables
 from web.cli.output import say
 
 
-@click.command("signal", short_help="Send a signal to all who wait for it.")
+@click.command("signal", short_help="Broadcast a BPMN signal.")
 @click.argument("name")
-@click.option("--variables", metavar="FILE.json", callback=read_variables, help="A JSON object; `-` is standard input.")
+@click.option(
+    "--variables",
+    metavar="FILE.json",
+    callback=read_variables,
+    help="A file with the variables as a JSON object, or `-` for standard input.",
+)
 def command(*, name: str, variables: dict[str, Any]) -> None:
-    """Send the signal NAME to every run that waits for it, and start every process that begins with it.
+    """Broadcast the BPMN signal NAME.
 
-    A signal is not kept for later: where nobody waits, the exit status is 1.
+    Every process instance that waits for the signal receives it, and every process with a matching start event starts.
+    Signals are not queued: if nothing receives the signal, the exit status is 1.
     """
     from web.cli.context import opened
 

@@ -14,15 +14,22 @@ if TYPE_CHECKING:
     from workflows.matters import Matter
 
 
-@click.command("start", short_help="Start a process of the installation's own.")
+@click.command("start", short_help="Start a case of a custom process.")
 @click.argument("process")
-@click.option("--subject", required=True, help="What it is about; all its tasks show it.")
-@click.option("--unit", default="TH", help="The province, cluster or region that its roles are at, such as TH-52.")
-@click.option("--office", default="", help="The code of the office whose matter it is, where its roles ask for one.")
-@click.option("--variables", metavar="FILE.json", callback=read_variables, help="A JSON object; `-` is standard input.")
-@click.option("--once", metavar="KEY", help="The same key again starts no second run.")
+@click.option("--subject", required=True, help="The title of the case, shown on all its tasks.")
+@click.option("--unit", default="TH", help="The province, cluster or region whose staff get the tasks, such as TH-52.")
+@click.option("--office", default="", help="The code of the responsible office, if the roles in the process need one.")
+@click.option(
+    "--variables",
+    metavar="FILE.json",
+    callback=read_variables,
+    help="A file with the variables as a JSON object, or `-` for standard input.",
+)
+@click.option(
+    "--once", metavar="KEY", help="An idempotency key. Repeating the command with the same key starts no second case."
+)
 def command(*, process: str, subject: str, unit: str, office: str, variables: dict[str, Any], once: str | None) -> None:
-    """Start the newest version of PROCESS (its id), as the pages do, and tell where the run stands."""
+    """Start the newest version of the process with the id PROCESS, and print the status of the new case."""
     from web.cli.context import opened
     from workflows.matters import LONGEST_SUBJECT, Matter, start_matter
 

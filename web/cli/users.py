@@ -21,12 +21,18 @@ if TYPE_CHECKING:
 _LONGEST_LIST = 1_000
 _LONGEST_HISTORY = 20
 _password = click.option("--password-stdin", "from_stdin", is_flag=True, help="Read the password from standard input.")
-_reason = click.option("--reason", default="", help="Why; the owner is told it, and auditors read it.")
+_reason = click.option(
+    "--reason", default="", help="The reason, which is shown to the account's owner and to auditors."
+)
 
 
 @click.group("users")
 def command() -> None:
-    """Accounts: who may sign in. Who the people are stands in the organisation."""
+    """Manage user accounts and sessions.
+
+    Each account belongs to a person in the staff register (see `saanphaen people`). LOGIN is an account name or the
+    person's email address.
+    """
 
 
 command.add_command(invite)
@@ -34,9 +40,12 @@ command.add_command(send_link)
 
 
 @command.command("list")
-@click.option("--after", default="", help="Go on after this account name.")
+@click.option("--after", default="", help="Continue the list after this account name.")
 def list_accounts(after: str) -> None:
-    """List accounts with person, positions today and state."""
+    """List accounts, their owners and status.
+
+    The list includes the positions that each person holds today.
+    """
     from web.accounts import service
     from web.cli.context import opened
     from web.core.people_directory import OrganizationDirectory
@@ -62,10 +71,13 @@ def list_accounts(after: str) -> None:
 
 @command.command()
 @click.argument("login")
-@click.option("--person", "person_id", required=True, help="Id of the person in the organisation.")
+@click.option("--person", "person_id", required=True, help="The person's id in the staff register.")
 @_password
 def add(*, login: str, person_id: str, from_stdin: bool) -> None:
-    """Let a person sign in under the account name LOGIN; asks for the password."""
+    """Create the account LOGIN for a person.
+
+    The command prompts for the password.
+    """
     from web.accounts import service
     from web.accounts.account_log import Deed, keep_acts
     from web.accounts.passwords import hash_password
@@ -100,7 +112,10 @@ def add(*, login: str, person_id: str, from_stdin: bool) -> None:
 @_password
 @_reason
 def set_password(*, login: str, from_stdin: bool, reason: str) -> None:
-    """Give LOGIN a new password; all open sessions end. A disabled account stays disabled."""
+    """Set a new password for LOGIN.
+
+    All of the account's sessions end. A disabled account stays disabled.
+    """
     from web.accounts import service
     from web.accounts.owners import note_act
     from web.accounts.passwords import hash_password
@@ -123,7 +138,7 @@ def set_password(*, login: str, from_stdin: bool, reason: str) -> None:
 @click.argument("login")
 @_reason
 def disable(login: str, reason: str) -> None:
-    """Take the right to sign in from LOGIN; all open sessions end."""
+    """Disable LOGIN and end its sessions."""
     from web.accounts.owners import set_closed
     from web.cli.context import opened, read_settings
 
@@ -137,7 +152,7 @@ def disable(login: str, reason: str) -> None:
 @click.argument("login")
 @_reason
 def enable(login: str, reason: str) -> None:
-    """Give LOGIN the right to sign in back."""
+    """Allow a disabled account to sign in again."""
     from web.accounts.owners import set_closed
     from web.cli.context import opened
 
@@ -155,7 +170,10 @@ def enable(login: str, reason: str) -> None:
 @click.argument("login")
 @_reason
 def make_administrator(login: str, reason: str) -> None:
-    """Appoint the person of the account LOGIN as administrator, and open the account where it was closed."""
+    """Make the owner of LOGIN an administrator.
+
+    If the account is disabled, it is enabled.
+    """
     from web.accounts.account_log import Deed, keep_acts
     from web.accounts.owners import set_closed
     from web.cli.context import opened
@@ -180,7 +198,7 @@ def make_administrator(login: str, reason: str) -> None:
 @command.command("sessions")
 @click.argument("login")
 def list_sessions(login: str) -> None:
-    """List the devices on which LOGIN is signed in, and the latest sign-ins that are over."""
+    """List the active and recent sessions of LOGIN."""
     from web.accounts import sessions
     from web.cli.context import opened, read_settings
 
@@ -224,9 +242,9 @@ def end_sessions(login: str) -> None:
 @click.argument("login")
 @_reason
 def reset_totp(login: str, reason: str) -> None:
-    """Forget the second factor of LOGIN with its recovery codes; all open sessions end.
+    """Reset two-factor authentication for LOGIN.
 
-    Make sure first that it is really this person who asks.
+    This also deletes the recovery codes and ends all sessions. Confirm the identity of the person who asks first.
     """
     from web.accounts import service
     from web.accounts.owners import tell_owners
@@ -243,7 +261,10 @@ def reset_totp(login: str, reason: str) -> None:
 
 @command.command("waiting")
 def list_waiting() -> None:
-    """List what must wait after too many attempts: names, addresses, second factors."""
+    """List sign-in delays caused by failed attempts.
+
+    A delay applies to an account name, an IP address or an account's two-factor code.
+    """
     from web.accounts import throttle
     from web.cli.context import opened
 
@@ -262,9 +283,9 @@ def list_waiting() -> None:
 
 @command.command("clear-waiting")
 @click.argument("login", required=False)
-@click.option("--address", help="Clear an address instead of an account.")
+@click.option("--address", help="Clear the delay for an IP address instead of an account.")
 def clear_waiting(*, login: str | None, address: str | None) -> None:
-    """Let LOGIN, or an address, try again at once."""
+    """Clear the sign-in delay of LOGIN or an IP address."""
     from web.accounts import throttle
     from web.cli.context import opened
 

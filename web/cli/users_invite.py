@@ -26,24 +26,30 @@ _links = click.option(
     "--links",
     "form",
     type=click.Choice(["text", "csv"]),
-    help="Write the links to standard output, for handing over; no letter leaves.",
+    help="Print the links instead of sending them by email.",
 )
 
 
 @click.command("invite")
 @click.argument("people", nargs=-1)
-@click.option("--area", help="Everybody with a position in an office, province, cluster or region: TH-52; TH for all.")
-@click.option("--again", is_flag=True, help="Those who were invited and have not come yet, instead of those without.")
-@click.option("--shared", is_flag=True, help="Send letters also to addresses that several people share.")
+@click.option(
+    "--area", help="Invite everyone with a position in this office, province (TH-52), cluster or region. TH means all."
+)
+@click.option(
+    "--again",
+    is_flag=True,
+    help="Select people who have not used their invitation, instead of people without an account.",
+)
+@click.option("--shared", is_flag=True, help="Also send email to addresses that several people share.")
 @_links
-@click.option("--dry-run", is_flag=True, help="Only tell who would be invited.")
+@click.option("--dry-run", is_flag=True, help="Show who would be invited, without inviting them.")
 def invite(
     *, people: tuple[str, ...], area: str | None, again: bool, shared: bool, form: str | None, dry_run: bool
 ) -> None:
-    """Give PEOPLE an account and a link by which each sets a password: by mail, else written out by --links.
+    """Create accounts and send invitations.
 
-    PEOPLE are ids, e-mail addresses or whole names of the register. Who is left out is told with the reason; the exit
-    status is 1 then.
+    Each person gets a link for setting a password. PEOPLE are ids, email addresses or full names from the staff
+    register. If anyone cannot be invited, the command prints the reason and exits with status 1.
     """
     from web.cli.context import opened, read_settings
 
@@ -70,7 +76,10 @@ def invite(
 @click.argument("login")
 @_links
 def send_link(*, login: str, form: str | None) -> None:
-    """Give LOGIN a link for a new password, by mail or written out by --links; the present one stays until then."""
+    """Send a password reset link to LOGIN.
+
+    The current password stays valid until the link is used.
+    """
     from web.accounts.account_log import Deed, keep_acts
     from web.accounts.identities import purpose_of_link
     from web.accounts.invitations import admit

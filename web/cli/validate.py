@@ -51,24 +51,34 @@ def _list_rules(ctx: click.Context, _option: click.Parameter, asked: bool) -> No
     ctx.exit()
 
 
-@click.command("validate", short_help="Tell whether diagrams could be deployed, and why not.")
+@click.command("validate", short_help="Check diagrams without deploying them.")
 @click.argument("files", nargs=-1, required=True)
-@click.option("--json", "as_json", is_flag=True, help="Write one JSON object instead of lines.")
-@click.option("--together", is_flag=True, help="Take FILES as one bundle, as `deploy` does: no id may stand twice.")
-@click.option("--product", is_flag=True, help="What this product asks beside the engine refuses too, as in `deploy`.")
+@click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
 @click.option(
-    "--rules", is_flag=True, is_eager=True, expose_value=False, callback=_list_rules, help="List the engine's rules."
+    "--together", is_flag=True, help="Check FILES as one bundle, as `deploy` does. Ids must be unique across the files."
+)
+@click.option(
+    "--product", is_flag=True, help="Treat violations of the application's rules as errors, as `deploy` does."
+)
+@click.option(
+    "--rules",
+    is_flag=True,
+    is_eager=True,
+    expose_value=False,
+    callback=_list_rules,
+    help="List the engine's validation rules.",
 )
 @click.pass_context
 def command(ctx: click.Context, *, files: tuple[str, ...], as_json: bool, together: bool, product: bool) -> None:
-    """Check FILES: diagrams, forms and decisions, `-` for standard input.
+    """Check BPMN diagrams, forms and DMN decisions. Use `-` to read standard input.
 
-    Each file is judged by itself, with those of FILES that it refers to: processes that it calls, forms, decisions.
+    Each file is checked separately, together with the processes, forms and decisions in FILES that it refers to. The
+    application has rules about roles, forms and handlers in addition to the engine's rules; these produce only warnings
+    unless you pass --product. Nothing is stored, and no database is needed.
 
-    Problems are written one a line, `file:element: rule: what is wrong · remedy`; a warning has `warning:` before its
-    rule. Exit status 0: deployable, warnings or not; 1: refused; 2: a file cannot be read as BPMN XML at all. The
-    worst file counts. Nothing is stored, and no database is needed. What this product asks of roles, forms and
-    handlers beside the engine's rules is told as warnings, unless --product is given.
+    Each problem is printed on one line as `file:element: rule: what is wrong · remedy`. Warnings have `warning:` before
+    the rule. The exit status is 0 if all files can be deployed (even with warnings), 1 if a file has errors, and 2 if a
+    file is not readable BPMN XML.
     """
     from engine import Limits, Severity
 

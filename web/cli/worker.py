@@ -25,12 +25,13 @@ _LONGEST_GOODBYE: Final = 9.0  # seconds that the job in hand has when the worke
 _FOR_LETTERS: Final = 5.0  # of them for messages that are just being handed over
 
 
-@click.command("worker", short_help="Run what falls due.")
+@click.command("worker", short_help="Run the background worker.")
 @click.option("--with-parent", is_flag=True, hidden=True)  # ends with the process that started it
 def command(*, with_parent: bool) -> None:
-    """Run timers, messages, reminders and escalations as they fall due; SIGTERM lets it finish the job in hand (9 s).
+    """Run timers, reminders, escalations and message delivery in the background.
 
-    As many workers as wanted may run on one database. Started by root, it works as the account of the service.
+    Any number of workers can share one database. On SIGTERM, a worker has 9 seconds to finish its current job. When
+    root starts it, it runs as the service account.
     """
     load_lean_log()
     from engine import Worker

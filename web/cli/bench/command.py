@@ -23,15 +23,23 @@ _CELLS: Final = 10
 _WORDS: Final = {"goal": "✓ goal", "must": "✓ must", "short": "✗ short"}
 
 
-@click.command("bench", short_help="Measure speed, storage and memory beside bare SQL.")
+@click.command("bench", short_help="Run benchmarks of speed, storage and memory.")
 @click.argument("names", metavar="[NAME]...", nargs=-1)
-@click.option("--json", "as_json", is_flag=True, help="For machines: a list of rows.")
-@click.option("--quick", is_flag=True, help="Small sizes, for continuous integration: a minute or two for all.")
-@click.option("--list", "listed", is_flag=True, help="Tell what can be measured.")
-@click.option("--store", "stores", type=click.Choice(["sqlite", "postgresql"]), multiple=True, help="Only this one.")
-@click.option("--postgres", metavar="URL", help="A server to make databases on; default: a throw-away one.")
-@click.option("--profile", is_flag=True, help="Tell in which functions the product's own time goes; slows it down.")
-@click.option("--strict", is_flag=True, help="Exit status 1 when a bar that must be reached is not.")
+@click.option("--json", "as_json", is_flag=True, help="Print the results as a JSON list.")
+@click.option("--quick", is_flag=True, help="Use small data sets, for example in continuous integration.")
+@click.option("--list", "listed", is_flag=True, help="List the available benchmarks.")
+@click.option(
+    "--store",
+    "stores",
+    type=click.Choice(["sqlite", "postgresql"]),
+    multiple=True,
+    help="Use only this kind of database. Default: both.",
+)
+@click.option(
+    "--postgres", metavar="URL", help="The PostgreSQL server for the benchmark databases. Default: a temporary server."
+)
+@click.option("--profile", is_flag=True, help="Show which functions take the most time. This slows the run down.")
+@click.option("--strict", is_flag=True, help="Exit with status 1 if a required target is missed.")
 @click.pass_context
 def command(
     ctx: click.Context,
@@ -45,10 +53,11 @@ def command(
     profile: bool,
     strict: bool,
 ) -> None:
-    """Measure what is named, or everything: docs/performance.md says what each figure is.
+    """Run the named benchmarks, or all of them. docs/performance.md explains the results.
 
-    Product and floor (the same rows by bare SQL, equally durable) take turns in one run, so that their ratio holds on
-    a busy machine too. Nothing of the installation is touched: databases are made for it and removed.
+    Each benchmark alternates between Saanphaen and a baseline (the `floor` column), which is usually the same work in
+    plain SQL. Use their ratio to compare machines. Benchmarks use temporary databases and do not touch the
+    installation's data.
     """
     from web.cli.bench.measures import MEASURES, STORES, Wish
     from web.cli.bench.served import NotServed

@@ -21,13 +21,17 @@ _SIGNS: Final = {"good": "✓", "warning": "!", "failing": "✗"}
 _STATUS: Final = {"good": 0, "failing": 1, "warning": 3}
 
 
-@click.command("doctor", short_help="Say what is wrong with this installation.")
-@click.option("--json", "as_json", is_flag=True, help="For machines.")
-@click.option("--quiet", is_flag=True, help="Say only what is wrong; nothing where all is well.")
-@click.option("--mail", "by_mail", is_flag=True, help="Send what is wrong to the administrators, too.")
-@click.option("--letter", "always", is_flag=True, help="Send the administrators a letter, also where all is well.")
+@click.command("doctor", short_help="Check the installation for problems.")
+@click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
+@click.option("--quiet", is_flag=True, help="Print only warnings and failures.")
+@click.option("--mail", "by_mail", is_flag=True, help="Also email any problems to the administrators.")
+@click.option(
+    "--letter", "always", is_flag=True, help="Email the administrators even if there are no problems, to test delivery."
+)
 @language_option
-@click.option("--as", "account", help="Look with the rights of this account; root looks with those of the service.")
+@click.option(
+    "--as", "account", help="Check with the permissions of this system account. Default for root: the service account."
+)
 @click.pass_context
 def command(
     ctx: click.Context,
@@ -39,10 +43,12 @@ def command(
     language: str | None,
     account: str | None,
 ) -> None:
-    """Look at database, migrations, workers, waiting jobs, clock, disk, data folder, mail and keys; change nothing.
+    """Check the database, workers, job queue, clock, disk, backups, email and keys. Nothing is changed.
 
-    Root looks with the eyes of the service: of whom the data folder belongs to, else the settings file. Exit status:
-    0 all is well, 3 there are warnings, 1 something hinders people or will.
+    When root runs the command, it checks with the permissions of the service account. That is the owner of the data
+    folder or, failing that, of the settings file.
+
+    Exit status: 0 if all checks pass, 3 if there are only warnings, 1 if a check fails.
     """
     from web.cli.context import read_settings, settings_file, tell_database
     from web.cli.doctor.checks import examine

@@ -11,30 +11,47 @@ from web.cli.language import language_option, speaking
 from web.cli.output import say
 
 
-@click.command("init", short_help="Begin an installation: settings, keys, database, first administrator.")
-@click.option("--data-dir", metavar="DIR", envvar="SAANPHAEN_DATA_DIR", help="Where uploaded files are kept.")
+@click.command("init", short_help="Set up a new installation.")
+@click.option("--data-dir", metavar="DIR", envvar="SAANPHAEN_DATA_DIR", help="The folder for uploaded files.")
 @click.option(
     "--database",
     metavar="URL",
     envvar=["SAANPHAEN_DATABASE_URL", "DATABASE_URL"],
-    help="sqlite:///FILE or postgresql://user@host/name; its password is asked for.",
+    help="sqlite:///FILE or postgresql://user@host/name. The command prompts for the password.",
 )
-@click.option("--site-url", metavar="URL", envvar="SAANPHAEN_SITE_URL", help="The address that people type.")
-@click.option("--mail-server", metavar="URL", envvar="SAANPHAEN_SMTP_URL", help="smtp+starttls://user@host, smtps://…")
-@click.option("--mail-from", metavar="ADDRESS", envvar="SAANPHAEN_MAIL_FROM", help="The sender of its messages.")
-@click.option("--serves", metavar="UNIT", help="A province (TH-55), a cluster (NU2) or the nation (TH, the default).")
-@click.option("--admin-name", metavar="NAME", help="The first administrator, with title.")
-@click.option("--admin-email", metavar="ADDRESS", help="Where a forgotten password is sent to.")
-@click.option("--admin-login", metavar="LOGIN", help="By which the administrator signs in.")
-@click.option("--account", metavar="ACCOUNT", help="Of the services; root makes it. [default: saanphaen]")
-@click.option("--units", metavar="DIR", help="Where the units of systemd go; '' for none. [default: where they belong]")
+@click.option("--site-url", metavar="URL", envvar="SAANPHAEN_SITE_URL", help="The URL at which users open the site.")
+@click.option(
+    "--mail-server",
+    metavar="URL",
+    envvar="SAANPHAEN_SMTP_URL",
+    help="The SMTP server, such as smtp+starttls://user@host or smtps://user@host.",
+)
+@click.option("--mail-from", metavar="ADDRESS", envvar="SAANPHAEN_MAIL_FROM", help="The sender address for email.")
+@click.option(
+    "--serves",
+    metavar="UNIT",
+    help="The area to serve: a province (TH-55), a cluster of provinces (NU2) or the nation (TH, the default).",
+)
+@click.option("--admin-name", metavar="NAME", help="The first administrator's full name, including the title.")
+@click.option("--admin-email", metavar="ADDRESS", help="The administrator's email address, for password resets.")
+@click.option("--admin-login", metavar="LOGIN", help="The administrator's account name.")
+@click.option(
+    "--account",
+    metavar="ACCOUNT",
+    help="The system account for the services, created if you are root. Default: saanphaen.",
+)
+@click.option(
+    "--units",
+    metavar="DIR",
+    help="The folder for systemd units, or '' to write none. Default: the system's unit folder.",
+)
 @click.option(
     "--print",
     "shown",
     type=click.Choice(["units", "cron", "logrotate", "nginx", "pgbouncer"]),
-    help="Only write this file for the present settings to standard output.",
+    help="Print this configuration file for the current settings, and change nothing.",
 )
-@click.option("--yes", is_flag=True, help="Ask nothing: what no option says is as usual.")
+@click.option("--yes", is_flag=True, help="Do not prompt. Use defaults for the options that are not given.")
 @language_option
 def command(
     *,
@@ -45,11 +62,13 @@ def command(
     shown: str | None,
     **given: str | None,
 ) -> None:
-    """Begin an installation: ask for what it needs, write settings and keys, bring the database up.
+    """Set up an installation: create the settings, keys, database and first administrator.
 
-    It ends with a one-time link by which the first administrator sets a password. The settings go into
-    /etc/saanphaen/environment, or `saanphaen --settings FILE init`. What is there already stays as it is; whatever
-    interrupted it, run it again. Passwords are asked for, or stand in SAANPHAEN_DATABASE_URL and SAANPHAEN_SMTP_URL.
+    The command prompts for what it needs. Its last line is a one-time link with which the administrator sets a
+    password. Settings are written to /etc/saanphaen/environment; use `saanphaen --settings FILE init` for another file.
+
+    Existing settings and data are kept, so it is safe to run the command again. Enter database and SMTP passwords at
+    the prompt, or pass them in SAANPHAEN_DATABASE_URL and SAANPHAEN_SMTP_URL.
     """
     from web.cli.context import named_file, read_settings
     from web.cli.init.folders import usual_account

@@ -9,15 +9,20 @@ import click
 from web.cli.lean_log import load_lean_log
 
 
-@click.command("serve", short_help="Serve the pages.")
-@click.option("--workers", type=click.IntRange(1, 64), help="Processes; default SAANPHAEN_WORKERS.")
-@click.option("--threads", type=click.IntRange(1, 64), help="Threads of each process; default SAANPHAEN_THREADS.")
+@click.command("serve", short_help="Run the web server.")
+@click.option("--workers", type=click.IntRange(1, 64), help="The number of web processes. Default: SAANPHAEN_WORKERS.")
+@click.option(
+    "--threads",
+    type=click.IntRange(1, 64),
+    help="The maximum number of threads per process. Default: SAANPHAEN_THREADS.",
+)
 @click.option("--with-parent", is_flag=True, hidden=True)  # ends with the process that started it
 @click.option("--socket", type=int, hidden=True)  # listens already, handed over by the process that started it
 def command(*, workers: int | None, threads: int | None, with_parent: bool, socket: int | None) -> None:
-    """Serve the pages on SAANPHAEN_HOST and SAANPHAEN_PORT until SIGTERM; requests in hand are finished.
+    """Run the web server on SAANPHAEN_HOST and SAANPHAEN_PORT.
 
-    Timers and reminders need `saanphaen worker` beside it. Started by root, it works as the account of the service.
+    Run `saanphaen worker` as well, or timers and reminders will not fire. On SIGTERM, the server finishes the requests
+    in progress and stops. When root starts it, it runs as the service account.
     """
     load_lean_log()
     from web.cli.context import begin_service, read_settings
