@@ -16,10 +16,11 @@ def test_the_manual_names_every_event_of_the_log_and_no_other() -> None:
     source = "\n".join(
         path.read_text("utf-8") for path in [*files, *(one for room in rooms for one in room.rglob("*.py"))]
     )
-    table = (ROOT / "docs" / "operations.md").read_text("utf-8").partition("| event | tells |")[2].partition("\n\n")[0]
+    page = (ROOT / "docs" / "reference" / "log-events.md").read_text("utf-8")
+    table = page.partition("| Event | Meaning |")[2].partition("\n\n")[0]
 
     logged = set(re.findall(r'\blog\.(?:info|warning|error|exception)\(\s*"(\w+)"', source))
     named = {name for row in table.splitlines()[1:] for name in re.findall(r"`(\w+)`", row.split("|")[1])}
 
-    assert logged - named == set(), "give each a place in the table of docs/operations.md"
+    assert logged - named == set(), "give each a place in the table of docs/reference/log-events.md"
     assert {name for name in named - logged if f'"{name}"' not in source} == set()

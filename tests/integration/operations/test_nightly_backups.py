@@ -119,8 +119,8 @@ def test_a_backup_is_tried_out_as_the_document_says(sqlite_url: str, tmp_path: P
     real.work(1)
     assert real("audit", "anchor").exit_code == 0
     assert real("backup", str(tmp_path / "last.backup")).exit_code == 0
-    page = (Path(__file__).resolve().parents[3] / "docs" / "operations.md").read_text("utf-8")
-    lines = page.partition("## Try a backup")[2].split("```")[1].splitlines()
+    page = (Path(__file__).resolve().parents[3] / "docs" / "operating" / "backups.md").read_text("utf-8")
+    lines = page.partition("## Test a backup")[2].split("```")[1].splitlines()
     commands = [shlex.split(line)[1:] for line in lines if line.startswith("saanphaen ")]
     (tmp_path / "try").mkdir()
     trial = Installation(f"sqlite:///{tmp_path}/try/saanphaen.db", tmp_path / "try" / "data", real.environment)
