@@ -174,6 +174,7 @@ def _parts(world: Walls, who: Identity, address: str, thing: str) -> Iterator[tu
     yield "<position>", "province_strategy@TH-52" if known else "province_strategy@TH-99"
     yield "<key>", "none"  # this installation names no provider
     yield "<name>", "default" if known else "none"
+    yield "/help/<slug>", "/help/sign-in" if known else "/help/none"
     yield "<role>", "nesdc" if known else "none"
     yield "<int:request_id>", world.request if known else UNKNOWN_ID
     yield "<int:number>", world.asked if known else UNKNOWN_ID

@@ -21,6 +21,7 @@ ROUTES: Final = under(
     Route("GET", "public.hearing", _l("Hear the people"), _OPEN),
     Route("GET", "public.say", _l("Have your say on the draft"), _OPEN),
     Route("POST", "public.send", _l("Send my opinion"), _OPEN),
+    Route("GET", "public.guide", _l("User guide"), page_lines(EVERYBODY)),
     Route("GET", "public.privacy", _l("How we use your data"), page_lines(EVERYBODY)),
     Route("GET", "public.find_receipt", _l("See your answer by the code of your receipt"), page_lines(EVERYBODY)),
     Route("POST", "public.open_receipt", _l("Open the receipt"), page_lines(EVERYBODY, answer=Answer.CHECKED)),

@@ -8,6 +8,7 @@ from werkzeug.wrappers import Response as AnyResponse
 from web.core.composition import reading
 from web.core.route_guards import public
 from web.core.scope import own_unit
+from web.help.guide import pages
 from web.public import plain_words
 from web.public.blueprint import PLAN, ROUND, blueprint, shared
 from web.public.outline import outline_of
@@ -25,6 +26,13 @@ def index() -> AnyResponse:
             return redirect(url_for("public.status", unit=unit))
         units, until = seen.public_units(read.session), seen.open_until(read.session, now=read.now)
         return shared(render_template("public/index.html", units=units, until=until))
+
+
+@blueprint.get("/help")
+@public
+def guide() -> Response:
+    """Show the user guide's page for citizens here too, where it sets no cookie."""
+    return shared(render_template("public/help.html", page=pages("th")["role-citizen"]))
 
 
 @blueprint.get("/<unit>", strict_slashes=False)

@@ -21,6 +21,7 @@ from web.deadlines import access as deadlines
 from web.enclosures import access as enclosures
 from web.findings import access as findings
 from web.first_steps import access as first_steps
+from web.help import access as guide
 from web.holidays import access as holidays
 from web.ladders import access as ladders
 from web.notifications import access as notifications
@@ -45,6 +46,7 @@ _ROOMS: Final = (
     core, accounts, tasks, plans, writing, cycles, processes, audit, clocks, deadlines,
     approvals,
     findings,
+    guide,
     paper_records,
     opinions,
     papers,
