@@ -1,23 +1,25 @@
-# Two commands matter: `make run` serves the product with demo data, `make test` sets up and runs everything.
+# Two commands matter: `make run` serves the product with demo data, `make test` sets up and runs the core tests.
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
 PORT ?= 8000
 # Tests start the product hundreds of times: it is compiled once, whatever the shell says.
 unexport PYTHONDONTWRITEBYTECODE
+# The make that comes with macOS has no --output-sync.
+PARALLEL := --jobs 2 $(if $(filter output-sync,$(.FEATURES)),--output-sync)
 VENV := .venv
 BIN := $(VENV)/bin
 # The system's own Python where it can make environments: installations run on it, and it is faster than a plain build.
-PYTHON ?= $(shell /usr/bin/python3.11 -c 'import ensurepip, sys; print(sys.executable)' 2>/dev/null || command -v python3.11 || command -v python3)
+PYTHON ?= $(shell /usr/bin/python3.11 -c 'import ensurepip, sys; print(sys.executable)' 2>/dev/null || command -v python3.11 || command -v python3.13 || command -v python3.12 || command -v python3)
 
 .PHONY: help
 help: ## list the targets
-	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## (.*)/  make \1|\2/' | column -t -s '|'
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 .PHONY: setup
-setup: $(VENV)/.ready assets catalogues ## virtual environment, locked packages, front end, translations
+setup: $(VENV)/.ready assets catalogues ## create the virtual environment, install packages, build the front end and translations
 
 $(VENV)/.ready: constraints.txt pyproject.toml setup.py
-	@test -n "$(PYTHON)" || { echo "Expected Python 3.11 on this machine, but found none; install python3.11 and try again."; exit 1; }
+	@"$(PYTHON)" -c 'import sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null || { echo "Saanphaen needs Python 3.11 or later. Install it, or name it with PYTHON=/path/to/python."; exit 1; }
 	@echo "Setting up: virtual environment and locked packages; the first time this takes up to ten minutes …"
 	test -x $(BIN)/python || $(PYTHON) -m venv $(VENV)
 	$(BIN)/python -m pip install --quiet --disable-pip-version-check --no-deps --require-hashes -r constraints.txt
@@ -55,21 +57,32 @@ install: ## install the product for real use in PREFIX (/opt/saanphaen), its com
 	  && rm -rf build && mkdir -p "$(BINDIR)" && ln -sfn "$(PREFIX)/bin/saanphaen" "$(BINDIR)/saanphaen"
 	@echo "Installed: $(BINDIR)/saanphaen. \`saanphaen init\` begins an installation."
 
-.PHONY: test
-# Three workers for two cores: a tenth of the time, tests wait for processes and browsers.
-# Tests are shuffled, the same way for one commit; ORDER=7 takes another order, and `make zones` new ones.
+# Three workers keep two cores busy while some tests wait for processes and browsers.
+WORKERS ?= 3
+# Tests run in a fixed shuffled order. ORDER=7 chooses another one, and `make zones` uses new ones.
 ORDER ?= 2569
-test: setup system ## set up and run everything: checks, all test tiers on SQLite and PostgreSQL, browser tests
-	@$(MAKE) --no-print-directory --jobs 2 --output-sync types form compiled
-	$(BIN)/python -m pytest -n 3 --dist loadscope --no-loadscope-reorder --randomly-seed=$(ORDER)
+PYTEST = $(BIN)/python -m pytest -n $(WORKERS) --dist loadscope --no-loadscope-reorder --randomly-seed=$(ORDER)
+
+.PHONY: test
+test: setup system ## set up, then run the checks and the core tests of every area, with the main browser journeys
+	@$(MAKE) --no-print-directory $(PARALLEL) types form compiled
+	$(PYTEST) --suite core
+
+.PHONY: test-extended
+test-extended: setup system docs ## run all other tests (PostgreSQL, sweeps, packaging, faults) and build the manual
+	$(PYTEST) --suite extended
+
+.PHONY: screenshots
+screenshots: setup system ## regenerate the manual's pictures from a fresh demo
+	$(BIN)/python -m tests.screenshots
 
 .PHONY: system
 system: $(VENV)/.ready # Chromium, PostgreSQL and its pool for the tests: installed where this may be done, else said loudly
 	@$(BIN)/python tests/support/system_packages.py pgbouncer nginx systemd logrotate
 
 .PHONY: check
-check: setup ## format, lint, types, imports, spelling, templates, catalogues
-	@$(MAKE) --no-print-directory --jobs 2 --output-sync types form
+check: setup ## check formatting, lint, types, imports, spelling, templates and translations
+	@$(MAKE) --no-print-directory $(PARALLEL) types form
 
 .PHONY: types form compiled
 types: # by itself longer than all of `form`
@@ -87,25 +100,25 @@ compiled: # on the core that `form` leaves: else each worker compiles all tests 
 	@$(BIN)/python -m pytest --collect-only -qq >/dev/null || true  # what cannot be collected is told by the run
 
 .PHONY: soak
-soak: setup system ## the reliability plans R1 to R18 in full, then the suite under three time zones (R=R1,R4 runs some, SEED=7 repeats)
+soak: setup system ## run the reliability scenarios R1 to R18 in full, then `make zones` (R=R1,R4 selects, SEED=7 repeats)
 	$(BIN)/python -m tests.soak "$(R)" $(if $(SEED),--seed $(SEED))
 	$(if $(R),,$(MAKE) zones)
 
 .PHONY: fuzz
-fuzz: setup ## 20,000 damaged diagrams through reader, gate and layout, and as many lists, documents, pastes and oversized forms: for the night (FUZZ_SEED=7 takes others)
+fuzz: setup ## give 20,000 damaged inputs to each of our parsers; this takes long (FUZZ_SEED=7 changes the inputs)
 	FUZZ_RUNS=$${FUZZ_RUNS:-20000} $(BIN)/python -m pytest tests/unit/validation/test_fuzz.py tests/unit/workflows/test_list_fuzz.py tests/unit/workflows/test_document_fuzz.py tests/web/test_form_fuzz.py -n 2 -q --timeout=0
 
 .PHONY: zones
-zones: setup system ## the whole suite, with all cases and rounds of its short forms, under three time zones
+zones: setup system ## run every test without sampling, in three time zones
 	for zone in UTC Asia/Bangkok America/New_York; do echo "TZ=$$zone"; TZ=$$zone TESTS_IN_FULL=1 $(BIN)/python -m pytest -n 2 --dist loadscope --no-loadscope-reorder -q || exit 1; done
 
 .PHONY: scale
-scale: setup ## several machines on this one: web processes behind nginx, workers, PostgreSQL behind pgbouncer
+scale: setup ## simulate a multi-server installation with nginx, workers, PostgreSQL and PgBouncer
 	@$(BIN)/python tests/support/system_packages.py nginx pgbouncer
 	$(BIN)/python -m tests.scale $(SCALE)
 
 .PHONY: bench
-bench: setup system ## measure speed, storage and memory beside bare SQL, on SQLite and PostgreSQL (BENCH="--quick http" narrows it)
+bench: setup system ## measure speed, storage and memory on SQLite and PostgreSQL (BENCH="--quick http" selects)
 	$(BIN)/saanphaen bench $(BENCH)
 	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.adoption)
 
@@ -115,30 +128,30 @@ docs: $(VENV)/.ready ## build the searchable manual into build/docs/html; a brok
 	@echo "Open build/docs/html/index.html in a browser."
 
 .PHONY: format
-format: $(VENV)/.ready ## put the code in the agreed form
+format: $(VENV)/.ready ## format the code and apply automatic lint fixes
 	$(BIN)/ruff check --fix .
 	$(BIN)/ruff format .
 
 .PHONY: lock
-lock: $(VENV)/.ready ## resolve the dependencies anew into constraints.txt and its parts for installations
+lock: $(VENV)/.ready ## pin the dependencies in the constraints files
 	CUSTOM_COMPILE_COMMAND="make lock" $(BIN)/pip-compile --quiet --generate-hashes --allow-unsafe --strip-extras --all-extras --all-build-deps \
 	  --no-emit-index-url --no-emit-find-links --no-emit-options --output-file constraints.txt pyproject.toml
 	$(BIN)/python -m web.release.shipped
 
 .PHONY: licences
-licences: $(VENV)/.ready ## list the licences of all parts in docs/licences.md; fails where one does not fit
+licences: $(VENV)/.ready ## list the dependencies' licences in docs/licences.md; an incompatible one fails
 	$(BIN)/python -m web.release.licences
 
 .PHONY: audit
-audit: $(VENV)/.ready ## known weaknesses of all parts: 0 none, 1 found, 3 their data could not be reached
+audit: $(VENV)/.ready ## look up known vulnerabilities in the dependencies (status 0: none, 1: found, 3: lookup failed)
 	$(BIN)/python -m web.release.audit
 
 .PHONY: sbom
-sbom: $(VENV)/.ready ## the list of all shipped parts as CycloneDX, in sbom.cdx.json
+sbom: $(VENV)/.ready ## write the software bill of materials to sbom.cdx.json (CycloneDX)
 	$(BIN)/python -m web.release.sbom
 
 .PHONY: fixture
-fixture: setup system ## at a release: keep the databases that it leaves behind, for the tests of later ones (VERSION=1.2.3)
+fixture: setup system ## save a release's databases for later upgrade tests (VERSION=1.2.3)
 	@test -n "$(VERSION)" || { echo "Expected a version, but got none: make fixture VERSION=1.2.3"; exit 1; }
 	$(BIN)/python -m tests.upgrades.build $(VERSION)
 
