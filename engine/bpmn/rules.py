@@ -34,7 +34,7 @@ DOCTYPE = Rule(
 MALFORMED = Rule(
     "malformed_xml",
     "Expected well-formed XML, but reading stops at line {at_line}, column {column}: {reason}.",
-    "Mend that place, or save the file again with the modeler that drew it.",
+    "Fix that part, or save the file again with the modeler that drew it.",
 )
 NOT_BPMN = Rule(
     "not_bpmn",
@@ -68,7 +68,7 @@ NAME_TOO_LONG = Rule(
 )
 DUPLICATE_ID = Rule(
     "duplicate_id",
-    "Expected every id once in a file, but `{id}` stands {count} times.",
+    "Expected every id once in a file, but `{id}` appears {count} times.",
     "Give each element an id of its own.",
     clause="8.3.1",
     only_warns=_DESCRIBING,
@@ -129,7 +129,7 @@ DOUBLED_SETTING = Rule(
 )
 LANE_TWICE = Rule(
     "lane_twice",
-    "`{reference}` stands in lane `{lane}` and in another one beside it.",
+    "`{reference}` is in lane `{lane}` and in another one beside it.",
     "Leave it in one of them; the last one counts.",
     Severity.WARNING,
     clause="10.8",
@@ -176,8 +176,8 @@ WITHOUT_EFFECT = Rule(
 )
 SAID_OTHERWISE = Rule(
     "said_otherwise",
-    "`{name}` tells another engine something else; here counts what this one is told in `{setting}`.",
-    "Nothing to do if each engine is to do its own; else say the same to both.",
+    "`{name}` tells another engine something else; this engine uses `{setting}`.",
+    "Nothing to do if each engine is to do its own; otherwise say the same to both.",
     Severity.WARNING,
 )
 NOT_DRAWN = Rule(

@@ -34,10 +34,8 @@ def follow_addresses(uow: UnitOfWork, persons: Collection[str]) -> Sequence[str]
     if reached := [each.email for each in sent if each.email]:
         told.append(
             ngettext(
-                "A letter with a link lay at the earlier address. That link opens nothing any more; "
-                "a new letter leaves now to %(addresses)s.",
-                "Letters with links lay at earlier addresses. Those links open nothing any more; "
-                "new letters leave now to %(addresses)s.",
+                "The link sent to the previous address no longer works. A new email is being sent to %(addresses)s.",
+                "The links sent to the previous addresses no longer work. New emails are being sent to %(addresses)s.",
                 len(reached),
                 addresses=", ".join(reached),
             )
@@ -45,8 +43,8 @@ def follow_addresses(uow: UnitOfWork, persons: Collection[str]) -> Sequence[str]
     if without := [each.name for each in sent if not each.email]:
         told.append(
             _(
-                "The link that lay at the earlier address opens nothing any more. "
-                "%(names)s: no e-mail address. An administrator can make a slip of paper with a new one.",
+                "The link sent to the previous address no longer works. No email address is on file for %(names)s. An"
+                " administrator can print a sign-in slip with a new link.",
                 names=", ".join(without),
             )
         )

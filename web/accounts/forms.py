@@ -43,22 +43,22 @@ def problems_of(new: str, again: str, *, own: Collection[str], present: str = ""
     elif new == present:
         errors.append(FormError("new_password", same_as_before()))
     elif any(word in fold(new) for word in own):
-        told = _("This password is easily guessed: your name or address stands in it. Choose another one.")
+        told = _("This password is easy to guess because it contains your name or address. Choose another one.")
         errors.append(FormError("new_password", told))
     elif _signs_that_count(new) < _FEWEST_SIGNS:
         told = _(
-            "This password is easily guessed: it is a row or a repetition, such as 1234, aaaa or qwerty. "
-            "Take several words that do not belong together."
+            "This password is easy to guess because it is a sequence or repetition, such as 1234, aaaa or qwerty. Use"
+            " several unrelated words."
         )
         errors.append(FormError("new_password", told))
     if not errors and new != again:
-        errors.append(FormError("again", _("The two new passwords differ.")))
+        errors.append(FormError("again", _("The new passwords do not match.")))
     return errors
 
 
 def same_as_before() -> str:
     """Return what is told of a password that the account has already."""
-    return str(_("The new password is the same as the present one."))
+    return str(_("The new password is the same as the current one."))
 
 
 def own_words(session: Session, account: Account) -> frozenset[str]:

@@ -39,7 +39,7 @@ LONGEST_CODE: Final = 64
 ANYWAY: Final = "here_only"
 """The field by which somebody says that links may lead to this machine."""
 HINDRANCES: Final[dict[Hindrance, LazyString]] = {
-    Hindrance.NO_ADDRESS: _l("no e-mail address"),
+    Hindrance.NO_ADDRESS: _l("no email address"),
     Hindrance.SHARED_ADDRESS: _l("shares the address with others"),
 }
 blueprint = Blueprint("inviting", __name__, url_prefix="/users/invite")
@@ -97,11 +97,11 @@ def send() -> str | Response:
     if admitted and not by_mail:
         return slips_page(admitted)
     if admitted:
-        flash(ngettext("%(num)d invitation leaves now.", "%(num)d invitations leave now.", len(admitted)), "done")
+        flash(ngettext("Sending %(num)d invitation.", "Sending %(num)d invitations.", len(admitted)), "done")
     if left_out:
         told = ngettext(
-            "%(num)d person gets no letter, as the list says: make a slip of paper instead.",
-            "%(num)d people get no letter, as the list says: make slips of paper instead.",
+            "%(num)d person cannot be emailed (see the list). Print a sign-in slip instead.",
+            "%(num)d people cannot be emailed (see the list). Print sign-in slips instead.",
             left_out,
         )
         flash(told, "due")

@@ -61,13 +61,13 @@ def set_up_submit() -> str | tuple[str, int] | Response:
     try:
         secret = present_sealer().unseal(request.form.get("secret", ""), purpose=_purpose())
     except SealBroken:
-        flash(_("This page was open too long. Begin again with a new picture."), "due")
+        flash(_("This page has expired. Start again with a new QR code."), "due")
         return redirect(url_for("own_factor.set_up", next=_wanted() or None), code=303)
     with reading() as read:
         code = clean_code(request.form.get("code", ""))
         step = second_factor.matching_step(secret, code, read.now)
     if step is None:
-        problem = _("This code does not belong to the picture, or is over. Type the one that is shown now.")
+        problem = _("This code is incorrect or has expired. Enter the one shown now.")
         return _set_up_page(secret, problem), 422
     sealed = present_sealer().seal(secret, purpose=second_factor.purpose_of(account_id))
     codes, stored = second_factor.new_recovery_codes()
@@ -110,7 +110,7 @@ def new_codes() -> str | Response:
 def turn_off() -> Response:
     """Turn the second step off, unless the role asks for it."""
     if _is_needed():
-        flash(_("Your position asks for the second step. Set it up on another device instead."), "due")
+        flash(_("Your position requires two-factor authentication. Set it up on another device instead."), "due")
         return redirect(url_for("own_factor.show"), code=303)
     account_id, session_id = current_user.account_id, current_user.session_id
 
@@ -121,7 +121,7 @@ def turn_off() -> Response:
 
     open_session.give_renewed(transact(act))
     warn("second_factor_disabled", account=account_id)
-    flash(_("The second step is off. All other devices are signed out."), "done")
+    flash(_("Two-factor authentication is off. All other devices are signed out."), "done")
     return redirect(url_for("own_factor.show"), code=303)
 
 

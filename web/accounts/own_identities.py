@@ -64,11 +64,11 @@ def take_off() -> Response:
 
     token = transact(act)
     if token is None:
-        flash(_("You could not sign in any more. Set a password first, or tie another account."), "due")
+        flash(_("You would no longer be able to sign in. Set a password or link another account first."), "due")
     else:
         open_session.give_renewed(token)
         warn("identity_removed", account=account_id)
-        flash(_("It opens your account no longer. All other devices are signed out."), "done")
+        flash(_("The account is unlinked. All other devices are signed out."), "done")
     return redirect(url_for("own_identities.show"), code=303)
 
 

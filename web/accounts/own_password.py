@@ -60,7 +60,7 @@ def change() -> tuple[str, int] | Response:
 
     open_session.give_renewed(transact(act))
     note("password_changed", account=account_id)
-    flash(_("Your password is changed. All other devices are signed out."), "done")
+    flash(_("Your password has been changed. All other devices are signed out."), "done")
     return redirect(own_page(request.form.get("next"), url_for("own_sessions.show")), code=303)
 
 
@@ -88,7 +88,7 @@ def _asks_present() -> bool:
 
 
 def _problems(present: str, new: str, again: str) -> list[FormError]:
-    missing = [FormError("password", _("Type your present password."))] if _asks_present() and not present else []
+    missing = [FormError("password", _("Type your current password."))] if _asks_present() and not present else []
     with reading() as read:
         account = service.get_account(read.session, current_user.account_id)
         own = own_words(read.session, account) if account is not None else ()

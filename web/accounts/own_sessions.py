@@ -22,16 +22,16 @@ ENDED_SHOWN = 10
 LARGEST_ID = 2**63 - 1
 REASONS: dict[EndReason, LazyString] = {
     EndReason.SIGNED_OUT: _l("signed out"),
-    EndReason.REPLACED: _l("signed in anew in the same browser"),
+    EndReason.REPLACED: _l("signed in again in the same browser"),
     EndReason.BY_OWNER: _l("ended from another device"),
     EndReason.BY_ADMINISTRATOR: _l("ended by an administrator"),
     EndReason.PASSWORD_CHANGED: _l("password changed"),
-    EndReason.FACTOR_CHANGED: _l("second step changed"),
-    EndReason.IDENTITY_REMOVED: _l("office account taken off"),
+    EndReason.FACTOR_CHANGED: _l("two-factor authentication changed"),
+    EndReason.IDENTITY_REMOVED: _l("work account unlinked"),
     EndReason.AUTHORITY_CHANGED: _l("positions changed"),
     EndReason.DISABLED: _l("account disabled"),
-    EndReason.IDLE: _l("not used for a while"),
-    EndReason.ABSOLUTE: _l("longest time reached"),
+    EndReason.IDLE: _l("inactivity timeout"),
+    EndReason.ABSOLUTE: _l("session time limit reached"),
 }
 
 
@@ -70,5 +70,5 @@ def end() -> Response:
     if count:
         flash(ngettext("%(num)d device is signed out.", "%(num)d devices are signed out.", count), "done")
     else:
-        flash(_("There was nothing left to end."), "due")
+        flash(_("There were no sessions to end."), "due")
     return redirect(url_for("own_sessions.show"), code=303)

@@ -150,7 +150,7 @@ def _page() -> str:
 
 
 def _check_password(password: str) -> str:
-    return "" if is_present_password(password) else str(_("The password is not right."))
+    return "" if is_present_password(password) else str(_("The password is incorrect."))
 
 
 def _check_code(account_id: int, code: str) -> str:
@@ -162,5 +162,5 @@ def _check_code(account_id: int, code: str) -> str:
     if proof is None or not transact(
         lambda uow: second_factor.use_up(uow.session, account_id, proof, now=uow.now), actor=SYSTEM
     ):
-        return str(_("This code is not right, or was used already. Type the one that is shown now."))
+        return str(_("This code is incorrect or has already been used. Enter the one shown now."))
     return ""

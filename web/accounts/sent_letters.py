@@ -21,13 +21,13 @@ from workflows.notifications.states import DeliveryState
 SHOWN: Final = 5
 _REMEDIES: Final[dict[DeliveryState, LazyString]] = {
     DeliveryState.WAITING: _l(
-        "It leaves within a few minutes. If it still stands here later, look at the page “Health”: the worker may rest."
+        "It will be sent within a few minutes. If not, check the “Health” page: the worker may have stopped."
     ),
     DeliveryState.SENT: _l(
-        "The mail server has taken it. If the person has not found it: ask them to look among the unwanted mail too, "
-        "and compare the address. Then send a new link, or make a slip."
+        "The mail server accepted it. If the person cannot find it, check the address and ask them to look in their "
+        "spam folder. Then send a new link or print a slip."
     ),
-    DeliveryState.DEAD: _l("Correct the address on the page of the person, then send a new link, or make a slip."),
+    DeliveryState.DEAD: _l("Correct the address on the person's page, then send a new link, or make a slip."),
     DeliveryState.DROPPED: _l("Send a new link, or make a slip."),
 }
 
@@ -66,5 +66,5 @@ def letters_of(session: Session, person_id: str) -> Sequence[SentLetter]:
 def remedy_of(letters: Sequence[SentLetter]) -> LazyString:
     """Return what to do for somebody who says that no letter has come."""
     if not letters:
-        return _l("No letter with a link has left to this person. Send one now, or make a slip.")
+        return _l("No link has been emailed to this person. Send one now, or print a slip.")
     return _REMEDIES.get(letters[0].state, _REMEDIES[DeliveryState.DROPPED])

@@ -119,7 +119,7 @@ def second_step_submit() -> tuple[str, int] | str | Response:
         entrance = transact(lambda uow: _pass_second_step(uow, opened, proof, buckets), actor=SYSTEM)
     if proof is None or entrance is None:
         warn("second_step_failed", account=opened.account_id, session=opened.id)
-        return _code_page(_("This code is not right, or was used already. Type the one that is shown now.")), 422
+        return _code_page(_("This code is incorrect or has already been used. Enter the one shown now.")), 422
     if proof.recovery_code is not None:
         with reading() as read:
             left = second_factor.recovery_codes_left(read.session, opened.account_id)
@@ -164,7 +164,7 @@ def capacity() -> Response:
         return sessions.renew(uow.session, session_id, now=uow.now)
 
     open_session.give_renewed(transact(act))
-    flash(_("You now act as %(title)s.", title=chosen.called), "done")
+    flash(_("You are now working as %(title)s.", title=chosen.called), "done")
     return redirect(own_page(request.form.get("next"), "/"), code=303)
 
 
@@ -236,18 +236,18 @@ def _second_step(read: Reading) -> OpenSession | None:
 def _begin_again() -> Response:
     if current_user.is_authenticated:  # came back to the form by the browser's own button
         return redirect(own_page(request.values.get("next"), "/"), code=303)
-    flash(_("That took too long, or was ended. Begin again with name and password."), "due")
+    flash(_("The sign-in timed out or was cancelled. Enter your name and password again."), "due")
     return redirect(url_for("accounts.sign_in", next=own_page(request.values.get("next"), "") or None), code=303)
 
 
 def _wrong(typed: str) -> str:
     """Say that name or password is wrong; with an address also what to do where colleagues have the same one."""
-    told = _("Name or password is not right.")
+    told = _("Incorrect name or password.")
     if "@" not in typed:
         return str(told)
     shared = _(
-        "If colleagues use the same e-mail address, sign in with the six-digit name of your account: "
-        "“Forgotten your password?” sends it, and administrators can tell it."
+        "If you share an email address with colleagues, sign in with your six-digit account name. To get it, use "
+        "“Forgotten your password?” or ask an administrator."
     )
     return f"{told} {shared}"
 

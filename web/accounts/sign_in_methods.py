@@ -28,7 +28,7 @@ class WaysIn:
     @property
     def button(self) -> str:
         """Return what the button says that leads to the first sign-in."""
-        return str(_("Begin") if self.providers else _("Set your password"))
+        return str(_("Get started") if self.providers else _("Set your password"))
 
     def to_begin(self) -> str:
         """Say what an invitation asks for."""
@@ -41,10 +41,10 @@ class WaysIn:
     def to_get_a_password(self) -> str:
         """Say what a link for a password does, and what stays as it is."""
         if self.has_password:
-            return str(_("Set a new password by this link. Your present password stays until you have."))
+            return str(_("Use this link to set a new password. Your current password works until then."))
         if not self.providers:
-            return str(_("Set your password by this link."))
-        return str(_("Set a password by this link. %(office)s opens your account as before, too.", office=self.office))
+            return str(_("Use this link to set your password."))
+        return str(_("Use this link to set a password. You can still sign in with %(office)s.", office=self.office))
 
     def later(self, login: str) -> list[tuple[str, str]]:
         """Return with what one signs in from then on, each with its label."""

@@ -46,7 +46,7 @@ def start(key: str) -> Response:
     with reading() as read:
         link, standing = links.find_link(read.session, code, now=read.now)
         if link is None or standing is not Standing.OPEN:
-            flash(_("This link no longer opens anything"), "due")
+            flash(_("This link is no longer valid"), "due")
             return redirect(url_for("beginning.show"), code=303)
         return lead(provider, {"for": BEGIN, "link": link.id})
 
@@ -60,7 +60,7 @@ def back(key: str) -> Response:
     if errand is None:  # another window was quicker, or the page had been open for an hour
         if current_user.is_authenticated:
             return redirect("/", code=303)
-        return refused(_("That took too long, or was ended. Begin again."), HTTPStatus.UNPROCESSABLE_ENTITY)
+        return refused(_("The sign-in timed out or was cancelled. Start again."), HTTPStatus.UNPROCESSABLE_ENTITY)
     try:
         visitor = provider_client.read_visitor(provider)
     except ProviderSilent as error:
@@ -71,7 +71,7 @@ def back(key: str) -> Response:
             problem = _("You have not signed in at %(name)s.", name=provider.name)
         else:
             problem = _(
-                "%(name)s has not confirmed who you are. Try again; else tell your administrator.", name=provider.name
+                "%(name)s could not verify your identity. Try again, or contact your administrator.", name=provider.name
             )
         return _problem(errand, problem, HTTPStatus.UNPROCESSABLE_ENTITY)
     session[open_session.CAME_WITH] = provider.key
@@ -120,7 +120,7 @@ def lead(provider: Provider, errand: Mapping[str, Any], *, afresh: bool = False)
 
 def _silent(provider: Provider, errand: Mapping[str, Any], error: ProviderSilent) -> Response:
     warn("provider_silent", provider=provider.key, reason=str(error))
-    told = _("%(name)s does not answer at the moment. Try again in a few minutes.", name=provider.name)
+    told = _("%(name)s is not responding at the moment. Try again in a few minutes.", name=provider.name)
     if errand["for"] in {SIGN_IN, BEGIN}:
         told += f" {_way_in_meanwhile()}"
     return _problem(errand, told, HTTPStatus.SERVICE_UNAVAILABLE)
@@ -132,18 +132,18 @@ def _way_in_meanwhile() -> str:
     if not settings.emergency_account and has_mail(settings):
         return str(
             _(
-                "Until then a password of this system opens your account, too. If you have none, choose “%(link)s”"
-                " below: you get a letter by which you set one.",
+                "Until then, you can sign in with a password for this system. If you have none, choose “%(link)s” "
+                "below to set one by email.",
                 link=_("No password, or forgotten it?"),
             )
         )
     with reading() as read:
         contact = whom_to_ask(read)
     if settings.emergency_account:
-        return str(_("Your work is kept. If it lasts longer, ask: %(contact)s", contact=contact))
+        return str(_("Your work is safe. If the problem continues, contact: %(contact)s", contact=contact))
     return str(
         _(
-            "Until then a password of this system opens your account, too. If you have none, ask: %(contact)s",
+            "Until then, you can sign in with a password for this system. If you have none, contact: %(contact)s",
             contact=contact,
         )
     )
@@ -213,7 +213,7 @@ def _account(uow: UnitOfWork, provider: Provider, errand: Mapping[str, Any], vis
 def _go_on(provider: Provider, errand: Mapping[str, Any], visitor: Visitor) -> Response:
     """Tie a visitor's account to the one that is signed in, or take it as proof that it is still the same person."""
     if not current_user.is_authenticated or current_user.account_id != errand["account"]:
-        return refused(_("That took too long, or was ended. Begin again."), HTTPStatus.UNPROCESSABLE_ENTITY)
+        return refused(_("The sign-in timed out or was cancelled. Start again."), HTTPStatus.UNPROCESSABLE_ENTITY)
     account_id, session_id, wanted = current_user.account_id, current_user.session_id, errand.get("next", "")
     ties = errand["for"] == TIE
 
@@ -239,9 +239,9 @@ def _go_on(provider: Provider, errand: Mapping[str, Any], visitor: Visitor) -> R
     if ties:
         flash(_("From now on you can sign in with %(name)s.", name=provider.name), "done")
     else:
-        flash(_("You are confirmed, but nothing was done yet. Choose again what you wanted to do."), "due")
+        flash(_("Your identity is confirmed, but the action was not carried out. Please repeat it."), "due")
     return redirect(wanted or url_for("own_identities.show"), code=303)
 
 
 def _opens_another(provider: Provider) -> str:
-    return str(_("This account of %(name)s opens another account here.", name=provider.name))
+    return str(_("This %(name)s account is linked to another user.", name=provider.name))

@@ -99,12 +99,12 @@ def reset_second_factor(account_id: int) -> Response:
     def act(uow: UnitOfWork) -> bool:
         return service.reset_second_factor(uow.session, _account(uow, account_id), now=uow.now)
 
-    said = _("Reset the second step of %(name)s", name=_name(account))
+    said = _("Reset two-factor authentication for %(name)s", name=_name(account))
     if has_one and _open_way(account, WayIn.SECOND_STEP, [said], act):
         note("second_factor_reset", account=account_id, by=current_user.account_id)
-        flash(_("The second step is reset, and all devices are signed out."), "done")
+        flash(_("Two-factor authentication is reset, and all devices are signed out."), "done")
     else:
-        flash(_("This account has no second step."), "due")
+        flash(_("This account has no two-factor authentication."), "due")
     return _back(account_id)
 
 
@@ -155,7 +155,7 @@ def take_identity_off(account_id: int) -> Response:
     def act(uow: UnitOfWork) -> bool:
         return identities.take_off(uow.session, _account(uow, account_id).id, number, now=uow.now)
 
-    said = _("Take the office account off the account of %(name)s", name=_name(account))
+    said = _("Unlink the work account of %(name)s", name=_name(account))
     try:
         done = is_tied and _open_way(account, WayIn.OFFICE_ACCOUNT, [said], act)
     except AdministratorNeeded:
@@ -163,9 +163,9 @@ def take_identity_off(account_id: int) -> Response:
         return _back(account_id)
     if done:
         note("identity_removed", account=account_id, by=current_user.account_id)
-        flash(_("It opens this account no longer, and all devices are signed out."), "done")
+        flash(_("The work account is unlinked, and all devices are signed out."), "done")
     else:
-        flash(_("It was taken off already."), "due")
+        flash(_("It has already been unlinked."), "due")
     return _back(account_id)
 
 
@@ -199,19 +199,19 @@ def send_link(account_id: int) -> str | Response:
 
     if is_used and not by_mail:
         said = [
-            _("Make a slip with a link into the account of %(name)s", name=_name(known)),
+            _("Create a sign-in slip for %(name)s", name=_name(known)),
             _("Whoever has the slip can sign in as this person. It is shown once, to whoever approves."),
         ]
         admitted = _open_way(known, WayIn.SLIP, said, act)
     else:
         admitted = transact(act) if has_mail(settings) or not by_mail else None
     if admitted is None:
-        flash(_("No letter can be sent. Make a slip of paper instead."), "due")
+        flash(_("Email cannot be sent. Print a sign-in slip instead."), "due")
         return _back(account_id)
     note("link_given", account=account_id, by=current_user.account_id, way="mail" if by_mail else "paper")
     if not by_mail:
         return slips_page([admitted])
-    flash(_("A letter with a link leaves now to %(address)s.", address=admitted.email), "done")
+    flash(_("A link is being emailed to %(address)s.", address=admitted.email), "done")
     return _back(account_id)
 
 
@@ -221,7 +221,7 @@ def clear_waiting(account_id: int) -> Response:
     """Let somebody who mistyped too often try again at once."""
     transact(lambda uow: throttle.clear(uow.session, account_id=_account(uow, account_id).id))
     note("waiting_cleared", account=account_id, by=current_user.account_id)
-    flash(_("The account may try again at once."), "done")
+    flash(_("The account is unblocked."), "done")
     return _back(account_id)
 
 
@@ -232,7 +232,7 @@ def clear_bucket() -> Response:
     key = request.form.get("key", "")[:120]
     transact(lambda uow: throttle.clear(uow.session, key=key))
     note("waiting_cleared", by=current_user.account_id)
-    flash(_("It may be tried again at once."), "done")
+    flash(_("The block has been removed."), "done")
     return redirect(url_for("users.index"), code=303)
 
 

@@ -14,17 +14,17 @@ from web.core.composition import composition, reading
 from web.core.errors import ErrorText
 
 WHY: dict[EndReason, LazyString] = {
-    EndReason.IDLE: _l("You were signed out because nothing was done for a while. Drafts that were saved are kept."),
-    EndReason.ABSOLUTE: _l("You were signed out because the day's session is over. Drafts that were saved are kept."),
+    EndReason.IDLE: _l("You were signed out due to inactivity. Your saved drafts are kept."),
+    EndReason.ABSOLUTE: _l("You were signed out because your session expired. Your saved drafts are kept."),
     EndReason.AUTHORITY_CHANGED: _l("Your positions have changed. Sign in again to act in the new ones."),
     EndReason.PASSWORD_CHANGED: _l("The password of this account was changed. Sign in with the new one."),
-    EndReason.FACTOR_CHANGED: _l("The second step of this account was changed. Sign in again."),
-    EndReason.IDENTITY_REMOVED: _l("An office account was taken off this account. Sign in again."),
+    EndReason.FACTOR_CHANGED: _l("This account's two-factor authentication was changed. Sign in again."),
+    EndReason.IDENTITY_REMOVED: _l("A work account was unlinked from this account. Sign in again."),
     EndReason.BY_OWNER: _l("This session was ended from another device of yours."),
     EndReason.BY_ADMINISTRATOR: _l("An administrator has ended this session."),
     EndReason.DISABLED: _l("This account is closed. If that is not right, ask your administrator."),
 }
-_NOT_CARRIED_OUT = _l("What you sent was not carried out; drafts that were saved are kept.")
+_NOT_CARRIED_OUT = _l("Your last action was not carried out. Your saved drafts are kept.")
 _POSITION_OVER: dict[EndReason | None, ErrorText] = {
     EndReason.AUTHORITY_CHANGED: ErrorText(
         _l("A position of yours has ended or changed."),

@@ -32,8 +32,8 @@ def _lines(who: frozenset[str]) -> tuple[Line, ...]:
 
 ROUTES: Final = under(
     "plans",
-    Route("GET", "confirmations.index", _l("Requests to confirm a record from paper"), page_lines(SIGNED_IN)),
-    Route("GET", "confirmations.show", _l("Read a record from paper"), _lines(_READERS)),
+    Route("GET", "confirmations.index", _l("Paper records awaiting confirmation"), page_lines(SIGNED_IN)),
+    Route("GET", "confirmations.show", _l("Read a paper record"), _lines(_READERS)),
     Route("GET", "confirmations.download", _l("Open the scan of a record"), _lines(_READERS)),
     Route("POST", "confirmations.confirm", _l("Confirm the record"), _lines(PROVINCE | ADMINISTRATORS)),
     Route("POST", "confirmations.refuse", _l("Return it for correction"), _lines(PROVINCE | ADMINISTRATORS)),

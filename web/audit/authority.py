@@ -44,12 +44,12 @@ _KINDS: Final[Mapping[str, LazyString]] = {
     **{act: ACTS[act] for act in _OTHER_ACTS},
 }
 _HOWS: Final[Mapping[How, LazyString]] = {
-    How.DAYS: _l("Other days in a position"),
-    How.ENDED: _l("Brought to an end"),
+    How.DAYS: _l("Term dates changed"),
+    How.ENDED: _l("Ended early"),
     How.LEFT: _l("Leaves the service"),
-    How.TAKEN_BACK: _l("End taken back"),
-    How.CALLED_OFF: _l("Called off altogether"),
-    How.SUBSTITUTE: _l("Another substitute"),
+    How.TAKEN_BACK: _l("End date cancelled"),
+    How.CALLED_OFF: _l("Cancelled entirely"),
+    How.SUBSTITUTE: _l("Substitute changed"),
 }
 # Lines of one moment are ordered by table, then by id.
 _TABLES: Final = (Holding, ActingOrder, ActRequest, Absence, Correction, ScopeChange)
@@ -198,7 +198,7 @@ def _before_and_after(change: TermChange, names: NamesThen) -> str:
     record, before, after = change.record, change.before, change.after
     if before is None or after is None:
         (said,) = as_corrected([record])
-        return f"{_('From') if said.what == 'valid_from' else _('Up to and with')}: {said.before} → {said.after}"
+        return f"{_('From') if said.what == 'valid_from' else _('Up to and including')}: {said.before} → {said.after}"
     if change.how is How.SUBSTITUTE:
         return " → ".join(names.shown(one.substitute, record.recorded_at) for one in (before, after))
     return f"{_days(before)} → {_days(after)}"

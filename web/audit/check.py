@@ -52,7 +52,7 @@ def export() -> Response:
     try:
         packed = _packed()
     except OSError:
-        flash(_("The server has no room for the export. Ask the operator for it: saanphaen audit export."), "due")
+        flash(_("The server has no disk space for the export. Ask the operator for it: saanphaen audit export."), "due")
         return redirect(url_for("audit.index"), code=303)
     answer = send_file(packed, "application/zip", as_attachment=True, download_name=f"audit-{today}.zip")
     answer.headers["Cache-Control"] = "no-store"

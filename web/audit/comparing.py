@@ -163,7 +163,7 @@ def _decision(body: str, outcome: str, chosen: str, edition: object, at: dt.date
 def _decided(read: Reading, line: HistoryEntry) -> str:
     body, outcome, word = (text(line.details, name) for name in ("body", "outcome", "word"))
     said = _decision(body, outcome, skipped_outcome(read, line) or word, line.details.get("edition"), line.at)
-    return f"{said} ({_('Chain %(chain)s, line %(line)s', chain=line.instance_id, line=line.seq)})"
+    return f"{said} ({_('Chain %(chain)s, entry %(line)s', chain=line.instance_id, line=line.seq)})"
 
 
 def _skips(
@@ -207,11 +207,11 @@ def _listed(value: object) -> list[object]:
 
 
 def _only_printed(what: str) -> str:
-    return str(_("In the report, but not so in the history: %(what)s", what=what))
+    return str(_("In the report, but missing or different in the history: %(what)s", what=what))
 
 
 def _only_in_history(what: str) -> str:
-    return str(_("In the history, but not so in the report: %(what)s", what=what))
+    return str(_("In the history, but missing or different in the report: %(what)s", what=what))
 
 
 def _editions(page: PlanPage, decided: Sequence[HistoryEntry]) -> Iterator[str]:
@@ -221,7 +221,7 @@ def _editions(page: PlanPage, decided: Sequence[HistoryEntry]) -> Iterator[str]:
         if edition.number in last:
             then = sorted(text(file, "sha256") for file in rows(last[edition.number].get("files")))
             if then != sorted(file.sha256 for file in edition.files):
-                yield _("Edition %(number)s lists other files than the history does.", number=edition.number)
+                yield _("Edition %(number)s lists different files from the history.", number=edition.number)
 
 
 def _signed(page: PlanPage, decided: Sequence[HistoryEntry]) -> Iterator[str]:
@@ -231,7 +231,7 @@ def _signed(page: PlanPage, decided: Sequence[HistoryEntry]) -> Iterator[str]:
         there = sorted(file.sha256 for file in (*signed.files, *signed.superseded))
         gone = {text(file, "sha256") for file in kept if SUPERSEDED_BY in file}  # older lines do not say it
         if there != sorted(text(file, "sha256") for file in kept) or gone - {one.sha256 for one in signed.superseded}:
-            yield _("The signature of %(when)s lists other files than the history does.", when=date_time(line.at))
+            yield _("The signature of %(when)s lists different files from the history.", when=date_time(line.at))
 
 
 def _damaged(read: Reading, page: PlanPage, uploaded: Collection[str]) -> Iterator[tuple[str, str]]:

@@ -70,9 +70,9 @@ def search_form(
     fields = [
         *(_plan_fields(read) if of_plans else ()),
         person_field("person", _("Person"), required=False),
-        choice_field("act", _("Kind of act"), required=False, values=choices(acts)),
-        date_field("first", _("From the day"), required=False, within=UNTIL_TODAY),
-        date_field("last", _("Up to the day"), required=False, within=until),
+        choice_field("act", _("Action type"), required=False, values=choices(acts)),
+        date_field("first", _("From date"), required=False, within=UNTIL_TODAY),
+        date_field("last", _("To date"), required=False, within=until),
     ]
     bound = page_form(read, schema("audit", *fields), people=whole_register(read)).submit({}, typed)
     first, last = day(bound.values, "first"), day(bound.values, "last")

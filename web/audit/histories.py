@@ -80,7 +80,7 @@ def told(read: Reading, entries: Sequence[HistoryEntry]) -> list[Found]:
     found = []
     for entry, key in zip(entries, keys, strict=True):
         line, subject = lines[entry.instance_id, entry.seq], subjects.get(key)
-        where = _("Chain %(chain)s, line %(line)s", chain=entry.instance_id, line=entry.seq)
+        where = _("Chain %(chain)s, entry %(line)s", chain=entry.instance_id, line=entry.seq)
         found.append(
             Found(
                 place=f"{ticks_of(entry.at)}-{entry.instance_id}-{entry.seq}",
@@ -114,7 +114,7 @@ def _papers(entry: HistoryEntry) -> Iterator[str]:
         said = f"{labels.label(labels.BODIES, body)} · {labels.word_of(body, text(after, 'outcome'), '')}"
         yield _("Came after the decision: %(decision)s", decision=f"{said} · {_edition(after)}")
         yield from (_("File added: %(name)s", name=text(one, "name")) for one in rows(details.get("added")))
-        yield from (_("File taken out: %(name)s", name=text(one, "name")) for one in rows(details.get("removed")))
+        yield from (_("File removed: %(name)s", name=text(one, "name")) for one in rows(details.get("removed")))
         return
     if body := text(details, "body"):
         yield labels.label(labels.BODIES, body)

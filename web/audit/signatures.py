@@ -117,7 +117,7 @@ def alarms_of(warrant: Warrant) -> Iterator[str]:
     if warrant.administrator:
         yield _("was an administrator at that moment")
     if warrant.given is Given.BY_SELF:
-        yield _("gave themselves this position or order, alone")
+        yield _("granted themselves this position or order without a second approval")
     if warrant.given is Given.BY_SELF_AND_ONE:
         yield _("asked for or approved their own position or order")
 
@@ -130,7 +130,7 @@ def recent_ways(warrant: Warrant, at: dt.datetime) -> list[Opening]:
 def way_in_words(one: Opening) -> str:
     """Return the mark of a recent one."""
     if one.kind in FIRST_WAYS:
-        return str(_("new account, first opened through another's hands"))
+        return str(_("new account, first accessed through another person"))
     return str(_("another person could get into this account shortly before"))
 
 

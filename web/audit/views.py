@@ -81,7 +81,7 @@ def _search(register: Register) -> ResponseReturnValue:
             whole = list(islice(_all(read, register, asked), IN_A_SHEET + 1))
             if len(whole) <= IN_A_SHEET:
                 return as_file(_sheet(register, whole), "xlsx")
-            told = _("A spreadsheet takes %(num)s lines, and there are more. Choose fewer days.", num=IN_A_SHEET)
+            told = _("The export is limited to %(num)s rows. Choose a shorter date range.", num=IN_A_SHEET)
             add_error(form, "first", told)
         found = () if form.errors else register.find(read, asked, before, ON_A_PAGE + 1)
         page = render_template(
@@ -132,7 +132,7 @@ def _all(read: Reading, register: Register, asked: Asked) -> Iterator[Found]:
 
 def _sheet(register: Register, found: list[Found]) -> Sheet:
     headings = (
-        _("Day"), _("Time"), _("About"), _("Kind of act"), _("Outcome"), _("Reason"), _("Person"), _("Details"),
+        _("Day"), _("Time"), _("About"), _("Action type"), _("Outcome"), _("Reason"), _("Person"), _("Details"),
         _("Proof"),
     )  # fmt: skip
     rows = (

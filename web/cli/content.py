@@ -218,7 +218,7 @@ def reindex(*, language: str | None) -> None:
     with opened() as engine, engine.unit_of_work() as uow:
         count, broken = rebuild(uow.session)
     with speaking(language):
-        say(_("Projects of sealed editions that can be found: %(count)s", count=count))
+        say(_("Searchable projects in sealed editions: %(count)s", count=count))
     if broken:
         raise click.ClickException(f"Expected what was sealed, but these differ; restore a backup: {' '.join(broken)}")
 

@@ -117,8 +117,8 @@ def tell_edition(
         if n := unread_amounts(content):
             say(
                 ngettext(
-                    "without %(num)d amount of unclear number, unit or year",
-                    "without %(num)d amounts of unclear number, unit or year",
+                    "excluding %(num)d amount with an unclear number, unit or year",
+                    "excluding %(num)d amounts with an unclear number, unit or year",
                     n,
                 )
             )
@@ -143,7 +143,7 @@ def _show_guesses(proposal: Proposal) -> None:
     say(_("Similar names that were not confirmed, and are kept as typed: %(count)s", count=len(asked)))
     for one, lines in asked:
         title, typed, proposed = guess_words(one, lines[0].kind)
-        count = ngettext("in %(num)d line", "in %(num)d lines", len(lines))
+        count = ngettext("in %(num)d row", "in %(num)d rows", len(lines))
         say(f"    {one.key}  {title}: “{typed}” → “{proposed}” · {count}")
     say(_("To confirm, import the file again with --confirm CODE for each that is right, or with --confirm all."))
 
@@ -156,7 +156,7 @@ def _guess(guess: Guess, lines: Sequence[ProposedLine], proposal: Proposal) -> M
 
 def _show_gaps(content: Content, found: Sequence[Finding]) -> None:
     if found:
-        say(_("To mend in the plan:"))
+        say(_("To fix in the plan:"))
     for kind in by_kind(sorted(found, key=by_weight), lambda one: one.code):
         if kind.are_many:
             say(f"    {kind.words} ({len(kind.lines)}) {kind.remedy}")

@@ -62,7 +62,7 @@ def rounds(*, as_json: bool, language: str | None) -> None:
         say_json([dict(zip(("key", "plan", "open", "opinions", "answered"), row, strict=True)) for row in rows])
         return
     with speaking(language):
-        heads = ["KEY", _("Plan"), _("Takes opinions"), _("Opinions"), _("Opinions answered")]
+        heads = ["KEY", _("Plan"), _("Open for opinions"), _("Opinions"), _("Opinions answered")]
         table("", heads, [(*row[:2], _("yes") if row[2] else _("no"), *row[3:]) for row in rows], right=heads[3:])
 
 
@@ -120,7 +120,10 @@ def import_(*, file: Path, key: str, way: str, dry_run: bool, as_json: bool, lan
             say_json({"round": key, "done": not dry_run, "counts": review.counts, "lines": told, "findings": findings})
         else:
             _tell(review)
-            say(f"{key}: " + (_("Nothing has been changed.") if dry_run else _("The list is taken into the register.")))
+            say(
+                f"{key}: "
+                + (_("Nothing has been changed.") if dry_run else _("The list has been imported into the register."))
+            )
     click.get_current_context().exit(1 if review.counts["left"] else 0)
 
 

@@ -226,7 +226,7 @@ def show_findings(count: int, findings: Sequence[Finding]) -> None:
 
     from web.text.lists import finding_words, place_words
 
-    say(_("Lines that were read: %(count)s", count=count))
+    say(_("Rows read: %(count)s", count=count))
     for finding in findings:
         at = place_words(finding.at) if finding.at else finding.sheet
         say(f"{at}: {finding_words(finding)}" if at else finding_words(finding))

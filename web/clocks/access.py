@@ -39,6 +39,6 @@ _CLOCK_ORDER: Final = (
 
 ROUTES: Final = under(
     "tasks",
-    Route("GET", "clocks.show", _l("Until when a task is due, and what happened to that date"), _CLOCK),
-    Route("POST", "clocks.order", _l("Extend a due date by order, or let it stand still"), _CLOCK_ORDER),
+    Route("GET", "clocks.show", _l("A task's due date and its history"), _CLOCK),
+    Route("POST", "clocks.order", _l("Extend or pause a deadline by order"), _CLOCK_ORDER),
 )  # fmt: skip

@@ -153,7 +153,7 @@ def _order(_locale: str) -> FormSchema:
         date_field(
             "due",
             _("New due date"),
-            hint=_("Only where it is extended."),
+            hint=_("Only needed for an extension."),
             required=False,
             within={**A_DUE_DATE, "dayOff": True},
         ),
@@ -176,7 +176,7 @@ def _refusal(refused: OrderRefused, clock: ClockView) -> str:
         "far": _("Choose a day up to %(date)s. One order extends by ten years at most.", date=furthest),
         "dated": _("The order cannot be dated later than today."),
         "number": _("Enter the number of the order."),
-        "authority": _("Say who decided it."),
-        "reason": _("Say why."),
+        "authority": _("Enter who decided it."),
+        "reason": _("Enter a reason."),
     }
-    return str(texts.get(str(refused.facts["why"]), _("The clock has changed meanwhile. Look at it again.")))
+    return str(texts.get(str(refused.facts["why"]), _("The deadline has changed in the meantime. Check it again.")))

@@ -28,17 +28,17 @@ STATES: Final[dict[str, LazyString]] = {
     ClockState.CANCELLED: _l("no longer needed"),
 }
 ORDERS: Final[dict[str, LazyString]] = {
-    OrderKind.EXTEND: _l("Give it a later date"),
-    OrderKind.PAUSE: _l("Let it stand still from today"),
-    OrderKind.RESUME: _l("Let it go on from today"),
+    OrderKind.EXTEND: _l("Extend the deadline"),
+    OrderKind.PAUSE: _l("Pause from today"),
+    OrderKind.RESUME: _l("Resume from today"),
 }
 KINDS: Final[dict[str, LazyString]] = {
-    ClockEventKind.OPENED: _l("The task began to wait; it is due on %(due)s."),
+    ClockEventKind.OPENED: _l("The task opened, due on %(due)s."),
     ClockEventKind.MOVED: _l("Due on %(due)s instead of %(old)s."),
     ClockEventKind.PAUSED: _l("Paused; it was due on %(old)s."),
-    ClockEventKind.RESUMED: _l("Goes on; due on %(due)s instead of %(old)s."),
-    ClockEventKind.BEGUN_AGAIN: _l("The step begins again after a repair; still due on %(due)s."),
-    ClockEventKind.REOPENED: _l("Open again: what had ended it was taken back; still due on %(due)s."),
+    ClockEventKind.RESUMED: _l("Resumed; due on %(due)s instead of %(old)s."),
+    ClockEventKind.BEGUN_AGAIN: _l("The step starts again after a repair; still due on %(due)s."),
+    ClockEventKind.REOPENED: _l("Reopened because the action that closed it was undone; still due on %(due)s."),
     ClockEventKind.REMARKED: _l("A remark on the delay."),
     ClockEventKind.MET: _l("Done in time."),
     ClockEventKind.MISSED: _l("Done after the due date."),
@@ -74,12 +74,14 @@ def _say(line: ClockLine, names: NamesThen, title: str) -> SaidLine:
     if line.kind is ClockEventKind.DEED:
         deed, _colon, value = line.reason.partition(":")
         said = _(
-            "%(when)s: the ladder %(deed)s.", when=when_words(line.rung or 0), deed=act_words(Act(Deed(deed), value))
+            "%(when)s: the escalation policy %(deed)s.",
+            when=when_words(line.rung or 0),
+            deed=act_words(Act(Deed(deed), value)),
         )
         return SaidLine(line.at, str(said), who, ())
     if line.kind is ClockEventKind.REMINDED:
         people = ", ".join(names.shown(person, line.at) for person in line.told)
-        return SaidLine(line.at, str(_("Reminded by hand: %(people)s.", people=people)), who, ())
+        return SaidLine(line.at, str(_("Reminded manually: %(people)s.", people=people)), who, ())
     if line.kind is ClockEventKind.EXPLAINED:
         cause, _colon, note = line.reason.partition(": ")
         said = _("Why it is late: %(cause)s", cause=labels.label(labels.DELAY_CAUSES, cause))
@@ -91,9 +93,9 @@ def _say(line: ClockLine, names: NamesThen, title: str) -> SaidLine:
 def _rung(line: ClockLine, names: NamesThen) -> str:
     when = when_words(line.rung or 0)
     if not line.told:
-        return str(_("%(when)s: nobody was there to be told.", when=when))
+        return str(_("%(when)s: there was nobody to notify.", when=when))
     people = ", ".join(names.shown(person, line.at) for person in line.told)
-    return str(_("%(when)s: told %(people)s.", when=when, people=people))
+    return str(_("%(when)s: notified %(people)s.", when=when, people=people))
 
 
 def _late(line: ClockLine) -> list[str]:

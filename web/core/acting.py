@@ -63,7 +63,7 @@ def substitutions(read: Reading, task_ids: Collection[str]) -> dict[str, str]:
     away = away_during(read.session, task_ids) if task_ids else {}
     names = names_of(read.session, set[str]().union(*away.values())) if away else {}
     return {
-        task: _("at that time the substitute of %(who)s, who was away", who=", ".join(names[one] for one in people))
+        task: _("substituting for %(who)s, who was away", who=", ".join(names[one] for one in people))
         for task, people in away.items()
     }
 
@@ -71,8 +71,8 @@ def substitutions(read: Reading, task_ids: Collection[str]) -> dict[str, str]:
 def uncovered_words(substitute: str, start: dt.datetime) -> str:
     """Return to somebody who will be away from when on nobody stands in, and what to do."""
     words = _(
-        "Nobody does your work from %(date)s on: the term of %(who)s ends before you are back. "
-        "Enter an absence with another colleague for those days.",
+        "Nobody covers your work from %(date)s, because the term of %(who)s ends before you return. Enter an absence "
+        "with another substitute for those days.",
         date=long_date(start),
         who=substitute,
     )
@@ -82,8 +82,8 @@ def uncovered_words(substitute: str, start: dt.datetime) -> str:
 def gap_words(absent: str, substitute: str, start: dt.datetime) -> str:
     """Return the same to the office of somebody who will be away."""
     words = _(
-        "Nobody does the work of %(away)s from %(date)s on: the term of %(who)s ends before. "
-        "Ask for another substitute to be named, or an administrator for an order.",
+        "Nobody covers the work of %(away)s from %(date)s, because the term of %(who)s ends earlier. Ask for another "
+        "substitute, or ask an administrator for an acting order.",
         away=absent,
         date=long_date(start),
         who=substitute,
@@ -94,7 +94,8 @@ def gap_words(absent: str, substitute: str, start: dt.datetime) -> str:
 def unsignable_words(task: str, position: str) -> str:
     """Return that nobody at work may sign a task, and what mends it."""
     words = _(
-        "“%(task)s” waits for %(position)s, and nobody at work may sign it: they are away, or have written the plan.",
+        "“%(task)s” is waiting for %(position)s, and nobody at work may sign it: they are away, or have written the "
+        "plan.",
         task=task,
         position=position,
     )
@@ -104,8 +105,8 @@ def unsignable_words(task: str, position: str) -> str:
 def next_rank_words() -> str:
     """Return how somebody else comes to sign for a holder who is away."""
     words = _(
-        "Who is away chooses “Name somebody else” under “Away from the office”; or an administrator ends the "
-        "substitute's order on the page of the position and enters another. Where all of a rank have written the "
-        "plan, the next rank can be chosen."
+        "The absent person can choose “Name somebody else” under “Out of office”, or an administrator can replace the"
+        " substitute's order on the position page. If everyone of one rank has worked on the plan, the next rank can "
+        "be chosen."
     )
     return str(words)

@@ -102,7 +102,7 @@ def ask_second_person(plan: RepairPlan, reason: str) -> RepairRequested:
             raise
         request = done
     if request.is_waiting:
-        flash(_("Nothing is changed yet: another administrator has been told, and approves it or says why not."), "due")
+        flash(_("Nothing has changed yet. Another administrator has been asked to approve it."), "due")
     else:
-        flash(_("Done. What happened is told in the history."), "done")
+        flash(_("Done. See the history for details."), "done")
     return request

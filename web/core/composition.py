@@ -227,7 +227,7 @@ def typed_feel(text: str) -> object:
     try:
         return composition().engine.evaluate(text, {})
     except ExpressionError as error:
-        raise UnreadableValue(_("This is not written as FEEL: %(error)s", error=error.message)) from error
+        raise UnreadableValue(_("This is not valid FEEL: %(error)s", error=error.message)) from error
 
 
 def evaluate(text: str, scope: Mapping[str, object]) -> object:

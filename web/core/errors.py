@@ -59,7 +59,7 @@ TEXTS: dict[int, ErrorText] = {
     400: ErrorText(
         _l("This request could not be carried out."),
         _NOTHING_CHANGED,
-        _l("Go back, load the page again and repeat the last step."),
+        _l("Go back, reload the page and repeat the last step."),
     ),
     401: ErrorText(
         _l("You are no longer signed in."),
@@ -67,9 +67,9 @@ TEXTS: dict[int, ErrorText] = {
         _l("Sign in again in another window, then come back: drafts are saved then; send anything else again."),
     ),
     403: ErrorText(
-        _l("In your present capacity you may not do this."),
+        _l("You do not have permission to do this in your current position."),
         _NOTHING_CHANGED,
-        _l("If you hold another position, switch to it at the top of the page; else ask the head of your unit."),
+        _l("If you hold another position, switch to it at the top of the page; otherwise ask the head of your unit."),
     ),
     404: ErrorText(
         _l("There is no such page, or it does not belong to your unit."),
@@ -77,14 +77,14 @@ TEXTS: dict[int, ErrorText] = {
         _l("Check the address, or find the work in your list or by search."),
     ),
     405: ErrorText(
-        _l("This address does not take that kind of request."),
+        _l("This URL does not accept that type of request."),
         _NOTHING_CHANGED,
         _l("Go back to your work and try again."),
     ),
     409: ErrorText(
-        _l("Somebody was faster: what you saw has changed meanwhile."),
+        _l("Someone else changed this after you opened it."),
         _l("What the other person did is kept, and your draft is kept too."),
-        _l("Open the page again, look at the change and decide anew."),
+        _l("Reload the page, review the change and decide again."),
     ),
     413: ErrorText(
         _l("What you sent is larger than allowed."),
@@ -92,9 +92,9 @@ TEXTS: dict[int, ErrorText] = {
         _l("Send a smaller file, or several small ones one after the other."),
     ),
     422: ErrorText(
-        _l("Some of what you entered cannot be used as it is."),
+        _l("Some of your input is not valid."),
         _l("Nothing was changed; your draft is kept."),
-        _l("Go back, look over what you entered and send again."),
+        _l("Go back, check your input and submit again."),
     ),
     429: ErrorText(
         _l("There were too many attempts in a short time."),
@@ -104,34 +104,34 @@ TEXTS: dict[int, ErrorText] = {
     500: ErrorText(
         _l("Something went wrong on our side."),
         _l("Your last step was not carried out; everything before it is kept."),
-        _l("Try once more. If it happens again, tell the administrator the reference below."),
+        _l("Try again. If it happens again, tell the administrator the reference below."),
     ),
     503: ErrorText(
-        _l("The database does not answer at the moment."),
+        _l("The database is not responding at the moment."),
         _l("Your last step was not carried out; everything before it is kept."),
         _l("Wait a moment and try again."),
     ),
 }
 UNREADABLE_TEXT = ErrorText(
-    _l("A later version of Saanphaen has saved this."),
+    _l("This was saved by a newer version of Saanphaen."),
     _NOTHING_CHANGED,
-    _l("Tell the administrator that the later version must be started again; everything else goes on."),
+    _l("Ask the administrator to start the newer version again. Everything else still works."),
 )
 # Why nothing can be written now, where the database says so.
 DATABASE_TEXTS: dict[str, ErrorText] = {
     "disk_full": ErrorText(
-        _l("The disk on which the work is kept is full."),
+        _l("The server's disk is full."),
         TEXTS[503].safe,
         _l("Tell the administrator, then try again. Reading is still possible."),
     ),
     "read_only": ErrorText(
-        _l("The work can be read at the moment, but nothing can be written."),
+        _l("The system is currently read-only."),
         TEXTS[503].safe,
         _l("Tell the administrator, then try again."),
     ),
 }
-_MAY_BE_SAVED = _l("Your last step may have been saved, or not; everything before it is kept.")
-_LOOK_FIRST = _l("Wait a moment, then look in another window whether it was saved. Repeat it only if it was not.")
+_MAY_BE_SAVED = _l("Your last step may or may not have been saved; everything before it is kept.")
+_LOOK_FIRST = _l("Wait a moment, then check in another window whether it was saved. Repeat it only if it was not.")
 TOO_MUCH_TEXT = ErrorText(
     _l("The text is too long."),
     _l("Nothing was changed, and nothing was cut."),
@@ -140,7 +140,7 @@ TOO_MUCH_TEXT = ErrorText(
 CSRF_TEXT = ErrorText(
     _l("This page was open too long, or you signed in again in another window."),
     _l("Nothing was changed; drafts that were saved are kept."),
-    _l("Go back, load the page again and send once more."),
+    _l("Go back, reload the page and send again."),
 )
 _STATUS: tuple[tuple[type[Exception], int], ...] = (
     (DatabaseUnavailable, 503),

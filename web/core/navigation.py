@@ -50,9 +50,9 @@ class Place:
 
 PLACES: Final = (
     Place("audit.index", _l("Audit"), "shield-lock", "KeyA", _l("Search all histories, verify and export them")),
-    Place("tasks.inbox", _l("My work"), "inbox", "KeyI", _l("What waits for you and your office")),
+    Place("tasks.inbox", _l("My work"), "inbox", "KeyI", _l("Tasks for you and your office")),
     Place("plans.index", _l("Plans"), "journal-text", "KeyP", _l("Every plan that you may see, with its documents")),
-    Place("cycles.index", _l("Planning cycles"), "kanban", "KeyB", _l("How the units of a cycle stand, and its dates")),
+    Place("cycles.index", _l("Planning cycles"), "kanban", "KeyB", _l("Each cycle's progress and schedule")),
     Place(
         "deadlines.index", _l("Deadlines"), "calendar-check", "KeyT", _l("What is late, why, and what may become late")
     ),
@@ -63,11 +63,11 @@ PLACES: Final = (
         _l("Days off"),
         "calendar-event",
         "KeyH",
-        _l("By which due dates are counted; add and correct them"),
+        _l("Manage the holidays used to calculate due dates"),
     ),
     Place(
         "first_steps.index",
-        _l("First steps"),
+        _l("Getting started"),
         "list-check",
         "KeyF",
         _l("From an empty installation to the first task"),
@@ -76,31 +76,23 @@ PLACES: Final = (
     Place("processes.index", _l("Processes"), "diagram-3", "KeyD", _l("Diagrams in use and their versions"), SYSTEM),
     Place(
         "enclosures.index",
-        _l("Files asked for"),
+        _l("File requirements"),
         "file-earmark-text",
         "KeyQ",
-        _l("What must be with a plan at each step"),
+        _l("The files a plan needs at each step"),
         SYSTEM,
     ),
-    Place("papers.index", _l("Forms and letters"), "file-earmark-text", "KeyJ", _l("Versions of the forms"), SYSTEM),
-    Place(
-        "operations.index", _l("Stuck"), "exclamation-triangle", "KeyS", _l("What cannot go on, and its repair"), SYSTEM
-    ),
-    Place(
-        "deliveries.index", _l("Messages sent"), "send", "KeyM", _l("What reached its person, and what did not"), DATES
-    ),
-    Place(
-        "message_texts.index", _l("Texts of messages"), "chat-left-text", "KeyX", _l("What people read in mail"), DATES
-    ),
-    Place(
-        "operations.health", _l("Health"), "activity", "KeyV", _l("Whether the workers live, and what waits"), SYSTEM
-    ),
+    Place("papers.index", _l("Forms and letters"), "file-earmark-text", "KeyJ", _l("Form versions"), SYSTEM),
+    Place("operations.index", _l("Stuck"), "exclamation-triangle", "KeyS", _l("Find and repair blocked work"), SYSTEM),
+    Place("deliveries.index", _l("Sent messages"), "send", "KeyM", _l("Delivery status of messages"), DATES),
+    Place("message_texts.index", _l("Message templates"), "chat-left-text", "KeyX", _l("The wording of emails"), DATES),
+    Place("operations.health", _l("Health"), "activity", "KeyV", _l("Worker status and queues"), SYSTEM),
     Place(
         "ladders.index",
         _l("Reminders"),
         "megaphone",
         "KeyE",
-        _l("Who is told of a due date, and who of a late one"),
+        _l("Who is notified before and after a due date"),
         DATES,
     ),
     Place(
@@ -120,16 +112,16 @@ PLACES: Final = (
         PEOPLE,
     ),
     Place("processes.roles", _l("Names of roles"), "pencil", "KeyN", _l("What uses a role, and its name"), PEOPLE),
-    Place("users.index", _l("Accounts"), "people", "KeyU", _l("Accounts, their sessions and second steps"), PEOPLE),
     Place(
-        "rights.index", _l("Access rights"), "shield-lock", "KeyR", _l("Who is answered what at which address"), PEOPLE
+        "users.index", _l("Accounts"), "people", "KeyU", _l("Accounts, sessions and two-factor authentication"), PEOPLE
     ),
+    Place("rights.index", _l("Access rights"), "shield-lock", "KeyR", _l("Which roles can access which pages"), PEOPLE),
     Place(
         "privacy.index",
         _l("Personal data"),
         "person-badge",
         "KeyL",
-        _l("What is kept of whom, and for how long"),
+        _l("What personal data is stored, and for how long"),
         PEOPLE,
     ),
 )

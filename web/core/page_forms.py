@@ -95,8 +95,8 @@ def last_administrator_words() -> str:
     """Say why the position or the account of an administrator cannot end."""
     return str(
         _(
-            "Then nobody could look after the system: this is the last administrator who can sign in. "
-            "Appoint another one without a last day first, and let them sign in once."
+            "This is the last administrator who can sign in. First appoint another one with no end date, and have "
+            "them sign in once."
         )
     )
 

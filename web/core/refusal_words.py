@@ -75,7 +75,7 @@ def own_words(refused: DomainError | EngineError) -> str:
     if refused.code == "opinions_unanswered" and "round" in refused.facts:
         counted = _(
             "Round %(number)s of the consultation has %(unanswered)s opinions without result or reason, and %(held)s "
-            "that are held. The plan's drafters settle them in the register of opinions first.",
+            "that are held. The plan's drafters must resolve them in the register of opinions first.",
             number=str(refused.facts["round"]).rpartition("/")[2],
             **{name: f"{refused.facts[name]:,}" for name in ("unanswered", "held")},
         )
@@ -97,8 +97,8 @@ def own_words(refused: DomainError | EngineError) -> str:
 def refusal_of(error: Exception, status: int) -> Refusal:
     """Return what is told of any refusal."""
     if isinstance(error, CSRFError):
-        again = _("Look this page over, and send it again.")
-        gone = _("The form is no longer on this page. Look at what stands now.")
+        again = _("Check this page and submit it again.")
+        gone = _("The form is no longer on this page. Check the current status.")
         return Refusal(f"{CSRF_TEXT.happened} {again}", without_form=f"{CSRF_TEXT.happened} {gone}")
     if isinstance(error, RequestEntityTooLarge):
         told = too_large()
@@ -111,7 +111,7 @@ def _of_a_command(error: Exception, status: int) -> Refusal:
     fields = fields_of(error) if isinstance(error, DomainError) else ()
     is_outdated = status == HTTPStatus.CONFLICT or getattr(error, "code", "") in _CHANGED
     if status == HTTPStatus.NOT_FOUND:
-        return Refusal(_("What this is about is no longer there. Look at what stands now."), is_outdated=True)
+        return Refusal(_("This item no longer exists. Check the current status."), is_outdated=True)
     if words:
         return Refusal(words, fields, is_outdated)
     if is_outdated:
@@ -121,4 +121,4 @@ def _of_a_command(error: Exception, status: int) -> Refusal:
         return Refusal(f"{TEXTS[status].happened} {_('Ask the head of your unit, or an administrator.')}")
     if status == HTTPStatus.REQUEST_ENTITY_TOO_LARGE:
         return Refusal(_("All answers together are too much text for one step. Shorten the longest, and send again."))
-    return Refusal(_("This cannot be done with these entries. Look them over, or tell the administrator."), fields)
+    return Refusal(_("This cannot be done with these entries. Check them, or tell the administrator."), fields)

@@ -63,7 +63,7 @@ class TypedRepair:
     def check_entry(self) -> None:
         """Read the value, and say what is wrong with the entry."""
         if not self.name or len(self.name) > LONGEST_NAME:
-            self.refuse("name", _("Write which entry is to be repaired."))
+            self.refuse("name", _("Enter the name of the value to correct."))
         if self.kind not in set(ValueKind):
             self.refuse("kind", _("Choose what kind of value it is."))
             return
@@ -92,7 +92,7 @@ def has_words(typed: str) -> bool:
 def reason_problem(reason: str) -> str:
     """Return what is wrong with a reason that the history of a run keeps; empty when nothing is."""
     if not has_words(reason):
-        return str(_("Write why: it is kept in the history of the plan."))
+        return str(_("Enter a reason. It is kept in the plan's history."))
     if len(reason) > LONGEST_REASON:
         return str(_("The reason is longer than 1,000 characters: shorten it."))
     return ""

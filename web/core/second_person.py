@@ -30,24 +30,24 @@ from workflows.repairs import ActAsked, Sent, approve_act, ask_for_act, note_alo
 Result = TypeVar("Result")
 
 ACTS: Final[Mapping[str, LazyString]] = {
-    "repair": _l("Do a step again, skip it, move it, or end one step"),
+    "repair": _l("Repeat, skip, move or end a step"),
     "set_variables": _l("Correct data"),
     "retry_incident": _l("Try failed work again"),
-    "cancel": _l("End a plan for good"),
-    "appoint": _l("Appoint or extend a term, outside one's own office or as an administrator"),
+    "cancel": _l("End a plan permanently"),
+    "appoint": _l("Appoint or extend a term, outside your own office or as an administrator"),
     "dismiss": _l(
-        "End or shorten a term outside one's own office or as an administrator, or close the account of a holder"
+        "End or shorten a term outside your own office or as an administrator, or close the account of a holder"
     ),
-    "account_access": _l("Open a way into an account that is in use"),
+    "account_access": _l("Grant access to an account that is in use"),
     "acting_order": _l("Let somebody act for another without an order of that person or their superior"),
-    "reminders": _l("Take reminders away"),
-    "days_off": _l("Change days off of more than one province"),
-    "texts": _l("Change the texts of messages"),
-    "enclosures": _l("Change which files a step asks for"),
+    "reminders": _l("Remove reminders"),
+    "days_off": _l("Change holidays of more than one province"),
+    "texts": _l("Change message templates"),
+    "enclosures": _l("Change a step's required files"),
     "findings": _l("Change which findings block a step"),
     "forms": _l("Put a new version of the forms in force"),
     "substitutes": _l("Change who may act for whom"),
-    "lower_rule": _l("Ask a second person for less"),
+    "lower_rule": _l("Reduce two-person approval requirements"),
 }
 """For what a second person can be asked, as the policy names it."""
 
@@ -127,7 +127,7 @@ def meanwhile(words: str, *, to_approver: str = "") -> str:
     """Return the words for a form that a change has overtaken; whoever approves it has filled in none."""
     if _APPROVES not in g:
         return words
-    return to_approver or str(_("Somebody has changed the same since this was asked for."))
+    return to_approver or str(_("Someone has changed this item since the request was made."))
 
 
 def with_positions(read: Reading, person_id: str) -> str:
@@ -213,9 +213,9 @@ def register(app: Flask) -> None:
 
 def _lead_there(waits: WaitsForAnother) -> Response:
     if not opens("operations.asked_act"):  # the head of an office
-        flash(_("Nothing is changed yet: an administrator has been told, and approves it or says why not."), "due")
+        flash(_("Nothing has changed yet. An administrator has been asked to approve it."), "due")
         return redirect(waits.back or request.script_root + request.path, code=303)
-    flash(_("Nothing is changed yet: another administrator has been told, and approves it or says why not."), "due")
+    flash(_("Nothing has changed yet. Another administrator has been asked to approve it."), "due")
     return redirect(url_for("operations.asked_act", number=waits.asked.id), code=303)
 
 

@@ -175,7 +175,7 @@ def _number(text: str) -> int | Decimal:
     try:
         number = Decimal(plain)
     except InvalidOperation as error:
-        raise UnreadableValue(_("Write a number with digits and at most one full stop.")) from error
+        raise UnreadableValue(_("Enter a number, using digits and at most one decimal point.")) from error
     if not number.is_finite():
-        raise UnreadableValue(_("Write a number with digits and at most one full stop."))
+        raise UnreadableValue(_("Enter a number, using digits and at most one decimal point."))
     return int(plain) if plain.lstrip("+-").isdecimal() else number

@@ -35,15 +35,15 @@ ROUTES: Final = under(
     Route("GET", "cycles.remarks", _l("The open remarks of a cycle"), seen_lines(*_CYCLES)),
     Route("GET", "cycles.new", _l("The form for opening a cycle"), page_lines(MOVERS)),
     Route("POST", "cycles.create", _l("Open a cycle"), page_lines(MOVERS)),
-    Route("GET", "cycles.reissue", _l("The form for another date"), _CYCLE_DATES),
-    Route("POST", "cycles.reissue_submit", _l("Give a step another date"), _CYCLE_DATES),
-    Route("GET", "cycles.withdraw", _l("The form for taking a re-issue back"), _CYCLE_DATES),
-    Route("POST", "cycles.withdraw_submit", _l("Take a re-issue of a date back"), (
+    Route("GET", "cycles.reissue", _l("Rescheduling form"), _CYCLE_DATES),
+    Route("POST", "cycles.reissue_submit", _l("Reschedule a step"), _CYCLE_DATES),
+    Route("GET", "cycles.withdraw", _l("Form for undoing a schedule change"), _CYCLE_DATES),
+    Route("POST", "cycles.withdraw_submit", _l("Undo a date change"), (
         line(Thing.CYCLE, MOVERS, Answer.FORBIDDEN, answer=Answer.CHECKED), _CYCLE_DATES[1],
     )),
     Route("GET", "cycles.ask_joining", _l("The form for adding units to a cycle"), _CYCLE_DATES),
     Route("POST", "cycles.join", _l("Add units to the cycle"), (
         line(Thing.CYCLE, MOVERS, Answer.FORBIDDEN, answer=Answer.CHECKED), _CYCLE_DATES[1],
     )),
-    Route("POST", "cycles.open_intake", _l("Take plans in again for the national review"), _CYCLE_DATES),
+    Route("POST", "cycles.open_intake", _l("Reopen the intake for national review"), _CYCLE_DATES),
 )  # fmt: skip

@@ -22,7 +22,7 @@ def open_intake(code: str) -> Response:
     try:
         transact(lambda uow: commands.reopen_intake(uow, code))
     except IntakeOpen:
-        flash(_("Plans are taken in already."), "done")
+        flash(_("The intake is already open."), "done")
     else:
         flash(_("The intake is open again. The national desk has the task of closing it."), "done")
     return redirect(url_for("cycles.cycle", code=code), code=303)

@@ -36,14 +36,14 @@ def _from_above(answer: Answer) -> tuple[Line, ...]:
 
 ROUTES: Final = under(
     "deadlines",
-    Route("GET", "deadlines.index", _l("Who is late, as far as one sees"), page_lines(SIGNED_IN)),
+    Route("GET", "deadlines.index", _l("Overdue work in your area"), page_lines(SIGNED_IN)),
     Route("GET", "deadlines.calendar", _l("The calendar of due dates"), page_lines(SIGNED_IN)),
-    Route("GET", "deadlines.country", _l("The map of lateness"), page_lines(SIGNED_IN)),
+    Route("GET", "deadlines.country", _l("View the overdue map"), page_lines(SIGNED_IN)),
     Route("GET", "deadlines.rates", _l("On-time rates by unit and month"), page_lines(SIGNED_IN)),
     Route("GET", "deadlines.causes", _l("The causes of delay"), page_lines(SIGNED_IN)),
-    Route("GET", "deadlines.export", _l("What the deadline pages show, as a file"), page_lines(SIGNED_IN)),
+    Route("GET", "deadlines.export", _l("Export deadlines"), page_lines(SIGNED_IN)),
     Route("GET", "deadlines.show", _l("A due date with its history"), seen_lines(*_DEADLINES)),
-    Route("GET", "deadlines.due_sum", _l("Why a step is due that day"), seen_lines(*_DEADLINES)),
+    Route("GET", "deadlines.due_sum", _l("How a step's due date is calculated"), seen_lines(*_DEADLINES)),
     Route("POST", "deadlines.remind_owner", _l("Remind the owner of a due date"), _from_above(Answer.YES)),
-    Route("POST", "deadlines.give_cause", _l("Say why a step is late"), _from_above(Answer.CHECKED)),
+    Route("POST", "deadlines.give_cause", _l("Record a cause of delay"), _from_above(Answer.CHECKED)),
 )  # fmt: skip

@@ -49,11 +49,11 @@ def remind_owner(clock_id: int) -> Response:
     try:
         told = transact(lambda uow: remind(uow, own_extent(uow), clock_id, days_off_of=days_off_of(uow.session)))
     except AlreadyReminded:
-        flash(_("Somebody has reminded of this today already. You can remind again tomorrow."), "due")
+        flash(_("Someone has already sent a reminder today. You can send another tomorrow."), "due")
     except NobodyToRemind:
         flash(_("Nobody holds this position, nor one above it: nobody could be reminded."), "late")
     else:
-        flash(ngettext("%(num)d person was reminded.", "%(num)d persons were reminded.", len(told)), "done")
+        flash(ngettext("%(num)d person was reminded.", "%(num)d people were reminded.", len(told)), "done")
     return redirect(local_address(request.form.get("next"), url_for("deadlines.show", clock_id=clock_id)), code=303)
 
 
@@ -77,7 +77,7 @@ def give_cause(clock_id: int) -> Response | tuple[str, int]:
     except CauseRefused:
         with reading() as read:
             return _render(read, clock_id, typed, _trouble(typed, is_own=is_own)), 422
-    flash(_("The cause is recorded.") if is_own else _("The remark stands in the history of this due date."), "done")
+    flash(_("The cause is recorded.") if is_own else _("The remark has been added to this deadline's history."), "done")
     return redirect(url_for("deadlines.show", clock_id=clock_id), code=303)
 
 
@@ -89,7 +89,7 @@ def _trouble(typed: dict[str, str], *, is_own: bool) -> str:
     if len(typed["note"]) > LONGEST_NOTE:
         return str(_("The note is longer than 500 characters: shorten it."))
     if typed["cause"] == Cause.OTHER and not typed["note"].strip():
-        return str(_("Write in the note which other cause it is."))
+        return str(_("Describe the other cause in the note."))
     return str(_("This step is not late, so there is no cause to record."))
 
 

@@ -88,9 +88,9 @@ def index() -> str:
 def place_name(place: Place) -> str:
     """Return a unit as the row of a table names it: without the word for province."""
     if place.kind is UnitKind.CLUSTER:
-        return str(_("Cluster itself"))
+        return str(_("Cluster level"))
     if place.kind is UnitKind.REGION:
-        return str(_("Region itself"))
+        return str(_("Regional level"))
     return place.name_en if select_locale() == "en" else place.name_th.removeprefix("จังหวัด")
 
 

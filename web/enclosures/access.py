@@ -16,6 +16,6 @@ from web.core.access_terms import (
 
 ROUTES: Final = under(
     "administration",
-    Route("GET", "enclosures.index", _l("Which files a step asks for"), page_lines(OVERSEERS)),
-    Route("POST", "enclosures.save", _l("Change which files a step asks for"), page_lines(ADMINISTRATORS)),
+    Route("GET", "enclosures.index", _l("View a step's required files"), page_lines(OVERSEERS)),
+    Route("POST", "enclosures.save", _l("Change a step's required files"), page_lines(ADMINISTRATORS)),
 )  # fmt: skip

@@ -28,9 +28,9 @@ from workflows.plans.enclosures import STEPS, Demand, Rule, RuleChanged, Sending
 from workflows.plans.states import UPLOADED, FileRole
 
 DEMANDS: Final[dict[Demand, LazyString]] = {
-    Demand.REQUIRED: _l("must be there"),
-    Demand.REASON: _l("without it only with a reason"),
-    Demand.FREE: _l("not asked for"),
+    Demand.REQUIRED: _l("mandatory"),
+    Demand.REASON: _l("may be omitted with a reason"),
+    Demand.FREE: _l("not required"),
 }
 """What a step can ask of a file, the strictest first."""
 PROCESSES: Final[dict[str, LazyString]] = {
@@ -95,10 +95,10 @@ def save() -> Response | tuple[str, int]:
     try:
         changed = transact_for_two("enclosures", said, change, when=bool(chosen))
     except RuleChanged:
-        flash(meanwhile(_("Somebody has changed some of this meanwhile. Look at it again, then save.")), "late")
+        flash(meanwhile(_("Somebody has changed some of this in the meantime. Review it again, then save.")), "late")
         return _page(typed, reason=reason), 409
     if changed:
-        flash(_("Saved. It holds for every edition that is sent on from now on."), "done")
+        flash(_("Saved. It applies to every edition that is submitted from now on."), "done")
     else:
         flash(_("Nothing was changed."), "done")
     return redirect(url_for("enclosures.index"), code=303)

@@ -81,7 +81,7 @@ def align(cycle: str, unit: str) -> Response:
         transact(lambda uow: answers.align(uow, plan, uid, *wanted, serves=serves))
     except (answers.NodeRefused, ReasonRequired) as refused:
         return make_response(_page(cycle, unit, problem=own_words(refused), reason=reason), 422)
-    flash(_("The link is saved.") if serves else _("The link is taken away."), "done")
+    flash(_("The link is saved.") if serves else _("The link has been removed."), "done")
     return redirect(url_for("findings.above", cycle=cycle, unit=unit, uid=uid), code=303)
 
 

@@ -36,7 +36,7 @@ _WRITE: Final = (
 )
 """Their forms name something of the content, which is checked."""
 _WRITTEN: Final = (*written_lines(_WRITERS, *PLANS, ends=Answer.CONFLICT), line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN))
-_TRACE: Final = _l("Who reads a file is written down.")
+_TRACE: Final = _l("File access is logged.")
 
 ROUTES: Final = (
     *under(
@@ -47,12 +47,12 @@ ROUTES: Final = (
     *under(
         "plans",
         Route("GET", "findings.index", _l("The findings of a working copy"), WORKING_COPY_LINES),
-        Route("POST", "findings.answer", _l("Set a finding aside, or tell two projects apart"), _WRITE),
+        Route("POST", "findings.answer", _l("Dismiss a finding or review possible duplicates"), _WRITE),
         Route("GET", "findings.names", _l("Match typed names"), WORKING_COPY_LINES),
         Route("POST", "findings.match_names", _l("Match typed names"), _WRITTEN),
         Route("GET", "findings.above", _l("Links to regional and national levels"), WORKING_COPY_LINES),
-        Route("POST", "findings.align", _l("Link a part of a plan to a target above it"), _WRITE),
-        Route("GET", "findings.summary", _l("An edition on one page"), READ_LINES, trace=_TRACE),
+        Route("POST", "findings.align", _l("Link a part of a plan to a regional or national target"), _WRITE),
+        Route("GET", "findings.summary", _l("View an edition summary"), READ_LINES, trace=_TRACE),
         Route("GET", "findings.compare_newest", _l("What has changed in a working copy"), WORKING_COPY_LINES),
         Route("GET", "findings.compare", _l("What has changed"), READ_LINES, trace=_TRACE),
     ),

@@ -245,7 +245,7 @@ def _way(old: Content, new: Content, uid: str) -> tuple[str, str]:
     was, now = (one.above(one.items[uid]) for one in (old, new))
     if (was and was.uid) == (now and now.uid):
         return "", ""
-    before, after = (name_of(one) if one else str(_("directly in the plan")) for one in (was, now))
+    before, after = (name_of(one) if one else str(_("at the top level of the plan")) for one in (was, now))
     return before, after
 
 
@@ -257,7 +257,7 @@ def _fields(old: Content, new: Content, uid: str) -> list[str]:
 def _said(content: Content, other: Content, uid: str) -> dict[str, list[object]]:
     """Return by heading what an object and its parts say, if otherwise in the other; its own name is told apart."""
     said: dict[str, list[object]] = defaultdict(list)
-    said[_("Where it stands in the plan")].append(content.items[uid].parent)
+    said[_("Location in the plan")].append(content.items[uid].parent)
     for item in content.within(uid):
         if item.uid != uid:
             said[str(KINDS[item.body.kind])].append(name_of(item))
@@ -266,7 +266,7 @@ def _said(content: Content, other: Content, uid: str) -> dict[str, list[object]]
             continue  # a part that came or went is told by its kind
         one = told(content, item, with_parts=False)
         if one.blocks:
-            said[_("Text of the chapter")].append(one.blocks)
+            said[_("Chapter text")].append(one.blocks)
         for title, value in (*one.facts, *one.figures):
             said[str(title)].append(value)
     return said

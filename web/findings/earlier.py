@@ -78,7 +78,7 @@ class Sides:
         found = {str(number): self.called(one) for number, (one, _file) in self.own.items()}
         last = announced_last(self._read.session, self._document)
         if last is not None and (file := file_of(self._read.session, last)) is not None:
-            found[key_of(file.id)] = _("The plan announced last")
+            found[key_of(file.id)] = _("The last announced plan")
         return found
 
     def earlier(self, key: str = "") -> Earlier | None:

@@ -44,7 +44,7 @@ def by_project(compared: Compared, new: Opened) -> list[Row]:
         before = compared.before - sum(one.before or 0 for one in rows)
         after = compared.after - sum(one.after or 0 for one in rows)
         unnamed = len(moving) - len(rows)
-        note = _("money has changed in %(count)s of them", count=number(unnamed)) if unnamed else ""
+        note = _("budget has changed in %(count)s of them", count=number(unnamed)) if unnamed else ""
         rows.append(Row(_("The other projects: %(count)s", count=number(others)), before, after, note=note))
     return rows
 
@@ -55,7 +55,7 @@ def _has_other_years(compared: Compared, change: Change) -> bool:
 
 
 def _row(compared: Compared, change: Change, new: Opened) -> Row:
-    uid, note = change.item.uid, "" if change.satang else _("money moved between years")
+    uid, note = change.item.uid, "" if change.satang else _("budget moved between years")
     return Row(name_of(change.item), asked_for(compared.old, uid), asked_for(compared.new, uid), new.address(uid), note)
 
 

@@ -49,9 +49,9 @@ def match_names(cycle: str, unit: str) -> Response:
     chosen = request.form.to_dict()
     done, gone = transact(lambda uow: naming.match(uow, plan, chosen))
     if done:
-        flash(_("Names that were matched wherever they stand: %(count)s", count=done), "done")
+        flash(_("Names matched throughout the plan: %(count)s", count=done), "done")
     if gone:
-        flash(_("Some of what you chose is no longer there. Choose again for the names that are left."), "due")
+        flash(_("Some of what you chose no longer exists. Choose again for the names that are left."), "due")
     elif not done:
         flash(_("Nothing has been changed."), "due")
     return redirect(url_for("findings.names", cycle=cycle, unit=unit), code=303)

@@ -102,7 +102,7 @@ def pin(task_id: str) -> Response:
     flash(
         _("The remark is pinned. It goes to the unit with your decision.")
         if removes is None
-        else _("The remark is taken off."),
+        else _("The remark has been removed."),
         "done",
     )
     return redirect(_address(task_id, _anchor=f"object-{uid}" if uid.isprintable() else ""), code=303)

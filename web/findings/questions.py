@@ -25,8 +25,8 @@ def about_pins(read: Reading, task: Task) -> dict[str, object]:
     if not plans:
         return {}
     say = _(
-        "Remarks are pinned to this plan. With this outcome the plan goes on as it is, and the unit answers them "
-        "only in next year's edition. To have them mended now, return the plan; or take them off."
+        "Remarks are pinned to this plan. With this outcome the plan continues as it is, and the unit answers them "
+        "only in next year's edition. To have them fixed now, return the plan. Otherwise, you can remove them."
     )
     if task.variables.get("arrival"):
         asked = [question("outcome", say, outcome=one.value) for one in _PLAIN]
@@ -40,8 +40,8 @@ def about_answers(read: Reading, task: Task) -> dict[str, object]:
     key = task.business_key or ""
     plans = remarks_in(read.session, [key]) if has_content(read.session, key) else ()
     say = _(
-        "What this remark is pinned to is unchanged, and those who decide will see that. "
-        "Change it first, or make sure that your answer says why it stays."
+        "The part this remark refers to is unchanged, and reviewers will see that. Change it first, or explain why "
+        "not in your answer."
     )
     asked = [
         question("how", say, how=RemarkStanding.ANSWERED.value, id=str(remark.id))

@@ -77,7 +77,7 @@ def _redline(old: Content, was: Item[Body] | None, new: Content, now: Item[Body]
     before, after = _texts(old, was), _texts(new, now)
     if was is None or now is None or was.parent == now.parent:
         for side in (before, after):
-            side.pop(_("Where it stands in the plan"), None)
+            side.pop(_("Location in the plan"), None)
     pairs = [(title, before.get(title, ""), after.get(title, "")) for title in {**after, **before}]
     pairs += _paragraphs(*(one.body.blocks if one and isinstance(one.body, Section) else () for one in (was, now)))
     lines = (Line(title, in_one(one, other)) for title, one, other in pairs if one != other)
@@ -91,7 +91,7 @@ def _texts(content: Content, item: Item[Body] | None) -> dict[str, str]:
     said, body = told(content, item, with_parts=False), item.body
     texts: defaultdict[str, list[str]] = defaultdict(list)
     texts[_("Name")].append(body.name)
-    texts[_("Where it stands in the plan")].append(said.above or _("directly in the plan"))
+    texts[_("Location in the plan")].append(said.above or _("at the top level of the plan"))
     for title, text in said.facts:
         texts[str(title)].append(text)
     for place in body.places if isinstance(body, Project | Activity) else ():

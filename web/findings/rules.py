@@ -28,9 +28,9 @@ from workflows.references.shipped import shipped_trees
 from workflows.references.trees import all_versions
 
 DEMANDS: Final[dict[Demand, LazyString]] = {
-    Demand.REQUIRED: _l("blocks until it is mended"),
-    Demand.REASON: _l("blocks unless it is set aside"),
-    Demand.FREE: _l("only warns"),
+    Demand.REQUIRED: _l("blocks until it is fixed"),
+    Demand.REASON: _l("blocks unless dismissed"),
+    Demand.FREE: _l("warning only"),
 }
 """The strictest first."""
 _ACT: Final = "findings"
@@ -83,9 +83,9 @@ def save_rules() -> Response | tuple[str, int]:
     try:
         changed = transact_for_two(_ACT, said, change, when=bool(chosen))
     except RuleChanged:
-        flash(meanwhile(_("Somebody has changed some of this meanwhile. Look at it again, then save.")), "late")
+        flash(meanwhile(_("Somebody has changed some of this in the meantime. Review it again, then save.")), "late")
         return _page(typed, reason=reason), 409
-    saved = _("Saved. It holds for every edition that is sent on from now on.")
+    saved = _("Saved. It applies to every edition that is submitted from now on.")
     flash(saved if changed else _("Nothing was changed."), "done")
     return redirect(url_for("findings.rules", step="/".join(step)), code=303)
 

@@ -42,7 +42,9 @@ def sentences(compared: Compared) -> list[str]:
     if same := _untouched(compared, compared.changes, _FRAME):
         told.append(_("No change in: %(kinds)s.", kinds=same))
     if later := years_later(compared.old, compared.new):
-        told.append(_("The periods lie %(count)s years apart; years that only moved are no change.", count=abs(later)))
+        told.append(
+            _("The periods are %(count)s years apart. Shifted years do not count as a change.", count=abs(later))
+        )
     return told
 
 
@@ -51,7 +53,7 @@ def reasons(compared: Compared, substance: Substance, kinds: Collection[str]) ->
     money, projects = substance.money, substance.projects
     shares = {
         _shifted(substance): money,
-        _("Projects that have come or gone: %(count)s", count=number(projects.changed)): projects,
+        _("Projects added or removed: %(count)s", count=number(projects.changed)): projects,
     }
     if substance.has_changed:
         over = (_share(what, one) for what, one in shares.items() if one.is_over)
@@ -72,24 +74,33 @@ def _shifted(substance: Substance) -> str:
     gained, lost, total = map(amount, (substance.gained, substance.lost, substance.money.of))
     if substance.gained and substance.lost:
         both = _(
-            "Projects gain %(gained)s in all and lose %(lost)s; the larger sum is set against the earlier %(total)s",
+            "Project budgets rise by %(gained)s and fall by %(lost)s in total; the larger amount is compared with the"
+            " previous %(total)s",
             gained=gained, lost=lost, total=total,
         )  # fmt: skip
         return str(both)
     if substance.gained:
-        return str(_("Projects gain %(gained)s in all, against the earlier %(total)s", gained=gained, total=total))
+        return str(
+            _(
+                "Project budgets rise by %(gained)s in total, compared with the previous %(total)s",
+                gained=gained,
+                total=total,
+            )
+        )
     if substance.lost:
-        return str(_("Projects lose %(lost)s in all, against the earlier %(total)s", lost=lost, total=total))
-    return str(_("Money of projects that has changed: %(amount)s", amount=amount(0)))
+        return str(
+            _("Project budgets fall by %(lost)s in total, compared with the previous %(total)s", lost=lost, total=total)
+        )
+    return str(_("Change in project budgets: %(amount)s", amount=amount(0)))
 
 
 def _money(compared: Compared) -> str:
     more, total = compared.after - compared.before, amount(compared.after)
     if more > 0:
-        return str(_("The money of the plan rises by %(amount)s to %(total)s.", amount=amount(more), total=total))
+        return str(_("The plan's budget rises by %(amount)s to %(total)s.", amount=amount(more), total=total))
     if more < 0:
-        return str(_("The money of the plan falls by %(amount)s to %(total)s.", amount=amount(-more), total=total))
-    return str(_("The money of the plan stays at %(total)s.", total=total))
+        return str(_("The plan's budget falls by %(amount)s to %(total)s.", amount=amount(-more), total=total))
+    return str(_("The plan's budget stays at %(total)s.", total=total))
 
 
 def _largest(compared: Compared) -> Iterator[str]:
@@ -98,7 +109,7 @@ def _largest(compared: Compared) -> Iterator[str]:
         old, new = (asked_for(side, one.item.uid) or 0 for side in (compared.old, compared.new))
         before, after = amount(old, new), amount(new, old)
         yield _(
-            "The money of “%(name)s” goes from %(before)s to %(after)s.", name=_name(one), before=before, after=after
+            "The budget of “%(name)s” goes from %(before)s to %(after)s.", name=_name(one), before=before, after=after
         )
 
 
@@ -115,11 +126,11 @@ def _of_kind(changes: Sequence[Change]) -> str:
 
 def _of_act(act: Act, changes: Sequence[Change]) -> str:
     kind, count = KINDS[changes[0].item.body.kind], len(changes)
-    which = _("(%(count)s in all)", count=number(count)) if count > 1 else f"“{_name(changes[0])}”"
+    which = _("(%(count)s in total)", count=number(count)) if count > 1 else f"“{_name(changes[0])}”"
     if act is Act.ADDED:
         return str(_("Added: %(kind)s %(which)s.", kind=kind, which=which))
     if act is Act.REMOVED:
-        return str(_("Taken out: %(kind)s %(which)s.", kind=kind, which=which))
+        return str(_("Removed: %(kind)s %(which)s.", kind=kind, which=which))
     if act is Act.MOVED:
         return str(_("Moved: %(kind)s %(which)s.", kind=kind, which=which))
     return str(_("Altered: %(kind)s %(which)s.", kind=kind, which=which))

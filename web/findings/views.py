@@ -50,11 +50,11 @@ def answer(cycle: str, unit: str) -> Response | tuple[str, int]:
         transact(lambda uow: answers.answer(uow, plan, key, reason=reason, likeness=likeness))
         if likeness is Likeness.SAME:
             kept = _(
-                "Kept under your name. Both projects are still in the plan, and the money counts twice "
-                "until you press “Remove this project” under one of them."
+                "Saved under your name. Both projects are still in the plan, and the budget counts twice until you "
+                "press “Remove this project” under one of them."
             )
         else:
-            kept = _("Kept under your name. Those who decide on the edition read it.")
+            kept = _("Saved under your name. The edition's reviewers can read it.")
         flash(kept, "done")
     asked = {name: request.args.get(name) for name in ("about", "kind", "page")}
     return redirect(url_for("findings.index", cycle=cycle, unit=unit, **asked), code=303)  # type: ignore[arg-type]

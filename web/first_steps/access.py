@@ -15,6 +15,6 @@ from web.core.access_terms import (
 
 ROUTES: Final = under(
     "administration",
-    Route("GET", "first_steps.index", _l("What begins an installation"), page_lines(ADMINISTRATORS)),
+    Route("GET", "first_steps.index", _l("Initial set-up"), page_lines(ADMINISTRATORS)),
     Route("POST", "first_steps.colleague", _l("Invite the first colleague"), page_lines(ADMINISTRATORS)),
 )  # fmt: skip

@@ -107,7 +107,10 @@ def _submit(holiday_id: int | None) -> str | tuple[str, int] | Response:
     if revision is None:
         with reading() as read:
             return _page(bound, held, look(read, change), changed=True), 409
-    flash(_("“%(name)s” on %(day)s stands in the calendar.", name=holiday.name, day=short_date(holiday.date)), "done")
+    flash(
+        _("“%(name)s” on %(day)s has been added to the calendar.", name=holiday.name, day=short_date(holiday.date)),
+        "done",
+    )
     return redirect(url_for("holidays.change", revision=revision), code=303)
 
 
@@ -121,7 +124,7 @@ def _described(read: Reading, bound: BoundForm, held: HeldHoliday | None) -> See
     announced = values.get("announced_on")
     same = [held.id] if held else []
     if any(known.name == name and known.id not in same for known in holidays_of(read.session, day, day, [area])):
-        add_error(bound, "name", _("This day off stands in the calendar already."))
+        add_error(bound, "name", _("This holiday is already in the calendar."))
         return None
     return SeedHoliday(
         day,

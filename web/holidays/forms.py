@@ -66,13 +66,13 @@ def _holiday(_locale: str, areas: tuple[tuple[str, str], ...]) -> FormSchema:
             _("With its number and date. Leave it empty where it is not known."),
         ),
         date_field("announced_on", _("Announced on"), required=False, within=ON_A_PAPER),
-        _note(_("Reason of this change"), required=False),
+        _note(_("Reason for this change"), required=False),
     )
 
 
 @cache
 def _withdrawal(_locale: str) -> FormSchema:
-    return _schema("holiday-withdrawal", _note(_("Why the day off is withdrawn"), required=True))
+    return _schema("holiday-withdrawal", _note(_("Reason for removing the holiday"), required=True))
 
 
 @cache
@@ -81,14 +81,14 @@ def _hours(_locale: str) -> FormSchema:
         "working-hours",
         choice_field("area", _("Where"), valuesKey="areas"),
         date_field("valid_from", _("From"), within=_SOME_YEARS),
-        _time("opens", _("Offices open")),
-        _time("closes", _("Offices close")),
+        _time("opens", _("Opening time")),
+        _time("closes", _("Closing time")),
         _select(
             "due_at",
-            _("What is due on a day is on time"),
-            [("day", _("until the day is over")), ("business", _("until the offices close"))],
+            _("On the due date, work is on time"),
+            [("day", _("until midnight")), ("business", _("until the offices close"))],
         ),
-        _note(_("Order or announcement behind it"), required=True),
+        _note(_("Authorising order or announcement"), required=True),
     )
 
 
@@ -96,7 +96,7 @@ def _hours(_locale: str) -> FormSchema:
 def _announced(_locale: str) -> FormSchema:
     return _schema(
         "announced-until",
-        date_field("until", _("All days off are announced until"), within=_SOME_YEARS),
+        date_field("until", _("All holidays are announced until"), within=_SOME_YEARS),
         _note(_("Resolution or announcement"), required=True),
     )
 
@@ -120,6 +120,6 @@ def _select(key: str, label: str, values: Sequence[tuple[str, str]]) -> Componen
 
 
 def _note(label: str, *, required: bool) -> Component:
-    hint = _("It stands in the history of every due date that moves.")
+    hint = _("It appears in the history of every due date that moves.")
     limits = {"required": required, "maxLength": 1000}
     return {"type": "textarea", "key": "note", "label": label, "description": hint, "validate": limits}

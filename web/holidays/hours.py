@@ -77,7 +77,7 @@ def announced_submit() -> str | tuple[str, int] | Response:
     day = bound.values["until"]
     assert isinstance(day, dt.date)
     revision = carry_out(Change(announced_until=day), note=str(bound.values["note"]), looked=False)
-    flash(_("It is noted until when days off are announced."), "done")
+    flash(_("The announced holiday period has been saved."), "done")
     return redirect(url_for("holidays.change", revision=revision), code=303)
 
 
@@ -89,7 +89,7 @@ def _described(bound: BoundForm) -> Hours | None:
     begins = values["valid_from"]
     assert isinstance(begins, dt.date)
     if closes <= opens:
-        add_error(bound, "closes", _("Offices close after they have opened."))
+        add_error(bound, "closes", _("The closing time must be after the opening time."))
         return None
     due_at = closes if values["due_at"] == "business" else USUAL.due_at
     return Hours(area=str(values["area"]), valid_from=begins, opens=opens, closes=closes, due_at=due_at)

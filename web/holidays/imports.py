@@ -34,21 +34,21 @@ from workflows.recounts.announcing import FIRST_DAY, LAST_DAY, LONGEST_NAME
 LARGEST = 1_000_000  # bytes
 LONGEST_NOTE = 1_000
 TROUBLES: Mapping[Trouble, LazyString] = {
-    Trouble.NO_DATE: _l("There is no date that can be read. Write it as 13/4/2570 or 2027-04-13."),
+    Trouble.NO_DATE: _l("No valid date was found. Write it as 13/4/2570 or 2027-04-13."),
     Trouble.NO_SUCH_DAY: _l("There is no such day: that month is shorter."),
-    Trouble.NO_NAME: _l("The day off has no name."),
+    Trouble.NO_NAME: _l("The holiday has no name."),
     Trouble.NO_AREA: _l("The area is not known. Write a province, a region, or nothing for the whole country."),
     Trouble.NO_KIND: _l("The kind is not known. Write annual, substitution, special or regional, or leave it empty."),
-    Trouble.TOO_LONG: _l("It lasts longer than days off do, or ends before it begins."),
+    Trouble.TOO_LONG: _l("The period is too long for a holiday, or ends before it starts."),
     Trouble.WORKED: _l("The civil service works on this day. Choose it only if that has changed."),
-    Trouble.REPEATED: _l("The same day off stands in the file before."),
-    Trouble.CANCELLED: _l("The file says that this day off is cancelled."),
+    Trouble.REPEATED: _l("This holiday appears earlier in the file."),
+    Trouble.CANCELLED: _l("The file says that this holiday is cancelled."),
     Trouble.OTHER_WEEKDAY: _l("The file names another day of the week for this date. One of the two is wrong."),
     Trouble.SOME_HOURS: _l(
         "It lasts some hours only, as a meeting does. Choose it only if offices are closed all day."
     ),
-    Trouble.LIMITED: _l("The remark limits it to some. Choose it only if it holds for the whole area."),
-    Trouble.A_PERSON: _l("This looks like the name of a person, as in a roster, not like that of a day off."),
+    Trouble.LIMITED: _l("The note limits who it applies to. Select it only if it applies to the whole area."),
+    Trouble.A_PERSON: _l("This looks like a person's name rather than a holiday."),
 }
 
 
@@ -108,7 +108,7 @@ def file_submit() -> str | tuple[str, int] | Response:
             sheet = _read_sheet(read)
             return _page(sheet, look(read, Change(add=sheet.chosen)), changed=True), 409
     count = len(change.add)
-    flash(ngettext("%(num)d day off stands in the calendar.", "%(num)d days off stand in the calendar.", count), "done")
+    flash(ngettext("%(num)d holiday added to the calendar.", "%(num)d holidays added to the calendar.", count), "done")
     return redirect(url_for("holidays.change", revision=revision), code=303)
 
 
@@ -146,10 +146,7 @@ def _why(error: FileUnreadable, name: str | None) -> str:
     if name and error.reason in {Reason.OLD_FORMAT, Reason.ENCRYPTED, Reason.GARBLED}:
         return " ".join(refusal_words(error, name))
     return str(
-        _(
-            "No days off can be read from this. "
-            "Send a table (Excel or CSV) with dates and names, or a calendar file (.ics)."
-        )
+        _("No holidays were found. Upload a table (Excel or CSV) with dates and names, or a calendar file (.ics).")
     )
 
 

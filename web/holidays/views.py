@@ -87,7 +87,7 @@ def download() -> Response:
     with reading() as read:
         wish = _wish(bangkok_date(read.now))
         found = holidays_of(read.session, wish.first, wish.last, wish.areas)
-        name = _("Days off %(year)s", year=wish.year)
+        name = _("Holidays %(year)s", year=wish.year)
         content = as_csv(found) if kind == "csv" else as_icalendar(found, name=name, now=read.now)
     answer = Response(content, mimetype="text/csv" if kind == "csv" else "text/calendar")
     answer.headers["Content-Disposition"] = f"attachment; filename=holidays-{wish.year}.{kind}"

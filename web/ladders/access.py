@@ -17,9 +17,9 @@ from web.core.access_terms import (
 
 ROUTES: Final = under(
     "administration",
-    Route("GET", "ladders.index", _l("The ladders of reminders"), page_lines(OVERSEERS)),
-    Route("POST", "ladders.assign", _l("Say for whom a ladder is"), page_lines(ADMINISTRATORS)),
-    Route("GET", "ladders.ahead", _l("Who would be told on a day"), page_lines(OVERSEERS)),
-    Route("GET", "ladders.show", _l("A ladder with its versions"), managed_lines(who=OVERSEERS)),
-    Route("POST", "ladders.save", _l("Change a ladder"), managed_lines()),
+    Route("GET", "ladders.index", _l("List escalation policies"), page_lines(OVERSEERS)),
+    Route("POST", "ladders.assign", _l("Assign an escalation policy"), page_lines(ADMINISTRATORS)),
+    Route("GET", "ladders.ahead", _l("Preview recipients for a date"), page_lines(OVERSEERS)),
+    Route("GET", "ladders.show", _l("An escalation policy with its versions"), managed_lines(who=OVERSEERS)),
+    Route("POST", "ladders.save", _l("Change an escalation policy"), managed_lines()),
 )  # fmt: skip

@@ -57,7 +57,7 @@ def _ladder(_locale: str, *, new: bool) -> FormSchema:
     named = text_field(
         "name",
         _("Short name"),
-        hint=_("Small letters, digits and hyphens; diagrams name the ladder by it."),
+        hint=_("Lower-case letters, digits and hyphens. Diagrams refer to the policy by this name."),
         longest=40,
     )
     return schema(
@@ -67,7 +67,7 @@ def _ladder(_locale: str, *, new: bool) -> FormSchema:
         {
             "type": "dynamiclist",
             "path": "rungs",
-            "label": _("Rungs"),
+            "label": _("Escalation levels"),
             "components": [*_when(), *(_fold(field) for field in (*_ways(), *_again(), *_deeds()))],
         },
         reason_field(_("Reason for the change"), hint=_("It is kept with this version.")),
@@ -79,12 +79,12 @@ def _when() -> list[Mapping[str, object]]:
         {
             "type": "number",
             "key": "days",
-            "label": _("Working days from the due day"),
-            "description": _("−5: five before it"),
+            "label": _("Working days from the due date"),
+            "description": _("−5 means five working days before"),
             "decimalDigits": 0,
             "validate": {"required": True, "min": -FURTHEST, "max": FURTHEST},
         },
-        {"type": "checklist", "key": "tells", "label": _("Whom it tells"), "values": choices(_told())},
+        {"type": "checklist", "key": "tells", "label": _("Who to notify"), "values": choices(_told())},
     ]
 
 
@@ -96,9 +96,9 @@ def _told() -> list[tuple[str, str]]:
 def _again() -> list[Mapping[str, object]]:
     ends = choices([(code, str(words)) for code, words in UNTIL.items()])
     return [
-        _number("every", _("Again every … working days"), FURTHEST),
-        _number("times", _("How often at most"), MOST_TIMES),
-        choice_field("until", _("It is silent when"), required=False, values=ends),
+        _number("every", _("Repeat every … working days"), FURTHEST),
+        _number("times", _("Maximum number of notifications"), MOST_TIMES),
+        choice_field("until", _("Stop notifying when"), required=False, values=ends),
     ]
 
 
@@ -108,14 +108,14 @@ def _ways() -> list[Mapping[str, object]]:
         text_field(
             "position",
             _("Another position"),
-            hint=_("Role and unit, for example central_team@TH; a role alone is that of the task's own unit."),
+            hint=_("Role and unit, for example central_team@TH; a role without a unit refers to the task's own unit."),
             required=False,
         ),
         {
             "type": "checklist",
             "key": "channels",
-            "label": _("By which ways beside the bell"),
-            "description": _("Without a tick everybody is told as they have chosen."),
+            "label": _("Channels in addition to in-app notifications"),
+            "description": _("If none is selected, each person's own settings apply."),
             "values": choices(ways),
         },
     ]
@@ -127,18 +127,18 @@ def _deeds() -> list[Mapping[str, object]]:
     offered += [(f"{ROLE}{role}", role_words(role)) for role in TOLD_ROLES]
     return [
         _number("priority", _("Raise the priority to"), 100),
-        {"type": "checkbox", "key": "release", "label": _("Give the task back to its group")},
+        {"type": "checkbox", "key": "release", "label": _("Release the task to its group")},
         choice_field(
             "offer",
-            _("Let others take the task too"),
-            hint=_("Never a signature, or the decision of a body."),
+            _("Let others claim the task too"),
+            hint=_("Does not apply to signatures or committee decisions."),
             required=False,
             values=choices(offered),
         ),
         text_field(
             "escalation",
-            _("Code of an escalation in the diagram"),
-            hint=_("An escalation event with this code begins its path."),
+            _("Escalation code in the diagram"),
+            hint=_("Triggers the escalation event with this code."),
             longest=100,
             required=False,
         ),
@@ -233,17 +233,20 @@ def refusal_words(refused: LadderRefused) -> str:
     """Return why a ladder, or for whom it is, was refused."""
     why, number = str(refused.facts["why"]), refused.facts.get("rung", "")
     if refused.facts.get("known"):
-        return str(_("There is a ladder with this short name already."))
+        return str(_("There is an escalation policy with this short name already."))
     texts = {
-        "name": _("Use small letters, digits and hyphens, beginning with a letter."),
+        "name": _("Use lower-case letters, digits and hyphens, beginning with a letter."),
         "title": _("Enter a title."),
         "reason": _("Say why, so that others understand the change later."),
         "use": _("Choose a process, a step or a role."),
-        "many": _("These are too many rungs."),
-        "days": _("Rung %(number)s reaches too far: at most 250 working days from the due day.", number=number),
-        "times": _("Rung %(number)s: say after how many working days it speaks again, and how often.", number=number),
-        "silent": _("Rung %(number)s tells nobody and does nothing.", number=number),
-        "audience": _("Rung %(number)s: there is no such position.", number=number),
-        "act": _("Rung %(number)s: check the priority and the code of the escalation.", number=number),
+        "many": _("There are too many levels."),
+        "days": _("Level %(number)s must be within 250 working days of the due date.", number=number),
+        "times": _(
+            "Level %(number)s: enter the repeat interval in working days and the number of notifications.",
+            number=number,
+        ),
+        "silent": _("Level %(number)s has no recipients and no action.", number=number),
+        "audience": _("Level %(number)s: there is no such position.", number=number),
+        "act": _("Level %(number)s: check the priority and the code of the escalation.", number=number),
     }
-    return str(texts.get(why, _("This cannot be saved; check the rungs.")))
+    return str(texts.get(why, _("This cannot be saved; check the levels.")))

@@ -52,7 +52,7 @@ def assign() -> str | tuple[str, int] | Response:
             gone = gone_with(read, use, ladder)
         transact_for_two(
             "reminders",
-            [str(_("Reminders that go:")), *gone, reason],
+            [str(_("Reminders to be removed:")), *gone, reason],
             lambda uow: assign_ladder(uow.session, use, ladder, actor=current_user.actor, reason=reason, now=uow.now),
             when=bool(gone),
         )
@@ -60,7 +60,7 @@ def assign() -> str | tuple[str, int] | Response:
         with reading() as read:
             add_error(bound, REFUSED_AT[str(refused.facts["why"])], refusal_words(refused))
             return index_page(read, bound), 422
-    flash(_("Saved. Open tasks follow from now on."), "done")
+    flash(_("Saved. This now applies to open tasks."), "done")
     return redirect(url_for("ladders.index", _anchor="uses"), code=303)
 
 
@@ -92,7 +92,7 @@ def save(name: str) -> str | tuple[str, int] | Response:
         gone = gone_from(ladder, replace(ladder, rungs=tuple(rungs))) if ladder else []
         transact_for_two(
             "reminders",
-            [str(_("Reminders that go from “%(title)s”:", title=str(values["title"]))), *gone, str(values["reason"])],
+            [str(_("Reminders to be removed from “%(title)s”:", title=str(values["title"]))), *gone, str(values["reason"])],
             lambda uow: save_ladder(
                 uow.session, key, str(values["title"]), rungs,
                 actor=current_user.actor, reason=str(values["reason"]), now=uow.now,
@@ -103,7 +103,7 @@ def save(name: str) -> str | tuple[str, int] | Response:
         with reading() as read:
             add_error(bound, REFUSED_AT.get(str(refused.facts["why"]), "rungs"), refusal_words(refused))
             return ladder_page(read, name, ladder, bound), 422
-    flash(_("The ladder is saved. Open tasks follow it from now on."), "done")
+    flash(_("The escalation policy is saved and now applies to open tasks."), "done")
     return redirect(url_for("ladders.show", name=key), code=303)
 
 

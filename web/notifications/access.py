@@ -30,19 +30,19 @@ _OWN: Final = (
 ROUTES: Final = (
     *under(
         "everybody",
-        Route("GET", "feeds.feed", _l("The due dates of whoever has the secret address"), (
+        Route("GET", "feeds.feed", _l("Calendar feed, accessed by its private URL"), (
             line(Thing.KNOWN, EVERYBODY, Answer.UNKNOWN),
             line(Thing.UNKNOWN, EVERYBODY, Answer.UNKNOWN, answer=Answer.UNKNOWN),
-        ), trace=_l("When it was fetched last is written down.")),
-        Route("GET", "own_addresses.push_worker", _l("The script that shows notices"), page_lines(EVERYBODY)),
+        ), trace=_l("The last access time is recorded.")),
+        Route("GET", "own_addresses.push_worker", _l("Browser notification script"), page_lines(EVERYBODY)),
         Route(
-            "POST", "own_addresses.line_events", _l("What LINE tells, signed by LINE, where it is set up"),
+            "POST", "own_addresses.line_events", _l("Signed LINE webhook, if configured"),
             (line(Thing.UNKNOWN, EVERYBODY, Answer.UNKNOWN, answer=Answer.UNKNOWN),),
         ),
     ),
     *under(
         "account",
-        Route("GET", "notifications.index", _l("One's own messages"), page_lines(SIGNED_IN)),
+        Route("GET", "notifications.index", _l("Your notifications"), page_lines(SIGNED_IN)),
         Route("GET", "notifications.bell", _l("How many messages are unread"), page_lines(SIGNED_IN)),
         Route(
             "GET", "notifications.follow", _l("Go to what a message is about"), _OWN,
@@ -50,30 +50,30 @@ ROUTES: Final = (
         ),
         Route("POST", "notifications.read_one", _l("Mark a message as read"), PASSED_OVER_LINES),
         Route("POST", "notifications.read_all", _l("Mark all messages as read"), page_lines(SIGNED_IN)),
-        Route("GET", "notification_settings.show", _l("How one is told"), page_lines(SIGNED_IN)),
-        Route("POST", "notification_settings.save", _l("Choose how one is told"), page_lines(SIGNED_IN)),
-        Route("POST", "notification_settings.add_mute", _l("Hear nothing about a plan for a while"), CHECKED_LINES),
-        Route("POST", "notification_settings.end_mute", _l("Hear of a plan again"), page_lines(SIGNED_IN)),
-        Route("POST", "own_addresses.new_feed", _l("Make a secret address of one's due dates"), page_lines(SIGNED_IN)),
-        Route("POST", "own_addresses.new_webhook", _l("Have one's messages sent to another system"), CHECKED_LINES),
+        Route("GET", "notification_settings.show", _l("View your notification settings"), page_lines(SIGNED_IN)),
+        Route("POST", "notification_settings.save", _l("Change your notification settings"), page_lines(SIGNED_IN)),
+        Route("POST", "notification_settings.add_mute", _l("Mute a plan temporarily"), CHECKED_LINES),
+        Route("POST", "notification_settings.end_mute", _l("Unmute a plan"), page_lines(SIGNED_IN)),
+        Route("POST", "own_addresses.new_feed", _l("Create your private calendar URL"), page_lines(SIGNED_IN)),
+        Route("POST", "own_addresses.new_webhook", _l("Forward your notifications to another system"), CHECKED_LINES),
         Route(
-            "POST", "own_addresses.new_line_code", _l("Connect one's LINE, where it is set up"), page_lines(SIGNED_IN)
+            "POST", "own_addresses.new_line_code", _l("Connect your LINE account, if configured"), page_lines(SIGNED_IN)
         ),
         Route(
-            "POST", "own_addresses.new_browser", _l("Be told in this browser, where it is set up"),
+            "POST", "own_addresses.new_browser", _l("Enable browser notifications, if configured"),
             page_lines(SIGNED_IN),
         ),
-        Route("POST", "own_addresses.remove", _l("Take out an address of one's own"), page_lines(SIGNED_IN)),
+        Route("POST", "own_addresses.remove", _l("Remove one of your addresses"), page_lines(SIGNED_IN)),
     ),
     *under(
         "administration",
-        Route("GET", "deliveries.index", _l("What became of the messages that left"), page_lines(ADMINISTRATORS)),
+        Route("GET", "deliveries.index", _l("Message delivery log"), page_lines(ADMINISTRATORS)),
         Route("POST", "deliveries.find", _l("Find the messages to a person"), page_lines(ADMINISTRATORS)),
-        Route("POST", "deliveries.again", _l("Send messages once more"), page_lines(ADMINISTRATORS)),
-        Route("GET", "message_texts.index", _l("The texts of messages"), page_lines(ADMINISTRATORS)),
-        Route("GET", "message_texts.edit", _l("A text of messages"), page_lines(ADMINISTRATORS)),
+        Route("POST", "deliveries.again", _l("Resend messages"), page_lines(ADMINISTRATORS)),
+        Route("GET", "message_texts.index", _l("List message templates"), page_lines(ADMINISTRATORS)),
+        Route("GET", "message_texts.edit", _l("View a message template"), page_lines(ADMINISTRATORS)),
         Route(
-            "POST", "message_texts.save", _l("Change a text of messages"),
+            "POST", "message_texts.save", _l("Edit a message template"),
             page_lines(ADMINISTRATORS, answer=Answer.CHECKED),
         ),
     ),

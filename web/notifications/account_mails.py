@@ -25,10 +25,10 @@ from workflows.notifications.enclosing import purpose_of
 from workflows.organization.authority import administers
 
 WHY: Final[Mapping[MessageKind, LazyString]] = {
-    MessageKind.INVITATION: _l("You get this letter because an administrator has opened an account for you."),
+    MessageKind.INVITATION: _l("You are receiving this email because an administrator has created an account for you."),
     MessageKind.NEW_PASSWORD: _l(
-        "You get this letter because somebody asked for it on the sign-in page, or an administrator did. If it was not"
-        " you, do nothing: your account stays as it is."
+        "You are receiving this email because it was requested on the sign-in page or by an administrator. If you did"
+        " not request it, you can ignore it."
     ),
 }
 
@@ -72,7 +72,7 @@ def fill_account_letter(read: Reading, parcel: Parcel, text: Text, *, url: str) 
         (_("Sent by"), _sender(read, str(message.facts.get("by") or ""))),
         (_("Questions"), composition().settings.help_contact),
         *ways.later(account),
-        (_("The link can be used until"), until),
+        (_("Link valid until"), until),
     ]
     facts = [(name, value) for name, value in known if value]
     parts, subject = list(parts_of(text.body, values)), fill(text.subject, values)
@@ -103,9 +103,9 @@ def _first_day(read: Reading, person: str) -> str:
     """Say from when on there is work for the reader."""
     coming = coming_of(read, person, current_user.capacities)
     if coming is None:
-        return str(_("You can begin at once."))
+        return str(_("You can start right away."))
     day, position = weekday_date(coming.start), coming.title
-    return str(_("Your work there begins on %(day)s, as %(position)s.", day=day, position=position))
+    return str(_("Your work there starts on %(day)s, as %(position)s.", day=day, position=position))
 
 
 def _sender(read: Reading, person: str) -> str:

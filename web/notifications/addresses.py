@@ -67,9 +67,7 @@ def new_webhook() -> str | tuple[str, int]:
     try:
         check(url, allowed.webhook_hosts)
     except AddressForbidden:
-        return _shown(
-            Fresh(url=url, url_error=_("Write an address with https:// that the operator of this system allows."))
-        ), 422
+        return _shown(Fresh(url=url, url_error=_("Enter an https:// URL that the system operator allows."))), 422
     secret = new_webhook_secret()
     sealed = present_sealer().seal(secret, purpose=SEALED_FOR[Channel.WEBHOOK])
 
@@ -130,7 +128,7 @@ def new_browser() -> AnyResponse:
         choose(uow, person, Channel.PUSH)
 
     if _added(act):
-        flash(_("This browser tells you from now on."), "done")
+        flash(_("Notifications are now enabled in this browser."), "done")
     return redirect(url_for("notification_settings.show"), code=303)
 
 
@@ -142,7 +140,7 @@ def remove() -> AnyResponse:
     number = int(chosen) if chosen.isascii() and chosen.isdecimal() else 0
     person = current_user.person_id
     if transact(lambda uow: remove_address(uow.session, person, min(number, LARGEST_ID))):
-        flash(_("It is taken out; nothing more leads there."), "done")
+        flash(_("Removed. Nothing more will be sent there."), "done")
     return redirect(url_for("notification_settings.show"), code=303)
 
 
@@ -187,11 +185,11 @@ def _added(act: Callable[[UnitOfWork], None]) -> bool:
 
 
 def _too_many() -> str:
-    return str(_("You have %(count)s addresses already: take one out first.", count=MOST_ADDRESSES))
+    return str(_("You already have %(count)s addresses. Remove one first.", count=MOST_ADDRESSES))
 
 
 def _not_set_up() -> AnyResponse:
-    flash(_("This way was not set up here."), "due")
+    flash(_("This channel is not configured."), "due")
     return redirect(url_for("notification_settings.show"), code=303)
 
 

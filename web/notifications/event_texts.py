@@ -20,29 +20,29 @@ from workflows.plans.agendas import WHY_UNITED
 from workflows.plans.values import as_day, mapping, number, text
 
 _LOST: Final[Mapping[str, LazyString]] = {
-    Loss.WITHDRAWN: _l("%(task)s was withdrawn; you need not go on with it."),
-    Loss.HANDED_ON: _l("%(task)s was handed on to another; you need not go on with it."),
-    Loss.RELEASED: _l("%(task)s was given back to its group; take it again if you want to go on with it."),
+    Loss.WITHDRAWN: _l("%(task)s was withdrawn. No further action is needed."),
+    Loss.HANDED_ON: _l("%(task)s was reassigned. No further action is needed."),
+    Loss.RELEASED: _l("%(task)s was released to its group. Claim it again if you want to continue."),
 }
 _OF_OFFERS: Final[Mapping[str, LazyString]] = {
     State.OPEN: _l("The province %(province)s offers “%(name)s”."),
     State.WITHDRAWN: _l("The province %(province)s has withdrawn its offer “%(name)s”."),
-    State.TAKEN: _l("The cluster has taken “%(name)s” into its plan."),
+    State.TAKEN: _l("The cluster has accepted “%(name)s” into its plan."),
     State.MERGED: _l("The cluster has merged “%(name)s” into its project “%(into)s”."),
     State.DECLINED: _l("The cluster has declined “%(name)s”."),
     Fate.REMOVED: _l("The cluster has removed “%(name)s” from its plan."),
-    Fate.PARTS_REMOVED: _l("The cluster has removed activities of “%(name)s”, with their money, from “%(into)s”."),
-    Fate.RESTORED: _l("The cluster has put back into its plan what it had removed of “%(name)s”."),
+    Fate.PARTS_REMOVED: _l("The cluster has removed activities of “%(name)s”, with their budget, from “%(into)s”."),
+    Fate.RESTORED: _l("The cluster has restored the parts of “%(name)s” that it had removed."),
 }
-_BARE: Final = _l("The cluster has merged “%(name)s” into its project “%(into)s”, without its activities and money.")
-_ALL_IN: Final = _l("%(task)s has closed by itself: all plans are in, and those that passed have gone on.")
+_BARE: Final = _l("The cluster has merged “%(name)s” into its project “%(into)s”, without its activities and budget.")
+_ALL_IN: Final = _l("%(task)s has closed automatically: all plans are in, and those that passed have moved on.")
 _NOT_NEEDED: Final = _l("%(task)s is no longer needed; its page says why.")
 
 
 def say_answered(facts: Mapping[str, object], unit: str) -> str:
     """Return how the opinions of the reader's office were answered."""
     if facts.get("withdrawn"):
-        return str(_("%(unit)s has taken back its answers to your opinions, and will answer anew.", unit=unit))
+        return str(_("%(unit)s has withdrawn its answers to your opinions, and will answer again.", unit=unit))
     counted = mapping(facts.get("answers"))
     answers = ", ".join(f"{word} {counted[code]}" for code, word in labels.DISPOSITIONS.items() if code in counted)
     return str(_("%(unit)s has answered your opinions on its draft: %(answers)s.", unit=unit, answers=answers))
@@ -62,16 +62,14 @@ def say_comment(facts: Mapping[str, object], _unit: str) -> str:
     said = {"step": text(facts, "step"), "draft": text(facts, "name"), "note": text(facts, "note")}
     if facts.get("result") == "answered":
         return str(_("Your comment at “%(step)s” of “%(draft)s” is answered: %(note)s", **said))
-    return str(_("A comment at “%(step)s” of “%(draft)s” waits for an answer: %(note)s", **said))
+    return str(_("A comment at “%(step)s” of “%(draft)s” is waiting for an answer: %(note)s", **said))
 
 
 def say_part(facts: Mapping[str, object], _unit: str) -> str:
     """Return who has handed in a part of a plan, or that the reader's office has it no longer."""
     office = text(facts, "office")
     if left := number(facts, "left"):
-        return str(
-            _("%(office)s has given back %(count)s topics of opinions without answer.", office=office, count=left)
-        )
+        return str(_("%(office)s has returned %(count)s opinion topics unanswered.", office=office, count=left))
     if facts.get("round"):
         return str(_("%(office)s has answered the opinions that it was given.", office=office))
     if office:
@@ -84,8 +82,12 @@ def say_part(facts: Mapping[str, object], _unit: str) -> str:
 def say_cut(facts: Mapping[str, object], _unit: str) -> str:
     """Return of which projects of the reader's office somebody else has lowered the money."""
     if (count := number(facts, "count") or 1) > 1:
-        return str(_("The money of %(count)s projects of your office was cut. Its list says how.", count=count))
-    return str(_("The money of “%(name)s” was cut. Your list of projects says how.", name=text(facts, "name") or "–"))
+        return str(
+            _("The budget of %(count)s projects of your office was cut. See its project list for details.", count=count)
+        )
+    return str(
+        _("The budget of “%(name)s” was cut. See your project list for details.", name=text(facts, "name") or "–")
+    )
 
 
 def say_offer(facts: Mapping[str, object], _unit: str) -> str:
@@ -103,10 +105,10 @@ def say_content_comment(facts: Mapping[str, object], _unit: str) -> str:
     """Return a comment on an object of a plan, or how it was settled."""
     said = {"part": text(facts, "name") or "–", "note": in_short(text(facts, "note"))}
     if facts.get("result") == "answered":
-        return str(_("Your comment on “%(part)s” is settled with this answer: %(note)s", **said))
+        return str(_("Your comment on “%(part)s” is resolved with this answer: %(note)s", **said))
     if facts.get("result"):
-        return str(_("Your comment on “%(part)s” is settled: “%(note)s”", **said))
-    return str(_("A comment on “%(part)s” is for you to see to: %(note)s", **said))
+        return str(_("Your comment on “%(part)s” is resolved: “%(note)s”", **said))
+    return str(_("A comment on “%(part)s” has been assigned to you: %(note)s", **said))
 
 
 def say_taken_back(facts: Mapping[str, object], _unit: str) -> str:
@@ -115,7 +117,9 @@ def say_taken_back(facts: Mapping[str, object], _unit: str) -> str:
     if more:
         task = ngettext("%(task)s, with %(num)d more task,", "%(task)s, with %(num)d more tasks,", more, task=task)
     if text(facts, "reason") == WHY_UNITED:
-        return str(_("%(task)s has become part of one task for the meeting; all its plans still wait.", task=task))
+        return str(
+            _("%(task)s has become part of one task for the meeting; all its plans are still pending.", task=task)
+        )
     if text(facts, "how") == Loss.WITHDRAWN and not text(facts, "reason"):  # whoever withdraws one task says why
         return str(_ALL_IN if facts.get("all_in") else _NOT_NEEDED) % {"task": task}
     return str(_LOST[text(facts, "how")]) % {"task": task}

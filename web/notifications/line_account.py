@@ -84,7 +84,7 @@ def _connect(uow: UnitOfWork, user: str, text: str) -> str:
     code = uow.session.scalar(asked)
     if code is None or uow.now - code.created_at > LINE_CODE_LIVES:
         with force_locale("th"):
-            return str(_("This number is not valid, or no longer. Get a new one on the page “How I am told”."))
+            return str(_("This code is invalid or has expired. Get a new one on the page “Notification settings”."))
     person = code.person_id
     uow.session.execute(
         delete(Address).where(Address.person_id == person, Address.channel.in_([LINE_CODE, str(Channel.LINE)]))
@@ -92,4 +92,4 @@ def _connect(uow: UnitOfWork, user: str, text: str) -> str:
     add_address(uow.session, person, Channel.LINE, lookup=lookup_of(user), address=user, now=uow.now)
     choose(uow, person, Channel.LINE)
     with force_locale(wishes_of(uow.session, person).language):
-        return str(_("Your LINE is connected. From now on you are told here."))
+        return str(_("Your LINE account is connected. You will now receive notifications here."))

@@ -137,26 +137,30 @@ def save() -> Response | str | tuple[str, int]:
         with reading() as read:
             return _page(read, asked, typed)
     if not typed.problem and not typed.reason and asked.draft is None:
-        typed.field, typed.problem = "reason", _("Say why, in a few words.")
+        typed.field, typed.problem = "reason", _("Enter a short reason.")
     if not typed.problem:
         kept = Typed("", "", typed.seen, typed.reason) if is_back else typed
         try:
             with reading() as read:
                 was = _present(read, asked)
-            anew = [kept.subject, kept.body] if kept.body else [_("the text that comes with the product")]
-            said = [str(MESSAGE_TEXTS[asked.name]), _("Until now:"), was.subject, was.body, _("From then on:"), *anew]
+            anew = [kept.subject, kept.body] if kept.body else [_("the default template")]
+            said = [str(MESSAGE_TEXTS[asked.name]), _("Current:"), was.subject, was.body, _("New:"), *anew]
             said.append(_("Reason: %(reason)s", reason=kept.reason))
             transact_for_two("texts", [*filter(None, said)], lambda uow: _save(uow, asked, kept), when=not asked.draft)
         except (WordingChanged, DraftChanged):
             with reading() as read:
                 typed.field, typed.seen, typed.is_late = "body", _seen(read, asked), True
-            typed.problem = meanwhile(_("Somebody saved another version meanwhile. Compare, then save yours again."))
+            typed.problem = meanwhile(
+                _("Somebody saved another version in the meantime. Compare, then save yours again.")
+            )
         except DraftNotEditable:
             typed.field, typed.problem = "body", _("This draft is not being edited any more. Nothing was changed.")
         else:
-            general = _("Saved. Messages that leave from now on have this text.")
+            general = _("Saved. New messages will use this template.")
             flash(
-                general if asked.draft is None else _("Kept. It belongs to the version that comes of this draft."),
+                general
+                if asked.draft is None
+                else _("Saved. It will be part of the version deployed from this draft."),
                 "done",
             )
             return redirect(asked.address("message_texts.edit"), code=303)
@@ -251,7 +255,7 @@ def _example(read: Reading, name: str, language: str, typed: Typed) -> Letter:
         names = [_("Draft the provincial plan"), _("Hold the public hearing")]
         facts |= _EVENTS.get(kind, {})
         if kind in OF_PROCESSES:
-            names = [_("Making a provincial plan")]
+            names = [_("Preparing a provincial plan")]
             facts = {"note": _("Time for a second reading"), "result": "approved", "step": _("Hold the public hearing")}
         if kind in OF_ACCOUNTS:
             facts = {"account": current_user.login, "until": due.isoformat(), "by": current_user.person_id}

@@ -23,10 +23,10 @@ _COME: Final[Mapping[str, LazyString]] = {
     Arrival.OPENED: _l("New task: %(task)s"),
     Arrival.RETURNED: _l("Returned for changes: %(task)s"),
     Arrival.REJECTED: _l("The plan was not approved: %(task)s"),
-    Arrival.HANDED_OVER: _l("Handed over to you: %(task)s"),
-    Arrival.GIVEN_BACK: _l("Given back, to be taken: %(task)s"),
-    Arrival.REOPENED: _l("Open again: %(task)s"),
-    Arrival.WAITING: _l("Waits for you: %(task)s"),
+    Arrival.HANDED_OVER: _l("Reassigned to you: %(task)s"),
+    Arrival.GIVEN_BACK: _l("Released, available to claim: %(task)s"),
+    Arrival.REOPENED: _l("Reopened: %(task)s"),
+    Arrival.WAITING: _l("Waiting for you: %(task)s"),
 }
 
 
@@ -45,7 +45,7 @@ def say_new_task(message: Message, unit: str) -> str:
         said = {"task": words, "date": due_day(moment)}
         is_over = moment < message.created_at
         if is_over:
-            return str(_("%(task)s, was due on %(date)s, before it came", **said))
+            return str(_("%(task)s, was due on %(date)s, before it opened", **said))
         return str(_("%(task)s, due on %(date)s", **said))
     return words
 

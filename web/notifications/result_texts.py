@@ -16,38 +16,40 @@ from workflows.plans.states import Body, DocumentState, InputState, Outcome
 from workflows.plans.values import day, number, rows, text
 
 _WITHOUT_A_BODY: dict[str, LazyString] = {
-    DocumentState.ANNOUNCED: _l("The plan of %(unit)s is announced."),
-    DocumentState.UNCHANGED: _l("The plan of %(unit)s is not revised this year."),
+    DocumentState.ANNOUNCED: _l("The plan of %(unit)s has been announced."),
+    DocumentState.UNCHANGED: _l("The plan of %(unit)s will not be revised this year."),
     DocumentState.REJECTED: _l("The plan of %(unit)s was not approved, and ends in this cycle."),
-    Outcome.OBJECT: _l("%(unit)s asks that the decision not to approve its plan is looked at again."),
-    InputState.ACCEPTED: _l("%(unit)s takes the late input of your province into this edition."),
+    Outcome.OBJECT: _l("%(unit)s has asked for the decision not to approve its plan to be reconsidered."),
+    InputState.ACCEPTED: _l("%(unit)s has accepted your province's late input for this edition."),
     InputState.CARRIED_OVER: _l("%(unit)s keeps the input of your province for an addendum or the next edition."),
-    Closed.INPUTS: _l("%(unit)s has closed its inputs without that of your province."),
+    Closed.INPUTS: _l("%(unit)s has closed input collection without your province's input."),
     Closed.INTAKE: _l("The national desk has closed the intake without the plan of %(unit)s."),
 }
 _NEXT: dict[str, LazyString] = {
-    Next.REVISE: _l("The unit begins the revised edition."),
-    Next.SIGN_UNCHANGED: _l("The letter that says so is to be signed."),
+    Next.REVISE: _l("The unit starts the revised edition."),
+    Next.SIGN_UNCHANGED: _l("The letter stating this needs to be signed."),
     Next.SIGN: _l("The plan is to be signed and handed in."),
     Next.CORRECT: _l("The unit has to correct the plan and send it again."),
     Next.ANSWER_REJECTION: _l("The unit has to say whether it revises the plan, objects, or lets it end."),
     Next.NEXT_MEETING: _l("The plan comes to the next meeting; it need not be sent again."),
-    Next.DECIDES_AGAIN: _l("The body will decide anew; until then the unit need not do anything."),
-    Next.NEXT_BODY: _l("The plan goes on to the next body; it need not be sent again."),
-    Next.CIRCULATE: _l("The national desk makes the resolution known by circular; then the unit announces the plan."),
+    Next.DECIDES_AGAIN: _l("The body will decide again; until then the unit need not do anything."),
+    Next.NEXT_BODY: _l("The plan moves on to the next body; it need not be sent again."),
+    Next.CIRCULATE: _l("The national desk announces the resolution by circular; then the unit announces the plan."),
     Next.ANNOUNCE: _l("The unit announces the plan when the circular has come."),
     Next.ANNOUNCE_NOW: _l("The unit can now announce the plan."),
-    Next.FOLLOW: _l("Please let projects and budget requests follow it."),
-    Next.KEEP: _l("Please go on with the plan in force."),
-    Next.WATCH_REMARKS: _l("Follow them under “Open remarks” on the page of the cycle."),
-    Next.SEND_ADDENDUM: _l("You can still send it; the cluster takes it in, or keeps it for an addendum."),
-    Next.OFFERS_ANSWERED: _l("It answers each project that was offered from your plan by itself."),
-    Next.NEXT_BUNDLE: _l("The plan goes with a further bundle once it is handed in and screened; its due dates stay."),
-    Next.NOTHING: _l("You need not do anything."),
+    Next.FOLLOW: _l("Please align projects and budget requests with it."),
+    Next.KEEP: _l("Please continue with the plan in force."),
+    Next.WATCH_REMARKS: _l("Follow them under “Open remarks” on the cycle page."),
+    Next.SEND_ADDENDUM: _l("You can still send it; the cluster will accept it or keep it for an addendum."),
+    Next.OFFERS_ANSWERED: _l("The cluster responds separately to each project offered from your plan."),
+    Next.NEXT_BUNDLE: _l(
+        "The plan will join a later batch once it is handed in and screened. Its due dates do not change."
+    ),
+    Next.NOTHING: _l("No action is needed."),
 }
 _BESIDE: dict[str, LazyString] = {
     Beside.CHECK_SHARED: _l("Please check with that unit whether projects that your plans share are affected."),
-    Beside.GO_ON: _l("Your own plan goes on as before; you need not do anything."),
+    Beside.GO_ON: _l("Your own plan continues as before; you need not do anything."),
 }
 _OF_SEVERAL: dict[str, LazyString] = {
     **_BESIDE,
@@ -60,8 +62,8 @@ def name_result(facts: Mapping[str, object], unit: str, *, who: str = "") -> str
     body, outcome = text(facts, "body"), text(facts, "outcome")
     if results := rows(facts.get("results")):
         told = ngettext(
-            "%(body)s on %(num)d plan of provinces in your cluster.",
-            "%(body)s on %(num)d plans of provinces in your cluster.",
+            "%(body)s has decided on %(num)d provincial plan in your cluster.",
+            "%(body)s has decided on %(num)d provincial plans in your cluster.",
             len(results),
             body=who or labels.label(labels.BODIES, body),
         )
@@ -71,18 +73,23 @@ def name_result(facts: Mapping[str, object], unit: str, *, who: str = "") -> str
     if not body:
         return str(_WITHOUT_A_BODY[outcome]) % {"unit": unit}
     if (body, outcome, text(facts, "next")) == (Body.CENTRAL_TEAM, Outcome.NOTE, Next.NOTHING):
-        return str(_("The system has recorded the receipt of the letter that %(unit)s does not revise.", unit=unit))
+        return str(
+            _(
+                "The system has recorded the receipt of the letter stating that %(unit)s will not revise its plan.",
+                unit=unit,
+            )
+        )
     said = {"body": who or labels.label(labels.BODIES, body), "unit": unit}
     said["outcome"] = labels.word_of(body, outcome, text(facts, "word"))
     if outcome == Outcome.SKIPPED:
         said["outcome"] = text(facts, "skipped_by") or said["outcome"]
-        return str(_("The plan of %(unit)s goes on without the decision of %(body)s: %(outcome)s.", **said))
+        return str(_("The plan of %(unit)s continues without the decision of %(body)s: %(outcome)s.", **said))
     if outcome == Outcome.RECALLED:
-        told = _("%(body)s has taken back its result on the plan of %(unit)s.", **said)
+        told = _("%(body)s has withdrawn its result on the plan of %(unit)s.", **said)
     elif facts.get("corrected"):
         told = _("%(body)s has corrected its record on the plan of %(unit)s: “%(outcome)s”.", **said)
     else:
-        told = _("%(body)s on the plan of %(unit)s: “%(outcome)s”.", **said)
+        told = _("Decision by %(body)s on the plan of %(unit)s: “%(outcome)s”.", **said)
     return str(told) if who else labels.closed_up(told, body)
 
 
@@ -93,7 +100,7 @@ def _name_step(facts: Mapping[str, object], unit: str, who: str) -> str:
     if check := text(facts, "check"):
         chosen = {"step": check, "unit": unit, "outcome": word}
         return str(_("The step “%(step)s” has sent the plan of %(unit)s back: “%(outcome)s”.", **chosen))
-    done = {"who": who or _("Whoever acts for you"), "step": text(facts, "signed"), "unit": unit}
+    done = {"who": who or _("Your substitute"), "step": text(facts, "signed"), "unit": unit}
     told = str(_("%(who)s has done “%(step)s” in your name, for the plan of %(unit)s.", **done))
     if facts.get("paper"):
         told = _("“%(step)s” was recorded from paper for the plan of %(unit)s.", step=done["step"], unit=unit)
@@ -108,7 +115,7 @@ def say_result(facts: Mapping[str, object], unit: str) -> str:
         each = " · ".join(_of_one(text(facts, "body"), one) for one in results)
         return f"{head} {each} · {_OF_SEVERAL[beside]}"
     if (text(facts, "check") or text(facts, "signed")) and facts.get("withdrawn"):
-        return f"{head} {_('This result has been taken back since.')}"
+        return f"{head} {_('This result has since been withdrawn.')}"
     said = [
         head,
         _("(edition %(number)s)", number=edition) if edition else "",
@@ -176,9 +183,9 @@ def _owed(facts: Mapping[str, object]) -> Iterator[str]:
         yield ngettext("There is %(num)d remark to answer.", "There are %(num)d remarks to answer.", count)
         yield _quoted(facts, count)
     if count and is_postponed and last:
-        yield _("The unit answers on the page of the plan by %(date)s.", date=weekday_date(last))
+        yield _("The unit answers on the plan page by %(date)s.", date=weekday_date(last))
     elif count and is_postponed:
-        yield _("The unit answers on the page of the plan before that meeting.")
+        yield _("The unit answers on the plan page before that meeting.")
     elif count and text(facts, "next") == Next.CORRECT:
         yield _("The answer is due in the corrected edition.")
     elif year := number(facts, "due_year"):

@@ -233,13 +233,15 @@ def _due_moved(facts: Mapping[str, object], _unit: str) -> str:
 
 def _proposal_waits(facts: Mapping[str, object], _unit: str) -> str:
     if "confirmation" in facts:
-        return str(_("A record from paper is waiting for your confirmation: %(plan)s", plan=_text(facts, "name")))
+        return str(_("A paper record is waiting for your confirmation: %(plan)s", plan=_text(facts, "name")))
     if "act" in facts:
-        return str(_("This waits for your approval: %(act)s", act=_text(facts, "name")))
+        return str(_("Waiting for your approval: %(act)s", act=_text(facts, "name")))
     if "request" in facts:
-        return str(_("A repair of a running matter waits for your approval: %(reason)s", reason=_text(facts, "note")))
+        return str(
+            _("A repair of a running case is waiting for your approval: %(reason)s", reason=_text(facts, "note"))
+        )
     said = {"process": _text(facts, "name"), "note": _text(facts, "note")}
-    return str(_("A change of the process “%(process)s” waits for your approval: %(note)s", **said))
+    return str(_("A change to the process “%(process)s” is waiting for your approval: %(note)s", **said))
 
 
 def _proposal_decided(facts: Mapping[str, object], _unit: str) -> str:
@@ -260,32 +262,32 @@ def _proposal_decided(facts: Mapping[str, object], _unit: str) -> str:
 
 
 _REPAIRS: dict[str, LazyString] = {
-    "approved": _l("The repair that you asked for is approved and done: %(reason)s"),
-    "refused": _l("The repair that you asked for is refused: %(reason)s"),
-    "outdated": _l("The repair that you asked for fits no longer: %(reason)s"),
+    "approved": _l("Your repair request was approved and applied: %(reason)s"),
+    "refused": _l("Your repair request was rejected: %(reason)s"),
+    "outdated": _l("Your repair request is out of date: %(reason)s"),
 }
 _CONFIRMATIONS: dict[str, LazyString] = {
-    "approved": _l("Your record from paper was confirmed: %(plan)s"),
-    "refused": _l("Your record from paper was returned for correction: %(plan)s (%(reason)s)"),
+    "approved": _l("Your paper record was confirmed: %(plan)s"),
+    "refused": _l("Your paper record was returned for correction: %(plan)s (%(reason)s)"),
 }
 _ACTS: dict[str, LazyString] = {
-    "approved": _l("What you asked for is approved and done: %(act)s"),
-    "refused": _l("What you asked for is refused: %(act)s (%(reason)s)"),
-    "outdated": _l("What you asked for fits no longer, and was not done: %(act)s"),
+    "approved": _l("Your request was approved and applied: %(act)s"),
+    "refused": _l("Your request was rejected: %(act)s (%(reason)s)"),
+    "outdated": _l("Your request is out of date and was not applied: %(act)s"),
 }
 _RESULTS: dict[str, LazyString] = {
-    "approved": _l("Your change of the process “%(process)s” is approved and in force."),
-    "approved_later": _l("Your change of the process “%(process)s” is approved; it holds from %(day)s on."),
-    "returned": _l("Your change of the process “%(process)s” was returned to you to be mended."),
-    "refused": _l("Your change of the process “%(process)s” did not come into force: the check refuses it by now."),
-    "deployed": _l("Your change of the process “%(process)s” has come into force."),
-    "unchanged": _l("Your change of the process “%(process)s” does what was in force already."),
+    "approved": _l("Your change to the process “%(process)s” is approved and in force."),
+    "approved_later": _l("Your change to the process “%(process)s” was approved and takes effect on %(day)s."),
+    "returned": _l("Your change to the process “%(process)s” was returned for correction."),
+    "refused": _l("Your change to the process “%(process)s” did not take effect because it now fails validation."),
+    "deployed": _l("Your change to the process “%(process)s” has come into force."),
+    "unchanged": _l("Your change to the process “%(process)s” is the same as the version already in force."),
 }
 
 
 def _left_out(facts: Mapping[str, object], _unit: str) -> str:
     said = {"task": _text(facts, "name"), "reason": _text(facts, "reason"), "basis": _text(facts, "basis")}
-    told = _("The plan goes on without your decision at “%(task)s”: %(reason)s (%(basis)s).", **said)
+    told = _("The plan continues without your decision at “%(task)s”: %(reason)s (%(basis)s).", **said)
     return " ".join(filter(None, [told, _text(facts, "skipped_by")]))
 
 
@@ -299,26 +301,28 @@ def _nobodys_task(facts: Mapping[str, object], _unit: str) -> str:
     said = {"task": _text(facts, "name"), "position": _text(facts, "title")}
     if facts.get("shut_out") and facts.get("position"):
         words = _(
-            "“%(task)s” reaches nobody: the account of its last %(position)s is closed. "
-            "Appoint somebody, or let somebody act.",
+            "“%(task)s” has no assignee: the account of its last %(position)s is closed. Appoint a holder or an "
+            "acting holder.",
             **said,
         )
         return str(words)
     if facts.get("shut_out"):
         return str(
             _(
-                "“%(task)s” reaches nobody: the account of whom it waits for is closed. Hand it over under “Stuck”.",
+                "“%(task)s” has no assignee: the assigned person's account is closed. Reassign it under “Incidents”.",
                 **said,
             )
         )
     if facts.get("by_name"):
-        words = _("“%(task)s” reaches nobody: whom it names is unknown or has left. See “Stuck”.", task=said["task"])
+        words = _(
+            "“%(task)s” has no assignee: the named person is unknown or has left. See “Incidents”.", task=said["task"]
+        )
         return str(words)
     if facts.get("position") == "":
-        return str(_("“%(task)s” reaches nobody: it names no position. Put it right under “Stuck”.", task=said["task"]))
+        return str(_("“%(task)s” has no assignee: it names no position. Fix it under “Incidents”.", task=said["task"]))
     if facts.get("exists") is False:
-        return str(_("“%(task)s” reaches nobody: there is no position “%(position)s”. Put the plan right.", **said))
-    return str(_("“%(task)s” reaches nobody: nobody is in the position %(position)s. Appoint somebody.", **said))
+        return str(_("“%(task)s” has no assignee: there is no position “%(position)s”. Repair the plan.", **said))
+    return str(_("“%(task)s” has no assignee: nobody is in the position %(position)s. Appoint somebody.", **said))
 
 
 def _stuck(facts: Mapping[str, object], _unit: str) -> str:
@@ -331,24 +335,24 @@ def _stuck(facts: Mapping[str, object], _unit: str) -> str:
         return str(broken)
     step, trouble = _text(facts, "name"), str(TROUBLES.get(_text(facts, "code"), ""))
     words = _("“%(step)s” is stuck.", step=step) if step else _("A process is stuck.")
-    return " ".join(filter(None, (words, trouble, _("Mend it under “Stuck”."))))
+    return " ".join(filter(None, (words, trouble, _("Fix it under “Incidents”."))))
 
 
 def _own_matter(facts: Mapping[str, object], _unit: str) -> str:
     how, step = _text(facts, "how"), ": ".join(filter(None, (_text(facts, "name"), _text(facts, "word"))))
     if how == "returned":
-        words = _("The matter that you have started was sent back.")
+        words = _("The case you started was sent back.")
     elif how == "cancelled":
-        words = _("The matter that you have started was called off.")
+        words = _("The case you started was cancelled.")
     else:
-        words = _("The matter that you have started has come to its end.")
+        words = _("The case you started has finished.")
     return f"{words} ({step})" if step else str(words)
 
 
 def _of_account(facts: Mapping[str, object], _unit: str) -> str:
     return str(
         _(
-            "A link for your account was sent to your e-mail address; you sign in as %(name)s.",
+            "A link for your account was sent to your email address; you sign in as %(name)s.",
             name=_text(facts, "account"),
         )
     )
@@ -397,7 +401,7 @@ def _date(facts: Mapping[str, object]) -> str:
 
 CHANNELS: dict[Channel, LazyString] = {
     Channel.IN_APP: _l("In the system"),
-    Channel.EMAIL: _l("E-mail"),
+    Channel.EMAIL: _l("Email"),
     Channel.WEBHOOK: _l("Another system (webhook)"),
     Channel.LINE: _l("LINE"),
     Channel.PUSH: _l("This browser"),

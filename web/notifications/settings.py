@@ -53,14 +53,17 @@ _LOOKED_THROUGH: Final = 100
 
 NEW_TASKS: Final = {
     NewTasks.AT_ONCE: (
-        _l("At once"),
+        _l("Immediately"),
         _l(
-            "Within five minutes, on working days from 08:30 until your quiet hours. What comes later is in the next"
-            " summary in the morning. Several at a time are one message, and there are at most two an hour."
+            "Within five minutes, on working days from 08:30 until your quiet hours. Later tasks go into the next "
+            "morning summary. Tasks are grouped into at most two messages an hour."
         ),
     ),
-    NewTasks.MORNING: (_l("With the summary in the morning"), _l("What is due today or late still comes at once.")),
-    NewTasks.LIST: (_l("Only in the list"), _l("You look into the system by yourself.")),
+    NewTasks.MORNING: (
+        _l("In the morning summary"),
+        _l("Tasks that are due today or late are still sent immediately."),
+    ),
+    NewTasks.LIST: (_l("Only in the notification list"), _l("You check the system yourself.")),
 }
 """When new tasks are told, with what that means."""
 
@@ -131,7 +134,7 @@ def save() -> Response:
 
     if another_language := transact(act):
         speak(another_language)
-    flash(_("Saved. It counts from the next message on."), "done")
+    flash(_("Saved. This applies from the next message."), "done")
     return redirect(url_for("notification_settings.show"), code=303)
 
 
@@ -155,7 +158,7 @@ def add_mute() -> Response | tuple[str, int]:
         with reading() as read:
             typed = MuteTyped(about=key, reason=reason, days=silence, is_wrong=True)
             return settings_page(read, typed=typed), 422
-    flash(_("You hear nothing about it for %(days)s days; it still stands in your list.", days=silence), "done")
+    flash(_("Muted for %(days)s days. Messages still appear in your list.", days=silence), "done")
     return redirect(url_for("notification_settings.show"), code=303)
 
 
@@ -165,7 +168,7 @@ def end_mute() -> Response:
     """Hear of a plan or cycle again."""
     key = request.form.get("about", "")[:LONGEST_KEY]
     transact(lambda uow: unmute(uow.session, current_user.person_id, key))
-    flash(_("You are told about it again."), "done")
+    flash(_("The plan is no longer muted."), "done")
     return redirect(url_for("notification_settings.show"), code=303)
 
 

@@ -31,23 +31,23 @@ LONGEST_SUBJECT: Final = 200
 LONGEST_BODY: Final = 5_000
 
 WORDS: Final[Mapping[str, LazyString]] = {
-    "person": _l("who gets the message"),
-    "sentence": _l("what there is to say, in one sentence; shorter in the subject"),
+    "person": _l("the recipient's name"),
+    "sentence": _l("the message in one sentence (shortened in the subject)"),
     "task": _l("the task"),
     "about": _l("the plan or cycle"),
     "unit": _l("the unit"),
     "due": _l("the due date"),
-    "why": _l("why this person is told"),
+    "why": _l("why this person is notified"),
     "count": _l("how many messages there are"),
-    "date": _l("the date of today"),
-    "account": _l("the name under which the person signs in (letters about an account)"),
-    "way_in": _l("what the person does with the link: sign in with the account of the office, or set a password"),
-    "until": _l("until when the link can be used (letters about an account)"),
+    "date": _l("today's date"),
+    "account": _l("the person's account name (account emails)"),
+    "way_in": _l("what the person does with the link: sign in with the work account, or set a password"),
+    "until": _l("when the link expires (account emails)"),
 }
 BLOCKS: Final[Mapping[str, LazyString]] = {
     "facts": _l("task, plan, unit and due date as a small table"),
     "messages": _l("the list of the messages"),
-    "link": _l("the button that leads there"),
+    "link": _l("the button that opens the page"),
 }
 _PLACE: Final = re.compile(r"\{\{\s*([^{}]*?)\s*\}\}")
 _BLOCK: Final = re.compile(r"\s*\{\{\s*(\w+)\s*\}\}\s*")
@@ -137,10 +137,10 @@ def check(subject: str, body: str) -> None:
     for field, text, allowed in (("subject", subject, WORDS), ("body", body, {**WORDS, **BLOCKS})):
         for name in _PLACE.findall(text):
             if name not in allowed:
-                raise TextProblem(field, _l("“%(name)s” is none of the variables below.", name=name))
+                raise TextProblem(field, _l("“%(name)s” is not one of the placeholders below.", name=name))
         left = _PLACE.sub("", text)
         if "{{" in left or "}}" in left:
-            raise TextProblem(field, _l("Two braces open a variable and two close it: {{task}}."))
+            raise TextProblem(field, _l("Put placeholders in double braces: {{task}}."))
     for line in body.splitlines():
         if not _BLOCK.fullmatch(line) and any(name in BLOCKS for name in _PLACE.findall(line)):
             raise TextProblem("body", _l("Give {{facts}}, {{messages}} and {{link}} a line of their own."))

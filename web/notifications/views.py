@@ -93,7 +93,7 @@ def follow(message_id: int) -> AnyResponse:
     if not place and _other_capacity(message) is not None:
         return redirect(url_for("notifications.index", elsewhere=message_id), code=303)
     if not place:
-        flash(_("What this message is about cannot be opened in your present capacity."), "due")
+        flash(_("You cannot open this item in your current position."), "due")
     return redirect(place or url_for("notifications.index"), code=303)
 
 

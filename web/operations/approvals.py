@@ -57,15 +57,20 @@ def answer_act(number: int, answer: str) -> str | Response | tuple[str, int]:
     if state is RequestState.REFUSED and (problem := reason_problem(note)):
         return _show(number, note=note, problem=problem), 422
     if state is RequestState.APPROVED and not may:
-        return _show(number, problem=_("Another administrator has to approve it: nobody approves their own.")), 403
+        return _show(
+            number, problem=_("You cannot approve your own request. Another administrator must approve it.")
+        ), 403
     if state is RequestState.APPROVED and asked.is_waiting:
         return _approve(asked)
     try:
         transact(lambda uow: close_act(uow, number, state, note=note))
     except RequestAnswered:
-        flash(_("Somebody was faster: look at how it stands now."), "due")
+        flash(_("Someone else has already acted on this. Check the current status."), "due")
         return redirect(url_for("operations.asked_act", number=number), code=303)
-    flash(_("Refused. Whoever asked has been told.") if state is RequestState.REFUSED else _("Taken back."), "done")
+    flash(
+        _("Rejected. The requester has been notified.") if state is RequestState.REFUSED else _("Request withdrawn."),
+        "done",
+    )
     return redirect(url_for("operations.asked_acts"), code=303)
 
 
@@ -97,16 +102,22 @@ def _approve(asked: ActAsked) -> str | Response:
     number = asked.id
     page = url_for("operations.asked_act", number=number)
     if _needs_proof(asked):
-        flash(_("Nothing is done yet. Prove who you are, then approve it once more."), "due")
+        flash(_("Nothing has changed yet. Confirm your identity, then approve it again."), "due")
         return redirect(url_for("own_password.confirm", next=page), code=303)
     answer, why = do_or_hear_why(asked)
     with reading() as read:
         asked = act_asked(read.session, number)
     if asked.is_waiting:
         transact(lambda uow: close_act(uow, number, RequestState.OUTDATED, note=why))
-        flash(_("It fits no longer, and nothing was changed. Whoever asked has been told and can do it anew."), "late")
+        flash(
+            _(
+                "The request is out of date, so nothing was changed. The requester has been notified and can submit "
+                "it again."
+            ),
+            "late",
+        )
     elif asked.answered_by != current_user.person_id:
-        flash(_("Somebody was faster: look at how it stands now."), "due")
+        flash(_("Someone else has already acted on this. Check the current status."), "due")
     elif isinstance(answer, str):
         return answer
     return redirect(page, code=303)

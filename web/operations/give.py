@@ -67,7 +67,7 @@ def give(instance_id: str) -> tuple[str, int] | Response:
         flash(_("No task waits for that any more: nothing was changed."), "due")
     else:
         transact(lambda uow: _give(uow, task.task_id, position, page))
-        flash(_("“%(task)s” is given to those who are to do it.", task=task.name), "done")
+        flash(_("“%(task)s” has been assigned.", task=task.name), "done")
     return redirect(url_for("operations.index"), code=303)
 
 
@@ -107,7 +107,7 @@ def _checked(read: Reading, page: GivePage) -> tuple[GivePage, str]:
     elif not (position or page.position.wrong or page.person.wrong):
         page = replace(page, position=replace(page.position, wrong=_("Choose a position or a person.")))
     if split_group(position)[0] in WITHOUT_TASKS:
-        wrong = _("This position only reads, and has no tasks. Choose another.")
+        wrong = _("This position is read-only and cannot have tasks. Choose another.")
         page = replace(page, position=replace(page.position, wrong=wrong))
     return page, "" if page.wrong_reason or page.position.wrong or page.person.wrong else position
 

@@ -118,7 +118,7 @@ def _of_persons(read: Reading, task: Unattended) -> StrandedLine:
     """Return the line of a task that waits for persons who cannot come."""
     names = directory().names_of(read.session, task.persons)
     reason = _(
-        "“%(step)s” reaches nobody: it waits for %(names)s, who is unknown, has left or cannot sign in.",
+        "“%(step)s” has no assignee: it waits for %(names)s, who is unknown, has left or cannot sign in.",
         step=task.name,
         names=", ".join(names.get(person, person) for person in task.persons),
     )
@@ -139,7 +139,7 @@ def _why(task: Unattended) -> tuple[str, ...]:
     if task.account is None:
         return _("Whoever holds it has no account."), _("Invite people"), url_for("inviting.show", area=unit)
     reason = _("Whoever holds it cannot sign in: the invitation is not used yet, or the account is closed.")
-    return reason, _("Look at the account"), url_for("users.show", account_id=task.account)
+    return reason, _("View the account"), url_for("users.show", account_id=task.account)
 
 
 def _of_nobody(read: Reading, task_id: str) -> StrandedLine:
@@ -149,10 +149,12 @@ def _of_nobody(read: Reading, task_id: str) -> StrandedLine:
     lacking = lacking_for(read.deployments.process(task.definition_id).elements[task.element_id], task.variables)
     if lacking:
         name = RunValues.of(read, run).label(lacking[0])
-        reason = _("“%(step)s” reaches nobody: “%(name)s” says who does it, and is empty.", step=task.name, name=name)
+        reason = _(
+            "“%(step)s” has no assignee: “%(name)s” determines the assignee and is empty.", step=task.name, name=name
+        )
         remedy = _("Fill in “%(name)s”", name=name)
     else:
-        reason = _("“%(step)s” reaches nobody: the step names no position for this matter.", step=task.name)
+        reason = _("“%(step)s” has no assignee: the step names no position for this case.", step=task.name)
         remedy = putting_right(run)
     page = url_for("processes.instance", instance_id=run.id)
     where = url_for("processes.repair", instance_id=run.id, value=next(iter(lacking), None))
@@ -170,7 +172,7 @@ def _of_nobody(read: Reading, task_id: str) -> StrandedLine:
 
 def _no_such_position() -> tuple[str, str]:
     reason = _("There is no such position: the process, or a value of this run, names it wrongly.")
-    return reason, _("Put the matter right")
+    return reason, _("Repair the case")
 
 
 def _line(read: Reading, mover: Mover, titles: Sequence[str], there: Collection[str]) -> StrandedLine:
@@ -186,7 +188,7 @@ def _line(read: Reading, mover: Mover, titles: Sequence[str], there: Collection[
     if mover.by is By.VACANT:
         vacant = next(one for one in mover.groups if one in there)
         reason = _(
-            "“%(step)s” waits for %(position)s, and nobody holds this position.", step=mover.step,
+            "“%(step)s” is waiting for %(position)s, and nobody holds this position.", step=mover.step,
             position=", ".join(titles),
         )  # fmt: skip
         return StrandedLine(
@@ -199,6 +201,6 @@ def _line(read: Reading, mover: Mover, titles: Sequence[str], there: Collection[
             posts=False,
             order_url=_order_url(vacant),
         )
-    reason = _("The plan was handed in, and no body has it before it.")
+    reason = _("The plan was handed in, and no committee is reviewing it.")
     where = url_for("cycles.open_intake", code=mover.cycle)
     return StrandedLine(mover.title, page, mover.since, reason, str(_("Open the intake now")), where, posts=True)

@@ -115,7 +115,7 @@ def _trouble(read: Reading, instance: Instance | None, incident: Incident) -> st
         return trouble_of(incident)
     values = RunValues.of(read, instance)
     names = ", ".join(f"“{values.label(name)}”" for name in dict.fromkeys(empty))
-    return " ".join((trouble_of(incident), _("Left blank: %(names)s. Fill that in, and it goes on.", names=names)))
+    return " ".join((trouble_of(incident), _("Missing: %(names)s. Fill this in to continue.", names=names)))
 
 
 def _retried(read: Reading) -> list[RetriedLine]:
@@ -147,7 +147,7 @@ def _title(read: Reading, instance: Instance | None, subject: Subject | None) ->
     if subject is not None:
         return subject.title
     if instance is None:
-        return str(_("No plan yet: something that would have started one"))
+        return str(_("No plan yet: the event that should have started one"))
     return run_title(read, instance)
 
 

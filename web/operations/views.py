@@ -82,7 +82,7 @@ def resolve(incident_id: int) -> Response:
         transact(lambda uow: uow.incidents.resolve(incident_id))
     except StateConflict:
         _closed_before(incident_id, by_trying=False)
-    flash(_("The case is closed. The step was not tried again."), "done")
+    flash(_("The incident is closed. The step was not retried."), "done")
     return redirect(url_for("operations.index"), code=303)
 
 
@@ -140,7 +140,7 @@ def _retry(incident_id: int) -> Response:
         still = read.incidents.find(instance_id=incident.instance_id, limit=1) if incident.instance_id else []
         if still:
             (line,) = stuck_lines(read, still)
-            flash(_("It was tried again and is still stuck: %(trouble)s", trouble=line.trouble), "late")
+            flash(_("The retry failed: %(trouble)s", trouble=line.trouble), "late")
             return redirect(url_for("operations.show", incident_id=still[0].id), code=303)
         flash(_went_on(read, incident), "done")
     return redirect(url_for("operations.index"), code=303)
@@ -190,17 +190,19 @@ def _was_tried_again(read: Reading, incident: Incident) -> bool:
 
 def _went_on(read: Reading, incident: Incident) -> str:
     if incident.instance_id is None:
-        return str(_("It was tried again and has succeeded."))
+        return str(_("The retry succeeded."))
     if read.instances.get(incident.instance_id).state is InstanceState.COMPLETED:
-        return str(_("It goes on, and has come to its end."))
+        return str(_("The process resumed and has finished."))
     wanted = TaskFilter(instance_id=incident.instance_id)
     tasks = read.tasks.find(wanted, limit=NAMED)
     jobs = read.jobs.find(instance_id=incident.instance_id, limit=_LATER_SEEN)
     if any(job.kind is JobKind.EXTERNAL and job.element_id == incident.element_id for job in jobs):
-        return str(_("The work is offered to its program again. If none takes it within a minute, it shows here."))
+        return str(_("The job has been queued again. It will reappear here if no program picks it up within a minute."))
     if not tasks:
-        return str(_("It goes on."))
-    return str(_("It goes on. Next: %(steps)s.", steps=with_the_rest(read, [task.name for task in tasks], wanted)))
+        return str(_("The process has resumed."))
+    return str(
+        _("The process has resumed. Next: %(steps)s.", steps=with_the_rest(read, [task.name for task in tasks], wanted))
+    )
 
 
 def _render(read: Reading, incident_id: int, typed: TypedRepair) -> str:

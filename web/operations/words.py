@@ -17,12 +17,12 @@ _START_ONE: Final = _l(
     " “rm -f /run/saanphaen.stopped; service cron start” does, within a minute."
 )
 _START_PAGES: Final = _l(
-    "On the server, “systemctl start saanphaen-web” starts them; without systemd,"
-    " “rm -f /run/saanphaen.stopped; service cron start” does, within a minute."
+    "On the server, “systemctl start saanphaen-web” starts the web server; without systemd, “rm -f "
+    "/run/saanphaen.stopped; service cron start” does, within a minute."
 )
 NOBODY_IS_TOLD: Final = _l(
-    "No administrator has an e-mail address, so that nobody is told what goes wrong here: write it on the page of the"
-    " person, under “Offices and people”."
+    "No administrator has an email address, so nobody receives problem reports. Add one on the person's page under "
+    "“Offices and people”."
 )
 
 
@@ -37,4 +37,4 @@ def how_to_start_the_pages(settings: Settings) -> LazyString:
 
 
 def _by_hand(own_file: Path, command: str) -> LazyString:
-    return _l("On the server, start it by “%(command)s”.", command=shlex.join([*program_of(own_file), command]))
+    return _l("On the server, start it with “%(command)s”.", command=shlex.join([*program_of(own_file), command]))

@@ -178,7 +178,7 @@ def _save(
     except (AnswerRefused, reasons.OnlyATemplate) as refused:
         form.errors[str(refused.facts["field"])] = own_words(refused)
         return 422
-    flash(_("The answer is saved. Opinions that it reaches: %(count)s.", count=f"{reached:,}"), "done")
+    flash(_("The answer is saved. Opinions covered: %(count)s.", count=f"{reached:,}"), "done")
     if not opened.owner:  # a partner is not told whether a name is on record
         with reading() as read:
             if veil_of(read.session, opened.round.document.id).found(f"{form.topic}\n{said.reason}"):

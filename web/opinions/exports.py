@@ -49,10 +49,10 @@ def as_sheet(key: str, opinions: Iterable[Exported]) -> Sheet:
         _("Topic of the answer"),
         _("Our answer"),
         _("Reason"),
-        _("Office it was passed on to"),
+        _("Office it was referred to"),
         _("Reply of that office"),
     )
-    headings = [_("Id in the register"), *map(str, FIELDS_OF_OPINIONS.values()), _("State"), *answer]
+    headings = [_("Register ID"), *map(str, FIELDS_OF_OPINIONS.values()), _("State"), *answer]
     return Sheet(f"{_('Opinions')} {key.replace('/', ' ')}", headings, [*map(_row, opinions)])
 
 

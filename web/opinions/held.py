@@ -58,13 +58,13 @@ def judge(cycle: str, unit: str, number: int) -> Response | tuple[str, int]:
     try:
         flash(transact(lambda uow: _judge(uow, opened.within(uow))), "done")
     except NothingChosen:
-        wrong, status = _("Tick at least one line."), 422
+        wrong, status = _("Select at least one row."), 422
     except WithholdingRefused:
-        wrong, status = _("To withhold, choose a ground and write a reason of at most 1,000 signs."), 422
+        wrong, status = _("To withhold, choose a ground and write a reason of at most 1,000 characters."), 422
     except OpinionChanged:
-        wrong, status = _("Some of these opinions have changed meanwhile, so nothing was done. Look again."), 409
+        wrong, status = _("Some of these opinions have changed in the meantime, so nothing was done. Look again."), 409
     except RoundNotOpen:
-        wrong, status = _("The answers are closed: nothing can be let in, and withholding cannot be taken back."), 409
+        wrong, status = _("The answers are closed: nothing can be admitted, and withholding cannot be undone."), 409
     else:
         return redirect(back, 303)
     with reading() as read:
@@ -144,4 +144,4 @@ def _judge(uow: UnitOfWork, round_: Round) -> str:
     count = admitting.let_in(uow, round_, ids)
     read = [its[0] for tick, its in lines.items() if act == "release" and was_read(tick)]
     public = releasing.release_as_proposed(uow, round_, read, shown).shown
-    return str(_("Opinions let in: %(count)s. Released: %(public)s.", count=f"{count:,}", public=f"{public:,}"))
+    return str(_("Opinions admitted: %(count)s. Published: %(public)s.", count=f"{count:,}", public=f"{public:,}"))

@@ -17,11 +17,11 @@ from workflows.opinions.register import LONGEST
 
 COUNTS: Final = {
     "new": _l("New opinions"),
-    "known": _l("In the register already"),
-    "left": _l("Rows that cannot be taken"),
-    "repeated": _l("New ones whose words the register has already: is it the same list again?"),
+    "known": _l("Already in the register"),
+    "left": _l("Rows that cannot be imported"),
+    "repeated": _l("New rows whose text is already in the register (possibly a repeated list)"),
     "marked": _l("New ones with personal data"),
-    "unmatched": _l("New ones whose subject is no part of the draft"),
+    "unmatched": _l("New ones whose subject is not a part of the draft"),
 }
 
 
@@ -54,12 +54,16 @@ class Review:
         if one.fate is Fate.TOO_LONG:
             limits = {"text": f"{LONGEST:,}", "subject": f"{LONGEST_SUBJECT:,}"}
             return [
-                _("Not taken: a text may have %(text)s signs, its subject %(subject)s. Divide it into rows.", **limits)
+                _(
+                    "Not imported: the limit is %(text)s characters for the text and %(subject)s for the subject. "
+                    "Split it into several rows.",
+                    **limits,
+                )
             ]
         if one.fate is not Fate.NEW:
-            return [_("Not taken: the row has no text.")] if one.fate is Fate.NO_TEXT else []
+            return [_("Not imported: the row has no text.")] if one.fate is Fate.NO_TEXT else []
         struck = (
-            [_("A name from the column of names was struck from the text.")] if NO_NAME in one.line.heard.text else []
+            [_("A name from the names column was redacted from the text.")] if NO_NAME in one.line.heard.text else []
         )
         return [*map(finding_words, self._of[one.line.at]), *struck]
 

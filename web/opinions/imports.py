@@ -116,7 +116,7 @@ def list_take(cycle: str, unit: str, number: int, sent_id: int) -> Response:
         return opened.url("list_show", sent_id=sent_id)
 
     back = transact(act)
-    flash(_("The list is taken into the register."), "done")
+    flash(_("The list has been imported into the register."), "done")
     return redirect(back, code=303)
 
 

@@ -75,7 +75,10 @@ def put(cycle: str, unit: str, number: int) -> Response:
     moved, topic, is_answered, lost = transact(act)
     if lost and moved:
         flash(
-            _("%(count)s of these had an answer already. See that they are in the right topic now.", count=f"{lost:,}"),
+            _(
+                "%(count)s of these had an answer already. Check that they are in the right topic now.",
+                count=f"{lost:,}",
+            ),
             "due",
         )
     tell_joined(moved, topic, is_answered=is_answered)

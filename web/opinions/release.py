@@ -50,7 +50,9 @@ def release_texts(cycle: str, unit: str, number: int) -> Response | tuple[str, i
         elif choice == "show" or (not choice and digest_of(text) != sent_text(f"was-{one}")):
             wrong[one] = "empty" if choice else "undecided"
     done = transact(lambda uow: releasing.release(uow, opened.within(uow), said, Opinion.id <= sent_number("newest")))
-    told = _("Released: %(shown)s. Read and not shown: %(hidden)s.", shown=f"{done.shown:,}", hidden=f"{done.hidden:,}")
+    told = _(
+        "Published: %(shown)s. Reviewed and hidden: %(hidden)s.", shown=f"{done.shown:,}", hidden=f"{done.hidden:,}"
+    )
     if done.shown or done.hidden or not (wrong or done.refused):
         flash(told, "done")
     if wrong := wrong | done.refused:

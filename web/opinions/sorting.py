@@ -174,10 +174,10 @@ def _save(opened: Opened, name: str, act: _Act, page: Callable[[Reading, Opened,
 
 def _why_not(error: Exception) -> str:
     if isinstance(error, GroupRefused):
-        return str(_("The name of a topic has at most 300 signs. Shorten it."))
+        return str(_("The name of a topic has at most 300 characters. Shorten it."))
     if isinstance(error, NothingChosen):
         return str(_("Choose at least one opinion, and its topic."))
-    return str(_("Some of these opinions have changed meanwhile, so nothing was done. Look again."))
+    return str(_("Some of these opinions have changed in the meantime, so nothing was done. Look again."))
 
 
 def _digests(most: int) -> list[str]:
@@ -200,7 +200,9 @@ def _sort(uow: UnitOfWork, round_: Round) -> tuple[str, list[int]]:
         chosen[_topic_for(uow, round_, one.digest)].append(one.digest)
     told, acts = _put(uow, round_, {group: shown & Opinion.digest.in_(its) for group, its in chosen.items()})
     if gone := len(meant) - len(still):
-        told += " " + _("Lines left out, since somebody has sorted or changed them meanwhile: %(count)s.", count=gone)
+        told += " " + _(
+            "Rows skipped, since somebody has sorted or changed them in the meantime: %(count)s.", count=gone
+        )
     return told, acts
 
 
@@ -228,5 +230,5 @@ def _put(uow: UnitOfWork, round_: Round, chosen: dict[int, ColumnElement[bool]])
     count = f"{sum(one.count for one in acts):,}"
     told = _("Opinions sorted: %(count)s. Their topics: %(topics)s.", count=count, topics=len(acts))
     if answered := sum(one.count for one in acts if uow.session.get_one(OpinionGroup, one.group_id).disposition):
-        told += " " + _("Of them, %(count)s have got the answer that their topic had.", count=f"{answered:,}")
+        told += " " + _("Of these, %(count)s received their topic's existing answer.", count=f"{answered:,}")
     return told, [one.id for one in acts]

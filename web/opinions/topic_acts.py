@@ -27,7 +27,7 @@ def rename(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Give a topic another name."""
     opened = _opened(cycle, unit, number)
     transact(lambda uow: arranging.rename(uow, opened.within(uow), group_id, sent_text("topic")))
-    flash(_("The topic has its new name."), "done")
+    flash(_("The topic has been renamed."), "done")
     return with_what_is_typed(opened, group_id)
 
 
@@ -37,7 +37,7 @@ def strike(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Take personal data out of an answer, also out of a published one."""
     opened = _opened(cycle, unit, number, or_ended=True)
     transact(lambda uow: striking.strike(uow, opened.within(uow), group_id, sent_text("words")))
-    flash(_("The words are struck. Public pages follow within a minute."), "done")
+    flash(_("The words have been redacted. Public pages will update within a minute."), "done")
     return _to(opened, group_id)
 
 

@@ -56,7 +56,7 @@ class AnswerForm:
         if self.disposition not in set(Disposition):
             self.errors["disposition"] = _("Choose one of the five answers.")
         if self.disposition == Disposition.PASSED_ON:
-            needed.append(("passed_to", LONGEST_NAME, _("Name the office to which it is passed on.")))
+            needed.append(("passed_to", LONGEST_NAME, _("Name the office to refer it to.")))
         if with_topic or self.renames:
             needed.append(("topic", LONGEST_NAME, _("Name the topic in a few words.")))
         for name, longest, lacking in needed:
@@ -99,16 +99,16 @@ def tell_joined(moved: int, topic: str | None, *, is_answered: bool = False) -> 
         flash(_("Opinions that are without topic and answer again: %(count)s.", count=f"{moved:,}"), "done")
         return
     told = _("Opinions put into “%(topic)s”: %(count)s.", topic=topic, count=f"{moved:,}")
-    flash(f"{told} {_('The answer of this topic is theirs now.')}" if is_answered else told, "done")
+    flash(f"{told} {_('They now share the answer to this topic.')}" if is_answered else told, "done")
 
 
 def giving_form(read: Reading, opened: Opened) -> TaskForm:
     """Return the form that asks which office answers a topic, and until when."""
     offices = choices(list(offices_to_ask(read.session, opened.round.document.unit, read.now).items()))
-    for_all = _("The day holds for all topics that this office has.")
+    for_all = _("This date applies to all topics assigned to this office.")
     asked = (
-        choice_field("position", _("Office that answers"), values=offices),
+        choice_field("position", _("Responding office"), values=offices),
         date_field("due", _("To be answered by"), hint=for_all, within={"earliest": TODAY, "latest": years_away(1)}),
-        {**text_field("note", _("What the office is asked for"), longest=2000, required=False), "type": "textarea"},
+        {**text_field("note", _("Instructions for the office"), longest=2000, required=False), "type": "textarea"},
     )
     return page_form(read, schema("giving", *asked))

@@ -121,8 +121,8 @@ def steps_left(read: Reading, opened: Opened, counted: Tally | None) -> list[Ste
     session, round_, steps = read.session, opened.round, []
     if not round_.is_final:
         if counted and (n := counted.held):
-            left = ngettext("%(n)s held opinion to look at", "%(n)s held opinions to look at", n, n=f"{n:,}")
-            steps.append(Step(left, _("Look at what is held"), opened.url("held")))
+            left = ngettext("%(n)s held opinion to review", "%(n)s held opinions to review", n, n=f"{n:,}")
+            steps.append(Step(left, _("Review held opinions"), opened.url("held")))
         if counted and (n := counted.unsorted):
             left = ngettext("%(n)s opinion left to sort", "%(n)s opinions left to sort", n, n=f"{n:,}")
             steps.append(Step(left, _("Sort into topics"), opened.url("sort")))
@@ -131,8 +131,8 @@ def steps_left(read: Reading, opened: Opened, counted: Tally | None) -> list[Ste
             steps.append(Step(left, _("Answer the next topic"), opened.url("group", group_id=first.id)))
         if counted and counted.taken and (n := len(without_effect(session, round_))):
             left = ngettext("%(num)d accepted topic shows no effect", "%(num)d accepted topics show no effect", n)
-            steps.append(Step(left, _("Name the effects"), opened.url("effects")))
+            steps.append(Step(left, _("Record the effects"), opened.url("effects")))
     if counted and round_.consultation.window_opens_at and (n := counted.unreleased):
-        left = ngettext("%(n)s text is not released yet", "%(n)s texts are not released yet", n, n=f"{n:,}")
+        left = ngettext("%(n)s text is not published yet", "%(n)s texts are not published yet", n, n=f"{n:,}")
         steps.append(Step(left, _("Release texts"), opened.url("release")))
     return steps

@@ -9,26 +9,26 @@ from flask_babel import lazy_gettext as _l
 from web.text.labels import GROUNDS
 
 STATES: Final = {
-    "in": _l("taken into the register"),
-    "held": _l("held for a person to look at"),
+    "in": _l("added to the register"),
+    "held": _l("held for review"),
     "withheld": _l("withheld with a reason"),
     "withdrawn": _l("withdrawn by its sender"),
-    "next": _l("waits for the next round"),
+    "next": _l("waiting for the next round"),
 }
 TOPIC_ACTS: Final = {
-    "sorted": _l("put opinions into it"),
+    "sorted": _l("added opinions to it"),
     "renamed": _l("renamed it"),
     "merged": _l("merged a topic into it"),
-    "given": _l("gave it to an office"),
-    "taken_back": _l("took it back from an office"),
-    "effect_named": _l("Name the effects"),
-    "effect_dropped": _l("Take this effect away"),
+    "given": _l("assigned it to an office"),
+    "taken_back": _l("recalled it from an office"),
+    "effect_named": _l("Record the effects"),
+    "effect_dropped": _l("Remove this effect"),
     "struck": _l("Strike personal data"),
     "replied": _l("recorded the office's reply"),
 }
 """What was done to a topic beside answering it."""
 READING_ACTS: Final = {
-    "let_in": _l("Let in"),
+    "let_in": _l("Admit"),
     **{f"withheld_{ground}": STATES["withheld"] for ground in GROUNDS},
     "released": _l("Show on the site"),
     "not_shown": _l("Do not show it"),
@@ -36,19 +36,19 @@ READING_ACTS: Final = {
 QUEUES: Final = {
     "held": _l("Held opinions"),
     "withheld": _l("Withheld opinions"),
-    "in": _l("Opinions that are in"),
+    "in": _l("Admitted opinions"),
     "threats": _l("Threats kept as evidence"),
 }
 DOUBTS: Final = {
     "no_form": _l("not sent from our form"),
-    "no_work": _l("its browser did not do the check"),
-    "replayed": _l("one form was used again"),
+    "no_work": _l("browser check not completed"),
+    "replayed": _l("form was reused"),
     "network": _l("many from one network"),
-    "same_text": _l("the same words many times"),
+    "same_text": _l("repeated identical text"),
     "corrected": _l("corrected after it was withheld"),
     "id_number": _l("has an ID number"),
     "phone": _l("has a telephone number"),
-    "email": _l("has an e-mail address"),
+    "email": _l("has an email address"),
     "link": _l("has a link"),
     "line_id": _l("has a LINE id"),
     "plate": _l("may have a number plate"),
@@ -56,11 +56,11 @@ DOUBTS: Final = {
     "name": _l("may name somebody"),
     "threat": _l("may be a threat"),
 }
-RELEASES: Final = {"unread": _l("Texts to read"), "shown": _l("Texts released"), "hidden": _l("Texts not shown")}
+RELEASES: Final = {"unread": _l("Texts to read"), "shown": _l("Published texts"), "hidden": _l("Texts not shown")}
 NOT_RELEASED: Final = {
-    "changed": _l("Its sender or a colleague has changed it meanwhile. Read it anew. You had:"),
-    "number": _l("A telephone or ID number is never released. Take it out."),
-    "long": _l("The public words are longer than 10,000 signs. Shorten them."),
-    "empty": _l("The public words are empty. Write them, or choose not to show the text."),
-    "undecided": _l("You have changed the words. Choose whether they are shown."),
+    "changed": _l("Its sender or a colleague has changed it in the meantime. Read it again. You had:"),
+    "number": _l("Telephone and ID numbers cannot be published. Remove the number."),
+    "long": _l("The public text is longer than 10,000 characters. Shorten it."),
+    "empty": _l("The public text is empty. Enter it, or choose not to show it."),
+    "undecided": _l("You have changed the text. Choose whether to show it."),
 }

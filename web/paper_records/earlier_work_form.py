@@ -79,7 +79,7 @@ def command_in(form: CommandForm, plan_key: str, stages: Sequence[str], edition_
 
 
 def _section(stage: str) -> dict[str, object]:
-    fields = [past_date(f"{stage}_date", _("Real date"), required=False)]
+    fields = [past_date(f"{stage}_date", _("Actual date"), required=False)]
     if stage == "submission":
         fields.append(text_field(f"{stage}_reference", _("Letter number"), longest=80, required=False))
     elif stage not in NEEDS_FILE:

@@ -36,23 +36,23 @@ ROUTES: Final = (
     *under(
         "plans",
         Route("GET", "papers.show", _l("The printed forms of an edition"), READ_LINES),
-        Route("GET", "papers.progress", _l("How far the forms of an edition are"), READ_LINES),
+        Route("GET", "papers.progress", _l("Progress of an edition's forms"), READ_LINES),
         Route("GET", "papers.download", _l("A form of an edition as a file"), READ_LINES,
-              trace=_l("Who reads a file is written down.")),
-        Route("POST", "papers.mend", _l("Print the forms again, or go on without them"), (
+              trace=_l("File access is logged.")),
+        Route("POST", "papers.mend", _l("Print the forms again, or continue without them"), (
             line(Thing.OWN_PLAN, PROVINCE, Answer.UNKNOWN),
             *written_lines({Thing.FINISHED_PLAN: PROVINCE}, Thing.FINISHED_PLAN),
             *(one for one in READ_LINES if one.thing not in {Thing.OWN_PLAN, Thing.FINISHED_PLAN}),
         )),
         Route("POST", "papers.ask_book", _l("Print the book"), READ_LINES),
-        Route("GET", "papers.book_progress", _l("How far the book of an edition is"), READ_LINES),
+        Route("GET", "papers.book_progress", _l("Progress of an edition's book"), READ_LINES),
         Route("GET", "papers.letters", _l("The letters and minutes of a plan"), seen_lines(*PLANS)),
         Route("GET", "papers.letter", _l("A letter of a plan as a file"), (
             # That of a task which is still open: a draft is its unit's own.
             line(Thing.OWN_PLAN, PROVINCE, Answer.UNKNOWN),
             *(line(thing, NOBODY, Answer.UNKNOWN) for thing in (Thing.NEIGHBOURS_PLAN, Thing.FAR_PLAN, Thing.UNKNOWN)),
-        ), trace=_l("It is kept when it is first asked for. Who reads a file is written down.")),
-        Route("POST", "papers.renew_letter", _l("Print a letter anew"), (
+        ), trace=_l("It is stored on first request. File access is logged.")),
+        Route("POST", "papers.renew_letter", _l("Regenerate a letter"), (
             # None is finished in this plan, as its writers are told.
             Line(Thing.OWN_PLAN, {Answer.FORBIDDEN: SEES[Thing.OWN_PLAN] - PLANNERS}, Answer.UNKNOWN), *_OF_OTHERS,
         )),
@@ -67,10 +67,10 @@ ROUTES: Final = (
     ),
     *under(
         "administration",
-        Route("GET", "papers.index", _l("Versions of the forms"), page_lines(OVERSEERS)),
+        Route("GET", "papers.index", _l("Form versions"), page_lines(OVERSEERS)),
         Route("POST", "papers.save", _l("Put a new version of the forms in force"),
               page_lines(ADMINISTRATORS, answer=Answer.CHECKED)),
-        Route("POST", "papers.add_font", _l("Add the file of a font"),
+        Route("POST", "papers.add_font", _l("Add a font file"),
               page_lines(ADMINISTRATORS, answer=Answer.CHECKED)),
     ),
 )  # fmt: skip

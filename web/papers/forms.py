@@ -131,7 +131,7 @@ def save() -> Response:
     transact_for_two(
         "forms", [_described(Template(**values)), _("Reason: %(reason)s", reason=typed["note"]), *changes], keep
     )
-    flash(_("Saved. It holds for editions that are sent on, and tasks that are finished, from now on."), "done")
+    flash(_("Saved. It applies to editions that are submitted, and tasks that are finished, from now on."), "done")
     return redirect(url_for("papers.index"), code=303)
 
 
@@ -184,7 +184,9 @@ def _choices(read: Reading) -> dict[str, Mapping[str, object]]:
 
 
 def _problems(read: Reading, typed: Mapping[str, str], *, needs_note: bool) -> dict[str, str]:
-    found = {name: _("Choose one of the list.") for name, known in _choices(read).items() if typed[name] not in known}
+    found = {
+        name: _("Choose an item from the list.") for name, known in _choices(read).items() if typed[name] not in known
+    }
     first, last = canonical(typed["from_year"]), canonical(typed["to_year"])
     if first not in _YEARS:
         found["from_year"] = _("Write a year of the Buddhist era, such as 2571.")
@@ -207,9 +209,9 @@ def _described(one: Template) -> str:
         one.font,
         _DIGITS[one.digits],
         _MONEY[one.money],
-        _("with a layout of its own") if one.layout else "",
-        _("with letters of its own") if one.letters else "",
-        _("with a template of its own") if one.source else "",
+        _("with a custom layout") if one.layout else "",
+        _("with custom letters") if one.letters else "",
+        _("with a custom template") if one.source else "",
     )
     return " · ".join(filter(None, map(str, said)))
 

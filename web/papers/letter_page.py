@@ -42,7 +42,7 @@ from workflows.plans.provenance import provenance_in
 from workflows.plans.reach import Reader, reader_of
 
 NAMES: Final[Mapping[LetterKind, LazyString]] = {
-    LetterKind.DATA_REQUEST: _l("Letter that asks for data"),
+    LetterKind.DATA_REQUEST: _l("Data request letter"),
     LetterKind.INVITATION: _l("The letter of invitation"),
     LetterKind.INVITED: _l("List of those invited"),
     LetterKind.AGENDA: _l("Agenda of the consultative meeting"),
@@ -50,8 +50,8 @@ NAMES: Final[Mapping[LetterKind, LazyString]] = {
     LetterKind.OPINIONS: _l("Answers to the opinions"),
     LetterKind.COMMITTEE_AGENDA: _l("Agenda of the committee"),
     LetterKind.RESOLUTION: _l("Resolution slip"),
-    LetterKind.SUBMISSION: _l("Letter that hands in the plan"),
-    LetterKind.UNCHANGED: _l("Letter that the plan is not revised"),
+    LetterKind.SUBMISSION: _l("Plan submission letter"),
+    LetterKind.UNCHANGED: _l("Letter stating that the plan is not revised"),
     LetterKind.ANSWERS: _l("Letter with the answers to observations"),
     LetterKind.ANNOUNCEMENT: _l("Announcement of the plan"),
 }

@@ -37,7 +37,7 @@ def save_letterhead(cycle: str, unit: str) -> Response:
     if not may_draft(current_user, document):
         raise NotAuthorized
     typed = {name: "\n".join(filter(None, map(tidy, request.form.get(name, "").splitlines()))) for name in TEXTS}
-    too_long = _("Write at most %(lines)s lines with %(signs)s characters in all.", lines=_MOST_LINES, signs=_LONGEST)
+    too_long = _("Write at most %(lines)s lines with %(signs)s characters in total.", lines=_MOST_LINES, signs=_LONGEST)
     problems = {
         name: too_long for name, said in typed.items() if len(said) > _LONGEST or said.count("\n") >= _MOST_LINES
     }
@@ -52,11 +52,15 @@ def save_letterhead(cycle: str, unit: str) -> Response:
     except EmblemRefused as refused:
         problems["emblem"] = own_words(refused)
     if problems:
-        again = {"emblem": _("Choose the file of the emblem once more.")} if sent else {}
+        again = {"emblem": _("Choose the file of the emblem again.")} if sent else {}
         with reading() as read:
             return make_response(letters_page(read, document, typed, again | problems), 422)
     transact(lambda uow: change_letterhead(uow, document, typed, emblem))
     flash(
-        _("The letterhead is saved. Kept letters stay until printed anew; a changed prefix is for later ones."), "done"
+        _(
+            "The letterhead is saved. Stored letters stay the same until regenerated. A new prefix applies only to "
+            "later letters."
+        ),
+        "done",
     )
     return redirect(url_for("papers.letters", cycle=cycle, unit=unit), code=303)

@@ -84,7 +84,7 @@ def renew_letter(cycle: str, unit: str) -> Response:
         _print(it, replaces=request.form.get("print", 0, type=int))
     except NotPrinted as error:
         return _failed(document, error)
-    flash(_("The letter is printed anew. The print before it is kept."), "done")
+    flash(_("The letter has been regenerated. The previous copy is kept."), "done")
     return redirect(url_for("papers.letters", cycle=cycle, unit=unit), code=303)
 
 

@@ -33,15 +33,15 @@ FORMATS: Final[Mapping[str, str | LazyString]] = {
     Format.XLSX: "Excel",
 }
 _TROUBLES: Final[Mapping[str, LazyString]] = {
-    Trouble.TEMPLATE: _l("The template has a fault."),
+    Trouble.TEMPLATE: _l("The template has an error."),
     Trouble.IMPORTS: _l("A template must not import anything."),
-    Trouble.WORD: _l("A word is not known there. The nearest are:"),
+    Trouble.WORD: _l("Unknown word. The closest matches are:"),
     Trouble.SHAPE: _l("It cannot be read. Write it like this:"),
-    Trouble.LACKS: _l("Add this, which is missing:"),
+    Trouble.LACKS: _l("This is missing:"),
     Trouble.TOO_OFTEN: _l("There are too many of these. At most:"),
     Trouble.TIME: _l("Printing took too long."),
     Trouble.MEMORY: _l("Printing needed too much memory."),
-    Trouble.SEAL: _l("This content is no longer the one that was sent on. Ask the operator to restore a backup."),
+    Trouble.SEAL: _l("This content is no longer the one that was submitted. Ask the operator to restore a backup."),
     Trouble.MACHINE: _l("The server could not finish the printing."),
 }
 

@@ -46,7 +46,7 @@ def plans_to_preview(read: Reading) -> dict[str, str]:
     """Return the newest plans that have begun, by their keys."""
     begun = select(Document.plan_key, Document.title).where(Document.opened_at.is_not(None))
     found = read.session.execute(begun.order_by(Document.cycle_id.desc(), Document.unit).limit(_MOST_PLANS))
-    return {"": _("an invented plan"), **{key: title for key, title in found}}  # noqa: C416 (rows are no pairs to mypy)
+    return {"": _("a sample plan"), **{key: title for key, title in found}}  # noqa: C416 (rows are no pairs to mypy)
 
 
 def preview(style: Style, sample: str, *, plan: str, kind: LetterKind, day: dt.date) -> Response | str:
@@ -87,7 +87,7 @@ def _of_content(style: Style, plan: str, form: Format | BookFormat) -> Response 
         document = visible_document(read, current_user, plan)
         sealed = [file for edition, file in readable_contents(read, document) if edition.state != EditionState.DRAFT]
         if not sealed:
-            return str(_("This plan has not sent on any content that was written here. Choose another plan."))
+            return str(_("This plan has not submitted any content that was written here. Choose another plan."))
         file = sealed[-1]
         real = manuscript_of(read.session, file, site="", now=read.now)
     tried = replace(real, styles=[style], imprint=replace(real.imprint, code="", address=""))

@@ -117,7 +117,7 @@ def mend(cycle: str, unit: str, file_id: int) -> Response:
         if problem := reason_problem(reason):
             return make_response(_page(cycle, unit, file_id, reason=reason, problem=problem), 422)
         transact(lambda uow: orders.waive(uow, file, reason))
-        flash(_("The edition goes on without printed forms. Add your own to the plan as a whole."), "done")
+        flash(_("The edition continues without printed forms. Add your own to the plan as a whole."), "done")
     else:
         transact(lambda uow: orders.ask_again(uow, file))
         with ONE_AT_A_TIME:

@@ -47,29 +47,29 @@ READ_LINES: Final = (
 ROUTES: Final = (
     *under(
         "tasks",
-        Route("POST", "plans.returns.attach", _l("Attach files to the data of one's own task"), NOT_KEPT_LINES),
-        Route("POST", "plans.returns.detach", _l("Take a file out of the data of one's own task"), NOT_KEPT_LINES),
+        Route("POST", "plans.returns.attach", _l("Attach files to your task"), NOT_KEPT_LINES),
+        Route("POST", "plans.returns.detach", _l("Remove a file from your task"), NOT_KEPT_LINES),
     ),
     *under(
         "plans",
-        Route("GET", "plans.index", _l("The list of the plans that one sees"), page_lines(SIGNED_IN)),
+        Route("GET", "plans.index", _l("List the plans you can access"), page_lines(SIGNED_IN)),
         Route("GET", "plans.plan", _l("The page of a plan"), seen_lines(*PLANS)),
         Route("GET", "plans.diagram", _l("The diagram of a plan's process"), seen_lines(*PLANS)),
-        Route("GET", "plans.due_sum", _l("Why a step of a plan is due that day"), seen_lines(
+        Route("GET", "plans.due_sum", _l("How a plan step's due date is calculated"), seen_lines(
             Thing.OWN_PLAN, Thing.NEIGHBOURS_PLAN, Thing.FAR_PLAN,
         )),
         Route("GET", "plans.invitation", _l("The signed invitation to a plan's consultation"), seen_lines(*PLANS)),
         Route("GET", "plans.spoken", _l("Opinions of the invited and of the meeting"), seen_lines(*PLANS)),
         Route("GET", "plans.files.download", _l("A file of a plan"), READ_LINES,
-              trace=_l("Who reads a file is written down.")),
+              trace=_l("File access is logged.")),
         Route("GET", "plans.content.show", _l("The content of an edition, to read"), READ_LINES,
-              trace=_l("Who reads a file is written down.")),
+              trace=_l("File access is logged.")),
         Route("GET", "plans.returns.download", _l("A file that an office sent with its data"), (
             # The office that has sent it reads its own.
             *(line(thing, PROVINCE, Answer.UNKNOWN) for thing in (Thing.OWN_PLAN, Thing.FINISHED_PLAN)),
             *(line(thing, NOBODY, Answer.UNKNOWN) for thing in (Thing.NEIGHBOURS_PLAN, Thing.FAR_PLAN)),
             line(Thing.FOREIGN_PART, NOBODY, Answer.UNKNOWN), line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
-        ), trace=_l("Who reads a file is written down.")),
+        ), trace=_l("File access is logged.")),
         Route("GET", "plans.readers.index", _l("Who has read the files of a plan"), (
             *written_lines(
                 {
@@ -90,7 +90,7 @@ ROUTES: Final = (
             ),
             line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
         )),
-        Route("POST", "plans.files.begin", _l("Begin an edition as a copy of the last one"), (
+        Route("POST", "plans.files.begin", _l("Start an edition as a copy of the last one"), (
             *written_lines(
                 {
                     Thing.OWN_PLAN: PLANNERS, Thing.CLUSTERS_PLAN: CLUSTER_PLANNERS, Thing.FINISHED_PLAN: PLANNERS,
@@ -99,19 +99,19 @@ ROUTES: Final = (
             ),
             line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
         )),
-        Route("POST", "plans.files.remove", _l("Take a file out of a draft"), (
+        Route("POST", "plans.files.remove", _l("Remove a file from a draft"), (
             *written_lines({Thing.OWN_PLAN: PLANNERS, Thing.FINISHED_PLAN: PLANNERS}, *_FILES), *_OF_A_PART,
         )),
-        Route("POST", "plans.withholding.change", _l("Withhold a file from partners, or end that"), (
+        Route("POST", "plans.withholding.change", _l("Withhold a file from partners, or share it again"), (
             *(Line(thing, {Answer.YES: PLANNERS, Answer.FORBIDDEN: SEES[thing] - PLANNERS}, Answer.UNKNOWN)
               for thing in (Thing.OWN_PLAN, Thing.FINISHED_PLAN)),
             *written_lines({}, Thing.NEIGHBOURS_PLAN, Thing.FAR_PLAN), *_OF_A_PART,
         )),
-        Route("POST", "plans.observations.carry", _l("Carry a remark on with a reason"), (
+        Route("POST", "plans.observations.carry", _l("Carry a remark over with a reason"), (
             *written_lines({Thing.OWN_PLAN: PLANNERS}, Thing.OWN_PLAN, Thing.NEIGHBOURS_PLAN, Thing.FAR_PLAN),
             *_OF_A_PART,
         )),
-        Route("POST", "plans.observations.close", _l("Close a remark with the proof"), (
+        Route("POST", "plans.observations.close", _l("Close a remark with evidence"), (
             *written_lines({Thing.OWN_PLAN: PLANNERS}, Thing.OWN_PLAN, Thing.NEIGHBOURS_PLAN, Thing.FAR_PLAN),
             *_OF_A_PART,
         )),

@@ -57,7 +57,9 @@ def agenda_panel(read: Reading, task: Task) -> Panel | None:
     if not others and meeting is None:
         return None
     context = {"others": others, "meeting": meeting, "is_circular": is_circular}
-    return Panel("agenda", str(_("Other plans wait at this step")), "plans/_panel_agenda.html", context, first=True)
+    return Panel(
+        "agenda", str(_("Other plans are waiting at this step")), "plans/_panel_agenda.html", context, first=True
+    )
 
 
 def _may_do(read: Reading, task: Task) -> bool:

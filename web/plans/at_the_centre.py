@@ -22,7 +22,7 @@ class AtTheCentre:
     def fact(self) -> str:
         """That a change does not reach the centre."""
         told = _(
-            "The centre still has edition %(number)s, unchanged: edition %(next)s is a draft that is not sent.",
+            "The national level still has edition %(number)s, unchanged: edition %(next)s is a draft that is not sent.",
             number=self.edition,
             next=self.draft,
         )
@@ -35,8 +35,8 @@ class AtTheCentre:
             told = _("The review stage is over, so a change can go only with its next revision.")
         else:
             told = _(
-                "If edition %(next)s is to go instead, ask the body that has the plan now to return it. "
-                "Then choose edition %(next)s in the task of correcting, and have it signed again.",
+                "If edition %(next)s should be used instead, ask the body that has the plan now to return it. Then "
+                "choose edition %(next)s in the correction task, and have it signed again.",
                 next=self.draft,
             )
         return str(told)

@@ -32,7 +32,7 @@ _LISTS: Final[Mapping[str, tuple[LazyString, tuple[Kind, ...]]]] = {
     "issues": (_l("Issues and their guidelines"), (Kind.ISSUE,)),
     "programmes": (KINDS[Kind.PROGRAMME], (Kind.PROGRAMME,)),
     "projects": (_l("Projects"), (Kind.PROJECT_SET, Kind.PROJECT)),
-    "data": (_l("Stock of indicators"), (Kind.INDICATOR,)),
+    "data": (_l("Indicator library"), (Kind.INDICATOR,)),
 }
 """By the word of the address: the title, and what stands there directly in the plan."""
 _PAGED: Final = (*_LISTS, "by_set", "by_issue", "by_source", "findings", "kind")

@@ -34,17 +34,17 @@ WORDS: Final[Mapping[str | None, LazyString]] = {
     Horizon.FIVE_YEARS: _l("Five years"),
     Direction.UP: _l("The higher, the better"),
     Direction.DOWN: _l("The lower, the better"),
-    NeedSource.VILLAGE: _l("Plan of a village"),
+    NeedSource.VILLAGE: _l("Village plan"),
     NeedSource.SURVEY: _l("Survey of needs"),
     NeedSource.OPINION: _l("Opinion at a consultation"),
 }
 _STAGES: Final[Mapping[Stage, LazyString]] = {
-    Stage.ASKED: _l("Money asked for (baht)"),
-    Stage.SUPPORTED: _l("Money supported (baht)"),
-    Stage.BILL: _l("Money in the budget bill (baht)"),
-    Stage.ACT: _l("Money in the budget act (baht)"),
-    Stage.ALLOTTED: _l("Money allotted (baht)"),
-    Stage.SPENT: _l("Money spent (baht)"),
+    Stage.ASKED: _l("Budget requested (baht)"),
+    Stage.SUPPORTED: _l("Budget recommended (baht)"),
+    Stage.BILL: _l("Amount in the budget bill (baht)"),
+    Stage.ACT: _l("Amount in the budget act (baht)"),
+    Stage.ALLOTTED: _l("Budget allocated (baht)"),
+    Stage.SPENT: _l("Budget spent (baht)"),
 }
 
 
@@ -66,7 +66,7 @@ class Told:
 
 def only_typed(name: str) -> str:
     """Return a name that leads to nothing in the plan, marked so."""
-    return str(_("%(name)s (only a typed name)", name=name))
+    return str(_("%(name)s (unmatched name)", name=name))
 
 
 def name_of(item: Item[Body]) -> str:
@@ -126,7 +126,7 @@ def said_by(content: Content, body: Body) -> list[str]:
     facts = [(_("Name"), body.name), *_own(body), *_of_any(Content(content.frame, [item, *linked]), item)]
     for title, years in figures_of(body):
         facts += [(f"{title} {year_words(year)}", figure) for year, (_value, figure) in years.items()]
-    facts += [(_("set aside"), one.reason or "✓") for one in body.answers]
+    facts += [(_("dismissed"), one.reason or "✓") for one in body.answers]
     blocks = body.blocks if isinstance(body, Section) else ()
     return [*(f"{title}: {text}" for title, text in facts if text), *("".join(r.text for r in b.runs) for b in blocks)]
 
@@ -135,11 +135,11 @@ def _own(body: Body) -> Iterator[_Fact]:
     match body:
         case Need():
             yield _("Area concerned"), _places([body.place])
-            yield _("Rank of urgency"), "" if body.urgency is None else str(body.urgency)
+            yield _("Urgency ranking"), "" if body.urgency is None else str(body.urgency)
             yield _("Who can act on it"), body.who_can_act
-            yield _("Where it was heard"), str(WORDS.get(body.source, ""))
+            yield _("Where it was raised"), str(WORDS.get(body.source, ""))
         case Target():
-            yield _("Span of time"), str(WORDS[body.horizon])
+            yield _("Time frame"), str(WORDS[body.horizon])
         case Issue():
             yield _("Objectives"), body.objectives
         case Indicator():
@@ -149,13 +149,13 @@ def _own(body: Body) -> Iterator[_Fact]:
     if isinstance(body, Project | Activity):
         yield _("Place of the project"), _places(body.places)
         yield _("Office in charge"), _offices(one for one in body.parties if one.part is Part.LEADS)
-        yield _("Offices that take part"), _offices(one for one in body.parties if one.part is not Part.LEADS)
+        yield _("Participating offices"), _offices(one for one in body.parties if one.part is not Part.LEADS)
 
 
 def _of_indicator(body: Indicator) -> Iterator[_Fact]:
     yield _("Unit of measure"), body.unit
     yield _("Area concerned"), _places([body.place])
-    yield _("Which way is better"), str(WORDS.get(body.direction, ""))
+    yield _("Desired direction"), str(WORDS.get(body.direction, ""))
     yield _("How it is computed"), body.formula
     yield _("Source of the data"), body.source
     yield _("Office in charge"), _offices([body.owner] if body.owner else [])
@@ -165,14 +165,14 @@ def _of_indicator(body: Indicator) -> Iterator[_Fact]:
 
 
 def _of_project(body: Project) -> Iterator[_Fact]:
-    yield _("Total that the list states (baht)"), baht(body.stated_total)
-    yield _("Why it is needed"), body.reason
+    yield _("Total stated in the list (baht)"), baht(body.stated_total)
+    yield _("Rationale"), body.reason
     yield _("Objectives"), body.objectives
-    yield _("What it produces"), body.output
-    yield _("What it brings about"), body.outcome
-    yield _("Whom it is for"), body.target_group
+    yield _("Outputs"), body.output
+    yield _("Expected outcomes"), body.outcome
+    yield _("Target group"), body.target_group
     years = dict.fromkeys(year_words(year) if year else "…" for year in (body.first_year, body.last_year))
-    yield _("Span of time"), " – ".join(years) if body.first_year or body.last_year else ""
+    yield _("Time frame"), " – ".join(years) if body.first_year or body.last_year else ""
 
 
 def _of_any(content: Content, item: Item[Body]) -> Iterator[_Fact]:
@@ -189,7 +189,7 @@ def _of_any(content: Content, item: Item[Body]) -> Iterator[_Fact]:
         its = shipped_trees().get(one.tree)
         node = its.nodes.get(one.node) if its else None
         named = (its.version.title, f"{node.code} {node.name}") if its and node else (one.tree, one.node)
-        yield _("Serves above the plan"), _joined(*named, one.judgement, one.reason)
+        yield _("Alignment with higher-level plans"), _joined(*named, one.judgement, one.reason)
     for code in body.codes:
         since = _("since %(date)s", date=short_date(code.since)) if code.since else ""
         yield _("Code"), _joined(SCHEMES.get(code.scheme, code.scheme), code.value, since)

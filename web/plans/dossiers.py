@@ -30,7 +30,7 @@ def dossier_panel(read: Reading, task: Task) -> Panel | None:
     """The one plan that a body decides on, the plan in force where there is no edition yet, or the criteria."""
     if not deciding_body(task) or _has_rows(task):
         return None
-    title = str(_("What is before you"))
+    title = str(_("For your consideration"))
     for dossier in _dossiers(read, task):
         return Panel("dossier", title, _TEMPLATE, {"plan": dossier, "answer": _answer(read, dossier)}, first=True)
     own = find_document(read.session, task.business_key or "")

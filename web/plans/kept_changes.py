@@ -44,4 +44,4 @@ def _files(details: Mapping[str, object], reader: Reader, withheld: Collection[s
             if isinstance(later := old.get(SUPERSEDED_BY), list | tuple) and one.get("sha256") in later:
                 yield _("File replaced: %(name)s", name=text(old, "name"))
     for one in listed("removed"):
-        yield _("File taken out: %(name)s", name=text(one, "name"))
+        yield _("File removed: %(name)s", name=text(one, "name"))

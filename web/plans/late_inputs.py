@@ -35,7 +35,7 @@ def taken_in_panel(read: Reading, task: Task, page: PlanPage, decides_on: int | 
     if not after and is_national:
         return None  # national bodies read the edition
     context = {"inputs": taken, "after": list(dict.fromkeys(after)), "edition": number, "writes": writes}
-    title = str(_("Late input that was taken in (%(count)s)", count=len(taken)))
+    title = str(_("Accepted late input (%(count)s)", count=len(taken)))
     return Panel("taken-in", title, "plans/_panel_taken_in.html", context, first=True)
 
 

@@ -50,7 +50,7 @@ def close(cycle: str, unit: str, observation_id: int) -> AnyResponse:
         with reading() as read:
             if read.session.get_one(Observation, observation_id).proof != closing.proof:
                 raise  # a colleague was faster: the page comes back with what was typed
-        flash(_("Somebody has closed this remark already; their proof stands."), "due")
+        flash(_("Someone has already closed this remark. Their evidence is kept."), "due")
     else:
         flash(_("The remark is closed, answered in edition %(edition)s.", edition=closing.edition), "done")
     return redirect(url_for("plans.plan", cycle=cycle, unit=unit, tab="observations", _anchor="parts"), code=303)
@@ -72,7 +72,7 @@ def carry(cycle: str, unit: str, observation_id: int) -> AnyResponse:
             page = render_page(read, document, view, tab="observations", closing=typed, problems=problems)
             return make_response(page, 422)
     transact(lambda uow: commands.carry_observation(uow, observation_id, plan_key=key, reason=reason))
-    flash(_("The remark is carried on to the next edition; those who decide read your reason."), "done")
+    flash(_("The remark is carried over to the next edition; decision makers read your reason."), "done")
     return redirect(url_for("plans.plan", cycle=cycle, unit=unit, tab="observations", _anchor="parts"), code=303)
 
 

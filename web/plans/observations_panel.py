@@ -40,7 +40,7 @@ def remarks_panel(read: Reading, task: Task) -> Panel | None:
     if announces:
         title = ngettext("%(num)d remark stays open", "%(num)d remarks stay open", unanswered)
     elif decides or not unanswered:
-        title = _("Remarks on the plan, and what became of them")
+        title = _("Remarks on the plan and their status")
     else:
         title = ngettext("%(num)d remark to answer", "%(num)d remarks to answer", unanswered)
     is_pinned = any(one.remark.about for plan in plans for one in plan.remarks)

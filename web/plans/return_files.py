@@ -97,7 +97,7 @@ def detach(task_id: str) -> AnyResponse:
         return return_files.detach(uow.session, _owed(uow, uow.tasks.hold(task_id)), request.form.get("attached", ""))
 
     name = transact(take_out)
-    return _answer(task_id, told=_("“%(name)s” was taken out.", name=name) if name else "")
+    return _answer(task_id, told=_("“%(name)s” was removed.", name=name) if name else "")
 
 
 @returns.get("/<cycle>/<unit>/data/<int:file_id>")

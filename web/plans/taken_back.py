@@ -31,7 +31,7 @@ def _in_order(lines: Iterable[HistoryEntry], names: Mapping[str, str]) -> Iterat
             yield Happening(
                 at=line.at,
                 icon="arrow-return-left",
-                text=str(_("Taken back: %(step)s", step=names[task])),
+                text=str(_("Reopened or withdrawn: %(step)s", step=names[task])),
                 actor=line.actor,
                 capacity=line.capacity,
                 comment=text(line.details, "reason"),

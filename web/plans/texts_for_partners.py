@@ -22,13 +22,17 @@ _READ: Final = {
     OPINING: (
         ("on_what", "text"),
         _l(
-            "The plan's unit, reviewers and auditors will read your opinions with the name of your office. "
-            "Other partners read the text and your sector; where few of it are invited, they can tell that it is yours."
+            "The plan's unit, reviewers and auditors will read your opinions with the name of your office. Other "
+            "partners read the text and your sector; if few from your sector are invited, they may be able to "
+            "identify you."
         ),
     ),
     MINUTES: (
         ("on_what", "text", "summary"),
-        _l("Partners, reviewers and auditors will read the summary and the opinions; partners not who came or spoke."),
+        _l(
+            "Partners, reviewers and auditors will read the summary and the opinions. Partners will not see who "
+            "attended or spoke."
+        ),
     ),
     (MINUTES[0], "answer"): (("reason",), _l("Partners, reviewers and auditors will read your answers and reasons.")),
     **{(step.process_id, step.element_id): _NOTE for step in SENDING_STEPS if step.element_id != "draft"},

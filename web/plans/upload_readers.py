@@ -39,7 +39,7 @@ def told_still_open(page: PlanPage, file_ids: Collection[int], replaced: str) ->
     told = _(
         "The first copy is still open to partners: “%(names)s”.", names="”, “".join(sorted({one.name for one in first}))
     )
-    remedy = _("Take it out; if it was sent on already, choose “Withhold from partners” among the plan's documents.")
+    remedy = _("Remove it; if it was submitted already, choose “Withhold from partners” among the plan's documents.")
     return f"{told} {remedy}" if any(one.role in WITHHOLDABLE for one in first) else str(told)
 
 

@@ -30,29 +30,31 @@ PHOTOGRAPHED = frozenset({FileRole.ATTENDANCE, FileRole.OPINIONS})
 
 _REASONS: dict[str, LazyString] = {
     "empty": _l("“%(name)s” is empty. Choose it again, or another file."),
-    "other_type": _l("“%(name)s” is no %(kinds)s file. Save it as one of these, send it again."),
-    "mismatch": _l("“%(name)s” is called something else than it is: its content is %(kind)s. Choose the right file."),
-    "old": _l("“%(name)s” is of an old form of Office or has a password. Save it as .docx or .xlsx without one."),
+    "other_type": _l("“%(name)s” is not a %(kinds)s file. Save it in one of these formats and upload it again."),
+    "mismatch": _l("The extension of “%(name)s” does not match its content, which is %(kind)s. Choose the right file."),
+    "old": _l("“%(name)s” uses an old Office format or has a password. Save it as .docx or .xlsx without one."),
     "encrypted": _l("“%(name)s” has a password or restrictions. Save it without them and send again."),
     "macros": _l("“%(name)s” contains macros. Save it without them (.docx or .xlsx) and send again."),
-    "script": _l("“%(name)s” contains scripts or forms that send. Print it to a new PDF and send that."),
-    "program": _l("“%(name)s” contains a program or an attached file. Take it out, send what was attached by itself."),
+    "script": _l("“%(name)s” contains scripts or forms that submit data. Print it to a new PDF and send that."),
+    "program": _l(
+        "“%(name)s” contains a program or an attached file. Remove it, and upload any attachment separately."
+    ),
     "external": _l("“%(name)s” fetches content from elsewhere when it is opened. Embed it in the file and send again."),
-    "hidden": _l("“%(name)s” cannot be looked through. Print it to a new PDF and send that."),
-    "mixed": _l("“%(name)s” is two kinds of file at once. Save it anew and send again."),
-    "names": _l("“%(name)s” holds parts with names that no document has. Save it anew and send again."),
-    "xml": _l("“%(name)s” holds definitions that no document needs. Save it anew and send again."),
-    "broken": _l("“%(name)s” is damaged and cannot be opened. Save it anew and send again."),
-    "unpacks_too_large": _l("“%(name)s” holds far more than a document needs. Save it anew, with smaller pictures."),
-    "infected": _l("“%(name)s” was not accepted: the virus scanner found something. Tell your computer's caretaker."),
-    "unscanned": _l("“%(name)s” is too large for the virus scanner. Save it smaller, or divide it."),
+    "hidden": _l("“%(name)s” cannot be scanned. Print it to a new PDF and send that."),
+    "mixed": _l("“%(name)s” combines two file formats. Save a new copy and upload that."),
+    "names": _l("“%(name)s” contains parts with invalid names. Save a new copy and upload that."),
+    "xml": _l("“%(name)s” contains definitions that are not allowed. Save a new copy and upload that."),
+    "broken": _l("“%(name)s” is damaged and cannot be opened. Save a new copy and upload that."),
+    "unpacks_too_large": _l("“%(name)s” contains too much data. Save it again, with smaller pictures."),
+    "infected": _l("“%(name)s” was not accepted: the virus scanner found something. Contact your IT support."),
+    "unscanned": _l("“%(name)s” is too large for the virus scanner. Reduce its size or split it."),
 }
 _UNAVAILABLE: dict[str, LazyString] = {
     ScannerUnavailable.code: _l(
-        "The virus scanner does not answer, so no file is accepted now. Nothing was changed; send again later."
+        "The virus scanner is not responding, so no file is accepted now. Nothing was changed; send again later."
     ),
     StoreFull.code: _l(
-        "There is no room for files at the moment. Nothing was changed; tell the administrator, and send again later."
+        "File storage is full at the moment. Nothing was changed; tell the administrator, and send again later."
     ),
 }
 
@@ -113,7 +115,7 @@ class Wanted:
         elif len(sent) > most:
             found.append(UploadProblem("upload-file", _("Choose at most %(num)s files at once.", num=most)))
         if self.role is None:
-            found.append(UploadProblem("upload-role", _("Choose what the file is.")))
+            found.append(UploadProblem("upload-role", _("Choose the file type.")))
         elif self.replaces is None and self.whole_plan and self.role not in OF_THE_PLAN:
             found.append(UploadProblem("upload-keep", _("The plan document and its forms belong to one edition.")))
         return found
@@ -199,11 +201,11 @@ def told_refusal(refused: FileRefused, name: str) -> str:
     reason, limit = str(refused.facts.get("reason")), refused.facts.get("limit")
     size = file_size(limit) if isinstance(limit, int) else ""
     if reason == "too_large":
-        return str(_("“%(name)s” is larger than %(size)s. Save it smaller, or divide it.", name=name, size=size))
+        return str(_("“%(name)s” is larger than %(size)s. Reduce its size or split it.", name=name, size=size))
     if reason == "many":
-        return str(_("At most %(num)s files can be attached. Take some out, or join them into one.", num=limit))
+        return str(_("At most %(num)s files can be attached. Remove some, or combine them into one.", num=limit))
     if reason == "quota":
-        told = _("The files of this plan may be %(size)s together, and with these they would be more.", size=size)
-        return f"{told} {_('Take out what is no longer needed, or save the files smaller.')}"
+        told = _("These files would exceed the plan's total limit of %(size)s.", size=size)
+        return f"{told} {_('Remove what is no longer needed, or reduce the file sizes.')}"
     words = _REASONS.get(reason, _REASONS["broken"])
     return str(words) % {"name": name, "kinds": kinds_in_words(), "kind": refused.facts.get("kind", "")}

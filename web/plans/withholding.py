@@ -36,7 +36,7 @@ def change(cycle: str, unit: str, file_id: int) -> AnyResponse:
         name = withholdable(read.session, document, file_id).name
         reason = whole(clean_text(request.form.get("reason", "")), LONGEST_REASON)
         if not reason:
-            problems = [UploadProblem(f"withhold-{file_id}", _("Say why, in a few words."))]
+            problems = [UploadProblem(f"withhold-{file_id}", _("Enter a short reason."))]
             view = build_view(read, current_user, document)
             return make_response(render_page(read, document, view, tab="documents", problems=problems), 422)
 
@@ -44,6 +44,8 @@ def change(cycle: str, unit: str, file_id: int) -> AnyResponse:
         set_withheld(uow, get_document(uow.session, key), file_id, withholds=withholds, reason=reason)
 
     transact(act)
-    withheld = _("“%(name)s” is withheld from partners. “Who has read the files” says who had it before.", name=name)
+    withheld = _(
+        "“%(name)s” is withheld from partners. “File access log” shows who has already accessed it.", name=name
+    )
     flash(withheld if withholds else _("“%(name)s” is no longer withheld from partners.", name=name), "done")
     return redirect(url_for("plans.plan", cycle=cycle, unit=unit, tab="documents", _anchor="parts"), code=303)

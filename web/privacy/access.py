@@ -19,15 +19,15 @@ from web.core.access_terms import (
 ROUTES: Final = (
     *under(
         "account",
-        Route("GET", "privacy.mine", _l("What is kept of oneself"), page_lines(SIGNED_IN)),
-        Route("POST", "privacy.my_file", _l("Get what is kept of oneself as a file"), page_lines(SIGNED_IN)),
+        Route("GET", "privacy.mine", _l("View your personal data"), page_lines(SIGNED_IN)),
+        Route("POST", "privacy.my_file", _l("Export your personal data"), page_lines(SIGNED_IN)),
     ),
     *under(
         "administration",
-        Route("GET", "privacy.index", _l("The persons whose data are kept"), page_lines(ADMINISTRATORS)),
+        Route("GET", "privacy.index", _l("People whose data is stored"), page_lines(ADMINISTRATORS)),
         Route("POST", "privacy.find", _l("Find a person by name"), page_lines(ADMINISTRATORS)),
-        Route("GET", "privacy.person", _l("What is kept of a person"), managed_lines()),
-        Route("POST", "privacy.file", _l("Get what is kept of a person as a file"), managed_lines()),
-        Route("POST", "privacy.take_out", _l("Take a person out"), managed_lines(answer=Answer.CHECKED)),
+        Route("GET", "privacy.person", _l("View a person's data"), managed_lines()),
+        Route("POST", "privacy.file", _l("Export a person's data"), managed_lines()),
+        Route("POST", "privacy.take_out", _l("Anonymise a person"), managed_lines(answer=Answer.CHECKED)),
     ),
 )  # fmt: skip

@@ -144,16 +144,18 @@ def take_out(person_id: str) -> AnyResponse | tuple[str, int]:
     )
     _check_reason(wish)
     if not wish.sure:
-        wish.errors["sure"] = _("Say that you have read what goes: it cannot be undone.")
+        wish.errors["sure"] = _("Confirm that you have read what will be removed. It cannot be undone.")
     if not wish.errors:
         try:
             done = transact(
                 lambda uow: anonymise(uow, find_subject(uow.session, person_id, also=wish.names), reason=wish.reason)
             )
         except (StillActing, NothingToErase):
-            wish.errors["sure"] = _("Meanwhile something has changed: look again at what is shown above.")
+            wish.errors["sure"] = _("In the meantime something has changed: look again at what is shown above.")
         else:
-            flash(_("The person was taken out. Where the name stood, it now says %(ref)s.", ref=done.reference), "done")
+            flash(
+                _("The person has been anonymised. Their name was replaced with %(ref)s.", ref=done.reference), "done"
+            )
             return redirect(url_for("privacy.index"), code=303)
     with reading() as read:
         return _person_page(read, person_id, wish), 422
@@ -177,7 +179,7 @@ def _person_page(read: Reading, person_id: str, wish: Wish, *, about: str = "ano
 
 def _check_reason(wish: Wish) -> None:
     if not wish.reason:
-        wish.errors["reason"] = _("Write why: it is kept for good.")
+        wish.errors["reason"] = _("Enter a reason. It is kept permanently.")
     elif len(wish.reason) > LONGEST_REASON:
         wish.errors["reason"] = _("The reason is longer than 1,000 characters: shorten it.")
 

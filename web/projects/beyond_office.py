@@ -28,7 +28,7 @@ def done_words(done: Done, content: Content) -> str:
         return " · ".join([_("removed from the plan"), *([_("%(baht)s baht", baht=amount)] if done.satang else [])])
     if done.is_anothers:
         return str(_("now with another office"))
-    less, more = _("money cut by %(baht)s baht", baht=amount), _("money raised by %(baht)s baht", baht=amount)
+    less, more = _("budget cut by %(baht)s baht", baht=amount), _("budget raised by %(baht)s baht", baht=amount)
     words = [less if done.satang < 0 else more] if done.satang else []
     parts = {one.uid: one.body.name for one in content.parts(done.uid, Activity)}
     years = [
@@ -44,10 +44,10 @@ def done_words(done: Done, content: Content) -> str:
     fields = sorted(done.fields - {"name"} if done.former_name else done.fields)
     if done.is_indicator:
         words += [_("added to the plan")] if "" in fields else []
-        said = [_("what describes the indicator")] if set(fields) - {"", "values"} else []
+        said = [_("indicator details")] if set(fields) - {"", "values"} else []
     else:
         said = [label_of(_CALLED.get(name, name)) for name in fields if name in LABELS or name in _CALLED]
-        said += [_("What it serves")] if "links" in fields else []
+        said += [_("Links to the plan")] if "links" in fields else []
         said += [_("Main activity")] if "activities" in fields and not years else []
     return " · ".join([*words, *([_("changed: %(fields)s", fields=", ".join(said))] if said else [])])
 

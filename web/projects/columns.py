@@ -56,7 +56,9 @@ def list_map(cycle: str, unit: str, sent_id: int) -> tuple[str, int] | Response:
         listed = Listed(())
     wrong = too_long(len(listed.lines))
     if wrong or not listed.lines:
-        wrong = wrong or [_("No line can be read so. Say at least which column has the names, and which has figures.")]
+        wrong = wrong or [
+            _("No rows can be read with this mapping. Choose at least the columns for names and figures.")
+        ]
         return _page(sent, source, frame, wrong), 422
     personal = [one for one in content_of(sent).findings if one.code is Code.PERSONAL_DATA]  # they were not kept
     listed = replace(listed, findings=list(dict.fromkeys([*listed.findings, *personal])))
@@ -68,7 +70,10 @@ def list_map(cycle: str, unit: str, sent_id: int) -> tuple[str, int] | Response:
             remember(uow, own_office(), kind, {key: said.get(key) for key in keys})
 
     transact(keep)
-    flash(_("The list was read anew. Your office's next list with these headings is read so, too."), "done")
+    flash(
+        _("The list has been read again. This mapping will be used for your office's next list with these headings."),
+        "done",
+    )
     return _to_preview()
 
 
@@ -87,7 +92,7 @@ def _to_preview() -> Response:
 def _meanings(kind: ListKind, frame: Frame) -> Mapping[str, str]:
     own = {
         "name": _("Name of the project"), "village": _("Village number"),
-        "tambon": _("Tambon"), "district": _("District"), "year": _("The year that the row is about"),
+        "tambon": _("Sub-district"), "district": _("District"), "year": _("The year that the row is about"),
     }  # fmt: skip
     years = range(frame.first_year - _YEARS_BEFORE[kind], frame.last_year + 1)
     named = {field: own.get(field) or cell_title(field, kind) for field in FIELDS[kind]}

@@ -224,7 +224,7 @@ class Review:
         found = [finding_words(one) for one in self._odd[line.at] if field_of(one, line.kind) == cell.field]
         if _is_money(cell) and any(one.doubt is Doubt.EDITED for one in filter(_is_money, line.cells)):
             found = [
-                _("By the figures of the list, not those changed in the plan: %(finding)s", finding=one)
+                _("Based on the list's figures, excluding changes in the plan: %(finding)s", finding=one)
                 for one in found
             ]
         doubts += found

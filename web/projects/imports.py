@@ -84,10 +84,10 @@ def list_submit(cycle: str, unit: str) -> tuple[str, int] | Response:
             wrong = refusal_words(error, name)
             if error.facts.get("kind") == "document":
                 wrong.insert(
-                    -1, _("If it is the text of a chapter, open that chapter and choose “Take in text from Word”.")
+                    -1, _("If it is the text of a chapter, open that chapter and choose “Import text from Word”.")
                 )
         else:
-            wrong = too_long(len(listed.lines)) if listed.lines or source else [_("The file has no line of this kind.")]
+            wrong = too_long(len(listed.lines)) if listed.lines or source else [_("The file has no row of this kind.")]
     if wrong:
         with reading() as read:
             return _form(read, cycle, unit, wrong), 422
@@ -166,7 +166,7 @@ def list_take(cycle: str, unit: str, sent_id: int) -> Response:
         return True
 
     if not transact(act):
-        flash(_("The plan has changed meanwhile. Look at the list again, then take it."), "due")
+        flash(_("The plan has changed in the meantime. Review the list again, then import it."), "due")
     return redirect(url_for("projects.list_show", cycle=cycle, unit=unit, sent_id=sent_id), code=303)
 
 
@@ -186,7 +186,7 @@ def list_returned(cycle: str, unit: str, sent_id: int) -> Response:
     tables = returned_tables(left, heading=_("What to check"))
     if notices or not tables:
         tables.append(Table(_("About the file"), [_("What to check")], [[words] for words in notices]))
-    return _file(tables, _("to mend %(file)s", file=sent.name.rpartition(".")[0] or sent.name))
+    return _file(tables, _("to fix %(file)s", file=sent.name.rpartition(".")[0] or sent.name))
 
 
 @blueprint.get("/export")

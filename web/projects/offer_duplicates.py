@@ -51,7 +51,7 @@ class Other:
         where = self.source.document.title if self.source is not None else _("Project of this plan")
         if self.offered is not None:
             where = _("Offer of the province %(name)s", name=area_name(self.offered.row.province))
-        return str(_("%(where)s, with money of a ministry", where=where) if self.line.ministries else where)
+        return str(_("%(where)s, funded by a ministry", where=where) if self.line.ministries else where)
 
     def address(self, space: Workspace) -> str:
         """Return its page."""
@@ -157,7 +157,7 @@ def _of_line(line: Summary | SealedProject) -> dict[str, str]:
         _("Name of the project"): line.name,
         _("Place of the project"): line.places,
         _("Office in charge"): line.leads,
-        _("Money of a ministry"): line.ministries,
+        _("Ministry funding"): line.ministries,
         _("Total (baht)"): baht(line.satang),
     }
 

@@ -49,10 +49,10 @@ from workflows.plans.queries.registers import inputs_to
 from workflows.plans.states import Level
 
 STATES: Final[Mapping[State, LazyString]] = {
-    State.OPEN: _l("waits for the cluster's answer"),
+    State.OPEN: _l("waiting for the cluster's answer"),
     State.LATE: _l("came after the closing, to be considered as an addendum"),
     State.KEPT: _l("kept for an addendum or the next edition"),
-    State.TAKEN: _l("taken into the cluster's plan"),
+    State.TAKEN: _l("accepted into the cluster's plan"),
     State.MERGED: _l("merged into a project of the cluster"),
     State.GONE: _l("no longer in the cluster's plan"),
     State.DECLINED: _l("declined by the cluster"),
@@ -69,11 +69,11 @@ LOOKS: Final = {
 }
 NEAR: Final[Mapping[Near, LazyString]] = {
     Near.SAME: _l("the same works in the same place"),
-    Near.CLOSE: _l("like works close by"),
-    Near.ELSEWHERE: _l("like works elsewhere"),
+    Near.CLOSE: _l("similar works nearby"),
+    Near.ELSEWHERE: _l("similar works elsewhere"),
 }
 ANSWER_WORDS: Final[Mapping[State, LazyString]] = {
-    State.TAKEN: _l("Take it as a project of the cluster"),
+    State.TAKEN: _l("Accept as a cluster project"),
     State.MERGED: _l("Merge it into a project of the cluster"),
     State.DECLINED: _l("Decline it"),
 }

@@ -103,8 +103,8 @@ def answer_offer(cycle: str, unit: str, offer_id: int) -> Response:
         into=form.get("into", ""), with_parts="with_parts" in form,
     )  # fmt: skip
     left = transact(lambda uow: answer(uow, key, offer_id, reply))
-    told = _("The province is told of the answer.")
-    following = _("Choose on the page of the project what it serves in this plan.")
+    told = _("The province is notified of the answer.")
+    following = _("On the project page, choose what it supports in this plan.")
     flash(f"{told} {following}" if reply.outcome == State.TAKEN else told, "done")
     if left:
         return redirect(url_for("projects.show_offer", cycle=cycle, unit=unit, offer_id=offer_id, left=left), code=303)
@@ -117,7 +117,7 @@ def withdraw_offer(cycle: str, unit: str, offer_id: int) -> Response:
     """Take back an offer that has no answer."""
     key = _key(cycle, unit)
     transact(lambda uow: withdraw(uow, key, offer_id))
-    flash(_("The offer is withdrawn, and the cluster is told."), "done")
+    flash(_("The offer is withdrawn, and the cluster is notified."), "done")
     return redirect(url_for("projects.offers", cycle=cycle, unit=unit), code=303)
 
 

@@ -24,16 +24,16 @@ from workflows.organization.geography import provinces, provinces_around
 
 LABELS: Final[Mapping[str, LazyString]] = {
     "name": _l("Name of the project"),
-    "reason": _l("Why it is needed"),
+    "reason": _l("Rationale"),
     "objectives": _l("Objectives"),
-    "output": _l("What it produces"),
-    "outcome": _l("What it brings about"),
-    "target_group": _l("Whom it is for"),
+    "output": _l("Outputs"),
+    "outcome": _l("Expected outcomes"),
+    "target_group": _l("Target group"),
     "first_year": _l("First fiscal year (B.E.)"),
     "last_year": _l("Last fiscal year (B.E.)"),
     "unit": _l("Office in charge"),
-    "partners": _l("Offices that take part"),
-    "total": _l("Total that the list states (baht)"),
+    "partners": _l("Participating offices"),
+    "total": _l("Total stated in the list (baht)"),
     "codes": _l("Codes in other systems"),
     **{kind: KINDS[kind] for kind in LINKED},
 }
@@ -142,5 +142,7 @@ def _question(place: Place, own: Sequence[str], latitude: float, longitude: floa
     if lies_in(own, latitude, longitude):
         return ""
     if lies_in(own, longitude, latitude):
-        return str(_("%(place)s: are latitude and longitude swapped? The map shows it so.", place=place_line(place)))
+        return str(
+            _("%(place)s: are latitude and longitude swapped? The map shows them that way.", place=place_line(place))
+        )
     return str(_("%(place)s lies outside the area of the plan. Are the coordinates right?", place=place_line(place)))

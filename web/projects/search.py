@@ -119,7 +119,7 @@ def _drawing(found: Found, tallies: Mapping[str, Tally], points: Sequence[tuple[
 
 def _name(area: str) -> str:
     if not area:
-        return str(_("No nearer place is named"))
+        return str(_("No more specific location given"))
     return full_name(area) if len(area) == DISTRICT else area_name(f"TH-{area}")
 
 

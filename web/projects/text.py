@@ -93,7 +93,7 @@ def text_take(cycle: str, unit: str, sent_id: int) -> Response:
 
     if transact(act):
         return _to_preview(cycle, unit, sent_id)
-    flash(_("The plan has changed meanwhile. Look at the chapters again, then take them."), "due")
+    flash(_("The plan has changed in the meantime. Review the chapters again, then import them."), "due")
     return _to_preview(cycle, unit, sent_id, skip=request.form.getlist("skip"))
 
 

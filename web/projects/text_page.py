@@ -46,7 +46,7 @@ def shown_and_folded(chapters: Sequence[Mapping[str, Any]]) -> tuple[Sequence[ob
 def chapter_words(told: Mapping[str, Any]) -> Iterator[str]:
     """Yield what becomes of a chapter's text, a sentence each."""
     if told["is_of_others"]:
-        yield _("This is no chapter that was given to your office.")
+        yield _("This chapter is not assigned to your office.")
     if told["old_name"] is not None:
         yield _("Its name was “%(name)s”", name=told["old_name"])
     if told["is_too_long"]:
@@ -68,11 +68,11 @@ def opening_words(opening: Sequence[str]) -> list[str]:
         return []
     return [
         _(
-            "Text that stands under no heading is left out (paragraphs: %(count)s): “%(text)s”",
+            "Text that appears under no heading is left out (paragraphs: %(count)s): “%(text)s”",
             count=len(opening),
             text=shortened(" ".join(opening[:_LONGEST_QUOTE]), _LONGEST_QUOTE),
         ),
-        _("To take it in, choose a chapter for the whole document on its page, or put a heading above it."),
+        _("To import it, choose a chapter for the whole document on its page, or put a heading above it."),
     ]
 
 

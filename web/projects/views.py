@@ -156,7 +156,7 @@ def change_set(cycle: str, unit: str) -> Response:
             commands.change(uow, space.key, uid, body, revision=revision)
 
     transact(act)
-    flash(_("The set is removed.") if removes else _("The set has its new name."), "done")
+    flash(_("The set is removed.") if removes else _("The set has been renamed."), "done")
     return redirect(url_for("projects.index", cycle=cycle, unit=unit, set=None if removes else uid), code=303)
 
 

@@ -30,12 +30,12 @@ class Form:
         text = with_plain_lines(request.form.get("text", "")).strip()
         if len(text) > _LONGEST:
             self.errors["text"] = _(
-                "This has %(length)s signs, and %(most)s fit. Shorten it, or send it in parts.",
+                "This has %(length)s characters, but the limit is %(most)s. Shorten it, or send it in parts.",
                 length=number(len(text)),
                 most=number(_LONGEST),
             )
         elif sum(map(str.isprintable, "".join(text.split()))) < _SHORTEST:
-            short = _("This is too short. Say a little more of what should be done.")
+            short = _("This is too short. Say a little more about what should be done.")
             self.errors["text"] = short if text else _("Write your opinion before you send it.")
         return text
 
@@ -50,7 +50,7 @@ class Form:
         code = _areas(provinces).in_text(typed).area if len(typed) <= _LONGEST_LINE else None
         if code and code.isdecimal():
             return code
-        self.errors["area"] = _("We cannot tell which tambon this is. Add its district, or leave it empty.")
+        self.errors["area"] = _("We cannot tell which sub-district this is. Add its district, or leave it empty.")
         return ""
 
     def email(self, *, is_needed: bool = False) -> str:
@@ -61,7 +61,7 @@ class Form:
             return found[0]
         if typed or is_needed:
             self.errors["email"] = _(
-                "Give one e-mail address, such as somchai@example.com. If you have none, leave it empty."
+                "Give one email address, such as somchai@example.com. If you have none, leave it empty."
             )
         return ""
 

@@ -78,7 +78,7 @@ class Outline:
             Topic("projects", _("All projects"), self.entries(listed), _sum_words(self.projects)),
             Topic(
                 "aims",
-                _("What the plan aims at"),
+                _("Goals of the plan"),
                 self.entries(one for top in aims for one in content.within(top.uid)),
             ),
             Topic("needs", _("Problems and needs of the people"), self.entries(content.every(Need))),
@@ -153,15 +153,15 @@ def _work(content: Content, uid: str, body: Project | Activity, name: str) -> En
     undivided = (body.stated_total or 0) if isinstance(body, Project) and not satang else 0
     if undivided:
         brief[-1] = (_("Money not divided by year"), money_words(undivided))
-    details = [(_("Who does it"), ", ".join(one.name for one in body.parties if one.name))]
+    details = [(_("Assigned to"), ", ".join(one.name for one in body.parties if one.name))]
     if isinstance(body, Project):
         details = [
             *((_year(year), money_words(amount)) for year, amount in money.items()),
-            (_("Why it is to be done"), body.reason),
+            (_("Why it matters"), body.reason),
             (_("What it is for"), body.objectives),
             (_("What will be made"), body.output),
             (_("What will be better"), body.outcome),
-            (_("Who gains by it"), body.target_group),
+            (_("Who benefits"), body.target_group),
             *details,
         ]
     districts = frozenset(one.area[:DISTRICT] for one in places if one.area and one.area.isdecimal())
@@ -174,10 +174,10 @@ def _brief(body: Body) -> Iterator[tuple[str, str]]:
     elif isinstance(body, Need) and body.place:
         yield _("Where it is"), places_in_words([body.place])
     elif isinstance(body, Indicator):
-        yield _("Counted in"), body.unit
-        yield _("It begins at"), number(body.baseline.value) if body.baseline else ""
+        yield _("Measured in"), body.unit
+        yield _("Starting value"), number(body.baseline.value) if body.baseline else ""
         aims = (f"{number(one.target)} ({_year(one.year)})" for one in body.values if one.target is not None)
-        yield _("It is to reach"), " · ".join(one.replace(" ", "\u00a0") for one in aims)
+        yield _("Target to reach"), " · ".join(one.replace(" ", "\u00a0") for one in aims)
 
 
 def _year(year: int) -> str:

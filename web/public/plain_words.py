@@ -19,7 +19,7 @@ _MILLION: Final = 10**8  # satang
 STAGES: Final = {
     Stage.GATHERING: _l("Gather problems and facts"),
     Stage.WRITING: _l("Write a draft of the plan"),
-    Stage.HEARING: _l("Hear the people"),
+    Stage.HEARING: _l("Public consultation"),
     Stage.ANSWERING: _l("Answer, amend and agree"),
     Stage.REVIEW: _l("The government considers it"),
     Stage.ANNOUNCING: _l("The plan comes into use"),
@@ -44,7 +44,7 @@ _IN_STATE: Final = {
 def headline(plan: PublicPlan | None) -> str:
     """Say in one sentence where a plan stands."""
     if plan is None:
-        return str(_("No plan has been begun here yet"))
+        return str(_("No plan has been started here yet"))
     if plan.open_round:
         day = weekday_date(plan.open_round.consultation.window_closes_at)
         day = "\u00a0".join(day.rsplit(" ", 2))  # day, month and year stay on one line

@@ -115,8 +115,8 @@ class Teller:
             lines = [
                 subject,
                 *(f"{_('Read your answer')}\n{full_address(url_for('public.receipt', code=code))}" for code in codes),
-                _("Do not forward this letter: whoever has its links can withdraw your opinion."),
-                f"{_('See your answer by the code of your receipt')}\n{full_address(url_for('public.find_receipt'))}",
+                _("Do not forward this email: whoever has its links can withdraw your opinion."),
+                f"{_('Look up your answer with your receipt code')}\n{full_address(url_for('public.find_receipt'))}",
                 f"{_('What you said, what we did')}\n{full_address(url_for('public.report', **heard.at))}",
                 _(
                     "This address was given with an opinion. If that was not you, there is nothing to do: "

@@ -30,7 +30,7 @@ log = structlog.get_logger("web")
 _ENDED_UNREAD = ErrorText(
     TEXTS[HTTPStatus.UNAUTHORIZED].happened,
     TEXTS[HTTPStatus.REQUEST_ENTITY_TOO_LARGE].safe,
-    _l("Sign in again in another window, then send it once more from its page."),
+    _l("Sign in again in another window, then send it again from its page."),
 )
 
 

@@ -49,4 +49,4 @@ def substitute_words(read: Reading, absence: Absence) -> str:
     if orders := orders_of(read.session, [absence.id]):
         return " ".join(who_acts(read, one) for one in orders)
     who = directory().names_of(read.session, [absence.substitute_id])[absence.substitute_id]
-    return str(_("%(who)s does your work: %(time)s.", who=who, time=period(absence.valid_from, absence.valid_to)))
+    return str(_("%(who)s is your substitute: %(time)s.", who=who, time=period(absence.valid_from, absence.valid_to)))

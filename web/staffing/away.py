@@ -119,7 +119,9 @@ def go() -> str | tuple[str, int] | Response:
         warnings = barred_words(uow, held_by(uow.session, me, first), [absence.substitute_id])
         if alone := left_alone(uow.session, absence, first):
             titles = ", ".join(directory().group_titles(uow.session, alone).values())
-            warnings.append(_("Nobody does your work as %(positions)s: your colleague may not.", positions=titles))
+            warnings.append(
+                _("Nobody covers your work as %(positions)s, because your colleague is not eligible.", positions=titles)
+            )
         return start <= uow.now, substitute_words(uow, absence), warnings
 
     try:
@@ -131,9 +133,9 @@ def go() -> str | tuple[str, int] | Response:
         with reading() as read:
             return _page(read, bound), 422
     saved = (
-        _("Saved. Your tasks, reminders and rights go over now and come back after the last day.")
+        _("Saved. Your tasks, reminders and rights transfer now and come back after the last day.")
         if has_begun
-        else _("Saved. Your tasks, reminders and rights go over on the first day and come back after the last.")
+        else _("Saved. Your tasks, reminders and rights transfer on the first day and come back after the last.")
     )
     flash(f"{saved} {who}", "done")
     for said in warnings:
@@ -264,7 +266,8 @@ def _absence(_locale: str, *, signs: bool) -> FormSchema:
             "substitute",
             _("Who acts in your place") if signs else _("Who does your work"),
             hint=_(
-                "By rank: the next rank can be chosen where nobody of the first is there, or all have written a plan."
+                "Listed by rank. You can choose the next rank if nobody in the first is available, or all of them "
+                "have worked on a plan."
             ),
         ),
         reason_field(_("Reason"), hint=_("Colleagues may read it; for example: leave, training, field work.")),
@@ -275,7 +278,9 @@ def _absence(_locale: str, *, signs: bool) -> FormSchema:
 def _refusal(why: str) -> str:
     texts = {
         "period": _("The last day must not be before the first, nor in the past."),
-        "twice": _("You are away in these days already. For another colleague choose “Name somebody else” above."),
+        "twice": _(
+            "You already have an absence on these dates. For another colleague choose “Name somebody else” above."
+        ),
         "both_away": _("This colleague is away then, too. Choose another."),
         "number": _("You head an office: enter the number of the order."),
     }

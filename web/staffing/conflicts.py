@@ -91,11 +91,11 @@ def tell_changes(
             continue
         said = {"who": names.get(people[key] or "", str(_("Somebody else"))), "value": _in_words(bound, key, value)}
         words = (
-            _("%(who)s has changed this meanwhile to “%(value)s”. Save again if what you typed is right.", **said)
+            _("%(who)s has changed this in the meantime to “%(value)s”. Save again if what you typed is right.", **said)
             if key in refused.mine
-            else _("%(who)s has changed this meanwhile to “%(value)s”. That stays as it is.", **said)
+            else _("%(who)s has changed this in the meantime to “%(value)s”. That stays as it is.", **said)
         )
-        since = _("Since this was asked for, %(who)s has changed the same to “%(value)s”.", **said)
+        since = _("Since this was requested, %(who)s has changed it to “%(value)s”.", **said)
         add_error(bound, key, meanwhile(words, to_approver=since))
     seen = {key: _plain(value) for key, value in refused.theirs.items() if key in refused.mine | taken}
     g.shown_anew = _written({**was_shown(), **seen})

@@ -163,13 +163,13 @@ def said_of(read: Reading, position: str, bound: BoundForm, *, person: str = "")
 def said_given_up(read: Reading, holdings: Sequence[Holding]) -> list[str]:
     """Return in words which positions somebody leaves for a new one."""
     titles = directory().group_titles(read.session, [one.position for one in holdings])
-    return [_("Leaves for it: %(position)s", position=title) for title in titles.values()]
+    return [_("Position being left: %(position)s", position=title) for title in titles.values()]
 
 
 def said_days(values: Mapping[str, object]) -> list[str]:
     """Return the first and the last day of a form, each called so; that there is no last one is said, too."""
     first, last = (long_date(as_day(values[day])) if values.get(day) else "" for day in ("start", "end"))
-    ends = _("Last day: %(date)s", date=last) if last else _("No last day: it goes on until somebody ends it.")
+    ends = _("Last day: %(date)s", date=last) if last else _("No last day: it continues until somebody ends it.")
     return [_("First day: %(date)s", date=first), ends] if first else [ends]
 
 
@@ -183,7 +183,7 @@ def said_of_term(read: Reading, row: Holding | ActingOrder, becomes: str) -> lis
     (term,) = as_terms(read, [row])
     title = directory().group_title(read.session, term.position)
     now = " · ".join(filter(None, [term.words, period(term.start, term.end)]))
-    return [f"{becomes}: {term.person} · {title}", f"{_('Until now:')} {now}"]
+    return [f"{becomes}: {term.person} · {title}", f"{_('Current:')} {now}"]
 
 
 def said_of_closing(read: Reading, office: Unit, bound: BoundForm) -> list[str]:
@@ -198,7 +198,7 @@ def said_of_closing(read: Reading, office: Unit, bound: BoundForm) -> list[str]:
     if more := count - len(names):
         names.append(ngettext("and %(num)d more person", "and %(num)d more people", more))
     closes = f"{_('Close the office')}: {unit_name(office, language=language())}"
-    return [closes, f"{_('Ends at once')}: {', '.join(names)}", *said_reason(bound.values)]
+    return [closes, f"{_('Ends immediately')}: {', '.join(names)}", *said_reason(bound.values)]
 
 
 def said_of_addresses(read: Reading, addresses: Mapping[str, str]) -> tuple[list[str], list[str]]:
@@ -220,7 +220,7 @@ def said_of_addresses(read: Reading, addresses: Mapping[str, str]) -> tuple[list
 def said_of_list(read: Reading, province: str, found: Proposal) -> tuple[str, list[str]]:
     """Return as which act a list of staff is for two, and in words what it is; no words where a head takes it alone."""
     acts, addresses = said_of_addresses(read, _readdressed(found))
-    said = _("List of staff of %(province)s: %(count)s lines", province=area_name(province), count=len(found.lines))
+    said = _("Staff list of %(province)s: %(count)s rows", province=area_name(province), count=len(found.lines))
     names = said_of_names(read, _renamed(found))
     ended = directory().names_of(read.session, {one.person for one in _ended(found)}).values()
     ends = [f"{_('Positions end or are shortened')}: {', '.join(sorted(ended))}"] if ended else []

@@ -63,13 +63,16 @@ def _appointment(_locale: str) -> FormSchema:
 def title_field() -> dict[str, object]:
     """Return the field `title`, of the job."""
     hint = _("For example: นักวิเคราะห์นโยบายและแผนชำนาญการ")
-    return text_field("title", _("Title of the job"), hint=hint, required=False, longest=200)
+    return text_field("title", _("Job title"), hint=hint, required=False, longest=200)
 
 
 @cache
 def _order(_locale: str) -> FormSchema:
     kinds = [
-        (ActingKind.IN_PLACE.value, str(_("in the place of the holder: nobody is there, or the holder cannot"))),
+        (
+            ActingKind.IN_PLACE.value,
+            str(_("in place of the holder, when the position is vacant or the holder is unavailable")),
+        ),
         (ActingKind.ON_BEHALF.value, str(_("on behalf of the holder, who delegates"))),
     ]
     return schema(
@@ -100,7 +103,9 @@ def refusal(refused: DomainError) -> tuple[str, str]:
     if isinstance(refused, OrderRefused):
         return ("end", beyond_words(refused)) if refused.facts.get("why") == "beyond" else _refusal_of_order(refused)
     words = {
-        StaffingRefused: _("The person moved to another office by that. Whoever heads both takes it back."),
+        StaffingRefused: _(
+            "This transferred the person to another office. Only someone in charge of both offices can undo it."
+        ),
         OfficeRefused: _("The office is closed. Open it again first."),
     }
     return "person", str(words.get(type(refused)) or _("This person cannot be chosen."))
@@ -157,8 +162,7 @@ def taken_words(refused: PositionTaken) -> str:
     if until is None and request.form.get("act") in {"appoint", "move"} and role_of(role).sole:
         return str(
             _(
-                "%(who)s holds this position. On its page choose “Say who follows”: "
-                "that ends one and begins the other.",
+                "%(who)s holds this position. To replace them, choose “Name a successor” on the position page.",
                 who=name,
             )
         )

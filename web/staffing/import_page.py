@@ -136,7 +136,11 @@ def review(proposal: Proposal, choice: Choice, *, show: str, page: int) -> Revie
 def remark_words(line: StaffLine) -> str:
     """Return what a remark says of somebody who goes or is away, as something to look at."""
     remark = remark_of(line)
-    return str(_("Please look at the remark: “%(text)s”. Nothing ends by it alone.", text=remark)) if remark else ""
+    return (
+        str(_("Please check the remark: “%(text)s”. It does not end any position automatically.", text=remark))
+        if remark
+        else ""
+    )
 
 
 def choice_in_form(form: MultiDict[str, str], before: Choice) -> Choice:
@@ -207,10 +211,12 @@ def _ends_by_tick(one: KnownTerm, proposal: Proposal) -> str:
         if one.person in proposal.arrivals:
             last = short_date(max(proposal.arrivals[one.person], one.start) - dt.timedelta(days=1))
             return str(_("Only this position ends, last day: %(date)s. The account stays.", date=last))
-        return str(_("Only this position ends, at once. The account stays."))
+        return str(_("Only this position ends, immediately. The account stays."))
     if sum(other.person == one.person for other in proposal.gone) > 1:
-        return str(_("When all positions of this person are ticked: leaves the service at once, the account is shut."))
-    return str(_("Leaves the service at once: the account is shut."))
+        return str(
+            _("When all positions of this person are ticked: leaves the service immediately, the account is closed.")
+        )
+    return str(_("Leaves the service immediately: the account is closed."))
 
 
 def _followed(one: KnownTerm, proposal: Proposal) -> str:
@@ -219,7 +225,7 @@ def _followed(one: KnownTerm, proposal: Proposal) -> str:
     facts = {"name": proposal.known.get(one.person, "–"), "position": position_words(one.position, proposal)}
     if end <= one.start:
         return str(
-            _("%(name)s · %(position)s: was to begin on %(date)s, is called off", date=short_date(one.start), **facts)
+            _("%(name)s · %(position)s: was to start on %(date)s, is cancelled", date=short_date(one.start), **facts)
         )
     last = short_date(end - dt.timedelta(microseconds=1))
     return str(_("%(name)s · %(position)s: last day %(date)s", date=last, **facts))
@@ -246,7 +252,7 @@ def _row(number: int, proposal: Proposal, term: Term | None, choice: Choice) -> 
 def _becomes(number: int, proposal: Proposal, term: Term | None) -> str:
     if proposal.states[number] is State.SKIPPED:
         office = position_words(proposal.skipped[number], proposal)
-        return str(_("Not imported. Tick the line if this person does planning work for %(office)s.", office=office))
+        return str(_("Not imported. Tick the row if this person does planning work for %(office)s.", office=office))
     return position_words(term.position, proposal) if term else why_words(number, proposal)
 
 
@@ -256,9 +262,9 @@ def _changes(term: Term) -> Iterator[str]:
     for what in differs(who):
         assert who.person is not None
         if what == "name":
-            yield _("Name: %(new)s, so far %(old)s", new=who.name, old=who.person.name)
+            yield _("Name: %(new)s, previously %(old)s", new=who.name, old=who.person.name)
         else:
-            yield _("E-mail: %(new)s, so far %(old)s", new=who.email, old=who.person.email or "–")
+            yield _("Email: %(new)s, previously %(old)s", new=who.email, old=who.person.email or "–")
     if term.start and Change.NEW in term.changes:
         yield period(term.start, term.end)
     for change in set(term.changes) - {Change.NEW}:

@@ -27,55 +27,53 @@ from workflows.organization.staff_lists.terms import IN_TURN, NO_END, UNTIL
 
 REASONS: Final[Mapping[Reason, LazyString]] = {
     Reason.ACTING: _l("Somebody acts in this position. Enter the order with its number and date at the position."),
-    Reason.ALONE: _l("One person at a time holds this position, and line %(line)s was chosen."),
+    Reason.ALONE: _l("One person at a time holds this position, and row %(line)s was chosen."),
     Reason.CLOSED: _l("This office is closed."),
     Reason.ELSEWHERE: _l("This office lies in another province. Import it there."),
     Reason.HELD: _l("Somebody else held this position at that time."),
     Reason.LEFT_OUT: _l("It was left out."),
-    Reason.NO_NAME: _l("The line names nobody."),
-    Reason.NO_OFFICE: _l("The line names no office."),
-    Reason.NOT_YOURS: _l("You may not say who holds this position. An administrator may."),
+    Reason.NO_NAME: _l("The row names nobody."),
+    Reason.NO_OFFICE: _l("The row names no office."),
+    Reason.NOT_YOURS: _l("You do not have permission to fill this position. Ask an administrator."),
     Reason.OPEN: _l("A question about it was not answered."),
-    Reason.OVER: _l("This time is over. Write the first day too if it is to be kept."),
+    Reason.OVER: _l("This term has ended. Add its start date if you want to record it."),
     Reason.PERIOD: _l("The last day is before the first."),
     Reason.KNOWN_EMAIL: _l(
         "%(text)s has the same address: what is sent there reaches both, and only one of them signs in with it."
     ),
-    Reason.SHARED_EMAIL: _l("Line %(line)s has the same address: what is sent there reaches both."),
+    Reason.SHARED_EMAIL: _l("Row %(line)s has the same address: what is sent there reaches both."),
     Reason.UNREADABLE: _l("“%(text)s” cannot be read."),
 }
 STATES: Final[Mapping[State, LazyString]] = {
     State.NEW: _l("new"),
-    State.CHANGED: _l("known, with changes"),
-    State.KNOWN: _l("known already"),
+    State.CHANGED: _l("existing, with changes"),
+    State.KNOWN: _l("already registered"),
     State.SKIPPED: _l("no planning duties"),
-    State.BACK: _l("not taken"),
+    State.BACK: _l("not imported"),
 }
 KINDS: Final[Mapping[UnitKind, LazyString]] = {
-    UnitKind.AGENCY: _l("an office of the state"),
+    UnitKind.AGENCY: _l("a government office"),
     UnitKind.DISTRICT: _l("a district"),
     UnitKind.LOCAL: _l("a local government"),
-    UnitKind.CIVIL: _l("an organisation of civil society"),
-    UnitKind.BUSINESS: _l("an organisation of private business"),
+    UnitKind.CIVIL: _l("a civil society organisation"),
+    UnitKind.BUSINESS: _l("a private-sector organisation"),
 }
 """The kinds of offices that an import may make."""
 CHANGES: Final[Mapping[Change, LazyString]] = {
-    Change.ENDS: _l("Up to and with %(until)s"),
-    Change.GOES_ON: _l("Goes on"),
+    Change.ENDS: _l("Up to and including %(until)s"),
+    Change.GOES_ON: _l("Continues"),
     Change.TITLE: _l("Position in the list: %(title)s"),
 }
 QUESTIONS: Final[Mapping[Asked, LazyString]] = {
     Asked.OFFICE: _l("Which office is “%(words)s”?"),
     Asked.ROLE: _l("What part does “%(words)s” have in planning?"),
-    Asked.PERSON: _l("Is %(words)s somebody who is known already?"),
+    Asked.PERSON: _l("Is %(words)s already in the register?"),
     Asked.HOLDER: _l("Who is %(words)s? One person at a time holds this position."),
     Asked.PLANNER: _l("Who does the planning work of %(words)s? Nobody would receive its tasks."),
     Asked.SECRETARY: _l(
         "Who is %(words)s? This person records the committee's resolutions and must not write the plan."
     ),
-    Asked.RETURN: _l(
-        "The time of %(words)s in this position was ended, but the list names them. Are they there again?"
-    ),
+    Asked.RETURN: _l("The term of %(words)s in this position was ended, but the list names them. Have they returned?"),
     Asked.WHOLE: _l("Does the list name everybody in these positions?"),
     Asked.REMARK: _l("The list remarks on %(words)s. Is that the last day?"),
     Asked.SPELLING: _l("%(field)s of %(words)s: which is right?"),
@@ -87,13 +85,13 @@ _ANSWERS: Final[Mapping[str, LazyString]] = {
     OTHER: _l("No, somebody else"),
     WHOLE: _l("Yes, everybody: show who is not in it"),
     PART: _l("No, only some of them"),
-    IN_TURN: _l("Each up to the day on which the next one comes"),
+    IN_TURN: _l("Each until the next one starts"),
     AGAIN: _l("Yes, from today"),
     NO_END: _l("No: leave the end open"),
 }
 
 _VACANCIES: Final = (Asked.PLANNER, Asked.SECRETARY)
-_NO: Final = _l("No: leave the line out")
+_NO: Final = _l("No: leave the row out")
 _QUOTING: Final[Mapping[str, LazyString]] = {
     "same": _l("The same as %(text)s"),
     UNTIL: _l("Yes, the last day is %(text)s"),
@@ -124,7 +122,7 @@ def question_words(asked: Question, proposal: Proposal) -> str:
     """Return a question in words."""
     about = position_words(asked.words, proposal) if asked.asked in {Asked.HOLDER, *_VACANCIES} else asked.words
     if asked.last_day is not None:
-        words = _("The last day of %(words)s was %(date)s, but the list still names them. Are they there again?")
+        words = _("The last day of %(words)s was %(date)s, but the list still names them. Have they returned?")
         return str(words) % {"words": about, "date": long_date(asked.last_day)}
     what = asked.key.partition(":")[2].partition(":")[0]
     return str(QUESTIONS[asked.asked]) % {"words": about, "field": FIELDS.get(what, FIELDS["position"])}

@@ -91,7 +91,7 @@ def list_submit(province: str) -> str | tuple[str, int] | Response:
     list_id, earlier = transact(act)
     if earlier.answers or earlier.left_out:
         flash(
-            _("What was answered to an earlier list holds for this one too. Look at it before you take the list."),
+            _("Answers from an earlier list have been applied to this one. Check them before you import."),
             "due",
         )
     return redirect(url_for("staffing.list_show", province=province, list_id=list_id), code=303)
@@ -118,7 +118,7 @@ def list_change(province: str, list_id: int) -> Response:
     if not takes:
         return here
     if choice.answers != before.answers:
-        flash(_("Your answers are kept. Look at what they change, then take the list."), "due")
+        flash(_("Your answers are saved. Review their effect, then import the list."), "due")
         return here
     seen = Seen(before, request.form.get("seen", ""))
     try:
@@ -133,7 +133,7 @@ def list_change(province: str, list_id: int) -> Response:
         for sentence in transact_for_two(act, said, taken, when=is_for_two):
             flash(sentence, "due")
     except ListChanged:
-        flash(meanwhile(_("The register has changed meanwhile. Look at the list again, then take it.")), "due")
+        flash(meanwhile(_("The register has changed in the meantime. Review the list again, then import it.")), "due")
     return here
 
 
@@ -149,7 +149,7 @@ def list_returned(province: str, list_id: int) -> Response:
             lines, reasons = found.lines, {number: why_words(number, found) for number in found.whys}
         else:
             lines, reasons = content_of(kept).lines, dict(enumerate(outcome_of(kept)["reasons"]))
-    name = _("not taken %(province)s", province=area_name(province))
+    name = _("not imported %(province)s", province=area_name(province))
     content = io.BytesIO(as_workbook(lines, reasons, language=language()))
     answer = send_file(content, mimetype=WORKBOOK, as_attachment=True, download_name=f"{name}.xlsx")
     answer.headers["Cache-Control"] = "no-store"
@@ -232,7 +232,7 @@ def too_long(count: int) -> list[str]:
     if count <= MOST_LINES:
         return []
     most = {"count": f"{count:,}", "most": f"{MOST_LINES:,}"}
-    return [_("The list has %(count)s lines; %(most)s are taken at a time. Send it in several files.", **most)]
+    return [_("The list has %(count)s rows; %(most)s are imported at a time. Send it in several files.", **most)]
 
 
 def _form(read: Reading, province: str, wrong: Sequence[str] = ()) -> str:

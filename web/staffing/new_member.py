@@ -111,7 +111,7 @@ def _form(read: Reading, positions: Sequence[str]) -> TaskForm:
     titles = directory().group_titles(read.session, positions)
     which = choice_field("position", _("Position"), values=choices([(code, titles[code]) for code in positions]))
     asked = [{**which, "type": "radio"}] if len(positions) > 1 else []
-    days = first_day_field(_("From")), folded(last_day_field(_("Up to and with")))
+    days = first_day_field(_("From")), folded(last_day_field(_("Up to and including")))
     made = schema("new-member", *asked, *who_fields(read), *days)
     return page_form(read, made, people=whoever(read, positions[0]))
 

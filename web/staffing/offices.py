@@ -117,7 +117,7 @@ def create_office(unit: str) -> str | tuple[str, int] | Response:
         add_error(bound, "name_th", refusal(refused))
         with reading() as read:
             return _new_page(headed(read, unit), bound), 422
-    flash(_("The office is in the register. Now add who works there."), "done")
+    flash(_("The office is in the register. Now add its staff."), "done")
     return redirect(url_for("staffing.office", unit=code), code=303)
 
 
@@ -156,7 +156,7 @@ def refusal(refused: DomainError) -> str:
     """Return in which words a refusal about an office is told."""
     if isinstance(refused, OfficeExists):
         return str(_("The province has an office of this name already."))
-    return meanwhile(_("This cannot be done: the office was changed meanwhile. Open its page again."))
+    return meanwhile(_("This cannot be done: the office was changed in the meantime. Open its page again."))
 
 
 def _carry_out(uow: UnitOfWork, unit: str, act: str, bound: BoundForm) -> str:
@@ -181,7 +181,7 @@ def _carry_out(uow: UnitOfWork, unit: str, act: str, bound: BoundForm) -> str:
         close_office(uow.session, unit, reason=reason, actor=who, now=uow.now)
         return str(_("The office is closed. Its tasks go back; nobody is asked or invited there any more."))
     reopen_office(uow.session, unit, reason=reason, actor=who, now=uow.now)
-    return str(_("The office is open again. Appoint who works there."))
+    return str(_("The office is open again. Appoint its staff."))
 
 
 def _page(read: Reading, unit: Unit, bound: dict[str, BoundForm] | None = None) -> str:
@@ -210,7 +210,7 @@ def _tell_changes(read: Reading, bound: BoundForm, found: Unit, act: str, refuse
         return
     person = last_corrected_by(read.session, found, "closed_at") or ""
     who = directory().names_of(read.session, [person]).get(person, _("Somebody else"))
-    closed = _("%(who)s has closed the office meanwhile.", who=who)
+    closed = _("%(who)s has closed the office in the meantime.", who=who)
     add_error(bound, "reason", str(closed if found.closed_at else _("%(who)s has opened the office again.", who=who)))
 
 
@@ -246,7 +246,7 @@ def _new(_locale: str) -> FormSchema:
     kinds = [(kind.value, str(labels.label(labels.UNIT_KINDS, kind))) for kind in IN_PROVINCES]
     return schema(
         "new-office",
-        {**choice_field("kind", _("What kind of office it is"), values=choices(kinds)), "type": "radio"},
+        {**choice_field("kind", _("Office type"), values=choices(kinds)), "type": "radio"},
         *_names(),
     )
 
@@ -257,8 +257,8 @@ def _correction(_locale: str) -> FormSchema:
     return schema(
         "office",
         *_names(),
-        {"type": "checkbox", "key": "owes_data", "label": _("The plan of the province asks it for data")},
-        choice_field("sector", _("As what it is invited to consultations"), values=choices(sectors)),
+        {"type": "checkbox", "key": "owes_data", "label": _("Ask this office for data for the provincial plan")},
+        choice_field("sector", _("Invite to consultations as"), values=choices(sectors)),
         {**reason_field(_("Reason")), "validate": {"required": False, "maxLength": 2000}},
     )
 

@@ -129,7 +129,7 @@ def _tell_refusal(read: Reading, bound: BoundForm, found: Person, act: str, refu
     _key, words = refusal(refused)
     field = {"correct": "name", "move": "position"}.get(act, "end")
     if isinstance(refused, PeriodRefused) and act == "move":
-        field, words = "start", str(_("The present position begins after this day, or has ended before."))
+        field, words = "start", str(_("The current position starts after this day, or has ended before."))
     add_error(bound, field, words)
 
 
@@ -150,8 +150,8 @@ def _tell_if_ended(read: Reading, bound: BoundForm, found: Person) -> None:
     ((ender, _approver),) = enders_of(read.session, [holding])
     who = directory().names_of(read.session, [ender]).get(ender, _("Somebody else"))
     words = _(
-        "%(who)s has ended this position meanwhile. Last day: %(date)s. What you typed is still here: if the end is a "
-        "mistake, take it back on another page and save again.",
+        "%(who)s has ended this position in the meantime. Last day: %(date)s. What you typed is still here: if the "
+        "end is a mistake, undo it on another page and save again.",
         who=who,
         date=long_date(last_day(max(holding.valid_to, holding.valid_from)) or holding.valid_to),
     )
@@ -207,7 +207,7 @@ def _leave_at_once(person_id: str) -> Response:
         flash(refusal(refused)[1], "due")
     else:
         if name:
-            flash(_("%(who)s has left. The account opens nothing any more.", who=name), "done")
+            flash(_("%(who)s has left. The account can no longer be used.", who=name), "done")
     return redirect(url_for("staffing.person", person_id=person_id), code=303)
 
 
@@ -275,7 +275,9 @@ def _carry_out(uow: UnitOfWork, person_id: str, act: str, bound: BoundForm) -> S
     last = long_date(as_day(values["end"]))
     told = [str(_("%(who)s leaves the service. Last day: %(date)s.", who=name, date=last))]
     if _leaves_tonight(uow, known):
-        told.append(str(_("%(who)s can sign in and work until midnight. You can shut the account at once.", who=name)))
+        told.append(
+            str(_("%(who)s can sign in and work until midnight. You can close the account immediately.", who=name))
+        )
     return told
 
 
@@ -369,7 +371,7 @@ def _correction(_locale: str, *, shared: bool) -> FormSchema:
     name = text_field("name", _("Title, name and surname"), longest=200)
     reason = {**reason_field(_("Reason")), "validate": {"required": False, "maxLength": 2000}}
     sharing = [sharing_field()] if shared else []
-    return schema("person", name, email_field(_("E-mail address")), *sharing, reason)
+    return schema("person", name, email_field(_("Email address")), *sharing, reason)
 
 
 @cache

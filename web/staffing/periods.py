@@ -48,7 +48,7 @@ def known_days(read: Reading, *, start: dt.date | None = None, end: dt.date | No
 
 def first_day_field(label: str, *, hint: str = "", leaves: bool = False) -> dict[str, object]:
     """Return the field `start`; `leaves`, where somebody gives up a position by it the day before."""
-    past = _("{{start}} is past: the position that was held before ends at once. Is the date right?")
+    past = _("{{start}} is past: the position that was held before ends immediately. Is the date right?")
     checks = [
         ("start < long_ago and start != start_was", _("{{start}} is more than ten years ago. Is the year right?")),
         ("start > far_ahead and start != start_was", _("{{start}} is more than a year ahead. Is the year right?")),
@@ -63,7 +63,7 @@ def last_day_field(label: str, *, hint: str = "", required: bool = False) -> dic
     checks = [
         (
             f"end < today and {changed}",
-            _("{{end}} is past: the position ends at once. Is the date right?"),
+            _("{{end}} is past: the position ends immediately. Is the date right?"),
         ),
         (f"end = today and {changed}", _("The position ends tonight. Is the date right?")),
         (f"end > longest and {changed}", _("{{end}} is more than forty years ahead. Is the year right?")),
@@ -76,7 +76,7 @@ def period_fields() -> list[dict[str, object]]:
     """Return the fields for the first and the last day of a term."""
     return [
         first_day_field(_("From")),
-        last_day_field(_("Up to and with"), hint=_("Empty: until it is ended here.")),
+        last_day_field(_("Up to and including"), hint=_("Leave empty for no end date.")),
     ]
 
 

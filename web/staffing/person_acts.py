@@ -59,13 +59,13 @@ def said_of_mending(read: Reading, person: Person, act: str, bound: BoundForm | 
     """Return the same of what is put right: whatever gives somebody more time in a position is an appointment."""
     if act == RETURN:
         rows = ended_by_leave(read.session, person)
-        said = [f"{_('Take the leaving back')}: {person.name}", *_said_going_on(read, rows)]
+        said = [f"{_('Undo departure')}: {person.name}", *_said_going_on(read, rows)]
         return as_one(read, _acts_of_return(read, person), said)
     holding = chosen_holding(read, person)
     if holding is None:
         return "", []
     if bound is None:
-        becomes = {GO_ON: _("Take the end back"), CALL_OFF: _("Take the appointment back")}[act]
+        becomes = {GO_ON: _("Undo the end of term"), CALL_OFF: _("Undo the appointment")}[act]
         back = moved_from(read.session, holding) if act == CALL_OFF else ()
         said = [*said_of_term(read, holding, becomes), *_said_going_on(read, back)]
         said += said_reason({"reason": typed_reason()})
@@ -76,8 +76,8 @@ def said_of_mending(read: Reading, person: Person, act: str, bound: BoundForm | 
     gain = [row.person_id for row in (holding if start < first or end > last else None, before) if row is not None]
     here = [holding.position]
     acts = acts_of(begins=here if gain else None, ends=here if start > first or end < last else None, gaining=gain)
-    anew = [_("From then on:"), *said_days(bound.values), *said_reason(bound.values)]
-    return as_one(read, acts, [*said_of_term(read, holding, _("Other days in a position")), *anew])
+    anew = [_("New:"), *said_days(bound.values), *said_reason(bound.values)]
+    return as_one(read, acts, [*said_of_term(read, holding, _("Term dates changed")), *anew])
 
 
 def hints_of(read: Reading, person: Person, chosen: Holding | None, staffed: Collection[str]) -> dict[str, str]:
@@ -125,4 +125,4 @@ def _acts_of_undoing(read: Reading, holding: Holding, act: str) -> list[str]:
 
 
 def _said_going_on(read: Reading, rows: Sequence[Holding | ActingOrder]) -> list[str]:
-    return [line for row in rows for line in said_of_term(read, row, _("Take the end back"))]
+    return [line for row in rows for line in said_of_term(read, row, _("Undo the end of term"))]

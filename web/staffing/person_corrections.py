@@ -105,7 +105,7 @@ def mend(uow: UnitOfWork, person: Person, act: str, bound: BoundForm | None) -> 
         if not all(may(begun.position) for begun in moved_to(uow.session, holding)):
             raise StaffingRefused
         take_back_end(uow.session, holding.id, **said)
-        return str(_("The end is taken back. %(who)s goes on as %(position)s.", who=person.name, position=title))
+        return str(_("The end is undone. %(who)s continues as %(position)s.", who=person.name, position=title))
     if act == CALL_OFF:
         return _take_back_appointment(uow, person, holding, title)
     uow.session.refresh(holding, with_for_update=True)
@@ -117,9 +117,7 @@ def mend(uow: UnitOfWork, person: Person, act: str, bound: BoundForm | None) -> 
         end=holding.valid_to if last_day(holding.valid_to) == last_day(end) else end,
         reason=str(bound.values.get("reason") or "") if bound is not None else "", **said,
     )  # fmt: skip
-    return str(
-        _("Corrected. What stood there before is kept on the page of the person, in its history of corrections.")
-    )
+    return str(_("Corrected. The previous value is kept in the correction history on the person's page."))
 
 
 def corrected_words(*, name: bool, address: bool) -> str:
@@ -145,9 +143,9 @@ def _take_back_appointment(uow: UnitOfWork, person: Person, holding: Holding, ti
     if not is_over:
         tell_of_dismissal(uow, holding, by=author().id)
     titles = directory().group_titles(uow.session, [row.position for row in (*again, *taken)])
-    told = [str(_("The appointment as %(position)s is taken back.", position=title))]
+    told = [str(_("The appointment as %(position)s is undone.", position=title))]
     for rows, words in (
-        (again, _("%(who)s goes on as %(position)s.")),
+        (again, _("%(who)s continues as %(position)s.")),
         (taken, _("%(who)s was %(position)s before; somebody else is there by now.")),
     ):
         told += [words % {"who": person.name, "position": titles[row.position]} for row in rows]
@@ -165,5 +163,5 @@ def may_return(read: Reading, person: Person) -> bool:
 @cache
 def _correction(_locale: str) -> FormSchema:
     reason = {**reason_field(_("Reason")), "validate": {"required": False, "maxLength": 2000}}
-    days = first_day_field(_("From")), last_day_field(_("Up to and with"), hint=_("Empty: until it is ended here."))
+    days = first_day_field(_("From")), last_day_field(_("Up to and including"), hint=_("Leave empty for no end date."))
     return set_apart(set_apart(set_apart(schema("term", title_field(), *days, reason))))

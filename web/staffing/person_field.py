@@ -41,15 +41,15 @@ class Arrival:
 
 def who_fields(read: Reading) -> list[Mapping[str, object]]:
     """Return the fields that ask who comes: somebody of the register or a new person, and the title of the job."""
-    present = [(LEAVES, str(_("end the day before"))), (KEEPS, str(_("are held besides")))]
-    held = choice_field("present", _("What this person does now"), required=False, values=choices(present))
+    present = [(LEAVES, str(_("end the day before"))), (KEEPS, str(_("continue alongside")))]
+    held = choice_field("present", _("This person's current positions"), required=False, values=choices(present))
     known = [_one_of(person_field("person", _("Person"))), with_own(_one_of({**held, "type": "radio"}), onceFound=True)]
     new: list[Mapping[str, object]] = [_one_of(text_field("name", _("Title, name and surname"), longest=200))]
     if same := people_named(read.session, request.form.get("v:name", ""), read.now):
         options = [*((one.person, _told(read, one.person)) for one in same), (OTHER, str(_("somebody else")))]
-        asked = choice_field("same", _("Who of this name it is"), values=choices(options))
+        asked = choice_field("same", _("Which person with this name"), values=choices(options))
         new.append({**asked, "type": "radio"})
-    new.append(email_field(_("E-mail address")))
+    new.append(email_field(_("Email address")))
     if asks_sharing(read):
         new.append(sharing_field())
     return [
@@ -111,7 +111,7 @@ def _check_who(read: Reading, bound: BoundForm) -> None:
     if bound.values.get("person") and name:
         add_error(bound, "name", _("Choose somebody or enter a new name, not both."))
     elif not person and not name:
-        add_error(bound, "person", _("Choose who comes, or enter the name of a new person."))
+        add_error(bound, "person", _("Choose a person, or enter the name of a new person."))
     elif person and not bound.values.get("present") and (held := _held_words(read, person)):
         add_error(bound, "present", _("Say whether this ends: %(positions)s.", positions=held))
     if name and not person:
@@ -162,4 +162,4 @@ def tell_what_stays(read: Reading, arrival: Arrival) -> None:
     """Say which positions elsewhere go on: they are not the signed-in person's to end."""
     if arrival.stays:
         titles = ", ".join(directory().group_titles(read.session, arrival.stays).values())
-        flash(_("%(positions)s goes on: whoever heads that office ends it.", positions=titles), "due")
+        flash(_("%(positions)s continues: whoever heads that office ends it.", positions=titles), "due")

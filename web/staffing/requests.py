@@ -75,7 +75,7 @@ def withdraw(number: int) -> Response:
     except RequestNotFound:
         abort(404)
     except RequestAnswered:
-        flash(_("Somebody was faster: look at how it stands now."), "due")
+        flash(_("Someone else has already acted on this. Check the current status."), "due")
     else:
-        flash(_("Taken back."), "done")
+        flash(_("Request withdrawn."), "done")
     return redirect(own_page(sent_from(), url_for("staffing.offices")), code=303)

@@ -24,8 +24,8 @@ def asks_sharing(read: Reading, person: str = "") -> bool:
 def sharing_field() -> dict[str, object]:
     """Return the field by which somebody says that an address is shared."""
     follows = _(
-        "Each then sees what is sent to the other, links for passwords, too. Whoever signs in with the address now "
-        "goes on doing so; the other signs in with the six-digit name of the account."
+        "Each will see the other's emails, including password links. The person who already signs in with this "
+        "address can keep doing so. The other must use their six-digit account name."
     )
     return {
         "type": "checkbox",

@@ -91,11 +91,9 @@ def follow(position: str) -> str | tuple[str, int] | Response:
         with reading() as read:
             said = said_of(read, position, bound)
             titles = directory().group_titles(read.session, others).values()
-            said += [f"{_('Also follows as')}: {title}" for title in titles]
+            said += [f"{_('Also succeeds as')}: {title}" for title in titles]
             said += (
-                said_of_term(read, read.session.get_one(Holding, after), _("Ends because somebody follows"))
-                if after
-                else []
+                said_of_term(read, read.session.get_one(Holding, after), _("Replaced by a successor")) if after else []
             )
             acts = acts_of_arrival(read, [position, *others], values, follows=after is not None)
             for_two, said = as_one(read, acts, said)
@@ -103,16 +101,16 @@ def follow(position: str) -> str | tuple[str, int] | Response:
     except DomainError as refused:
         key, words = refusal(refused)
         if isinstance(refused, PeriodRefused):
-            words = str(_("Whoever is there now began after this day."))
+            words = str(_("The current holder started after this date."))
         add_error(bound, key if key == "person" else "start", words)
         with reading() as read:
             return _page(read, position, leaving, bound), 422
-    flash(_("Saved. From %(date)s on the work that is left goes over by itself.", date=long_date(start)), "done")
+    flash(_("Saved. From %(date)s on the remaining work transfers automatically.", date=long_date(start)), "done")
     with reading() as read:
         tell_what_stays(read, arrival)
         names = ", ".join(directory().group_titles(read.session, vacant).values())
     if vacant:
-        flash(_("From then on nobody is %(position)s. Say who follows there, too.", position=names), "due")
+        flash(_("From then on nobody is %(position)s. Name a successor there, too.", position=names), "due")
     return redirect(page, code=303)
 
 
@@ -127,11 +125,15 @@ def lead_to_successor(read: Reading, position: str, refused: PositionTaken, last
     typed["v:also"] = [str(one.id) for one in beside]
     who = directory().names_of(read.session, [leaving.person_id])[leaving.person_id]
     said = [
-        _("%(who)s holds this position. Whoever comes follows: check what you have typed, and save it here.", who=who)
+        _(
+            "%(who)s holds this position. The new person will succeed them: check what you have typed, and save it "
+            "here.",
+            who=who,
+        )
     ]
     if last_day:
         said.append(
-            _("Enter the last day, %(date)s, on the page of the person afterwards.", date=long_date(as_day(last_day)))
+            _("Enter the last day, %(date)s, on the person's page afterwards.", date=long_date(as_day(last_day)))
         )
     return _page(read, position, leaving, _form(read, position, beside).open({}, typed), led=" ".join(map(str, said)))
 
@@ -174,7 +176,7 @@ def _likely_start(read: Reading, leaving: Holding | None) -> dt.date:
 def _form(read: Reading, position: str, beside: Sequence[Holding]) -> TaskForm:
     titles = directory().group_titles(read.session, [one.position for one in beside])
     also = {
-        "type": "checklist", "key": "also", "label": _("Also follows as"),
+        "type": "checklist", "key": "also", "label": _("Also succeeds as"),
         "values": choices([(str(one.id), titles[one.position]) for one in beside]),
     }  # fmt: skip
     first_day = first_day_field(_("First day"), leaves=True)

@@ -156,10 +156,10 @@ def _carry_out(uow: UnitOfWork, position: str, act: str, bound: BoundForm) -> st
         withdraw_order(uow.session, row.id, end=end, reason=reason, actor=author(), now=uow.now)
         tell_of_end(uow.session, row, by=author().id, now=uow.now)
     if end > uow.now:
-        return str(_("What was entered for %(who)s is called off.", who=name))
+        return str(_("What was entered for %(who)s is cancelled.", who=name))
     if isinstance(row, ActingOrder):
         return str(_("The order for %(who)s has ended. Open tasks go back to the position.", who=name))
-    return str(_("%(who)s is out of this position. Open tasks go back to it.", who=name))
+    return str(_("%(who)s no longer holds this position. Open tasks go back to it.", who=name))
 
 
 def _term_to_end(read: Reading, position: str) -> Holding | ActingOrder:
@@ -180,7 +180,7 @@ def _said_of_change(read: Reading, position: str, act: str, bound: BoundForm) ->
     is_own_order = isinstance(row, ActingOrder) and not acts_of(orders=[position])  # who writes one alone, ends it so
     if is_own_order or row.person_id == author().id or (row.valid_to is not None and row.valid_to <= read.now):
         return "", []
-    said = [*said_of_term(read, row, _("Ends at once")), *said_reason(bound.values)]
+    said = [*said_of_term(read, row, _("Ends immediately")), *said_reason(bound.values)]
     return as_one(read, acts_of(ends=[position]), said)
 
 

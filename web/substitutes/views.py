@@ -103,7 +103,7 @@ def change(role: str) -> Response | tuple[str, int]:
         before = substitutes_at(read.session, [role], max(read.now, moment_of(day, dt.time())))[role]
     lines = [
         _("For %(role)s", role=role_words(role)),
-        _("Until now:"),
+        _("Current:"),
         *_lines(_said(role, before)),
         _("From %(date)s on", date=long_date(day)) + ":",
         *_lines(_said(role, able)),
@@ -116,7 +116,9 @@ def change(role: str) -> Response | tuple[str, int]:
         flash(meanwhile(said), "late")
         with reading() as read:
             return _page(read, role, bound), 409
-    flash(_("Saved. It holds for orders and absences that begin on %(date)s or later.", date=long_date(begins)), "done")
+    flash(
+        _("Saved. It applies to orders and absences that start on %(date)s or later.", date=long_date(begins)), "done"
+    )
     return redirect(url_for("substitutes.show", role=role), code=303)
 
 
@@ -148,9 +150,9 @@ def _form(read: Reading, role: str) -> TaskForm:
         ]
     )
     fields = [choice_field(other, role_words(other), values=ways) for other in able_roles(role)]
-    hint = _("Orders and absences of before stay valid until they end.")
+    hint = _("Existing orders and absences stay valid until they end.")
     day = date_field(
-        "start", _("From which day on"), hint=hint, within={"earliest": years_away(-1), "latest": years_away(5)}
+        "start", _("Effective from"), hint=hint, within={"earliest": years_away(-1), "latest": years_away(5)}
     )
     return page_form(read, schema(f"substitutes-{role}", *fields, day, reason_field(_("Reason"))))
 
@@ -165,7 +167,7 @@ def _may(able: Substitutes, other: str) -> May:
 
 def _said(role: str, able: Substitutes, start: dt.datetime | None = None) -> Said:
     office, above = ([role_words(other) for other in others] for others in (able.office, able.above))
-    return Said(role, role_words(role), [str(_("who holds it too")), *office], above, start)
+    return Said(role, role_words(role), [str(_("other holders of this position")), *office], above, start)
 
 
 def _lines(said: Said) -> list[str]:

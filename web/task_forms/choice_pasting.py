@@ -54,7 +54,9 @@ def choose(node: Node, lines: Sequence[Line], now: Typed, written: Written, *, f
         put.tell_guessed(heading, question.asked)
     put.tell_joined(sheet.joined)
     put.leave_out_titles(sheet.titles)
-    put.remarks += [_("All from “%(text)s” on was left out.", text=short(line.text)) for line in sheet.rest[:1]]
+    put.remarks += [
+        _("Everything from “%(text)s” onwards was ignored.", text=short(line.text)) for line in sheet.rest[:1]
+    ]
     return put
 
 
@@ -99,14 +101,14 @@ def _in_order(sheet: Sheet, question: Question, first: int, put: Put) -> list[li
     )
     if count != len(names) - first:
         facts = {"count": count, "rows": len(names) - first}
-        told = _("Nothing was put in: %(count)s lines that name no row were pasted for %(rows)s rows.", **facts)
+        told = _("Nothing was filled in: %(count)s lines without names were pasted for %(rows)s rows.", **facts)
     elif is_numbered and (sorted(places) != list(range(count)) or lowest not in {1, first + 1}):
-        told = _("Nothing was put in: the numbers of the lines are not those of the rows.")
+        told = _("Nothing was filled in: the line numbers do not match the row numbers.")
     else:
         put.remarks.append(
             _(
-                "The lines name no row, so they went in by order, beginning at row %(number)s, “%(name)s”. "
-                "Check that each stands at the right row.",
+                "The lines have no names, so they were filled in order, starting at row %(number)s, “%(name)s”. Check"
+                " that each is in the right row.",
                 number=first + 1,
                 name=short(names[first]),
             )
@@ -195,4 +197,4 @@ def _pass_over(node: Node, taken: Sequence[int], question: Question, now: Typed,
         else:
             stay.append(str(at + 1))
     if stay:
-        put.remarks.append(_("No line for rows %(numbers)s: what stood there stays.", numbers=", ".join(stay)))
+        put.remarks.append(_("No line for rows %(numbers)s: their values are unchanged.", numbers=", ".join(stay)))

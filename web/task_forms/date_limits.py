@@ -96,7 +96,7 @@ def beyond_limits(limits: Mapping[Limit, KnownDay | None], place: str, day: dt.d
 
 def about_day_off(place: str, day: dt.date, name: str) -> Doubt:
     """Return the question about a day on which the offices are closed."""
-    told = _("%(date)s is a day off (%(name)s). Is the date right?", date=long_date(day), name=name)
+    told = _("%(date)s is a holiday (%(name)s). Is the date right?", date=long_date(day), name=name)
     return doubt(place, day, told, refuses=False)
 
 

@@ -46,7 +46,7 @@ def _set(node: Node, now: dict[str, Sequence[str]], options: OptionsOf, *, repla
     offered = options(next(child for child in node.field.children if child.key == DECISION))
     chosen = next((option for option in offered if option.code == code), None)
     if chosen is None or ASKS_FOR.get(code) == "comment":  # what needs a reason is decided plan by plan
-        return Filled(_("Choose the outcome for all first, then put it into the rows."), (), is_done=False)
+        return Filled(_("Choose the outcome for all first, then apply it to the rows."), (), is_done=False)
     rows = [{child.field.key: child.field.name for child in row.children} for row in node.children]
     free = [row for row in rows if replaces or not _text(now, row[DECISION])]
     for row in free:
@@ -54,12 +54,13 @@ def _set(node: Node, now: dict[str, Sequence[str]], options: OptionsOf, *, repla
         if remarks and OBSERVATIONS in row and remarks not in _text(now, row[OBSERVATIONS]):
             now[row[OBSERVATIONS]] = ["\n".join(filter(None, [_text(now, row[OBSERVATIONS]), remarks]))]
     if not free:
-        message = _("Every plan has an outcome already; nothing was changed. Empty “One outcome for all” to go on.")
+        message = _("Every plan has an outcome already; nothing was changed. Empty “One outcome for all” to continue.")
         return Filled(message, (), is_done=False)
     del now[f"{name}:{OUTCOME}"]
     now.pop(f"{name}:{REMARKS}", None)
     message = _(
-        "“%(outcome)s” now stands at %(count)s of %(all)s plans. Nothing is recorded before you have looked.",
+        "“%(outcome)s” has been applied to %(count)s of %(all)s plans. Nothing is recorded until you review and "
+        "submit.",
         outcome=chosen.label, count=len(free), all=len(rows),
     )  # fmt: skip
     return Filled(message, ())

@@ -138,7 +138,7 @@ class Answers:
         if entry.has(Role.ANSWER, Role.TICK) or not self._question.usual:
             return Answer(doubt=_("The line gives no answer."))
         if entry.section == UNKNOWN:
-            return Answer(doubt=_("The heading above the line does not say what holds of it."))
+            return Answer(doubt=_("The heading above the line does not say which answer applies."))
         return Answer(self._question.usual, by_name_only=not entry.section)
 
     def _behind_the_name(self, entry: Entry) -> list[str]:

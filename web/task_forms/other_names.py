@@ -32,7 +32,10 @@ def put_others(others: Node, put: Put, now: Typed, written: Written) -> bool:
     placed = {line.number for line in taken} - {line.number for line in added.left}
     put.strangers = [line for line in put.strangers if line.number not in placed]
     facts = {"names": "”, “".join(line.cells[0] for line in taken if line.number in placed), "list": others.field.label}
-    told = _("Not found in this list, and so in “%(list)s”: “%(names)s”. Take out whoever has a row here.", **facts)
+    told = _(
+        "Not found in this list, so added to “%(list)s”: “%(names)s”. Remove anyone who already has a row here.",
+        **facts,
+    )
     put.remarks[:0] = [told] if placed else []
     put.remarks += added.remarks
     return bool(placed)

@@ -53,12 +53,12 @@ class Put:
     def leave_out_titles(self, lines: Iterable[Line]) -> None:
         """Say of lines above the headings that they went nowhere."""
         texts = (line.text for line in lines if line.text)
-        self.remarks += [_("“%(text)s” stands above the headings and was left out.", text=text) for text in texts]
+        self.remarks += [_("“%(text)s” appears above the headings and was left out.", text=text) for text in texts]
 
     def tell_guessed(self, heading: str, entry: Field) -> None:
         """Say into which field a column went whose heading is not known."""
         facts = {"heading": short(heading), "label": entry.label}
-        told = _("Column “%(heading)s” was taken to mean “%(label)s”. If it does not, take the paste back.", **facts)
+        told = _("Column “%(heading)s” was taken to mean “%(label)s”. If it does not, undo the paste.", **facts)
         self.remarks += [] if told in self.remarks else [told]
 
     def tell_joined(self, lines: Sequence[Line]) -> None:
@@ -85,4 +85,4 @@ def accepted_words(entry: Field, cell: str = "") -> str:
     if meant:
         return str(_("It may mean: %(words)s.", words=", ".join(meant)))
     words = ", ".join(one.label for one in entry.options)
-    return str(_("Understood are: %(words)s.", words=words)) if words else ""
+    return str(_("Accepted values: %(words)s.", words=words)) if words else ""

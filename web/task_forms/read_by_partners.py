@@ -33,15 +33,15 @@ def naming_people(
     for node, said in (one for one in typed if one[0].field.key in known["keys"]):
         if known["office"] and known["office"] in said:
             told = _(
-                "Other partners will read “%(office)s” in this text, and so know whose it is. "
-                "If they shall not, write it otherwise.",
+                "Other partners will read “%(office)s” in this text, and so know whose it is. To prevent that, reword"
+                " it.",
                 office=known["office"],
             )
             yield node.id, doubt(node.id, None, told, refuses=False)
         elif found := veil.found(said):
             told = _(
-                "Partners will read this text without “%(found)s”. Can the rest still tell them who it is? "
-                "Then write it otherwise.",
+                "Partners will read this text without “%(found)s”. If the rest could still identify the person, "
+                "reword it.",
                 found="”, “".join(found),
             )
             yield node.id, doubt(node.id, None, told, refuses=False)

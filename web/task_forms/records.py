@@ -110,5 +110,9 @@ def _found(hits: Hits, text: str) -> str:
         return str(_("There are more than are shown. Choose, or add a name, position or office."))
     count = len(hits.options)
     return str(
-        ngettext("%(num)d was found: choose it if it is meant.", "%(num)d were found: choose which is meant.", count)
+        ngettext(
+            "%(num)d match found. Choose it if it is right.",
+            "%(num)d matches found. Choose the one that is right.",
+            count,
+        )
     )

@@ -41,8 +41,8 @@ def told_repeated(count: int) -> str:
     """Say how many lines were not added again."""
     return str(
         ngettext(
-            "%(num)d pasted line stands in the list already, and was not added again.",
-            "%(num)d pasted lines stand in the list already, and were not added again.",
+            "%(num)d pasted line appears in the list already, and was not added again.",
+            "%(num)d pasted lines appear in the list already, and were not added again.",
             count,
         )
     )

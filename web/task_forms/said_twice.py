@@ -32,9 +32,9 @@ def said_twice(tree: Tree, answers: Mapping[str, object], scope: Mapping[str, ob
             if cell is None or not (words := _plain(str(answers.get(cell.id) or ""))):
                 continue
             if words in sent:
-                told = _("%(name)s has sent the same online. Take this row out, or it counts twice.", name=sent[words])
+                told = _("%(name)s has sent the same online. Remove this row, or it counts twice.", name=sent[words])
             elif (first := above.setdefault(words, number)) != number:
-                told = _("Row %(number)s says the same. Take one out, unless it was said twice.", number=first)
+                told = _("Row %(number)s says the same. Remove one, unless it was said twice.", number=first)
             else:
                 continue
             yield cell.id, doubt(cell.id, words, told, refuses=False)

@@ -48,7 +48,7 @@ def _put(node: Node, now: dict[str, Sequence[str]]) -> Filled:
     parent = node.field
     given = [entry for entry in common_fields(parent) if _says(entry, now)]
     if not given:
-        return Filled(_("Give the common answer first, then put it into the rows."), (), is_done=False)
+        return Filled(_("Give the common answer first, then apply it to the rows."), (), is_done=False)
     rows = [row.row for row in node.children]
     ticked = [row for row in rows if row in now.get(f"{parent.name}:{TICKED}", ())]
     meant = ticked or [row for row in rows if not _says(given[0].in_row(parent, row), now)]
@@ -62,8 +62,8 @@ def _put(node: Node, now: dict[str, Sequence[str]]) -> Filled:
             now.pop(name, None)
     now.pop(f"{parent.name}:{TICKED}", None)
     message = ngettext(
-        "The answer now stands in %(num)d row. It is a draft until you send it.",
-        "The answer now stands in %(num)d rows. It is a draft until you send it.",
+        "The answer now appears in %(num)d row. It is a draft until you send it.",
+        "The answer now appears in %(num)d rows. It is a draft until you send it.",
         len(meant),
     )
     return Filled(message, ())

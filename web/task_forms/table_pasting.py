@@ -110,7 +110,7 @@ def add_rows(
             put.remarks += filter(None, [same])
             continue
         if not any(cell for cell, column in zip(joined, columns, strict=False) if column):
-            told = _("“%(text)s” stands in no column of this list and was left out.", text=line.text)
+            told = _("“%(text)s” appears in no column of this list and was left out.", text=line.text)
             put.remarks += [] if counts(line.text) else [told]
             continue
         if not free and len(rows) >= MAX_ROWS:

@@ -37,8 +37,8 @@ def unite(task_id: str) -> tuple[str, int] | Response:
             united, parts = agendas.unite(uow, task_id, others)
             _move_drafts(uow, parts, united)
     except (AgendasChanged, NotAuthorized, RepairRefused, StateConflict):
-        changed = _("Nothing was put together: a task has ended, a colleague has it, or the review is paused.")
-        flash(changed if others else _("Tick the plans that belong into this task."), "due")
+        changed = _("Nothing was combined: a task has ended, a colleague has it, or the review is paused.")
+        flash(changed if others else _("Tick the plans that belong in this task."), "due")
         return show(task_id), 409
     count = len(agendas.plans_of(united))
     flash(ngettext("This task has %(num)d plan now.", "This task has %(num)d plans now.", count), "done")

@@ -177,9 +177,7 @@ def _look_first(task_id: str, typed: drafts.Typed, met: Met | None) -> tuple[str
             page.sent_base = request.form.get("draft_base", "")
             page.in_the_way = [_("The same fields were changed elsewhere. Choose which answers to keep, then send.")]
         elif was_sent:
-            page.in_the_way = [
-                _("What was changed elsewhere now stands here beside your own. Look it over, then send.")
-            ]
+            page.in_the_way = [_("Changes made elsewhere have been merged with yours. Check them, then submit.")]
         return _render_whole(read, page, choice), 409 if was_sent else 200
 
 
@@ -262,7 +260,7 @@ def _lost(task_id: str, typed: Mapping[str, list[str]]) -> tuple[str, int]:
         elif task.assignee and task.assignee != current_user.person_id:
             page.conflict = _("%(name)s has this task now.", name=page.holder)
         else:
-            page.conflict = page.refused or _("This task has changed meanwhile.")
+            page.conflict = page.refused or _("This task has changed in the meantime.")
         if form and task.ended_at is None:
             page.kept = told_by_row(form.open(composition().panels.variables(read, task), kept))
         return _render_whole(read, page), 409

@@ -77,8 +77,8 @@ def told_missing(missing: Mapping[FileRole, Demand], form: BoundForm | None, lev
         told = _("Still missing: %(names)s. Add the files, then send.", **facts)
         return str(told if writes else _("Still missing: %(names)s. Return the plan to its writers.", **facts))
     if writes:
-        return str(_("Still missing: %(names)s. Add the files, or write in “%(field)s” why it goes without.", **facts))
-    return str(_("Still missing: %(names)s. Write in “%(field)s” why it goes without, or return the plan.", **facts))
+        return str(_("Still missing: %(names)s. Add the files, or write in “%(field)s” why they are omitted.", **facts))
+    return str(_("Still missing: %(names)s. Write in “%(field)s” why they are omitted, or return the plan.", **facts))
 
 
 def told_reason(refused: DomainError, form: BoundForm | None) -> str:
@@ -86,23 +86,24 @@ def told_reason(refused: DomainError, form: BoundForm | None) -> str:
     facts = {"number": refused.facts["edition"], "last": refused.facts.get("last"), "field": reason_field(form)}
     if refused.facts["why"] == "older":
         told = _(
-            "Edition %(number)s is older than edition %(last)s, which was sent last. Choose a newer one, "
-            "or write in “%(field)s” why the older one goes.",
+            "Edition %(number)s is older than edition %(last)s, which was sent last. Choose a newer one, or write in "
+            "“%(field)s” why you are submitting the older one.",
             **facts,
         )
     elif refused.facts["why"] == "newer":
         told = _(
-            "Edition %(last)s is newer and would stay behind. Choose it, "
-            "or write in “%(field)s” why edition %(number)s goes.",
+            "Edition %(last)s is newer and would not be submitted. Choose it, or explain in “%(field)s” why you are "
+            "submitting edition %(number)s.",
             **facts,
         )
     elif refused.facts["why"] == "copy":
         told = _(
-            "Edition %(number)s is a copy of the returned one. Exchange a file, or say why in “%(field)s”.", **facts
+            "Edition %(number)s is a copy of the returned one. Replace a file, or say why in “%(field)s”.", **facts
         )
     else:
         told = _(
-            "Edition %(number)s was returned. Send a new one, or write in “%(field)s” why it goes again as it is.",
+            "Edition %(number)s was returned. Send a new one, or write in “%(field)s” why you are resubmitting it "
+            "unchanged.",
             **facts,
         )
     return str(told)
@@ -110,7 +111,9 @@ def told_reason(refused: DomainError, form: BoundForm | None) -> str:
 
 def told_twice(names: Sequence[str]) -> str:
     """Return which names stand twice in an edition, and what to do."""
-    told = _("This edition holds more than one file called: %(names)s. Leave one, then send.", names=", ".join(names))
+    told = _(
+        "This edition contains more than one file called: %(names)s. Leave one, then send.", names=", ".join(names)
+    )
     return str(told)
 
 
@@ -170,7 +173,7 @@ def _ahead(step: SendingStep, roles: Sequence[FileRole], level: str) -> str:
     heard = _("Minutes of the consultative meeting")  # a committee has minutes of its own
     told = [
         _(
-            "Not with this edition yet: %(names)s. They are asked for when the plan is signed.",
+            "Not with this edition yet: %(names)s. They are required when the plan is signed.",
             names=", ".join(heard if role is FileRole.MINUTES else labels.file_role(role, level) for role in roles),
         )
     ]
@@ -196,5 +199,8 @@ def _doubles(read: Reading, edition: Edition) -> str:
         return told_twice(names)
     is_draft = edition.state == EditionState.DRAFT
     books = ", ".join(rival_books(files_of(read.session, edition))) if is_draft else ""
-    told = _("This edition holds several plan documents: %(names)s. All go on; take an old one out first.", names=books)
+    told = _(
+        "This edition contains several plan documents: %(names)s. All will be submitted, so remove any old ones first.",
+        names=books,
+    )
     return str(told) if books else ""

@@ -60,7 +60,7 @@ def hand_over(task_id: str) -> str | tuple[str, int] | Response:
             raise
         with reading() as read:
             name = directory().names_of(read.session, [colleague]).get(colleague, "")
-    flash(_("Handed over to %(name)s.", name=name), "done")
+    flash(_("Reassigned to %(name)s.", name=name), "done")
     return redirect(url_for("tasks.inbox"), code=303)
 
 

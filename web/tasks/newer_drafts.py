@@ -39,19 +39,19 @@ class NewerDraft:
         """What is said of it."""
         if self.is_chosen:
             asked = _(
-                "The newer draft, edition %(newer)s, has come or changed since this page was opened, and you have "
-                "chosen edition %(number)s. Nothing was sent: choose the edition that is to go, and send again.",
+                "The newer draft, edition %(newer)s, was created or changed since this page was opened, and you have "
+                "chosen edition %(number)s. Nothing was sent: choose the edition to submit, and send again.",
                 newer=self.number,
                 number=self.edition,
             )
             return str(asked)
         told = _(
-            "There is a newer draft, edition %(newer)s. It has not been sent on: "
-            "this step is about edition %(number)s.",
+            "There is a newer draft, edition %(newer)s. It has not been submitted: this step is about edition "
+            "%(number)s.",
             newer=self.number,
             number=self.edition,
         )
-        holds = _("That draft holds what is missing in this edition: %(names)s.", names=self.holds)
+        holds = _("That draft contains what is missing in this edition: %(names)s.", names=self.holds)
         return f"{told} {holds}" if self.holds else str(told)
 
 

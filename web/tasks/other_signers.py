@@ -63,9 +63,7 @@ def _who_can(read: Reading, able: list[str], positions: Collection[str]) -> str:
     if present := [person for person in able if person not in absent]:
         return str(_("Who can sign now: %(names)s.", names=_names(read, present)))
     if able:
-        words = _(
-            "Nobody who is at work can sign. %(names)s is away, and can sign all the same.", names=_names(read, able)
-        )
+        words = _("Nobody who is at work can sign. %(names)s is away, and can sign anyway.", names=_names(read, able))
         return f"{words} {next_rank_words()}"
     words = _("Nobody else can sign now. Ask a superior or an administrator to let somebody else act by an order.")
     above = dict.fromkeys(one for position in positions for one in appointing(position))

@@ -41,7 +41,7 @@ KINDS: Final[Mapping[str, LazyString]] = {
 }
 ACT_WORDS: Final[Mapping[str, LazyString]] = {
     "added": _l("new in the plan"),
-    "removed": _l("taken out of the plan"),
+    "removed": _l("deleted from the plan"),
     "moved": _l("moved elsewhere"),
     "changed": _l("altered"),
 }
@@ -51,19 +51,21 @@ STATES: Final[Mapping[State, LazyString]] = {
     State.CHANGED: _l("changed by the list"),
     State.UNCHANGED: _l("as in the plan"),
     State.DOUBTFUL: _l("cells to check"),
-    State.LEFT: _l("not taken in"),
+    State.LEFT: _l("excluded from import"),
     State.CONFLICT: _l("in conflict with the plan"),
     State.REMOVED: _l("removed by the list"),
 }
 _DOUBTS: Final[Mapping[Doubt, LazyString]] = {
     Doubt.KEPT_AS_TYPED: _l("%(field)s: “%(new)s” is not known here; it is kept as typed."),
     Doubt.GUESSED: _l("%(field)s: “%(new)s” may be “%(other)s”. Unless that is confirmed, it is kept as typed."),
-    Doubt.UNREADABLE: _l("%(field)s: “%(new)s” is no number that can stand here; it is kept as typed."),
-    Doubt.SMALL_AMOUNT: _l("%(field)s: “%(new)s” is below 1,000 baht. If millions are meant, type ล้าน behind it."),
+    Doubt.UNREADABLE: _l("%(field)s: “%(new)s” is not a valid number here; it is kept as typed."),
+    Doubt.SMALL_AMOUNT: _l("%(field)s: “%(new)s” is below 1,000 baht. If millions are meant, type ล้าน after it."),
     Doubt.NAMESAKE: _l("The plan has a project of this name at “%(other)s”, which the file does not have."),
-    Doubt.RENAMED: _l("Maybe “%(other)s” renamed: same place and office, like name or money, and the file lacks it."),
-    Doubt.NO_POINT: _l("%(field)s: “%(new)s” is not taken. Write latitude and longitude, such as 18.29, 99.49."),
-    Doubt.DIVIDED: _l("%(field)s: the plan has “%(old)s” in several parts, so “%(new)s” is not taken."),
+    Doubt.RENAMED: _l(
+        "Maybe “%(other)s” renamed: same place and office, similar name or budget, and the file lacks it."
+    ),
+    Doubt.NO_POINT: _l("%(field)s: “%(new)s” is not imported. Write latitude and longitude, such as 18.29, 99.49."),
+    Doubt.DIVIDED: _l("%(field)s: the plan has “%(old)s” in several parts, so “%(new)s” is not imported."),
     Doubt.CONFLICT: _l("%(field)s: the file says “%(new)s”, but the plan was changed to “%(old)s” since the export."),
     Doubt.EDITED: _l(
         "%(field)s: %(other)s has changed it to “%(old)s” in the plan. That stays; the list says “%(new)s”."
@@ -71,11 +73,13 @@ _DOUBTS: Final[Mapping[Doubt, LazyString]] = {
     Doubt.REMOVED: _l("%(other)s has removed “%(new)s” from the plan, so it is not added again."),
     Doubt.GONE: _l("“%(new)s” is not in this plan under its code. To add it as new, empty the last two cells."),
     Doubt.NOT_YOURS: _l(
-        "%(field)s: “%(new)s” lies outside of what your office was given, so it is not taken. "
-        "Add it on the page of your part, or send it to the plan's writers."
+        "%(field)s: “%(new)s” lies outside of what your office was given, so it is not imported. Add it on the page "
+        "of your part, or send it to the plan's writers."
     ),
-    Doubt.OTHER_SET: _l("Your office was not given the set “%(new)s”. The project is taken, but not put into it."),
-    Doubt.NO_REMOVAL: _l("To remove a row that came from the plan, write only ลบ in this cell. Else leave it empty."),
+    Doubt.OTHER_SET: _l("Your office was not given the set “%(new)s”. The project is imported, but not put into it."),
+    Doubt.NO_REMOVAL: _l(
+        "To remove a row that came from the plan, write only ลบ in this cell. Otherwise leave it empty."
+    ),
     Doubt.NAMELESS: _l("This row has no name. Fill it in, and send the file again."),
 }
 GAPS: Final[Mapping[Gap, LazyString]] = {
@@ -94,8 +98,8 @@ GAPS: Final[Mapping[Gap, LazyString]] = {
     Gap.ISSUE_NOT_ALIGNED: _l("The issue is linked to no regional or national target."),
     Gap.ISSUE_NOT_REGIONAL: _l("The issue serves no target of the region."),
     Gap.ISSUE_NOT_NATIONAL: _l("The issue serves no national plan."),
-    Gap.NODE_DROPPED: _l("The target that it serves is no longer in the list that holds."),
-    Gap.NODE_UNKNOWN: _l("The code is none that can be chosen in its list."),
+    Gap.NODE_DROPPED: _l("The target that it serves is no longer in the current list."),
+    Gap.NODE_UNKNOWN: _l("The code is not an available option in its list."),
     Gap.GUIDELINE_WITHOUT_PROJECT: _l("No project serves this guideline."),
     Gap.INDICATOR_WITHOUT_PROJECT: _l("No project serves this indicator."),
     Gap.NO_BASELINE: _l("The indicator has no baseline."),
@@ -103,24 +107,24 @@ GAPS: Final[Mapping[Gap, LazyString]] = {
     Gap.NO_TARGET: _l("The indicator has no target for a year of the plan."),
     Gap.TARGET_GOES_BACK: _l("The target is worse than that of the year before."),
     Gap.SET_WITHOUT_PROJECT: _l("The set has no project."),
-    Gap.PROJECT_WITHOUT_ISSUE: _l("The project stands under no development issue."),
+    Gap.PROJECT_WITHOUT_ISSUE: _l("The project is not under any development issue."),
     Gap.PROJECT_WITHOUT_GUIDELINE: _l("The project serves no guideline of the plan."),
     Gap.PROJECT_WITHOUT_INDICATOR: _l("The project serves no indicator of the plan."),
     Gap.PROJECT_WITHOUT_ACTIVITY: _l("The project has no main activity."),
     Gap.BRIEF_INCOMPLETE: _l("The brief of the project is not complete."),
-    Gap.NO_PLACE: _l("The project has no place."),
+    Gap.NO_PLACE: _l("The project has no location."),
     Gap.POINT_SWAPPED: _l("Latitude and longitude seem to be swapped."),
     Gap.NO_OFFICE: _l("The project names no office."),
     Gap.ONE_PROVINCE: _l("The project of the cluster serves one province only."),
-    Gap.NO_MONEY: _l("This project has no money in any year."),
-    Gap.SMALL_AMOUNT: _l("The amount is below 1,000 baht. If millions are meant, type ล้าน behind it."),
+    Gap.NO_MONEY: _l("This project has no budget in any year."),
+    Gap.SMALL_AMOUNT: _l("The amount is below 1,000 baht. If millions are meant, type ล้าน after it."),
     Gap.SUM_MISMATCH: _l("The total is not the sum of the years."),
     Gap.YEAR_OUTSIDE: _l("The year lies outside the plan."),
     Gap.PERIOD_REVERSED: _l("The last year lies before the first."),
     Gap.DUPLICATE: _l("The project seems to repeat another."),
-    Gap.ALIKE: _l("The same works stand in another project, close by or of a like name."),
-    Gap.LEFT_OF_OFFER: _l("It came with an offer whose answer no longer puts it here; it still counts in the plan."),
-    Gap.OPEN_COMMENT: _l("A comment on the content is not settled yet."),
+    Gap.ALIKE: _l("Another project nearby or with a similar name includes the same works."),
+    Gap.LEFT_OF_OFFER: _l("It came from an offer whose answer has since changed, but it still counts in the plan."),
+    Gap.OPEN_COMMENT: _l("A comment on the content is not resolved yet."),
 }
 COUNTED_GAPS: Final[Mapping[Gap, LazyString]] = {
     **GAPS,
@@ -131,11 +135,11 @@ COUNTED_GAPS: Final[Mapping[Gap, LazyString]] = {
     Gap.NODE_UNKNOWN: _l("Codes that cannot be chosen in their list"),
     Gap.GUIDELINE_WITHOUT_PROJECT: _l("Guidelines that no project serves"),
     Gap.INDICATOR_WITHOUT_PROJECT: _l("Indicators that no project serves"),
-    Gap.NO_MONEY: _l("Projects without money in any year"),
+    Gap.NO_MONEY: _l("Projects without budget in any year"),
     Gap.SMALL_AMOUNT: _l("Amounts below 1,000 baht, where millions may be meant"),
-    Gap.DUPLICATE: _l("Projects that may repeat another, so that their money counts twice"),
-    Gap.LEFT_OF_OFFER: _l("Parts of offers that stay in the plan against their answers"),
-    Gap.ALIKE: _l("Projects with the same works as another, close by or of a like name"),
+    Gap.DUPLICATE: _l("Projects that may repeat another, so that their budget counts twice"),
+    Gap.LEFT_OF_OFFER: _l("Parts of offers that stay in the plan despite a changed answer"),
+    Gap.ALIKE: _l("Projects with the same works as another, nearby or with a similar name"),
 }
 """The same before a count, where no object stands beside them."""
 ON_A_LISTS_TOTAL: Final[Mapping[Code | Doubt, LazyString]] = {
@@ -150,7 +154,7 @@ ON_A_LISTS_TOTAL: Final[Mapping[Code | Doubt, LazyString]] = {
 }
 """What in a list of projects can change the plan's total."""
 _FIELDS: Final[Mapping[str, LazyString]] = {
-    "urgency": _l("Rank of urgency"),
+    "urgency": _l("Urgency ranking"),
     "baseline": _l("Baseline"),
     "baseline_year": _l("Year of the baseline (B.E.)"),
     "first_year": _l("First fiscal year (B.E.)"),
@@ -220,9 +224,9 @@ def lacking_words(kinds: Sequence[Kind]) -> str:
 def unknown_words(field: str, kind: ListKind, lines: int) -> str:
     """Return what is said once of the lines of a list whose name in one column is not known."""
     if (kind, field) == (ListKind.PROJECTS, "unit"):
-        return str(_("In %(count)s lines the office is not in the register of offices.", count=number(lines)))
+        return str(_("In %(count)s rows the office is not in the register of offices.", count=number(lines)))
     title = cell_title(field, kind)
-    return str(_("In %(count)s lines the name under “%(field)s” is not known here.", count=number(lines), field=title))
+    return str(_("In %(count)s rows the name under “%(field)s” is not known here.", count=number(lines), field=title))
 
 
 def cell_title(field: str, kind: ListKind) -> str:
@@ -234,7 +238,7 @@ def cell_title(field: str, kind: ListKind) -> str:
 def field_title(field: str) -> str:
     """Return what a field of an object is called, with its year."""
     words = str(_FIELDS.get(field) or field_words(field))
-    return str(_("Target of %(year)s", year=words)) if field.startswith(f"{TARGETS}.") else words
+    return str(_("Target for %(year)s", year=words)) if field.startswith(f"{TARGETS}.") else words
 
 
 def value_words(value: Value) -> str:

@@ -16,20 +16,20 @@ from workflows.thai import shortened
 
 _LONGEST_PLACE: Final = 60
 _SAVE: Final = _l("Open it in Word or LibreOffice, save it as “Word Document (.docx)”, and send that file.")
-_ORIGINAL: Final = _l("Send the document of Word (.docx) in which the text was typed.")
+_ORIGINAL: Final = _l("Upload the original Word document (.docx).")
 _REFUSALS: Final[Mapping[object, tuple[LazyString, LazyString]]] = {
-    Reason.EMPTY: (_l("“%(file)s” is empty."), _l("Look whether it was saved to the end, and send it again.")),
-    Reason.OLD_FORMAT: (_l("“%(file)s” is a document of an old kind (.doc or .rtf), which cannot be read."), _SAVE),
+    Reason.EMPTY: (_l("“%(file)s” is empty."), _l("Check that it was saved completely, and upload it again.")),
+    Reason.OLD_FORMAT: (_l("“%(file)s” is in an old format (.doc or .rtf), which cannot be read."), _SAVE),
     Reason.ENCRYPTED: (
         _l("“%(file)s” is locked with a password."),
         _l("Open it in Word, save a copy without a password, and send that file."),
     ),
-    Reason.NOT_A_DOCUMENT: (_l("“%(file)s” is no document of Word."), _ORIGINAL),
-    Reason.BROKEN: (_l("“%(file)s” is damaged and cannot be read to its end."), _SAVE),
+    Reason.NOT_A_DOCUMENT: (_l("“%(file)s” is not a Word document."), _ORIGINAL),
+    Reason.BROKEN: (_l("“%(file)s” is damaged and cannot be read completely."), _SAVE),
     Reason.TOO_LARGE: (
         _l(
-            "“%(file)s” is larger than a document may be: %(paragraphs)s paragraphs and rows of tables, "
-            "%(cells)s cells, %(headings)s headings and %(megabytes)s MB."
+            "“%(file)s” exceeds the document limits: %(paragraphs)s paragraphs and rows of tables, %(cells)s cells, "
+            "%(headings)s headings and %(megabytes)s MB."
         ),
         _l("Save its chapters as files of their own, without pictures, and send those."),
     ),
@@ -37,25 +37,25 @@ _REFUSALS: Final[Mapping[object, tuple[LazyString, LazyString]]] = {
     "scan": (_l("“%(file)s” holds only pictures, and no text."), _ORIGINAL),
     "spreadsheet": (
         _l("“%(file)s” is a workbook, not a document."),
-        _l("Take it in as a list of projects or indicators."),
+        _l("Import it as a list of projects or indicators."),
     ),
-    "open_document": (_l("“%(file)s” is a file of LibreOffice, not of Word."), _SAVE),
-    "text": (_l("“%(file)s” is plain text or a web page, not a document of Word."), _SAVE),
+    "open_document": (_l("“%(file)s” is a LibreOffice file, not a Word document."), _SAVE),
+    "text": (_l("“%(file)s” is plain text or a web page, not a Word document."), _SAVE),
 }
 """By the kind of the file, else by the reason."""
 _NOTES: Final[Mapping[Odd, LazyString]] = {
     Odd.COMMENT: _l("A comment in the margin was left out: %(text)s"),
     Odd.CONTENTS: _l("The table of contents was left out, up to “%(text)s”."),
-    Odd.EMBEDDED: _l("A file that is embedded here was left out; save the document anew in Word to have its text."),
+    Odd.EMBEDDED: _l("A file that is embedded here was left out; save the document again in Word to have its text."),
     Odd.FOOTNOTE: _l("A footnote was left out: %(text)s"),
     Odd.FORMULA: _l("An equation was left out: %(text)s"),
     Odd.HIDDEN_TEXT: _l("Hidden text was left out: %(text)s"),
     Odd.LEVEL_SKIPPED: _l("This heading is two or more levels below the one before."),
-    Odd.PERSONAL_DATA: _l("A telephone or ID number stands here, and plans are published: %(text)s"),
+    Odd.PERSONAL_DATA: _l("A telephone or ID number appears here, and plans are published: %(text)s"),
     Odd.PICTURE: _l("A picture, chart or shape was left out."),
     Odd.PRINTED: _l("Not read, because it is printed from the plan's data; change it on the plan's pages: %(text)s"),
     Odd.STRUCK: _l("Text that is struck through was left out: %(text)s"),
-    Odd.SYMBOL: _l("A special sign could not be read, and was left out."),
+    Odd.SYMBOL: _l("A special character could not be read, and was left out."),
     Odd.TEXT_BOX: _l("The text of a box was read as ordinary text; check its place."),
     Odd.TOTAL_MISMATCH: _l("The total in row %(row)s of table %(table)s differs from the sum of its rows by %(text)s."),
     Odd.TRACKED: _l("The document has tracked changes; it was read as if all were accepted."),

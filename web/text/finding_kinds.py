@@ -17,10 +17,10 @@ T = TypeVar("T")
 _FEW: Final = 3
 _REMEDIES: Final[Mapping[Gap, LazyString]] = {
     Gap.NO_NAME: _l("Give each a name, or remove it."),
-    **dict.fromkeys((Gap.UNREADABLE, Gap.SMALL_AMOUNT), _l("Type each number anew.")),
+    **dict.fromkeys((Gap.UNREADABLE, Gap.SMALL_AMOUNT), _l("Type each number again.")),
     Gap.UNMATCHED: _l("Match each name once, for all projects."),
-    **dict.fromkeys((Gap.LINK_BROKEN, Gap.NODE_DROPPED, Gap.NODE_UNKNOWN), _l("Choose anew what each serves.")),
-    Gap.EMPTY_CHAPTER: _l("Write them, or take their text in from Word."),
+    **dict.fromkeys((Gap.LINK_BROKEN, Gap.NODE_DROPPED, Gap.NODE_UNKNOWN), _l("Choose again what each serves.")),
+    Gap.EMPTY_CHAPTER: _l("Write them, or import their text from Word."),
     **dict.fromkeys(
         (
             Gap.PLAN_WITHOUT_TARGET,
@@ -67,7 +67,7 @@ _REMEDIES: Final[Mapping[Gap, LazyString]] = {
         ),
         _l("Open each, and correct it."),
     ),
-    **dict.fromkeys((Gap.DUPLICATE, Gap.ALIKE), _l("Compare each pair, and say what the two are.")),
+    **dict.fromkeys((Gap.DUPLICATE, Gap.ALIKE), _l("Compare each pair, and record how they are related.")),
 }
 
 

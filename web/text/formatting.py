@@ -101,7 +101,7 @@ def date_time(value: dt.datetime | None) -> str:
 
 def period(start: dt.datetime, end: dt.datetime | None) -> str:
     """Return "1 ต.ค. 67 – 30 ก.ย. 68"; only what does not begin or end with a day has a time."""
-    last = _("open end") if end is None else _edge(end, dt.timedelta(days=1))
+    last = _("no end date") if end is None else _edge(end, dt.timedelta(days=1))
     return f"{_edge(start, dt.timedelta())} – {last}"
 
 
@@ -183,8 +183,8 @@ def came_late_words(working_days: int) -> str:
         return str(_("past its date before it came"))
     return str(
         ngettext(
-            "came overdue, %(num)d working day ago",
-            "came overdue, %(num)d working days ago",
+            "arrived overdue, %(num)d working day ago",
+            "arrived overdue, %(num)d working days ago",
             working_days,
         )
     )
@@ -196,7 +196,9 @@ def came_late_done_words(working_days: int) -> str:
         return came_late_words(0)
     return str(
         ngettext(
-            "came overdue, done in %(num)d working day", "came overdue, done in %(num)d working days", working_days
+            "arrived overdue, done in %(num)d working day",
+            "arrived overdue, done in %(num)d working days",
+            working_days,
         )
     )
 
@@ -258,7 +260,7 @@ def waited(value: dt.datetime, now: dt.datetime) -> str:
     """Return for how long something has waited."""
     days = (bangkok_date(now) - bangkok_date(value)).days
     if days <= 0:
-        return str(_("came today %(time)s", time=clock_time(value)))
+        return str(_("arrived today %(time)s", time=clock_time(value)))
     return _days_waited(days, language())
 
 

@@ -18,34 +18,34 @@ from workflows.thai import BUDDHIST_ERA
 
 _SAVE: Final = _l("Open it in Excel or LibreOffice, save it as “Excel Workbook (.xlsx)”, and send that file.")
 _REASONS: Final[Mapping[Reason, tuple[LazyString, LazyString]]] = {
-    Reason.EMPTY: (_l("“%(file)s” is empty."), _l("Look whether it was saved to the end, and send it again.")),
-    Reason.OLD_FORMAT: (_l("“%(file)s” is a file of an old kind (such as .xls), which cannot be read."), _SAVE),
+    Reason.EMPTY: (_l("“%(file)s” is empty."), _l("Check that it was saved completely, and upload it again.")),
+    Reason.OLD_FORMAT: (_l("“%(file)s” is in an old format (such as .xls), which cannot be read."), _SAVE),
     Reason.ENCRYPTED: (
         _l("“%(file)s” is locked with a password."),
         _l("Open it in Excel, save a copy without a password, and send that file."),
     ),
     Reason.NOT_A_LIST: (
-        _l("“%(file)s” is no table, but a document, a picture or a program's own file."),
+        _l("“%(file)s” is not a spreadsheet, but a document, a picture or a program's own file."),
         _l("Copy the list into an Excel workbook, save it as .xlsx, and send that file."),
     ),
-    Reason.BROKEN: (_l("“%(file)s” is damaged and cannot be read to its end."), _SAVE),
+    Reason.BROKEN: (_l("“%(file)s” is damaged and cannot be read completely."), _SAVE),
     Reason.GARBLED: (
         _l("The Thai letters in “%(file)s” were garbled when it was saved."),
-        _l("Export the list anew from where it comes, as Excel (.xlsx) if there is a choice, and send that file."),
+        _l("Export the list again from its source, as Excel (.xlsx) if there is a choice, and send that file."),
     ),
     Reason.TOO_LARGE: (
-        _l("“%(file)s” is larger than a list may be: %(rows)s rows, %(columns)s columns and %(megabytes)s MB."),
+        _l("“%(file)s” exceeds the list limits: %(rows)s rows, %(columns)s columns and %(megabytes)s MB."),
         _l("Copy the list alone into a new workbook, in several files if need be, and send those."),
     ),
     Reason.NO_TABLE: (
         _l("No people were found in “%(file)s”."),
-        _l("Check that people stand below headings such as name, position, office and e-mail, and send it again."),
+        _l("Check that people appear below headings such as name, position, office and email, and send it again."),
     ),
 }
 _NONE_FOUND: Final[Mapping[object, tuple[LazyString, LazyString]]] = {
     "projects": (
         _l("No projects were found in “%(file)s”."),
-        _l("Check that projects stand below headings such as name of the project and budget, and send it again."),
+        _l("Check that projects appear below headings such as name of the project and budget, and send it again."),
     ),
     "indicators": (
         _l("No indicators were found in “%(file)s”."),
@@ -53,7 +53,7 @@ _NONE_FOUND: Final[Mapping[object, tuple[LazyString, LazyString]]] = {
     ),
     "opinions": (
         _l("No opinions were found in “%(file)s”."),
-        _l("Check that they stand below headings such as date, sector and opinion, and send it again."),
+        _l("Check that they appear below headings such as date, sector and opinion, and send it again."),
     ),
     "projects or indicators": (
         _l("Neither projects nor indicators were found in “%(file)s”."),
@@ -64,13 +64,13 @@ _LISTS: Final[Mapping[str, LazyString]] = {
     "projects": _l("a list of projects"),
     "indicators": _l("a list of indicators"),
     "projects or indicators": _l("a list of projects or indicators"),
-    "staff": _l("a list of staff"),
+    "staff": _l("a staff list"),
 }
 FIELDS: Final[Mapping[str, LazyString]] = {
     "name": _l("Name"),
     "position": _l("Position"),
     "unit": _l("Office"),
-    "email": _l("E-mail"),
+    "email": _l("Email"),
     "from": _l("From"),
     "to": _l("To"),
 }
@@ -79,11 +79,11 @@ FIELDS_OF_PLANS: Final[Mapping[str, LazyString]] = {
     "set": _l("Set of projects"),
     "programme": _l("Programme of work"),
     "guideline": _l("Development guideline"),
-    "reason": _l("Why it is needed"),
+    "reason": _l("Rationale"),
     "objectives": _l("Objectives"),
-    "output": _l("What it produces"),
-    "outcome": _l("What it brings about"),
-    "target_group": _l("Whom it is for"),
+    "output": _l("Outputs"),
+    "outcome": _l("Expected outcomes"),
+    "target_group": _l("Target group"),
     "issue": _l("Development issue"),
     "indicator": _l("Indicator"),
     "measure": _l("Indicator"),
@@ -92,7 +92,7 @@ FIELDS_OF_PLANS: Final[Mapping[str, LazyString]] = {
     "area": _l("Area code"),
     "year": _l("Year"),
     "total": _l("Total (baht)"),
-    "source": _l("Source of money"),
+    "source": _l("Funding source"),
 }
 """Further columns of lists of projects and indicators."""
 FIELDS_OF_OPINIONS: Final[Mapping[str, LazyString]] = {
@@ -100,7 +100,7 @@ FIELDS_OF_OPINIONS: Final[Mapping[str, LazyString]] = {
     "sector": _l("Sector"),
     "about": _l("Part of the draft"),
     "text": _l("Opinion or suggestion"),
-    "way": _l("How it came"),
+    "way": _l("Received via"),
 }
 _NUMBERS: Final[Mapping[str, LazyString]] = {
     "name": _l("names of persons"),
@@ -109,16 +109,15 @@ _NUMBERS: Final[Mapping[str, LazyString]] = {
     Kind.PHONE: _l("telephone numbers"),
 }
 _FINDINGS: Final[Mapping[Code, LazyString]] = {
-    Code.AREA_GUESSED: _l("“%(text)s” was taken for the area with the nearest name; please check it."),
+    Code.AREA_GUESSED: _l("“%(text)s” was matched to the area with the nearest name; please check it."),
     Code.BESIDE_YEAR: _l(
         "“%(text)s” in column %(column)s was left out, and the values were read as ordinary ones of their year; "
         "please check them."
     ),
-    Code.COLUMN_UNUSED: _l("Nothing was taken from column %(column)s (%(text)s)."),
-    Code.DUPLICATE: _l("The same person stands here and in %(other)s."),
+    Code.COLUMN_UNUSED: _l("Nothing was imported from column %(column)s (%(text)s)."),
+    Code.DUPLICATE: _l("The same person appears here and in %(other)s."),
     Code.HEADING_GUESSED: _l(
-        "“%(text)s” was taken for the heading of the rows below it; "
-        "if it is a line of the list, fill in its other cells."
+        "“%(text)s” was read as the heading of the rows below it; if it is a line of the list, fill in its other cells."
     ),
     Code.HIDDEN: _l("Column %(column)s is hidden; it was left out."),
     Code.HIDDEN_ROWS: _l("Rows %(text)s are hidden, perhaps by a filter; they were read, too."),
@@ -126,15 +125,15 @@ _FINDINGS: Final[Mapping[Code, LazyString]] = {
     Code.JOINED: _l("This row was read as a part of the project in %(other)s."),
     Code.JUMP: _l("“%(field)s” is %(text)s, many times more or less than the years beside it; check its digits."),
     Code.MISSING: _l("“%(field)s” is missing."),
-    Code.NO_MONEY: _l("This project has no money in any year."),
+    Code.NO_MONEY: _l("This project has no budget in any year."),
     Code.OTHER_PROVINCE: _l(
         "Most places of this list lie in %(text)s, outside this plan's area. Check that it is the right file."
     ),
     Code.PERIOD_REVERSED: _l("The last day lies before the first."),
     Code.PERSONAL_DATA: _l("Column %(column)s holds %(numbers)s; it was left out."),
-    Code.REPEATED_SHEET: _l("All lines of this sheet stand on others, too; it was left out."),
+    Code.REPEATED_SHEET: _l("All rows on this sheet also appear on other sheets, so it was skipped."),
     Code.ROW_UNUSED: _l("This row was not taken as a line of the list: %(text)s"),
-    Code.SHARED_EMAIL: _l("This person and the one in %(other)s have the same e-mail address."),
+    Code.SHARED_EMAIL: _l("This person and the one in %(other)s have the same email address."),
     Code.SHEET_UNUSED: _l("No list of this kind was found on this sheet; it was left out."),
     Code.SMALL_AMOUNTS: _l(
         "The amounts were read as baht, but are very small; if they are millions, say so above them."
@@ -145,13 +144,15 @@ _FINDINGS: Final[Mapping[Code, LazyString]] = {
         "The formulas in %(text)s were saved without their values and read as empty. "
         "Open the file in Excel, save it, and send it again."
     ),
-    Code.UNKNOWN_AREA: _l("It is not clear which district or tambon “%(text)s” is; check its name and the province."),
+    Code.UNKNOWN_AREA: _l(
+        "It is not clear which district or sub-district “%(text)s” is; check its name and the province."
+    ),
     Code.UNREADABLE: _l("“%(field)s” cannot be understood: %(text)s"),
     Code.VACANT: _l("Nobody is named for this position: %(text)s"),
 }
 _TWICE: Final[Mapping[str | None, LazyString]] = {
-    "project": _l("The same project seems to stand here and in %(other)s."),
-    "indicator": _l("The same indicator, area and year stand here and in %(other)s."),
+    "project": _l("The same project seems to appear here and in %(other)s."),
+    "indicator": _l("The same indicator, area and year appear here and in %(other)s."),
 }
 _OF_YEAR: Final = _l("The total of “%(field)s” differs from the sum of its rows by %(text)s.")
 _OF_THE_READ: Final = _l(
@@ -159,8 +160,8 @@ _OF_THE_READ: Final = _l(
     "amounts of unclear number or unit are not in that sum."
 )
 _IN_MEASURE: Final = _l(
-    "“%(text)s” beside the year in column %(column)s was read as the name of an indicator, or a part of it; "
-    "if it is none, take it out of the heading."
+    "“%(text)s” beside the year in column %(column)s was read as the name of an indicator, or a part of it; if that "
+    "is wrong, remove it from the heading."
 )
 _IN_TITLE: Final = _l(
     "The title of this list names %(text)s, which is outside this plan's area. Check that it is the right file."
@@ -169,7 +170,7 @@ _OF_OPINION: Final[Mapping[Code, LazyString]] = {
     Code.PERSONAL_DATA: _l("The text seems to hold %(numbers)s; a person looks at it before it is published."),
     Code.JOINED: _l("This row was read as the rest of the opinion in %(other)s."),
 }
-_IN_TEXT: Final = _l("“%(field)s” held %(numbers)s; they were left out.")
+_IN_TEXT: Final = _l("“%(field)s” contained %(numbers)s; they were left out.")
 
 
 def refusal_words(error: FileUnreadable, file: str) -> list[str]:

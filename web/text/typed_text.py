@@ -41,7 +41,7 @@ def told_too_long(length: object, longest: object) -> str:
     """Say that a text is too long; a page's script fills in the numbers by itself."""
     return str(
         _(
-            "This text is too long: it has %(length)s characters, and %(limit)s are possible. Please shorten it.",
+            "This text is too long: it has %(length)s characters, and the limit is %(limit)s. Please shorten it.",
             length=length,
             limit=longest,
         )

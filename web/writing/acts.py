@@ -35,7 +35,7 @@ def begin(cycle: str, unit: str) -> Response:
     """Begin a plan with last year's, or with the chapters of the template."""
     key, act = plan_of(cycle, unit), carry_over if request.form.get("from") == "last_year" else begin_with_chapters
     count = transact(lambda uow: act(uow, key))
-    flash(ngettext("The plan has %(num)d part to look at.", "The plan has %(num)d parts to look at.", count), "done")
+    flash(ngettext("The plan has %(num)d part to review.", "The plan has %(num)d parts to review.", count), "done")
     return _to(cycle, unit, None)
 
 

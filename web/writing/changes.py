@@ -71,7 +71,7 @@ def undo(cycle: str, unit: str) -> Response:
                 _asked(read, cycle, unit, done, first=first, last=last, back=back), HTTPStatus.CONFLICT
             )
     if done:
-        flash(_("The change is undone. That stands first in this list, and can be undone in turn."), "done")
+        flash(_("The change is undone. The undo appears first in this list, and can be undone in turn."), "done")
     else:
         flash(_("Nothing of this change is left to undo."), "due")
     return redirect(back, code=303)

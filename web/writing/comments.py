@@ -63,7 +63,7 @@ def comment(cycle: str, unit: str) -> Response:
         verbs.comment(uow, key, uid, text, owner=owner, position=position, quote=quote)
 
     transact(write)
-    flash(_("The comment is kept, and its owner is told."), "done")
+    flash(_("The comment is saved, and its owner is notified."), "done")
     return redirect(url_for(".comments", cycle=cycle, unit=unit, about=uid), code=303)
 
 
@@ -74,5 +74,5 @@ def settle(cycle: str, unit: str) -> Response:
     number = id_asked("comment")
     answer = clean_text(request.form.get("answer", ""))
     transact(lambda uow: verbs.settle(uow, workspace(uow, cycle, unit, or_parts=True).key, number, answer))
-    flash(_("The comment is settled."), "done")
+    flash(_("The comment is resolved."), "done")
     return redirect(url_for(".comments", cycle=cycle, unit=unit, about=request.form.get("about") or None), code=303)

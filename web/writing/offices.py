@@ -34,7 +34,7 @@ _DUE: Final = {"earliest": TODAY, "latest": years_away(2)}
 def assignment_form(read: Reading, unit: str) -> TaskForm:
     """Return the form that asks which office writes a part, and until when."""
     offices = choices(list(offices_to_ask(read.session, unit, read.now).items()))
-    note = text_field("note", _("What the office is asked for"), longest=2000, required=False)
+    note = text_field("note", _("Instructions for the office"), longest=2000, required=False)
     asked = (
         choice_field("position", _("Office that writes it"), values=offices),
         date_field("due", _("To be written by"), within=_DUE),
@@ -102,7 +102,7 @@ def open_parts_panel(read: Reading, task: Task) -> Panel | None:
     offices = sorted(directory().group_titles(read.session, waiting).values())
     context = {"offices": offices, "address": url_for("writing.index", **place_of(key))}
     template = "writing/_open_parts.html"
-    return Panel("open-parts", _("Parts that offices still write"), template, context, warns=template)
+    return Panel("open-parts", _("Parts that offices are still writing"), template, context, warns=template)
 
 
 def office_names(read: Reading, unit: str) -> list[str]:

@@ -21,20 +21,20 @@ LISTS: Final[Mapping[Kind, LazyString]] = {
     Kind.TARGET: KINDS[Kind.TARGET],
     Kind.ISSUE: _l("Issues and their guidelines"),
     Kind.PROGRAMME: KINDS[Kind.PROGRAMME],
-    Kind.INDICATOR: _l("Stock of indicators"),
+    Kind.INDICATOR: _l("Indicator library"),
 }
 """What stands directly in the plan."""
 _LABELS: Final[Mapping[str, LazyString]] = {
     "place": _l("Area concerned"),
     "who_can_act": _l("Who can act on it"),
-    "horizon": _l("Span of time"),
+    "horizon": _l("Time frame"),
     "unit": _l("Unit of measure"),
-    "direction": _l("Which way is better"),
+    "direction": _l("Desired direction"),
     "baseline_provisional": _l("The baseline is provisional"),
     "source": _l("Source of the data"),
     "owner": _l("Office in charge"),
     "formula": _l("How it is computed"),
-    "blocks": _l("Text of the chapter"),
+    "blocks": _l("Chapter text"),
 }
 _CHOICES: Final[Mapping[tuple[Kind, str], tuple[str, ...]]] = {
     (Kind.NEED, "source"): ("", *NeedSource),
@@ -48,9 +48,9 @@ def label_of(kind: Kind, key: str) -> str:
     if key == "name":
         return str(_("Title of the chapter") if kind is Kind.SECTION else KINDS[kind])
     if (kind, key) == (Kind.NEED, "source"):
-        return str(_("Where it was heard"))
+        return str(_("Where it was raised"))
     if key.startswith(f"{VALUES}."):
-        return str(_("Actual value of %(year)s", year=year_words(int(key.partition(".")[2]))))
+        return str(_("Actual value for %(year)s", year=year_words(int(key.partition(".")[2]))))
     return str(_LABELS.get(key) or field_title(key))
 
 

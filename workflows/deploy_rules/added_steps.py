@@ -15,8 +15,8 @@ if TYPE_CHECKING:
 
 STEP_ON_ONE_WAY: Final = Rule(
     "step_on_one_way",
-    "This new step stands on only one way to {target}: what comes from {source} gets there without it.",
-    "If all shall pass it, lead that way to the new step, too.",
+    "This new step is on only one path to {target}: cases coming from {source} bypass it.",
+    "If every case should pass through it, connect that path to the new step too.",
     Severity.WARNING,
 )
 

@@ -17,7 +17,8 @@ if TYPE_CHECKING:
 
 ANSWER_MAY_BE_BLANK: Final = Rule(
     "answer_may_be_blank",
-    "“{name}” may be left blank here, but `{other}` compares it: with a blank the matter gets stuck, or goes astray.",
+    "“{name}” may be left blank here, but `{other}` compares it: a blank value could block the case or send it down "
+    "the wrong path.",
     "Open the form of this step, and make this question required.",
     Severity.WARNING,
 )

@@ -14,8 +14,8 @@ if TYPE_CHECKING:
 UNIT_FIXED: Final = Rule(
     "unit_fixed",
     "This process runs for every unit, but this step always goes to one of them: it would do it for all the others.",
-    "If that is meant, it may stay. Else choose a role of the province or cluster and leave the unit empty, so that "
-    "each does its own. Naming a unit does not limit a change to that unit.",
+    "If that is intended, leave it. Otherwise, choose a role of the province or cluster and leave the unit empty, so "
+    "that each does its own. Naming a unit does not limit a change to that unit.",
     Severity.WARNING,
 )
 

@@ -24,7 +24,7 @@ FORM_FIELD_KEY: Final = Rule(
 )
 FORM_FIELD_TWICE: Final = Rule(
     "form_field_twice",
-    "Expected every key once in form `{form}`, but `{key}` stands twice.",
+    "Expected every key once in form `{form}`, but `{key}` appears twice.",
     "Rename one of the fields.",
 )
 FIELD_TYPES = frozenset(

@@ -79,12 +79,12 @@ STEP_OF_NOBODY: Final = Rule(
 )
 UNKNOWN_HANDLER: Final = Rule(
     "unknown_handler",
-    "Expected work that the product does, but `{handler}` is none.",
+    "Expected a built-in type of work, but `{handler}` is not one.",
     "Choose one of the kinds of work from the list; for a worker of your own, call it `external.{handler}`.",
 )
 UNKNOWN_DUE_STEP: Final = Rule(
     "unknown_due_step",
-    "Expected a step of the cycle's calendar, but `{step}` is none.",
+    "Expected a step of the cycle's calendar, but `{step}` is not one.",
     "Use one of: {known}.",
 )
 BUDDHIST_YEAR: Final = Rule(

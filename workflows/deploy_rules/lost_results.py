@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 RESULT_GONE: Final = Rule(
     "result_gone",
     "This reads `{value}`, the result of `{name}`, but in this version no step gives it any more: it is always empty.",
-    "Undo that, or change this so that it reads something else, or take it out as well.",
+    "Undo that, or change this so that it reads something else, or remove it as well.",
     Severity.WARNING,
 )
 ANSWER_GONE: Final = Rule(

@@ -17,14 +17,14 @@ if TYPE_CHECKING:
 
 OUTCOMES_ALIKE: Final = Rule(
     "outcomes_alike",
-    "Expected a way of its own for each outcome of this task, but after {outcomes} the same happens.",
-    "Draw a gateway behind the task with a way for each, or take an outcome out of its form.",
+    "Expected a separate path for each outcome of this task, but {outcomes} lead to the same steps.",
+    "Add a gateway after the task with a path for each, or remove an outcome from its form.",
     Severity.WARNING,
 )
 OUTCOME_WITHOUT_WAY: Final = Rule(
     "outcome_without_way",
-    "Expected a way of its own for `{name}`, but after it the same happens as after {outcomes}.",
-    "Draw a gateway behind the task with a way for each, or take an outcome out of its form.",
+    "Expected a separate path for `{name}`, but it leads to the same steps as {outcomes}.",
+    "Add a gateway after the task with a path for each, or remove an outcome from its form.",
     Severity.WARNING,
 )
 _OUTCOME: Final = "outcome"

@@ -25,46 +25,46 @@ if TYPE_CHECKING:
 
 REQUIRED_STEP_GONE: Final = Rule(
     "required_step_gone",
-    "The law asks for `{name}` ({law}), but this version takes it out or gives it to somebody else.",
+    "The law requires `{name}` ({law}), but this version removes it or gives it to somebody else.",
     "Undo that. If the law has changed, name the change when you propose this; the second person confirms it.",
     Severity.WARNING,
 )
 REQUIRED_STEP_AVOIDED: Final = Rule(
     "required_step_avoided",
-    "The law asks for `{name}` ({law}), but this version has a way from {source} to {target} without it.",
+    "The law requires `{name}` ({law}), but this version has a path from {source} to {target} without it.",
     "Undo that. If the law has changed, name the change when you propose this; the second person confirms it.",
     Severity.WARNING,
 )
 REQUIRED_STEP_DECIDED_ANEW: Final = Rule(
     "required_step_decided_anew",
-    "The law asks for `{name}` ({law}), but this version has a new way on which {source} comes before it "
-    "and says anew whether it is needed.",
-    "Send back to the step that the plan came from, or put your steps behind the one that the law asks for. "
-    "If the law has changed, name the change when you propose this.",
+    "The law requires `{name}` ({law}), but this version has a new path on which {source} comes before it and decides"
+    " again whether it is needed.",
+    "Send back to the step that the plan came from, or put your steps after the one that the law requires. If the law"
+    " has changed, name the change when you propose this.",
     Severity.WARNING,
 )
 REQUIRED_STEP_EXEMPTED: Final = Rule(
     "required_step_exempted",
-    "The law asks for `{name}` ({law}), but this version changes how {source} says whether it is needed.",
+    "The law requires `{name}` ({law}), but this version changes how {source} says whether it is needed.",
     "Undo that. If the law has changed, name the change when you propose this; the second person confirms it.",
     Severity.WARNING,
 )
 REQUIRED_STEP_MOVED: Final = Rule(
     "required_step_moved",
-    "The law asks for `{name}` ({law}), but this version moves it: plans would pass it by, or come to it out of turn.",
+    "The law requires `{name}` ({law}), but this version moves it: plans would pass it by, or come to it out of turn.",
     "Undo that. If the law has changed, name the change when you propose this; the second person confirms it.",
     Severity.WARNING,
 )
 REQUIRED_STEP_UNIT: Final = Rule(
     "required_step_unit",
-    "The law asks for `{name}` ({law}), but this version changes the unit that does it, for the plans of all units.",
+    "The law requires `{name}` ({law}), but this version changes the unit that does it, for the plans of all units.",
     "Undo that. If the law has changed, name the change when you propose this; the second person confirms it.",
     Severity.WARNING,
 )
 STEP_WITH_BASIS_GONE: Final = Rule(
     "step_with_basis_gone",
-    "`{name}` has a legal basis ({law}), but this version takes it out.",
-    "Undo that, or say in the proposal how the law is kept without it.",
+    "`{name}` has a legal basis ({law}), but this version removes it.",
+    "Undo that, or say in the proposal how the law is complied with without it.",
     Severity.WARNING,
 )
 _AGAINST_THE_LAW: Final = (

@@ -26,12 +26,12 @@ TOO_MANY_FILES = Rule(
 TOO_MANY_PROBLEMS = Rule(
     "too_many_problems",
     "Only the first {limit} of {size} problems are shown.",
-    "Mend these first; the others show then.",
+    "Fix these first to see the others.",
 )
 TOO_MANY_WARNINGS = Rule(
     "too_many_warnings",
     "Only the first {limit} of {size} warnings are shown.",
-    "Mend these first; the others show then.",
+    "Fix these first to see the others.",
     _WARNING,
 )
 NO_PROCESS = Rule(
@@ -55,7 +55,7 @@ POOL_NOT_EXECUTED = Rule(
 )
 DUPLICATE_PROCESS = Rule(
     "duplicate_process",
-    "Expected every process id once in a bundle, but {id} stands also in {other}.",
+    "Expected every process id once in a bundle, but {id} is also in {other}.",
     "Give one of them another id.",
 )
 UNKNOWN_PROCESS = Rule(
@@ -73,13 +73,13 @@ CALL_WITHOUT_START = Rule(
 MESSAGE_UNSENT = Rule(
     "message_unsent",
     "Nothing here sends message `{message}`, so that it has to come from elsewhere.",
-    "Nothing to do if another process or system sends it; else correct the name.",
+    "Nothing to do if another process or system sends it; otherwise correct the name.",
     _WARNING,
 )
 CALL_RECURSION = Rule(
     "call_recursion",
-    "Processes call each other in a ring: {processes}.",
-    "Make sure that a gateway ends the ring; the depth of calls is limited.",
+    "Processes call each other in a cycle: {processes}.",
+    "Make sure that a gateway ends the cycle; the depth of calls is limited.",
     _WARNING,
     clause="10.3.6",
 )
@@ -91,7 +91,7 @@ UNKNOWN_FORM = Rule(
 FORM_ID_EXPRESSION = Rule(
     "form_id_expression",
     "A form is named by a fixed id, but this one is an expression.",
-    "Choose one form, by its id as plain text; for different ones, draw two user tasks behind a gateway.",
+    "Choose one form, by its id as plain text; for different ones, draw two user tasks after a gateway.",
 )
 FORM_KEY = Rule(
     "form_key",
@@ -105,17 +105,17 @@ FORM_JSON = Rule(
 )
 DUPLICATE_FORM = Rule(
     "duplicate_form",
-    "Expected every form id once in a bundle, but {form} stands also in {other}.",
+    "Expected every form id once in a bundle, but {form} is also in {other}.",
     "Give one of them another id.",
 )
 UNKNOWN_DECISION = Rule(
     "unknown_decision",
     "Expected decision {decision} to be in the bundle or deployed, but it is neither.",
-    "Choose a decision that there is, add its .dmn file to the bundle, or deploy that first (bound to the deployment "
-    "it has to be in the bundle).",
+    "Choose an existing decision, add its .dmn file to the bundle, or deploy that first (bound to the deployment it "
+    "has to be in the bundle).",
 )
 DECISION_TWICE = Rule(
     "decision_twice",
-    "Expected every decision id once in a bundle, but {name} stands also in {other}.",
+    "Expected every decision id once in a bundle, but {name} is also in {other}.",
     "Give one of them another id.",
 )

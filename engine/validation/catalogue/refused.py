@@ -10,7 +10,7 @@ _WARNING: Final = Severity.WARNING
 
 MULTIPLE_EVENT = Rule(
     "multiple_event",
-    "Expected events that can stand together, but `{event}` is not one of several here.",
+    "Expected events that can be combined, but `{event}` is not one of several here.",
     "Draw an event of its own for it.",
     clause="10.5.5",
 )
@@ -64,7 +64,7 @@ FOREIGN_SCRIPT = Rule(
 FOREIGN_EXTENSION = Rule(
     "foreign_extension",
     "`{name}` is an instruction to another engine ({namespace}), which this one does not follow.",
-    "Set it anew in the fields beside the diagram (in the file: `zeebe:` elements, as for Camunda 8), or remove it.",
+    "Set it again in the fields beside the diagram (in the file: `zeebe:` elements, as for Camunda 8), or remove it.",
 )
 FOREIGN_CODE = Rule(
     "foreign_code",

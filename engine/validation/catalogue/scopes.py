@@ -17,7 +17,7 @@ EVENT_SUB_PROCESS_START = Rule(
 EVENT_SUB_PROCESS_PLAIN = Rule(
     "event_sub_process_plain",
     "An event sub-process begins by its event alone, but this one has {what}.",
-    "Remove it; draw an embedded sub-process if it stands in the flow.",
+    "Remove it; draw an embedded sub-process if it is in the flow.",
     clause="10.3.5",
 )
 LINK_NAME_MISSING = Rule(
@@ -40,7 +40,7 @@ LINK_DOUBLED = Rule(
 )
 LINK_FLOW = Rule(
     "link_flow",
-    "A link is a jump: nothing leads into its catch event or out of its throw event, but here stands flow {flow}.",
+    "A link is a jump: nothing leads into its catch event or out of its throw event, but this one has flow {flow}.",
     "Remove the flow, or draw it without a link.",
     clause="10.5.4",
 )
@@ -52,14 +52,14 @@ EVENT_CONDITION_MISSING = Rule(
 )
 COMPENSATION_HANDLER = Rule(
     "compensation_handler",
-    "An association leads from a compensation boundary event to what undoes, but this one leads to {what}.",
+    "An association leads from a compensation boundary event to a compensation activity, but this one leads to {what}.",
     "Mark an activity of the same scope as compensation and draw an association to it.",
     clause="10.7.1",
 )
 COMPENSATION_FLOW = Rule(
     "compensation_flow",
-    "What undoes stands outside the flow, but here stands flow {flow}.",
-    "Remove the flow; only an association leads from the boundary event to the activity that undoes.",
+    "A compensation handler must be outside the normal flow, but this one has flow {flow}.",
+    "Remove the flow; only an association leads from the boundary event to the compensation activity.",
     clause="10.7.1",
 )
 COMPENSATION_UNUSED = Rule(
@@ -78,25 +78,25 @@ COMPENSATION_TARGET = Rule(
 )
 COMPENSATION_SCOPE = Rule(
     "compensation_scope",
-    "An event sub-process that undoes belongs to a sub-process, but this one stands in a process.",
+    "A compensation event sub-process belongs to a sub-process, but this one is in a process.",
     "Put it into the sub-process that it undoes.",
     clause="10.7.1",
 )
 COMPENSATION_DOUBLED = Rule(
     "compensation_doubled",
     "Expected one way to undo {host}, but there are {count}.",
-    "Keep one boundary event with one activity, or the event sub-process that undoes.",
+    "Keep one boundary event with one activity, or the compensation event sub-process.",
     clause="10.7.1",
 )
 COMPENSATION_OF_UNDOING = Rule(
     "compensation_of_undoing",
-    "Activity {host} undoes another one; what it has done is not undone, but here something would undo it.",
-    "Remove what undoes it.",
+    "Activity {host} is a compensation activity and cannot be compensated itself, but it has a compensation handler.",
+    "Remove its compensation handler.",
     clause="10.7.1",
 )
 CANCEL_OUTSIDE = Rule(
     "cancel_outside",
-    "A cancel event belongs to a transaction, but this one stands elsewhere.",
+    "A cancel event belongs to a transaction, but this one is elsewhere.",
     "Put it into a transaction (an end event) or on it (a boundary event), or use an error.",
     clause="10.5.5",
 )

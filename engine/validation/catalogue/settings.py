@@ -116,7 +116,7 @@ TIMER_UNKNOWN_ZONE = Rule(
 TIMER_WITHOUT_ZONE = Rule(
     "timer_without_zone",
     "The time `{value}` names no zone: it is read in the zone of the engine.",
-    "Write the zone behind it, for example +07:00, if another one is meant.",
+    "Write the zone after it, for example +07:00, if another one is meant.",
     _WARNING,
     clause="10.5.5",
 )
@@ -160,7 +160,7 @@ VENDOR_EXPRESSION = Rule(
 EXPRESSION_TRANSLATED = Rule(
     "expression_translated",
     "`{text}` in {place} was translated to FEEL: `= {feel}`.",
-    "Nothing to do if that is what was meant; else write the FEEL in its place.",
+    "Nothing to do if that is what was meant; otherwise write the FEEL in its place.",
     _WARNING,
 )
 FOREIGN_LANGUAGE = Rule(
@@ -171,7 +171,7 @@ FOREIGN_LANGUAGE = Rule(
 )
 MAPPING_TARGET = Rule(
     "mapping_target",
-    "Expected a variable name in {place}, but `{text}` is none.",
+    "Expected a variable name in {place}, but `{text}` is not one.",
     "Name it with letters, digits and _; parts are joined with a full stop.",
 )
 MAPPING_NOT_APPLIED = Rule(
@@ -192,7 +192,7 @@ MESSAGE_AND_WORK = Rule(
 )
 RETRIES = Rule(
     "retries",
-    "Expected a whole number of retries from 1 on, but it says `{value}`.",
+    "Expected a whole number of retries of 1 or more, but it says `{value}`.",
     "Write a number, for example 3.",
 )
 PRIORITY = Rule(
@@ -256,7 +256,7 @@ MULTI_INSTANCE_PAIR = Rule(
 MULTI_INSTANCE_BOTH = Rule(
     "multi_instance_both",
     "A repetition goes over an input collection or a number of times, but this one has both.",
-    "Nothing to do if it goes over the first of them, as many as the cardinality says; else remove it.",
+    "Nothing to do if it goes over the first of them, as many as the cardinality says; otherwise remove it.",
     _WARNING,
     clause="10.3.8",
 )
@@ -280,7 +280,7 @@ BEHAVIOR_EVENT_MISSING = Rule(
 )
 BEHAVIOR_EVENT = Rule(
     "behavior_event",
-    "A multi-instance throws named messages, signals, escalations and errors, but this is none: {event}.",
+    "A multi-instance throws named messages, signals, escalations and errors, but this is none of these: {event}.",
     "Name a signal, and catch it at the boundary.",
     clause="10.3.8",
 )

@@ -36,7 +36,7 @@ SEVERAL_PLAIN_STARTS = Rule(
 )
 INSTANTIATE = Rule(
     "instantiate",
-    "A `{kind}` that starts a process stands at its beginning and only receives, but this one has {what}.",
+    "A `{kind}` that starts a process is at its beginning and only receives, but this one has {what}.",
     "Draw a message start event before it, and let it wait as any other.",
     clause="13.2",
 )
@@ -54,7 +54,8 @@ PARALLEL_EVENT_GATEWAY = Rule(
 )
 AD_HOC_CONTENT = Rule(
     "ad_hoc_content",
-    "What is inside an ad-hoc sub-process begins when it is chosen: it has no start and no end, but here is {kind}.",
+    "The activities of an ad-hoc sub-process start when they are chosen: it has no start and no end, but here is "
+    "{kind}.",
     "Remove the event, or use an embedded sub-process.",
     clause="10.3.5",
 )
@@ -81,7 +82,7 @@ NO_END = Rule(
 GATEWAY_IDLE = Rule(
     "gateway_idle",
     "A gateway merges or splits, but this one has one flow in and one out.",
-    "Remove it, or draw the other way.",
+    "Remove it, or draw the other path.",
     _WARNING,
     clause="10.6",
 )
@@ -95,7 +96,7 @@ GATEWAY_DIRECTION = Rule(
 IMPLICIT_START = Rule(
     "implicit_start",
     "Nothing leads here, so the element begins together with {scope}.",
-    "Connect it, or draw a start event before it if it is meant so.",
+    "Connect it, or draw a start event before it if that is intended.",
     _WARNING,
     clause="10.5.2",
 )
@@ -133,7 +134,7 @@ EVENT_WITHOUT_OUTGOING = Rule(
 )
 WAY_STOPS = Rule(
     "way_stops",
-    "Expected a flow out of this step, but there is none: the way stops here without an end.",
+    "Expected a flow out of this step, but there is none: the path stops here without an end.",
     "Draw the flow to what comes next, or an end event if the work is done here.",
     _WARNING,
     clause="10.5.3",
@@ -177,7 +178,7 @@ CONDITION_MISSING = Rule(
 )
 CONDITION_IGNORED = Rule(
     "condition_ignored",
-    "A `{kind}` asks no conditions: that of {flow} is ignored.",
+    "A `{kind}` does not evaluate conditions: that of {flow} is ignored.",
     "Remove the condition, or decide with an exclusive or inclusive gateway.",
     _WARNING,
     clause="8.4.13",
@@ -223,8 +224,8 @@ DEFAULT_NOT_ALLOWED = Rule(
 )
 EVENT_GATEWAY_SUCCESSOR = Rule(
     "event_gateway_successor",
-    "An event-based gateway leads to message, timer or signal catch events or receive tasks, but {target} is none.",
-    "Put a catch event directly behind the gateway.",
+    "An event-based gateway leads to message, timer or signal catch events or receive tasks, but {target} is not one.",
+    "Put a catch event directly after the gateway.",
     clause="10.6.6",
 )
 EVENT_GATEWAY_SHARED = Rule(
@@ -256,7 +257,7 @@ EVENT_GATEWAY_MIXED = Rule(
 )
 EVENT_GATEWAY_PLAIN = Rule(
     "event_gateway_plain",
-    "A receive task behind an event-based gateway only receives, but {target} has {what}.",
-    "Use a message catch event; put a timer beside it behind the gateway, or repeat in a sub-process around both.",
+    "A receive task after an event-based gateway only receives, but {target} has {what}.",
+    "Use a message catch event; put a timer beside it after the gateway, or repeat in a sub-process around both.",
     clause="10.6.6",
 )

@@ -68,4 +68,4 @@ def _findings(settings: Settings, file: SettingsFile | None) -> Iterator[Finding
         try:
             yield look()
         except OSError as error:
-            yield failing(look.func.__name__, _l("This could not be looked at."), kind=type(error).__name__)
+            yield failing(look.func.__name__, _l("This could not be checked."), kind=type(error).__name__)

@@ -58,14 +58,14 @@ def look(settings: Settings) -> Iterator[Finding]:
     patience = settings.database_patience.total_seconds()
     try:
         if revision_at(settings.database_url, patience=patience) is None:
-            yield failing("database", _l("There is no installation in this database: `saanphaen init` begins one."))
+            yield failing("database", _l("There is no installation in this database: `saanphaen init` creates one."))
             return
         database = open_database(settings.database_url, patience=patience)
     except (DatabaseUnavailable, DBAPIError) as error:
         yield shut_out(settings, error)
         return
     except SQLAlchemyError:
-        yield failing("database", _l("The address of the database cannot be used."))
+        yield failing("database", _l("The database URL is not valid."))
         return
     try:
         yield from _look(settings, database)
@@ -83,10 +83,10 @@ def _look(settings: Settings, database: Engine) -> Iterator[Finding]:
         told = {"found": revision or "-", "wanted": head}
         words = _l("The database is at %(found)s, this version needs %(wanted)s: run `saanphaen db upgrade`.", **told)
         if revision is not None and not knows_revision(revision):
-            words = _l("A later version of Saanphaen has made the database (%(found)s): start that version.", **told)
+            words = _l("A later version of Saanphaen created the database (%(found)s): start that version.", **told)
         yield failing("migrations", words, database=revision, product=head)
         return
-    yield good("migrations", _l("The database is of this version."), database=revision, product=head)
+    yield good("migrations", _l("The database schema is up to date."), database=revision, product=head)
     yield _clock(database)
     yield _search(database)
     engine = ProcessEngine.open(settings.database_url)
@@ -112,10 +112,12 @@ def _search(database: Engine) -> Finding:
     with database.connect() as connection:
         indexed = words_are_indexed(connection)
     if indexed:
-        return good("search", _l("Searches use an index of words."))
+        return good("search", _l("Searches use a full-text index."))
     return warning(
         "search",
-        _l("Searches read every subject, because the database has no index of words: see docs/performance.md, Search."),
+        _l(
+            "Searches read every subject, because the database has no full-text index: see docs/performance.md, Search."
+        ),
         store=database.dialect.name,
     )
 
@@ -129,13 +131,13 @@ def _answers(database: Engine) -> Finding:
     facts = {"store": database.dialect.name, "seconds": round(took, 4)}
     if only_reads:
         words = _l(
-            "The database can be read, but nobody can save anything: its server is a standby, or has"
-            " default_transaction_read_only on. Name the primary in SAANPHAEN_DATABASE_URL, or set that off."
+            "The database can be read, but nobody can save anything: its server is a standby, or has "
+            "default_transaction_read_only on. Name the primary in SAANPHAEN_DATABASE_URL, or turn that setting off."
         )
         return failing("database", words, cause="read_only", **facts)
     if took > _SLOW:
-        return warning("database", _l("The database answers slowly."), **facts)
-    return good("database", _l("The database answers."), **facts)
+        return warning("database", _l("The database is responding slowly."), **facts)
+    return good("database", _l("The database is responding."), **facts)
 
 
 def _clock(database: Engine) -> Finding:
@@ -156,7 +158,7 @@ def _clock(database: Engine) -> Finding:
     seconds = round(abs(skew.total_seconds()), 1)
     facts = {"skew_seconds": round(skew.total_seconds(), 3)}
     if latest is not None and latest - answered > _SKEW_HARMFUL:
-        return failing("clock", _l("The clock went back: a worker has told of itself in the future."), **facts)
+        return failing("clock", _l("The clock went back: a worker's last heartbeat is in the future."), **facts)
     if abs(skew) > _SKEW_HARMFUL:
         return failing("clock", _differs(seconds), **facts)
     if abs(skew) > _SKEW:
@@ -175,14 +177,16 @@ def _heartbeat(session: Session, now: dt.datetime, *, how: LazyString) -> Findin
     told = select(WorkerSign.seen_at).where(WorkerSign.seen_at <= now + _SKEW).order_by(WorkerSign.seen_at.desc())
     seen = session.scalars(told.limit(_MOST_WORKERS)).all()
     if not seen:
-        return failing("worker", _l("No worker has told of itself: what falls due is not done. %(how)s", how=how))
+        return failing(
+            "worker", _l("No worker has sent a heartbeat, so scheduled jobs are not running. %(how)s", how=how)
+        )
     age = max(now - seen[0], dt.timedelta())
     alive = sum(now - moment <= LATE_AFTER for moment in seen)
     facts = {"heartbeat_age_seconds": round(age.total_seconds()), "workers": alive}
     if age > LATE_AFTER:
-        words = _l("No worker has told of itself for %(time)s. %(how)s", time=_time_of(age), how=how)
+        words = _l("No worker has sent a heartbeat for %(time)s. %(how)s", time=_time_of(age), how=how)
         return failing("worker", words, **facts)
-    return good("worker", _l("Workers that told of themselves lately: %(count)s.", count=alive), **facts)
+    return good("worker", _l("Workers with a recent heartbeat: %(count)s.", count=alive), **facts)
 
 
 def _time_of(age: dt.timedelta) -> LazyString:
@@ -201,7 +205,7 @@ def _waiting(earliest: dt.datetime | None, due: int, now: dt.datetime) -> Findin
         return failing("oldest_job", sentence, **facts)
     if late > _WAITS:
         return warning("oldest_job", sentence, **facts)
-    return good("oldest_job", _l("No job waits longer than it should."), **facts)
+    return good("oldest_job", _l("No jobs are delayed."), **facts)
 
 
 def _stuck(read: UnitOfWork, settings: Settings) -> Finding:
@@ -210,9 +214,11 @@ def _stuck(read: UnitOfWork, settings: Settings) -> Finding:
     tasks = len(unattended(read, demo=settings.demo, besides=plans))
     facts = {"incidents": incidents, "plans": len(plans), "unattended": tasks}
     if count := incidents + len(plans):
-        return warning("stuck", _l("Steps that are stuck: %(count)s. See the page “Stuck”.", count=count), **facts)
+        return warning("stuck", _l("Steps that are stuck: %(count)s. See the page “Incidents”.", count=count), **facts)
     if tasks:
-        words = _l("Every plan can go on. Tasks that reach nobody: %(count)s. See the page “Stuck”.", count=tasks)
+        words = _l(
+            "Every plan can continue. Tasks that have no assignee: %(count)s. See the page “Incidents”.", count=tasks
+        )
         return warning("stuck", words, **facts)
     return good("stuck", _l("Nothing is stuck."), **facts)
 
@@ -222,11 +228,13 @@ def _second_person(session: Session, now: dt.datetime, settings: Settings) -> Fi
     has_two = len(administrators(session, now)) > 1
     alone = sorted(lowered(session)) if has_two else []
     if settings.single_administrator and has_two:
-        told = _l("One administrator does alone what usually takes two, as SAANPHAEN_SINGLE_ADMINISTRATOR says.")
+        told = _l("Two-person approval is turned off by SAANPHAEN_SINGLE_ADMINISTRATOR.")
     elif alone:
-        told = _l("One administrator does alone what usually takes two: see the page “Repairs of running matters”.")
+        told = _l(
+            "One administrator can act without the usual two-person approval: see the page “Repairs of running cases”."
+        )
     elif has_two:
-        told = _l("What changes rules or rights takes two administrators.")
+        told = _l("Changes to rules or rights need two administrators.")
     else:
         told = _l("There is one administrator, who does everything alone. Appoint a second one.")
     return good("second_person", told, alone=", ".join(alone))
@@ -237,7 +245,7 @@ def _who_is_told(session: Session, now: dt.datetime) -> Finding:
     count = len(addresses_of_administrators(session, now))
     if not count:
         return warning("told", NOBODY_IS_TOLD, addresses=0)
-    words = _l("Administrators who are told by mail what is wrong: %(count)s.", count=count)
+    words = _l("Administrators who receive problem reports by email: %(count)s.", count=count)
     return good("told", words, addresses=count)
 
 
@@ -249,19 +257,19 @@ def _messages(session: Session, now: dt.datetime) -> Finding:
     refused, trouble = refusals(session)
     if refused:
         told = _l(
-            "Messages that were refused, and are tried again: %(count)s. %(why)s",
+            "Rejected messages being retried: %(count)s. %(why)s",
             count=refused,
             why=LazyString(trouble_in_words, trouble),
         )
         return warning("messages", told, refused=refused, **facts)
     if dead:
-        told = _l("Messages that did not reach their persons: %(count)s. See the page “Messages sent”.", count=dead)
+        told = _l("Undelivered messages: %(count)s. See the page “Sent messages”.", count=dead)
         return warning("messages", told, **facts)
     if waits > _MESSAGE_WAITS:
         minutes = int(waits.total_seconds() // 60)
-        told = _l("The oldest message has been on its way for %(minutes)s minutes.", minutes=minutes)
+        told = _l("The oldest message has been queued for %(minutes)s minutes.", minutes=minutes)
         return warning("messages", told, **facts)
-    return good("messages", _l("All messages have arrived, or left a short while ago."), **facts)
+    return good("messages", _l("All messages have been delivered or were queued recently."), **facts)
 
 
 def _anchors(session: Session, now: dt.datetime, settings: Settings) -> Finding:
@@ -271,7 +279,7 @@ def _anchors(session: Session, now: dt.datetime, settings: Settings) -> Finding:
     facts = {"undelivered": waiting, "age_seconds": None if age is None else round(age.total_seconds())}
     if new and age is not None and age > 2 * settings.audit_interval:
         told = _l(
-            "The last anchor of the audit trail was made %(minutes)s minutes ago: look into the log of the worker.",
+            "The last anchor of the audit trail was made %(minutes)s minutes ago: check the worker log.",
             minutes=int(age.total_seconds() // 60),
         )
         return failing("anchors", told, **facts)

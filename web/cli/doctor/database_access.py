@@ -25,7 +25,7 @@ def shut_out(settings: Settings, error: Exception) -> Finding:
         cause, words = _of_a_server(str(getattr(error.__cause__ or error, "orig", None) or error.__cause__ or error))
         return failing("database", words, kind=type(error).__name__, cause=cause)
     if not isinstance(error, DatabaseUnavailable) or error.facts.get("reason") != "not_allowed":
-        words = _l("The database does not answer: see its file, which SAANPHAEN_DATABASE_URL names, and the disk.")
+        words = _l("The database is not responding: see its file, which SAANPHAEN_DATABASE_URL names, and the disk.")
         return failing("database", words, kind=type(error).__name__)
     told = {"file": str(path.absolute()), "account": own_account()}
     told["command"] = (
@@ -41,17 +41,17 @@ def shut_out(settings: Settings, error: Exception) -> Finding:
 def _of_a_server(said: str) -> tuple[str, LazyString]:
     if "password" in said:
         return "password", _l(
-            "The server of the database runs, but rejects name or password: correct them in SAANPHAEN_DATABASE_URL."
+            "The database server rejects the user name or password: correct them in SAANPHAEN_DATABASE_URL."
         )
     if _SAID_BY_THE_SERVER in said:
         why = said.partition(_SAID_BY_THE_SERVER)[2].strip().partition("\n")[0]
-        return "refused", _l("The server of the database runs, but does not let this installation in: %(why)s", why=why)
+        return "refused", _l("The database server is running but denies access: %(why)s", why=why)
     if any(sign in said for sign in _HANGS):
         return "silent", _l(
-            "The server of the database stays silent: it hangs, is overloaded, or the network to it is cut. See its"
-            " machine and its log."
+            "The database server is not responding: it is hung, overloaded or unreachable. Check its machine and its "
+            "log."
         )
     return "stopped", _l(
-        "The database does not answer. On its server, “systemctl start postgresql” starts it; without systemd,"
-        " “pg_ctlcluster 15 main start” does. If it runs, see host and port in SAANPHAEN_DATABASE_URL."
+        "The database is not responding. On its server, “systemctl start postgresql” starts it; without systemd, "
+        "“pg_ctlcluster 15 main start” does. If it runs, see host and port in SAANPHAEN_DATABASE_URL."
     )

@@ -16,23 +16,24 @@ def settings_in_force(settings: Settings) -> Finding:
     """Compare the settings with those of what runs on this machine."""
     older = [one.process for one in running(settings) if not one.is_current]
     if not older:
-        return good("settings_in_force", _l("Whatever runs here has the present settings."))
+        return good("settings_in_force", _l("All running processes use the current settings."))
     numbers = " ".join(map(str, older))
     # Only the machine's installation has services of known names, and only where they were written.
     if settings.own_file is not None or plan_of(DOCTOR, SystemClock().now(), own_file=None).state is State.MISSING:
         words = _l(
-            "Pages or workers still run with other settings: end them by `kill %(processes)s`, and start them again.",
+            "The web server or workers still use old settings: stop them with `kill %(processes)s` and start them "
+            "again.",
             processes=numbers,
         )
     elif SYSTEMD_RUNS.is_dir():
         words = _l(
-            "Pages or workers still run with other settings. As root: `systemctl restart saanphaen-web"
-            " 'saanphaen-worker@*'`"
+            "The web server or workers still use old settings. As root: `systemctl restart saanphaen-web "
+            "'saanphaen-worker@*'`"
         )
     else:
         words = _l(
-            "Pages or workers still run with other settings. As root: `kill %(processes)s`; cron starts them again"
-            " within a minute.",
+            "The web server or workers still use old settings. As root: `kill %(processes)s`; cron starts them again "
+            "within a minute.",
             processes=numbers,
         )
     return warning("settings_in_force", words, processes=numbers)

@@ -40,7 +40,7 @@ def secret_key(settings: Settings) -> Finding:
     """Look whether `serve` would start."""
     if len(settings.secret_key) < MIN_SECRET:
         return failing(
-            "secret_key", _l("There is no secret key: the pages do not start. `saanphaen secret` makes one.")
+            "secret_key", _l("There is no secret key: the web server cannot start. `saanphaen secret` makes one.")
         )
     return good("secret_key", _l("The secret key is set."))
 
@@ -86,16 +86,16 @@ def settings_file(file: SettingsFile) -> Finding:
         return found
     if file.path.stat().st_mode & stat.S_IRWXO:
         return failing("settings_file", _l("Others may read the keys in %(file)s: set its mode to 0600.", **told))
-    return good("settings_file", _l("The settings stand in %(file)s.", **told))
+    return good("settings_file", _l("The settings are in %(file)s.", **told))
 
 
 def backups(settings: Settings) -> Finding:
     """Look when the last good backup was made, by what really lies in the folder."""
     folder = settings.backup_dir
     if is_for_workers_alone(settings.own_file):
-        return good("backups", _l("This machine is for workers alone: another one makes the backups."))
+        return good("backups", _l("This machine only runs workers. Another one makes the backups."))
     if folder is None:
-        words = _l("No folder for backups is set, so that nobody sees whether there are any: see SAANPHAEN_BACKUP_DIR.")
+        words = _l("No backup folder is set, so backups cannot be checked: see SAANPHAEN_BACKUP_DIR.")
         return warning("backups", words)
     found = denied("backups", folder, own=True) or _last_backup(folder)
     return found if found.status is not Status.GOOD else _alone(settings, folder) or found
@@ -106,7 +106,7 @@ def _last_backup(folder: Path) -> Finding:
     try:
         good_ones = [one for one in kept_in(folder) if one.is_sound]
     except OSError as error:
-        words = _l("The folder of the backups %(folder)s cannot be read: %(why)s.", why=error.strerror, **told)
+        words = _l("The backup folder %(folder)s cannot be read: %(why)s.", why=error.strerror, **told)
         return failing("backups", words, good=0)
     if not good_ones:
         words = _l("There is no good backup in %(folder)s: `saanphaen backup` makes one.", **told)
@@ -115,7 +115,7 @@ def _last_backup(folder: Path) -> Finding:
     facts = {"good": len(good_ones), "age_seconds": round(age.total_seconds())}
     if age > _NIGHT_MISSED:
         words = _l(
-            "The last good backup in %(folder)s is %(hours)s hours old: see why the nightly one is not made.",
+            "The last good backup in %(folder)s is %(hours)s hours old: check why the nightly backup is not running.",
             hours=int(age.total_seconds() // 3600),
             **told,
         )
@@ -130,8 +130,8 @@ def _alone(settings: Settings, folder: Path) -> Finding | None:
         return None
     if not mark.exists():
         words = _l(
-            "The backups in %(folder)s are lost with this disk: nothing tells of a copy elsewhere. docs/operations.md,"
-            " “Elsewhere”, has the line that makes one each morning.",
+            "The backups in %(folder)s would be lost with this disk: no off-site copy is recorded. "
+            "docs/operations.md, “Elsewhere”, has the cron entry that makes one each morning.",
             **told,
         )
         return warning("backups", words)
@@ -175,7 +175,7 @@ def push(settings: Settings) -> Finding:
     except PushNotInstalled:
         words = _l(
             "Web push cannot be signed, because a part of the program is missing. As root: `%(python)s -m pip install"
-            " pywebpush`; then start pages and worker anew.",
+            " pywebpush`; then restart the web server and worker.",
             python=sys.executable,
         )
         return failing("push", words, configured=True)
@@ -192,7 +192,7 @@ def push(settings: Settings) -> Finding:
             " an address that can be reached, or SAANPHAEN_SITE_URL to one with https://."
         )
         return warning("push", words, configured=True)
-    told = _l("Web push is ready; push services are told %(contact)s as contact.", contact=settings.push_contact)
+    told = _l("Web push is ready. The contact given to push services is %(contact)s.", contact=settings.push_contact)
     return good("push", told, configured=True)
 
 
@@ -201,7 +201,7 @@ def anchors_key(settings: Settings) -> Finding:
     if settings.audit_key is None:
         return warning(
             "anchors_key",
-            _l("No key for the anchors of the audit trail is set: rewriting the whole history would not be found."),
+            _l("No key for the anchors of the audit trail is set: rewriting the whole history would go undetected."),
         )
     if found := denied("anchors_key", settings.audit_key, own=True):
         return found

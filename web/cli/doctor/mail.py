@@ -13,30 +13,30 @@ from web.core.smtp import MailUnavailable, check, read_address
 def mail(settings: Settings, *, knows_receivers: bool) -> Finding:
     """Ask the mail server, where one is set; for the administrators too, where the database tells who they are."""
     if not settings.smtp_url:
-        return good("mail", _l("No mail server is set: nothing is sent by mail."), configured=False)
+        return good("mail", _l("No mail server is set: nothing is sent by email."), configured=False)
     server = read_address(settings.smtp_url)
     told = {"server": f"{server.host}:{server.port}", "sender": settings.mail_from}
     try:
         refused = check(server, settings.mail_from, read_receivers(settings) if knows_receivers else ())
     except MailUnavailable as error:
-        words = _l("The mail server %(server)s does not take mail.", **told)
+        words = _l("The mail server %(server)s does not accept mail.", **told)
         if error.reason == "sender_refused":
             told["sender"] += f" ({error.answer})"
-            words = _l("The mail server %(server)s takes no mail from %(sender)s: see SAANPHAEN_MAIL_FROM.", **told)
+            words = _l("The mail server %(server)s accepts no mail from %(sender)s: see SAANPHAEN_MAIL_FROM.", **told)
         if error.reason == "no_access":
             words = _l("The mail server %(server)s does not accept name and password: see SAANPHAEN_SMTP_URL.", **told)
         return failing("mail", words, configured=True, reason=error.reason)
     if not refused:
-        return good("mail", _l("The mail server %(server)s answers.", **told), configured=True)
+        return good("mail", _l("The mail server %(server)s is responding.", **told), configured=True)
     receiver, refusal = min(refused.items(), key=lambda one: one[1].code != "mail_policy")
     told |= {"receiver": receiver, "answer": refusal.answer}
     facts = {"configured": True, "reason": refusal.code, "answer": refusal.answer}
     if refusal.code != "mail_policy":
-        words = _l("The mail server %(server)s does not take the address %(receiver)s (%(answer)s).", **told)
+        words = _l("The mail server %(server)s does not accept the address %(receiver)s (%(answer)s).", **told)
         return warning("mail", words, **facts)
     words = _l(
-        "A rule of the mail server %(server)s forbids letters to %(receiver)s (%(answer)s). Ask who runs it to let this"
-        " machine send, or put a name and password into SAANPHAEN_SMTP_URL.",
+        "A rule of the mail server %(server)s forbids email to %(receiver)s (%(answer)s). Ask its operator to let "
+        "this machine send, or put a name and password into SAANPHAEN_SMTP_URL.",
         **told,
     )
     return failing("mail", words, **facts)

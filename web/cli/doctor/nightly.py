@@ -20,8 +20,8 @@ def nightly(settings: Settings) -> Finding:
     for plan in (backup, look):
         if plan is not None and plan.state is State.STOPPED:
             words = _l(
-                "cron does not run: there will be no backup tonight and no letter in the morning, and pages and worker"
-                " are not started again. As root: `%(command)s`",
+                "cron is not running: there will be no backup tonight and no morning report, and the web server and "
+                "worker will not be restarted. As root: `%(command)s`",
                 command=plan.mended_by,
             )
             return warning("nightly", words, state=str(plan.state))
@@ -33,12 +33,11 @@ def nightly(settings: Settings) -> Finding:
         return warning("nightly", words, state=str(backup.state))
     if look.state is State.MISSING:
         words = _l(
-            "Nobody will hear of it when something is wrong here: nothing starts the morning's look. As root:"
-            " `%(command)s`",
+            "Problems will go unreported because the morning health check is not scheduled. As root: `%(command)s`",
             command=look.mended_by,
         )
         return warning("nightly", words, state=str(look.state))
     if backup is None or backup.next_at is None:
-        return good("nightly", _l("What this machine does by itself each day is planned."))
+        return good("nightly", _l("This machine's daily jobs are scheduled."))
     words = _l("Next backup: %(when)s", when=LazyString(date_time, backup.next_at))
     return good("nightly", words, next_backup=backup.next_at.isoformat())

@@ -19,7 +19,7 @@ from web.core.config.settings import Settings
 def look(settings: Settings) -> Iterator[Finding]:
     """Read what each provider says of itself (its discovery document)."""
     if not settings.sign_in_providers:
-        yield good("providers", _l("No provider of accounts is set: people sign in with passwords."), configured=False)
+        yield good("providers", _l("No identity provider is set: people sign in with passwords."), configured=False)
     for file in {provider.file for provider in settings.sign_in_providers if provider.file is not None}:
         if found := denied("providers", file) or shown_to_others("providers", file, mode=0o640):
             yield found
@@ -43,10 +43,12 @@ def _look(settings: Settings, provider: Provider) -> Finding:
     try:
         said = described(provider)
     except ProviderSilent as error:
-        words = _l("%(name)s does not answer: %(issuer)s/.well-known/openid-configuration cannot be read.", **told)
+        words = _l("%(name)s is not responding: %(issuer)s/.well-known/openid-configuration cannot be read.", **told)
         return failing("providers", words, provider=provider.key, kind=str(error))
     if said.get("issuer") != provider.issuer:
-        words = _l("%(name)s calls itself %(said)s: write its issuer so.", said=said.get("issuer"), **told)
+        words = _l(
+            "%(name)s reports its issuer as %(said)s: use that value in the settings.", said=said.get("issuer"), **told
+        )
         return failing("providers", words, provider=provider.key)
-    words = _l("%(name)s answers. It must lead people back to %(back)s.", back=back, **told)
+    words = _l("%(name)s is responding. Its redirect URL must be %(back)s.", back=back, **told)
     return good("providers", words, provider=provider.key, back=back)

@@ -54,12 +54,12 @@ def send_findings(settings: Settings, receivers: Sequence[str], lines: Sequence[
         MailUnavailable: The mail server does not take it.
     """
     machine = socket.gethostname()
-    count = ngettext("Saanphaen: %(num)d thing to look at", "Saanphaen: %(num)d things to look at", len(lines))
+    count = ngettext("Saanphaen: %(num)d problem to check", "Saanphaen: %(num)d problems to check", len(lines))
     about = _("`saanphaen doctor` has found this on the machine %(machine)s:", machine=machine)
     if not lines:
-        count = _("Saanphaen: a test letter")
+        count = _("Saanphaen: test email")
         about = _(
-            "Mail from the machine %(machine)s arrives. What goes wrong there is written to this address.",
+            "Email from the machine %(machine)s is working. Its problem reports will be sent to this address.",
             machine=machine,
         )
     text = "\n\n".join([about, *lines, settings.site_url]).rstrip() + "\n"

@@ -24,7 +24,7 @@ def file_of_sqlite(settings: Settings) -> Finding:
     facts = {"version": sqlite3.sqlite_version, "disk": kind, "wal_reset_fault": has_wal_reset_fault()}
     told = {"file": str(file.absolute()), "kind": kind, "version": sqlite3.sqlite_version}
     if is_shared(file.absolute()):
-        words = _l("The database %(file)s lies on a shared disk (%(kind)s), where it can be damaged: move it.", **told)
+        words = _l("The database %(file)s is on a shared disk (%(kind)s), where it can be damaged: move it.", **told)
         return failing("sqlite", words, **facts)
     if has_wal_reset_fault():
         words = _l(
@@ -33,7 +33,7 @@ def file_of_sqlite(settings: Settings) -> Finding:
             **told,
         )
         return warning("sqlite", words, **facts)
-    return good("sqlite", _l("The database lies on a disk of this machine."), **facts)
+    return good("sqlite", _l("The database is on a local disk."), **facts)
 
 
 def has_wal_reset_fault(version: tuple[int, ...] = sqlite3.sqlite_version_info) -> bool:

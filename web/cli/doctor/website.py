@@ -35,31 +35,35 @@ def website(settings: Settings) -> Finding:
         said = line.getresponse().read(_LONGEST)
     except (OSError, HTTPException) as error:
         if is_for_workers_alone(settings.own_file):
-            return good("website", _l("This machine is for workers alone: others have the pages."), **told)
-        words = _l("The pages do not answer at %(address)s. %(how)s", how=how_to_start_the_pages(settings), **told)
+            return good("website", _l("This machine only runs workers. The web server runs elsewhere."), **told)
+        words = _l(
+            "The web server is not responding at %(address)s. %(how)s", how=how_to_start_the_pages(settings), **told
+        )
         return failing("website", words, kind=type(error).__name__, **told)
     finally:
         line.close()
     if not _is_ours(said):
-        words = _l("Another program answers at %(address)s, where the pages should: see SAANPHAEN_PORT.", **told)
+        words = _l(
+            "Another program is responding at %(address)s instead of the web server: see SAANPHAEN_PORT.", **told
+        )
         return failing("website", words, **told)
     if str(json.loads(said).get("reason")).startswith("database_"):
         words = _l(
-            "The pages run at %(address)s, but cannot use the database: see “database”. If that is well, they have"
-            " older settings or connections: start them anew.",
+            "The web server is running at %(address)s but cannot use the database: see “database”. If that check "
+            "passes, restart the web server to refresh its settings and connections.",
             **told,
         )
         return failing("website", words, **told)
-    return good("website", _l("The pages answer at %(address)s.", **told), **told)
+    return good("website", _l("The web server is responding at %(address)s.", **told), **told)
 
 
 def site_url(settings: Settings) -> Finding:
     """Ask the address that people type, to which links lead, too: where nothing answers, nobody gets in."""
     told = {"address": settings.site_url}
     if not settings.site_url:
-        return good("site_url", _l("No address of this site is set: messages hold no links."))
+        return good("site_url", _l("No site URL is set, so messages contain no links."))
     if opens_here_only(settings.site_url):
-        words = _l("Links lead to %(address)s, which opens on this machine alone: see SAANPHAEN_SITE_URL.", **told)
+        words = _l("Links lead to %(address)s, which works only on this machine: see SAANPHAEN_SITE_URL.", **told)
         return warning("site_url", words)
     if is_for_workers_alone(settings.own_file):
         return good("site_url", _l("Links lead to %(address)s.", **told))
@@ -69,10 +73,12 @@ def site_url(settings: Settings) -> Finding:
         return _silent(settings.site_url, str(error))
     if not _is_ours(said.body):
         words = _l(
-            "At %(address)s something else answers than the pages (%(status)s): see nginx.", status=said.status, **told
+            "Something other than Saanphaen is responding at %(address)s (%(status)s): check nginx.",
+            status=said.status,
+            **told,
         )
         return failing("site_url", words, status=said.status)
-    return good("site_url", _l("Links lead to %(address)s, where the pages answer.", **told))
+    return good("site_url", _l("Links lead to %(address)s, where the web server is responding.", **told))
 
 
 def _time_to_answer(settings: Settings) -> float:
@@ -90,16 +96,19 @@ def _silent(address: str, kind: str) -> Finding:
     """Tell silence from a certificate that browsers warn of, and from a name that leads here only from outside."""
     if kind == ssl.SSLCertVerificationError.__name__:
         words = _l(
-            "Browsers warn of the certificate at %(address)s: it is out of date, for another name, or signed by nobody"
-            " whom they know. Replace it.",
+            "Browsers will warn about the certificate at %(address)s: it has expired, is for another name, or is not "
+            "trusted. Replace it.",
             address=address,
         )
         return warning("site_url", words, kind=kind)
     if kind == ConnectionRefusedError.__name__:
-        words = _l("Nothing answers at %(address)s, so that nobody gets in: see whether nginx runs.", address=address)
+        words = _l(
+            "Nothing is responding at %(address)s, so nobody can use the site: check that nginx is running.",
+            address=address,
+        )
         return failing("site_url", words, kind=kind)
     words = _l(
-        "This machine does not reach %(address)s. Try it from another one: if it stays silent, nobody gets in.",
+        "This machine cannot reach %(address)s. Try from another machine: if that also fails, the site is down.",
         address=address,
     )
     return warning("site_url", words, kind=kind)

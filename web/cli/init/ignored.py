@@ -44,7 +44,7 @@ def tell_ignored(interview: Interview, file: SettingsFile) -> None:
             continue
         told = {"option": f"--{flag}", "file": file.path}
         click.echo(
-            _("%(option)s changes nothing, for the settings are there. Write into %(file)s, and restart:", **told)
+            _("%(option)s has no effect because the settings already exist. Add this to %(file)s and restart:", **told)
         )
         for name, value in changed.items():
             line = f"{name}=…" if flag in _WITH_PASSWORD else line_of(name, value)

@@ -44,18 +44,18 @@ def ask_wishes(interview: Interview, *, usual_data_dir: Path) -> Wishes:
         "database",
         _("Database"),
         _(
-            "A file of SQLite needs nothing else and serves a province on one machine. For more machines, or a whole"
-            " country: postgresql://user@host/name, a database that is there and empty."
+            "A SQLite file needs no set-up and is enough for a province on one machine. For several machines or a "
+            "whole country, give an existing, empty database: postgresql://user@host/name"
         ),
         usual=f"sqlite:///{data_dir / 'saanphaen.db'}",
         read=_read_database,
     )
     site = interview.answer(
         "site-url",
-        _("Address of the site"),
+        _("Site URL"),
         _(
-            "As people type it, such as https://plans.example.go.th; links in messages lead there. The usual one is for"
-            " trying it out on this machine, and can be changed later."
+            "The public URL, such as https://plans.example.go.th, used for links in messages. The default is for "
+            "trying the system on this machine and can be changed later."
         ),
         usual=usual_site(),
         read=_read_site,
@@ -64,8 +64,8 @@ def ask_wishes(interview: Interview, *, usual_data_dir: Path) -> Wishes:
         "mail-server",
         _("Mail server"),
         _(
-            "Invitations, reminders and forgotten passwords go by mail: smtp+starttls://user@host, smtps://… or"
-            " smtp://host. Without one (Enter) you hand links over yourself."
+            "Invitations, reminders and forgotten passwords go by email: smtp+starttls://user@host, smtps://… or "
+            "smtp://host. Without one (Enter) you hand links over yourself."
         ),
         usual="",
         read=_read_server,
@@ -88,13 +88,13 @@ def ask_administrator(interview: Interview) -> Newcomer:
     name = interview.answer(
         "admin-name",
         _("Name of the first administrator"),
-        _("With title, as it shall stand in the history. This person invites all others."),
+        _("Including title, as it should appear in the history. This person invites everyone else."),
         usual=_ADMINISTRATOR,
         read=_read_name,
     )
     email = interview.answer(
         "admin-email",
-        _("E-mail address"),
+        _("Email address"),
         _("For messages and a forgotten password; Enter for none."),
         usual="",
         read=lambda text: read_address(text) if text.strip() else "",
@@ -102,7 +102,7 @@ def ask_administrator(interview: Interview) -> Newcomer:
     login = interview.answer(
         "admin-login",
         _("Account name"),
-        _("By which this person signs in."),
+        _("The name this person signs in with."),
         usual=email.partition("@")[0] or "admin",
         read=_read_login,
     )
@@ -187,7 +187,7 @@ def read_address(text: str) -> str:
     """
     found = find_addresses(text)
     if len(found) != 1 or found[0] != canonical(text).lower():
-        raise ValueError(_("Expected an e-mail address, such as somchai@example.go.th."))
+        raise ValueError(_("Expected an email address, such as somchai@example.go.th."))
     return found[0]
 
 

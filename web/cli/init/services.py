@@ -52,7 +52,7 @@ def write_services(path: Path, settings: Settings, *, account: str, units: str |
         made = BY_SYSTEMD if settings.backup_dir else BY_SYSTEMD.replace(" saanphaen-backup.timer", "")
         return made if units else ""  # of several units systemd starts none where one is missing
     if cron.ROTATION.parent.is_dir():
-        tell(_("Rotation of the log"), cron.ROTATION, is_new=cron.write_file(cron.ROTATION, cron.rotation_file()))
+        tell(_("Log rotation"), cron.ROTATION, is_new=cron.write_file(cron.ROTATION, cron.rotation_file()))
     if service_files.CRON.parent.is_dir():
         is_new = cron.write_file(service_files.CRON, cron.cron_file(path))
         tell(_("Services and nightly backup, by cron"), service_files.CRON, is_new=is_new)

@@ -86,7 +86,7 @@ def begin(path: Path, interview: Interview, *, account: str | None, units: str |
     settings = _settings_in(path)
     if settings.audit_key is not None:
         is_new_key = folders.make_audit_key(settings.audit_key, service)
-        _tell(_("Key of the audit trail"), settings.audit_key, is_new=is_new_key)
+        _tell(_("Audit trail key"), settings.audit_key, is_new=is_new_key)
     start = write_services(path, settings, account=service.pw_name, units=units, tell=_tell)
     _begin_work(path, settings, service, newcomer, start=start, serves=serves)
 
@@ -120,15 +120,15 @@ def _begin_work(
             _("%(process)s: the office's version %(number)s stays in force", process=one.key, number=one.version)
         )
     if deployed:
-        click.echo(_("Processes of the planning year: %(count)s made ready", count=deployed))
+        click.echo(_("Processes of the planning year: %(count)s deployed", count=deployed))
     if start:
         click.echo(_("The services are started by: %(command)s", command=start))
     site = settings.site_url or f"http://{settings.host}:{settings.port}"
     if opens_here_only(site):
         click.echo(
             _(
-                "Colleagues cannot open %(address)s: it means the machine at which one sits. Before you invite anybody,"
-                " put the address that people type into SAANPHAEN_SITE_URL in %(file)s.",
+                "Colleagues cannot open %(address)s because it works only on this machine. Before you invite anyone, "
+                "set SAANPHAEN_SITE_URL to the public URL in %(file)s.",
                 address=site,
                 file=path,
             )
@@ -136,7 +136,7 @@ def _begin_work(
     if not settings.help_contact:
         click.echo(
             _(
-                "Who cannot sign in is told only the names of administrators: put a telephone number or an address"
+                "People who cannot sign in see only the names of administrators: put a telephone number or an address"
                 " into SAANPHAEN_HELP_CONTACT in %(file)s.",
                 file=path,
             )
@@ -151,7 +151,9 @@ def _begin_work(
         return
     click.echo(_("Administrator: %(name)s, who signs in as %(login)s", name=name, login=login))
     until = long_date(admitted.ends_at)
-    click.echo(_("This link sets the password, once and until %(day)s; earlier ones have ended:", day=until))
+    click.echo(
+        _("Use this link to set the password. It is valid once, until %(day)s, and replaces earlier links:", day=until)
+    )
     click.echo(address_of(admitted.token, site))
 
 
@@ -225,11 +227,11 @@ def _take_over(found: Sequence[Path | None], service: pwd.struct_passwd) -> None
     """Give the service what root has brought back from another machine, or made for it."""
     for path in found:
         if path is not None and folders.take_over(path, service):
-            click.echo(_("Given to the account %(account)s: %(file)s", account=service.pw_name, file=path))
+            click.echo(_("Owner changed to %(account)s: %(file)s", account=service.pw_name, file=path))
 
 
 def _tell(what: str, where: object, *, is_new: bool) -> None:
-    how = _("made") if is_new else _("is there, and stays as it is")
+    how = _("created") if is_new else _("already exists, unchanged")
     click.echo(f"{what}: {where} ({how})")
 
 

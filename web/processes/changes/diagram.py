@@ -15,9 +15,9 @@ from web.processes.text.versions import VersionWords, fact_words, value_words
 
 _WORDS: Final = {
     (ChangeKind.ADDED, False): _l("New step “%(step)s”"),
-    (ChangeKind.ADDED, True): _l("New way from “%(step)s” to “%(to)s”"),
+    (ChangeKind.ADDED, True): _l("New path from “%(step)s” to “%(to)s”"),
     (ChangeKind.REMOVED, False): _l("“%(step)s” is left out"),
-    (ChangeKind.REMOVED, True): _l("No way any more from “%(step)s” to “%(to)s”"),
+    (ChangeKind.REMOVED, True): _l("Path from “%(step)s” to “%(to)s” removed"),
     (ChangeKind.CHANGED, False): _l("“%(step)s”: %(what)s was %(before)s, is now %(after)s"),
     (ChangeKind.CHANGED, True): _l("From “%(step)s” to “%(to)s”: %(what)s was %(before)s, is now %(after)s"),
 }
@@ -32,7 +32,7 @@ _MAPPINGS: Final = {
     (False, True): _l("“%(step)s” also passes “%(what)s” on to later steps"),
     (False, False): _l("“%(step)s” no longer passes “%(what)s” on to later steps"),
 }
-_OVER: Final = _l("From “%(step)s” to “%(to)s” the way now leads over “%(over)s”")
+_OVER: Final = _l("The path from “%(step)s” to “%(to)s” now passes through “%(over)s”")
 
 
 @dataclass(frozen=True, slots=True)

@@ -57,7 +57,7 @@ def in_short(changes: Sequence[Sentence]) -> str:
     told = [change.text for change in changes[:MOST_TOLD]]
     if len(changes) > MOST_TOLD:
         told.append(_("%(number)s more changes", number=len(changes) - MOST_TOLD))
-    return " · ".join(told) or str(_("Only how it is drawn, not what it does."))
+    return " · ".join(told) or str(_("Only the layout has changed, not the behaviour."))
 
 
 def _drawn(touched: Sequence[Touch], told: Sequence[Sentence], files: Files) -> list[Sentence]:
@@ -71,7 +71,7 @@ def _drawn(touched: Sequence[Touch], told: Sequence[Sentence], files: Files) -> 
         Sentence(
             ChangeKind.CHANGED,
             one.id,
-            _("“%(name)s” stands elsewhere in the drawing", name=name)
+            _("“%(name)s” was moved in the diagram", name=name)
             if one.only_moved
             else _("“%(name)s” is changed", name=name),
         )
@@ -88,7 +88,7 @@ def _written(touched: Sequence[Touch]) -> Iterator[Sentence]:
         elif one.kind == "sequenceFlow":  # it goes with its step
             continue
         elif one.before is None and one.after:
-            yield Sentence(ChangeKind.ADDED, one.id, _("“%(name)s” is drawn in", name=one.after))
+            yield Sentence(ChangeKind.ADDED, one.id, _("“%(name)s” was added", name=one.after))
         elif one.after is None and one.before:
             yield Sentence(ChangeKind.REMOVED, one.id, _("“%(step)s” is left out", step=one.before))
 

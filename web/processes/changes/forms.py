@@ -32,32 +32,32 @@ def form_sentences(name: str, before: bytes, after: bytes) -> list[str]:
                 _("Form “%(name)s”, “%(field)s”: %(what)s", what=what, **facts)
                 for what in _differences(old[key], field)
             ]
-    return found or [_("Form “%(name)s” words or checks its entries otherwise", name=name)]
+    return found or [_("Form “%(name)s” has different wording or validation", name=name)]
 
 
 def _differences(old: Field, new: Field) -> Iterator[str]:
     if old.label != new.label:
         yield _("was called “%(before)s”", before=old.label)
     if old.required != new.required:
-        yield _("must be answered now") if new.required else _("may be left empty now")
+        yield _("is now required") if new.required else _("is now optional")
     if old.type != new.type or old.subtype != new.subtype:
-        yield _("is answered in another way")
+        yield _("has a different field type")
     options, offered = [option.label for option in old.options], [option.label for option in new.options]
     if more := [label for label in offered if label not in options]:
-        yield _("can be answered with %(options)s, too", options=", ".join(more))
+        yield _("has new options: %(options)s", options=", ".join(more))
     if less := [label for label in options if label not in offered]:
-        yield _("can no longer be answered with %(options)s", options=", ".join(less))
+        yield _("no longer has the options %(options)s", options=", ".join(less))
     for what, before, after in (
-        (_("the smallest number"), old.minimum, new.minimum),
-        (_("the greatest number"), old.maximum, new.maximum),
-        (_("the greatest length"), old.max_length, new.max_length),
+        (_("the minimum"), old.minimum, new.minimum),
+        (_("the maximum"), old.maximum, new.maximum),
+        (_("the maximum length"), old.max_length, new.max_length),
     ):
         if before != after:
             limits = {"before": _limit(before), "after": _limit(after)}
             yield _("%(what)s was %(before)s, is now %(after)s", what=what, **limits)
     yield from _behaviour(old, new)
     if [child.key for child in old.children] != [child.key for child in new.children]:
-        yield _("its rows ask for something else")
+        yield _("its rows have different fields")
 
 
 def _limit(number: object) -> str:
@@ -66,10 +66,10 @@ def _limit(number: object) -> str:
 
 def _behaviour(old: Field, new: Field) -> Iterator[str]:
     if old.hide != new.hide:
-        yield _("is there under another condition")
+        yield _("has a different display condition")
     if old.checks != new.checks:
-        yield _("its answer is asked about, or refused, under other conditions")
+        yield _("has different validation rules")
     if (old.limits, old.tells_day_off) != (new.limits, new.tells_day_off):
-        yield _("other days are possible, or are asked about")
+        yield _("has different date limits")
     if old.source != new.source:
-        yield _("something else stands there at first")
+        yield _("has a different default value")

@@ -22,7 +22,7 @@ def table_sentences(name: str, before: bytes | None, after: bytes | None, known:
     except DeploymentRejected:
         return []
     found = [_("Table “%(name)s” is new", name=grid.name) for key, grid in new.items() if key not in old]
-    found += [_("Table “%(name)s” is left out", name=grid.name) for key, grid in old.items() if key not in new]
+    found += [_("Table “%(name)s” is removed", name=grid.name) for key, grid in old.items() if key not in new]
     for key, grid in new.items():
         if key in old:
             found += [
@@ -39,15 +39,15 @@ def _grids(name: str, content: bytes | None) -> Sequence[Grid]:
 def _differences(old: Grid, new: Grid, known: Known) -> Iterator[str]:
     policies = [f"{grid.hit_policy} {grid.aggregation}".strip() for grid in (old, new)]
     if policies[0] != policies[1]:
-        yield _("when several rules fit, now: %(policy)s", policy=label(HIT_POLICIES, policies[1]))
+        yield _("when several rules match, now: %(policy)s", policy=label(HIT_POLICIES, policies[1]))
     columns, present = ([one.text for one in (*grid.inputs, *grid.outputs)] for grid in (old, new))
     if more := [text for text in present if text not in columns]:
         yield _("new column %(columns)s", columns=", ".join(more))
     if less := [text for text in columns if text not in present]:
-        yield _("column %(columns)s is left out", columns=", ".join(less))
+        yield _("column %(columns)s is removed", columns=", ".join(less))
     before, after = (told_cells(grid.outputs, [one.otherwise for one in grid.outputs]) for grid in (old, new))
     if before != after:
-        yield _("when no rule fits, now: %(result)s", result=" · ".join(after))
+        yield _("when no rule matches, now: %(result)s", result=" · ".join(after))
     yield from _rule_differences(old, new, known)
 
 
@@ -62,10 +62,10 @@ def _rule_differences(old: Grid, new: Grid, known: Known) -> Iterator[str]:
     kept = {rule.id for rule in new.rules}
     for number, rule in rules.values():
         if rule.id not in kept:
-            yield _("rule %(number)s is left out: %(rule)s", number=number, rule=_told(old, rule, known))
+            yield _("rule %(number)s is removed: %(rule)s", number=number, rule=_told(old, rule, known))
     order = [rule.id for rule in old.rules if rule.id in kept]
     if order != [rule.id for rule in new.rules if rule.id in rules]:
-        yield _("the rules stand in another order")
+        yield _("the rules were reordered")
 
 
 def _told(grid: Grid, rule: GridRule, known: Known) -> str:

@@ -46,14 +46,14 @@ def within_file(file: str, form: str, was: bytes | None, now: bytes | None, know
     if file.endswith(".txt") and language and text in MESSAGE_TEXTS:
         about = f"{MESSAGE_TEXTS[text]} ({language})"
         if now is None:
-            return [_("Messages “%(about)s” have the text for all processes again", about=about)]
-        return [_("Messages “%(about)s” are worded anew", about=about)]
+            return [_("Messages “%(about)s” use the shared template again", about=about)]
+        return [_("Messages “%(about)s” were reworded", about=about)]
     if file.lower().endswith(".dmn") and (told := table_sentences(file, was, now, known)):
         return told
     if was is None:
         return [_("Form “%(name)s” is new", name=form) if form else _("File “%(name)s” is new", name=file)]
     if now is None:
-        return [_("Form “%(name)s” is left out", name=form) if form else _("File “%(name)s” is left out", name=file)]
+        return [_("Form “%(name)s” is removed", name=form) if form else _("File “%(name)s” is removed", name=file)]
     return form_sentences(form, was, now) if form else [_("File “%(name)s” is changed", name=file)]
 
 

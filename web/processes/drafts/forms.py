@@ -59,7 +59,7 @@ def _schema(_locale: str, *, grounds: bool) -> FormSchema:
         "type": "textarea",
         "key": "grounds",
         "label": _("The change of the law that allows this"),
-        "description": _("Name the law or order, its section, and from when it holds. Whoever approves confirms it."),
+        "description": _("Cite the law or order, its section and its effective date. The approver confirms it."),
         "validate": {"required": True, "maxLength": 1000},
     }
     components = [
@@ -68,21 +68,21 @@ def _schema(_locale: str, *, grounds: bool) -> FormSchema:
             "type": "textarea",
             "key": "note",
             "label": _("What changes, and why"),
-            "description": _("Whoever approves reads it first, and it stays with the version for good."),
+            "description": _("The approver reads this first. It is kept with the version permanently."),
             "validate": {"required": True, "maxLength": 1000},
         },
         {
             "type": "datetime",
             "subtype": "date",
             "key": "effective",
-            "dateLabel": _("In force from this day on; left empty: as soon as it is approved"),
+            "dateLabel": _("Effective date (leave empty to take effect on approval)"),
             "saanphaen": {"earliest": TODAY, "latest": [years_away(10), years_away(1, ask=True)]},
         },
         {
             "type": "textfield",
             "key": "version_tag",
             "label": _("Name of the version"),
-            "description": _("For example 2571-1; by this name another diagram can call just this version."),
+            "description": _("For example 2571-1. Other diagrams can use this name to call this specific version."),
             "validate": {"maxLength": 60},
         },
     ]

@@ -75,9 +75,7 @@ def _files(sent: Iterable[FileStorage], upload: Upload, largest: int) -> Iterato
         try:
             yield from unpacked(content, most=MOST_FILES, largest=largest)
         except UnreadableArchive:
-            upload.errors.append(
-                _wrong(_("“%(name)s” cannot be opened as a ZIP archive, or holds too much.", name=name))
-            )
+            upload.errors.append(_wrong(_("“%(name)s” cannot be opened as a ZIP archive, or is too large.", name=name)))
 
 
 def _wrong(message: str) -> FormError:

@@ -117,7 +117,7 @@ class Act:
 ACTS: Final[dict[str, Act]] = {
     "withdraw": Act(
         lambda uow, key, revision, note: uow.proposals.withdraw(key, revision=revision, note=note),
-        _l("Taken back: it can be edited again."),
+        _l("Withdrawn. It can be edited again."),
     ),
     "give_back": Act(
         lambda uow, key, revision, note: uow.proposals.give_back(key, revision=revision, note=note),
@@ -131,19 +131,19 @@ ACTS: Final[dict[str, Act]] = {
     ),
     "merge": Act(
         lambda uow, key, revision, _note: catch_up(uow, key, revision, request.form),
-        _l("The draft now stands on the version in force. Read again what changes."),
+        _l("The draft is now based on the version in force. Review the changes again."),
     ),
     "adopt": Act(
         lambda uow, key, revision, _note: adopt(uow, key, revision, has_read=bool(request.form.get("read"))),
-        _l("You answer for the whole draft now. Propose it, and another administrator can approve it."),
+        _l("You are now responsible for the whole draft. Propose it, and another administrator can approve it."),
     ),
     "discard": Act(
         lambda uow, key, revision, _note: uow.drafts.discard(key, revision=revision),
-        _l("Laid aside. It stays in the list of all drafts and can be taken up again."),
+        _l("Set aside. It stays in the list of all drafts and can be resumed."),
     ),
     "restore": Act(
         lambda uow, key, revision, _note: uow.drafts.restore(key, revision=revision),
-        _l("Taken up again."),
+        _l("Editing resumed."),
     ),
 }
 
@@ -204,5 +204,5 @@ def propose_draft(draft_id: int) -> Response | tuple[str, int]:
 
 
 def _look_again(draft_id: int) -> Response:
-    flash(_("This draft has changed since you opened the page: look at how it stands now, then decide again."), "due")
+    flash(_("This draft has changed since you opened the page: check the current status, then decide again."), "due")
     return redirect(url_for("processes.draft", draft_id=draft_id), code=303)

@@ -16,10 +16,10 @@ from web.core.composition import composition, reading, transact
 from web.processes.drafts.approvers import approves_alone
 from web.processes.trials.scenarios import ScenariosChanged, require_scenarios
 
-_FOR_ANOTHER: Final = _l("Proposed. A second person looks at it now; until then nobody can change it.")
-_FOR_ONESELF: Final = _l("Proposed. Look it over, and approve it yourself at the end of this page.")
+_FOR_ANOTHER: Final = _l("Proposed. It is locked until a second person has reviewed it.")
+_FOR_ONESELF: Final = _l("Proposed. Check it, and approve it yourself at the end of this page.")
 PROPOSED: Final = LazyString(lambda: _FOR_ONESELF if approves_alone() else _FOR_ANOTHER)
-APPROVED: Final = _l("Approved. Running plans stay on their version; new ones use this one from its day on.")
+APPROVED: Final = _l("Approved. Running plans stay on their version; new ones use this one from its effective date.")
 _ANSWERS: Final[dict[DraftState, LazyString]] = {
     DraftState.PROPOSED: PROPOSED,
     DraftState.APPROVED: APPROVED,
@@ -40,7 +40,7 @@ def hand_in(propose: Callable[[UnitOfWork], Draft]) -> Draft:
             require_scenarios(draft.id)
         except ScenariosChanged:
             flash(
-                _("It is proposed, but not in force: a scenario comes to something else than before. See below."),
+                _("It is proposed, but not in force: a scenario gives a different result. See below."),
                 "due",
             )
             return draft

@@ -24,40 +24,40 @@ from workflows.deploy_rules.required_steps import NEED_GROUNDS
 from workflows.trials.scenarios import SET_ASIDE
 
 STATES: Final[dict[DraftState, LazyString]] = {
-    DraftState.EDITING: _l("is being edited"),
+    DraftState.EDITING: _l("being edited"),
     DraftState.PROPOSED: LazyString(
-        lambda: _("waits for approval") if approves_alone() else _("waits for a second person")
+        lambda: _("waiting for approval") if approves_alone() else _("waits for a second person")
     ),
-    DraftState.APPROVED: _l("approved, waits for its day"),
+    DraftState.APPROVED: _l("approved, not yet effective"),
     DraftState.DEPLOYED: _l("in force"),
-    DraftState.DISCARDED: _l("laid aside"),
+    DraftState.DISCARDED: _l("draft set aside"),
 }
 EVENTS: Final[dict[str, LazyString]] = {
     "created": _l("Begun"),
     "proposed": _l("Proposed"),
-    "withdrawn": _l("Taken back to edit on"),
+    "withdrawn": _l("Withdrawn for editing"),
     "returned": _l("Returned to its author"),
     "approved": _l("Approved by a second person"),
     "approved_alone": _l("Approved by its author alone, as this installation allows"),
     "deployed": _l("Put in force"),
-    "unchanged": _l("Put in force; it is what was in force already, so that there is no new version"),
-    "refused": _l("Refused by the check on its day, and returned to its author"),
-    "grounds_named": _l("A change of the law is named"),
-    "grounds_confirmed": _l("Confirmed that the law no longer asks for this step as before"),
+    "unchanged": _l("Put in force; identical to the current version, so no new version was created"),
+    "refused": _l("Failed validation on its effective date and was returned to its author"),
+    "grounds_named": _l("Legal change cited"),
+    "grounds_confirmed": _l("Confirmed that the law no longer requires this step as before"),
     "merged": _l("Merged with the version in force"),
     "undoes_newer": _l("Confirmed that this draft undoes changes of the version in force"),
-    "adopted": _l("Has read what the others edited, and answers for the whole draft"),
-    "discarded": _l("Laid aside"),
-    "restored": _l("Taken up again"),
+    "adopted": _l("Reviewed the others' edits and took responsibility for the whole draft"),
+    "discarded": _l("Draft set aside"),
+    "restored": _l("Editing resumed"),
     SET_ASIDE: _l("Scenarios set aside, because going back undoes what they expect"),
 }
 _MISSING: Final[dict[str, LazyString]] = {
     "note": _l("Write in one sentence what changes and why."),
     "merge": _l("Nothing is approved yet: merge the draft with the version in force first."),
-    "keep": _l("Nothing is changed yet: choose whose change is kept, and confirm what is undone."),
-    "read": _l("Nothing is changed yet: confirm that you have read all changes of the draft."),
+    "keep": _l("Nothing has changed yet: choose whose change is kept, and confirm what is undone."),
+    "read": _l("Nothing has changed yet: confirm that you have read all changes of the draft."),
 }
-_WITHOUT: Final = _l("goes without “%(step)s”")
+_WITHOUT: Final = _l("omits “%(step)s”")
 _BY_ANOTHER: Final = _l("gives “%(step)s” to another role or unit")
 _TO_THE_STEP: Final[dict[str, LazyString]] = {
     "out": _WITHOUT,
@@ -80,12 +80,12 @@ def refusal_words(refused: Exception) -> str:
     """Return why a draft was not proposed, approved or returned."""
     if isinstance(refused, DeploymentRejected):
         if all(one.rule in NEED_GROUNDS for one in refused.problems if one.severity is Severity.ERROR):
-            return str(_("Nothing is approved yet: confirm the change of the law for each step that it concerns."))
-        return str(_("The check found something that must be mended first; it is listed below."))
+            return str(_("Nothing is approved yet: confirm the legal change for each step that it concerns."))
+        return str(_("Fix the validation errors listed below first."))
     if isinstance(refused, CommentsOpen):
         return str(_("A comment at a step has no answer yet. It is listed below: have it answered, then approve."))
     if isinstance(refused, ScenariosChanged):
-        return str(_("A scenario comes to something else than before: mend the draft, or accept what has changed."))
+        return str(_("A scenario gives a different result: fix the draft, or accept what has changed."))
     if isinstance(refused, NotAuthorized):
         return str(
             _("Another administrator has to approve it: nobody approves what they proposed or edited themselves.")

@@ -47,7 +47,8 @@ def change_draft_files(draft_id: int) -> Response | tuple[str, int]:
         transact(lambda uow: uow.drafts.save(draft_id, changes, revision=revision, undoable=True))
     except (InvalidArgument, LimitExceeded):
         return _page(
-            draft_id, _("A draft keeps a diagram or a decision, and has at most 200 files, none too large.")
+            draft_id,
+            _("A draft needs a diagram or a decision, and can have at most 200 files, each within the size limit."),
         ), 422
     flash(_("The files are changed, and checked again."), "done")
     return redirect(url_for("processes.draft_files", draft_id=draft_id), code=303)

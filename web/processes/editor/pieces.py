@@ -54,32 +54,32 @@ READY: Final = {name: _ready(name, label) for name, label in _SHIPPED.items()}
 """What can run at once, by the name under which forms send it."""
 STEPS: Final[dict[str, Piece]] = {
     "task": _step(
-        _l("A task for somebody"),
+        _l("A task for a person"),
         "task",
         '<bpmn:userTask id="task"><bpmn:extensionElements><zeebe:userTask /></bpmn:extensionElements></bpmn:userTask>',
     ),
-    "work": _step(_l("Something that the system does"), "work", '<bpmn:serviceTask id="work" />'),
+    "work": _step(_l("An automatic step"), "work", '<bpmn:serviceTask id="work" />'),
     "wait": _step(
-        _l("Waiting for some days"),
+        _l("Waiting for a number of days"),
         "wait",
         '<bpmn:intermediateCatchEvent id="wait"><bpmn:timerEventDefinition id="time">'
         "<bpmn:timeDuration>P7D</bpmn:timeDuration></bpmn:timerEventDefinition></bpmn:intermediateCatchEvent>",
     ),
-    "choice": _step(_l("A choice between several ways"), "choice", '<bpmn:exclusiveGateway id="choice" />'),
+    "choice": _step(_l("A choice between several paths"), "choice", '<bpmn:exclusiveGateway id="choice" />'),
     "decide": _step(
-        _l("A decision by a table"),
+        _l("A decision table"),
         "decide",
         '<bpmn:businessRuleTask id="decide"><bpmn:extensionElements><zeebe:calledDecision resultVariable="decision" />'
         "</bpmn:extensionElements></bpmn:businessRuleTask>",
     ),
     "together": _step(
-        _l("Several ways at the same time, and where they come together"),
+        _l("Parallel paths that join again"),
         "together",
         '<bpmn:parallelGateway id="together" />',
     ),
     "call": _step(_l("Another process"), "call", '<bpmn:callActivity id="call" />'),
     "part": _step(
-        _l("A part with steps of its own"),
+        _l("A sub-process"),
         "part",
         '<bpmn:subProcess id="part"><bpmn:startEvent id="first" /><bpmn:endEvent id="last" />'
         '<bpmn:sequenceFlow id="inside" sourceRef="first" targetRef="last" /></bpmn:subProcess>',
@@ -96,13 +96,13 @@ STEPS: Final[dict[str, Piece]] = {
         '<bpmn:intermediateCatchEvent id="receive"><bpmn:messageEventDefinition id="received" />'
         "</bpmn:intermediateCatchEvent>",
     ),
-    "end": Piece(_l("The end of a way"), _FILE.format("end", '<bpmn:endEvent id="end" />').encode()),
+    "end": Piece(_l("The end of a path"), _FILE.format("end", '<bpmn:endEvent id="end" />').encode()),
 }
 """Single steps, of which something has still to be said."""
 PIECES: Final = STEPS | READY | {"decision": STEPS["decide"]}  # forms may send it by either name
 EVENTS: Final = {
-    EventKind.TIMER: _l("When some days are over"),
-    EventKind.MESSAGE: _l("When a message comes"),
+    EventKind.TIMER: _l("After a number of days"),
+    EventKind.MESSAGE: _l("When a message arrives"),
 }
 """What can happen while a step is under way."""
 

@@ -32,9 +32,9 @@ from workflows.organization.roles import ADMINISTRATOR
 
 ITEMS_OF_PAGE: Final = 50
 STATES: Final[dict[MigrationState, LazyString]] = {
-    MigrationState.WAITING: _l("waits for its turn"),
-    MigrationState.MOVED: _l("goes on by the new version"),
-    MigrationState.BACK: _l("is back in the version before"),
+    MigrationState.WAITING: _l("queued for migration"),
+    MigrationState.MOVED: _l("running on the new version"),
+    MigrationState.BACK: _l("reverted to the previous version"),
     MigrationState.STAYS: _l("stays as it was"),
 }
 
@@ -103,7 +103,7 @@ def move_back(definition_id: int) -> Response:
         read.deployments.get(definition_id)  # told alike wherever there is none
     try:
         transact(lambda uow: uow.migration_batches.undo(batch))
-        flash(_("All plans that have not moved on since go back to the version before."), "done")
+        flash(_("All plans that have not moved on since go back to the previous version."), "done")
     except (NotFound, StateConflict):
         flash(_("There is nothing to take back: nothing was changed."), "due")
     return redirect(url_for("processes.moved", definition_id=definition_id), code=303)
@@ -149,6 +149,6 @@ def _reasons(item: MigrationItem, old: Mapping[str, str], new: Mapping[str, str]
         yield str(_("It has moved on since."))
     for obstacle in item.obstacles:
         if obstacle.code is ObstacleCode.CANNOT_TELL and NotAuthorized.code in obstacle.message:
-            yield str(_("Whoever asked for it may not move plans any more."))
+            yield str(_("The requester no longer has permission to migrate plans."))
         else:
             yield reason(obstacle, old, new)

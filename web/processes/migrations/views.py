@@ -127,7 +127,7 @@ def migrate(definition_id: int) -> Response | tuple[str, int]:
     try:
         transact(lambda uow: uow.migration_batches.begin(plan, **chosen, reason=why, idempotency_key=key))
     except (InstanceNotFound, StateConflict):
-        flash(_("None of these plans runs by this version any more: nothing was changed."), "due")
+        flash(_("None of these plans runs on this version any more: nothing was changed."), "due")
     return redirect(url_for("processes.moved", definition_id=definition_id), code=303)
 
 
@@ -137,7 +137,7 @@ def undo_migration(instance_id: str) -> Response:
     """Bring a plan back to the version before, while it has not moved on."""
     try:
         transact(lambda uow: uow.migrations.undo(instance_id))
-        flash(_("The plan is back in the version before, with all its dates."), "done")
+        flash(_("The plan is back in the previous version, with all its dates."), "done")
     except StateConflict:
         flash(_("The plan has moved on since, or is back already: nothing was changed."), "late")
     return redirect(url_for("processes.instance", instance_id=instance_id), code=303)
@@ -146,8 +146,8 @@ def undo_migration(instance_id: str) -> Response:
 def _problem(target: ProcessDefinition | None, why: str, *, is_any: bool) -> str:
     """Return what is wrong with what was sent; empty when nothing is."""
     found = {
-        _("Choose another version to which the plans go."): target is None,
-        _("Choose at least one plan that can go over."): not is_any,
+        _("Choose a different target version."): target is None,
+        _("Choose at least one plan that can be migrated."): not is_any,
     }
     return next((str(words) for words, is_so in found.items() if is_so), reason_problem(why))
 
@@ -232,7 +232,7 @@ def _places(old: Process, new: Process, plan: MigrationPlan, verdicts: Iterable[
     picks = []
     for element in (old.elements[element_id] for element_id in standing if element_id in old.elements):
         alike = {one.id: targets[one.id] for one in new.elements.values() if one.kind is element.kind}
-        options = {"": _("nowhere: plans that stand there stay"), **alike}
+        options = {"": _("nowhere: do not migrate plans at this step"), **alike}
         picks.append(Pick(f"{_PLACE}{element.id}", names[element.id], plan.elements.get(element.id, ""), options))
     return picks
 

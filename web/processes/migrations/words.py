@@ -14,39 +14,39 @@ from web.processes.text.repairs import time_words
 OBSTACLES: Final[Mapping[ObstacleCode, LazyString]] = {
     ObstacleCode.UNKNOWN_ELEMENT: _l("“%(step)s”, or the step that was chosen for it, is not in the diagram."),
     ObstacleCode.KIND_CHANGED: _l("“%(step)s” is a step of another kind in the new version."),
-    ObstacleCode.SCOPE_CHANGED: _l("“%(step)s” stands in another part of the process in the new version."),
+    ObstacleCode.SCOPE_CHANGED: _l("“%(step)s” appears in another part of the process in the new version."),
     ObstacleCode.REPETITION_CHANGED: _l("“%(step)s” is done once in one version, and several times in the other."),
     ObstacleCode.EVENTS_CHANGED: _l("“%(step)s” waits for something else in the new version."),
     ObstacleCode.HOST_CHANGED: _l("“%(step)s” belongs to another step in the new version."),
     ObstacleCode.DOUBLED: _l("“%(step)s” and another step would go to the same place."),
     ObstacleCode.NOT_RUNNING: _l("It has ended."),
-    ObstacleCode.OTHER_VERSION: _l("It does not run by this version any more."),
+    ObstacleCode.OTHER_VERSION: _l("It does not run on this version any more."),
     ObstacleCode.NOT_AT_REST: _l("It is in the middle of a step. Try again in a moment."),
-    ObstacleCode.NO_PLACE: _l("It stands at “%(step)s”, and from there no step of the new version is chosen yet."),
+    ObstacleCode.NO_PLACE: _l("It is at “%(step)s”, which is not mapped to a step in the new version yet."),
     ObstacleCode.NO_SUCH_STATE: _l(
-        "No plan of the new version could stand where this one would: a way beside it has never begun, or a step would "
-        "be done twice."
+        "The plan's state would be invalid in the new version: a parallel path never started, or a step would run "
+        "twice."
     ),
-    ObstacleCode.CANNOT_TELL: _l("It could not be found out whether a plan of the new version can stand there."),
-    ObstacleCode.JOIN_CHANGED: _l("At “%(step)s” other ways come together than before."),
-    ObstacleCode.INPUTS_CHANGED: _l("“%(step)s” has begun with other data than the new version gives it."),
-    ObstacleCode.ITEMS_CHANGED: _l("“%(step)s” is done for others in the new version."),
+    ObstacleCode.CANNOT_TELL: _l("The system could not determine whether this state is valid in the new version."),
+    ObstacleCode.JOIN_CHANGED: _l("Different paths now join at “%(step)s”."),
+    ObstacleCode.INPUTS_CHANGED: _l("“%(step)s” has started with other data than the new version gives it."),
+    ObstacleCode.ITEMS_CHANGED: _l("“%(step)s” repeats over different items in the new version."),
     ObstacleCode.WORK_CHANGED: _l("Another system is working on “%(step)s”, and that work would change."),
-    ObstacleCode.DECIDED_THERE: _l("It would be led past “%(step)s”, where others decide."),
+    ObstacleCode.DECIDED_THERE: _l("It would bypass “%(step)s”, where others decide."),
     ObstacleCode.AWAITS_WORD: _l(
-        "It was decided on by this version, and waits at “%(step)s” to be told. Leave it there: it ends with the "
-        "circular."
+        "It was decided under this version and is waiting at “%(step)s” for the result. Leave it there: it ends with "
+        "the circular."
     ),
     ObstacleCode.CALL_CHANGED: _l("Below “%(step)s” another process, or another version of it, would run."),
     ObstacleCode.CHOICES_CHANGED: _l("What may be chosen in “%(step)s” is not the same."),
-    ObstacleCode.COMPLEX_GATEWAY: _l("It waits at “%(step)s” for several ways."),
+    ObstacleCode.COMPLEX_GATEWAY: _l("It waits at “%(step)s” for several paths."),
     ObstacleCode.UNDOING: _l("At “%(step)s” something is being undone."),
-    ObstacleCode.UNDO_CHANGED: _l("“%(step)s” is done, and would be undone otherwise than before."),
+    ObstacleCode.UNDO_CHANGED: _l("“%(step)s” is done, and would be undone differently."),
     ObstacleCode.EXPRESSION_FAILED: _l("For “%(step)s” the new version needs data that this plan does not have."),
-    ObstacleCode.TIME_UNDECIDED: _l("It has to be chosen what becomes of the time of “%(step)s”."),
-    ObstacleCode.NOTHING_TO_KEEP: _l("The time of “%(step)s” is new or of another sort: it cannot be kept."),
-    ObstacleCode.HAS_FIRED: _l("The reminder “%(step)s” has come before: it can be kept or begin anew."),
-    ObstacleCode.BEGINNING_UNKNOWN: _l("It is not known when “%(step)s” began: its time can only begin anew."),
+    ObstacleCode.TIME_UNDECIDED: _l("Choose how to handle the deadline of “%(step)s”."),
+    ObstacleCode.NOTHING_TO_KEEP: _l("The deadline of “%(step)s” is new or of a different type, so it cannot be kept."),
+    ObstacleCode.HAS_FIRED: _l("The reminder “%(step)s” has already been triggered. It can be kept or restarted."),
+    ObstacleCode.BEGINNING_UNKNOWN: _l("The start of “%(step)s” is unknown, so its deadline can only be restarted."),
     ObstacleCode.DATE_WAS_SET: _l("The due date of “%(step)s” was set by an order or a person: it can only be kept."),
 }
 _OF_TIMES: Final = frozenset(
@@ -58,11 +58,11 @@ _OF_TIMES: Final = frozenset(
         ObstacleCode.DATE_WAS_SET,
     }
 )
-_AT_ONCE: Final = _l("%(time)s. That is over: what follows when the time is up happens at once.")
+_AT_ONCE: Final = _l("%(time)s. This has passed, so the timeout takes effect immediately.")
 CHOICES: Final[Mapping[TimeChoice, LazyString]] = {
     TimeChoice.KEEP: _l("Keep the date"),
-    TimeChoice.REBASE: _l("New term, counted from when it began"),
-    TimeChoice.RESTART: _l("New term, counted from today"),
+    TimeChoice.REBASE: _l("New period, from the original start"),
+    TimeChoice.RESTART: _l("New period, from today"),
 }
 
 

@@ -24,7 +24,7 @@ def taken_by(read: Reading, tasks: Sequence[Task]) -> list[str]:
     taken = [(one.name, one.assignee) for one in tasks if one.assignee]
     names = directory().names_then(read.session, {who for _name, who in taken})
     return [
-        _("%(who)s has taken “%(task)s” and may be at work on it.", who=names.shown(who, read.now), task=name)
+        _("%(who)s has claimed “%(task)s” and may be working on it.", who=names.shown(who, read.now), task=name)
         for name, who in dict.fromkeys(taken)
     ]
 
@@ -44,14 +44,14 @@ def undecided(read: Reading, task: Task) -> Iterator[str]:
         last = last_word([one for one in decisions if one.edition and one.outcome != Outcome.SKIPPED], bodies)
         if len(editions) == 1 or (last is not None and not last.consents):
             whose = f"{plans[key].title}: " if key != task.business_key else ""
-            yield whose + _("Edition %(number)s goes on without “%(task)s”.", number=number, task=task.name)
+            yield whose + _("Edition %(number)s continues without “%(task)s”.", number=number, task=task.name)
             if last is not None:
                 yield _said(last)
 
 
 def _said(last: DecisionView) -> str:
     said = _(
-        "The last word of %(body)s on this plan was “%(outcome)s”, on edition %(number)s (%(date)s).",
+        "The last decision of %(body)s on this plan was “%(outcome)s”, on edition %(number)s (%(date)s).",
         body=labels.label(labels.BODIES, last.body),
         outcome=labels.decision_words(last),
         number=last.edition,

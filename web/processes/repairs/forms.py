@@ -79,17 +79,17 @@ class TypedRun(TypedRepair):
     def check(self) -> None:
         """Say what is missing, or cannot be read."""
         if self.act is None:
-            self.refuse("act", _("Choose what is to be done."))
+            self.refuse("act", _("Choose an action."))
         if self.act in ENDS_SOMETHING and not self.tokens:
-            self.refuse("token", _("Choose the step at which the plan stands."))
+            self.refuse("token", _("Choose the plan's current step."))
         if self.act in GOES_SOMEWHERE and not self.to:
             self.refuse("to", _("Choose the step where it goes on."))
         if self.act is RepairAct.SKIP and self.name:
             self.check_entry()
         if self.leaves_out and not has_words(self.basis):
-            self.refuse("basis", _("Write by which law or rule the plan goes on without this decision."))
+            self.refuse("basis", _("Write by which law or rule the plan continues without this decision."))
         if self.leaves_out and self.name:
-            self.refuse("name", _("Nobody else writes data for those who decide there: leave this empty."))
+            self.refuse("name", _("Only this step's decision makers can enter its data. Leave this empty."))
         if len(self.basis) > LONGEST_REASON:
             self.refuse("basis", _("The reason is longer than 1,000 characters: shorten it."))
         if self.act is RepairAct.RETRY and not self.incident:

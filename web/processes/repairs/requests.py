@@ -76,14 +76,14 @@ def save_repair_rule() -> Response | tuple[str, int]:
 
     said = [
         str(ACTS["lower_rule"]),
-        *(_("One alone may: %(act)s", act=ACTS[act]) for act in FOR_TWO if act in out),
-        *(_("For two: %(act)s", act=ACTS[act]) for act in FOR_TWO if act in acts),
+        *(_("No approval needed: %(act)s", act=ACTS[act]) for act in FOR_TWO if act in out),
+        *(_("Two-person approval: %(act)s", act=ACTS[act]) for act in FOR_TWO if act in acts),
         f"{_('Reason')}: {reason}",
     ]
     if transact_for_two("lower_rule", said, save, when=bool(out) and not is_alone):
-        flash(_("What is taken out holds for nobody until a second administrator has agreed."), "due")
+        flash(_("Removing a requirement takes effect only after a second administrator agrees."), "due")
     else:
-        flash(_("Saved. It holds for everything that is put right from now on."), "done")
+        flash(_("Saved. This applies to all future repairs."), "done")
     return redirect(url_for("processes.repair_requests"), code=303)
 
 
@@ -105,16 +105,21 @@ def answer_repair_request(request_id: int, answer: str) -> Response | tuple[str,
     if state is RequestState.REFUSED and (problem := reason_problem(note)):
         return _show(request_id, note=note, problem=problem), 422
     if state is RequestState.APPROVED and not may:
-        return _show(request_id, problem=_("Another administrator has to approve it: nobody approves their own.")), 403
+        return _show(
+            request_id, problem=_("You cannot approve your own request. Another administrator must approve it.")
+        ), 403
     try:
         if state is RequestState.APPROVED:
             return _approve(asked)
         transact(lambda uow: close_request(uow, request_id, state, note=note))
     except RequestAnswered as answered:
         if (answered.facts["state"], answered.facts["by"]) != (state, current_user.person_id):
-            flash(_("Somebody was faster: look at how it stands now."), "due")
+            flash(_("Someone else has already acted on this. Check the current status."), "due")
             return redirect(url_for("processes.repair_request", request_id=request_id), code=303)
-    flash(_("Refused. Whoever asked has been told.") if state is RequestState.REFUSED else _("Taken back."), "done")
+    flash(
+        _("Rejected. The requester has been notified.") if state is RequestState.REFUSED else _("Request withdrawn."),
+        "done",
+    )
     return redirect(url_for("processes.repair_requests"), code=303)
 
 
@@ -132,9 +137,9 @@ def _approve(asked: RepairRequested) -> Response | tuple[str, int]:
             names = _names(read, asked)
         words = " ".join(dict.fromkeys(obstacle_words(one, names) for one in verdict.obstacles))
         transact(lambda uow: close_request(uow, asked.id, RequestState.OUTDATED, note=words))
-        flash(_("It fits no longer, and nothing was changed: %(why)s", why=words), "late")
+        flash(_("The request is out of date, and nothing was changed: %(why)s", why=words), "late")
     else:
-        flash(_("Approved and done. What happened is told in the history."), "done")
+        flash(_("Approved and applied. See the history for details."), "done")
     return redirect(url_for("processes.repair_request", request_id=asked.id), code=303)
 
 

@@ -51,11 +51,14 @@ def goes_unsigned(read: Reading, run: Instance, skipped: Collection[str]) -> lis
         return []
     number = sent_last(read.session, document) if SIGNING in skipped else None
     if number is None:
-        return [_("It goes to the centre at once, unsigned and without a letter of submission.")]
+        return [_("It goes to the national level immediately, unsigned and without a letter of submission.")]
     edition = find_edition(read.session, document, number)
     missing = missing_at(read.session, signing_of(document), document, edition)
     names = labels.file_roles(missing, document.level)
     return [
-        _("Edition %(number)s goes to the centre at once, unsigned and without a letter of submission.", number=number),
+        _(
+            "Edition %(number)s goes to the national level immediately, unsigned and without a letter of submission.",
+            number=number,
+        ),
         *([_("These papers are missing, and it goes without them: %(names)s", names=names)] if names else []),
     ]

@@ -37,7 +37,7 @@ def left_as_it_is(read: Reading, run: Instance, corrected: Values) -> list[str]:
         conditions = (process.flows[flow].condition for flow in process.elements[step].outgoing)
         if any(_changes(text, run.variables, corrected) for text in conditions):
             words = _(
-                "The way at “%(step)s” depends on this value. A way that was taken there stays; to change it, move "
+                "The path at “%(step)s” depends on this value. A path that was taken there stays; to change it, move "
                 "the plan to another step afterwards.",
                 step=names.get(step, step),
             )
@@ -55,8 +55,8 @@ def _read_by_nothing(read: Reading, run: Instance, process: Process, corrected: 
     for name in corrected:
         if name not in run.variables and not any(name in text for text in texts):
             yield _(
-                "No condition, step, form or table of this process reads “%(name)s”: this changes nothing in the way "
-                "of the plan. Check the name; to go on without a step, skip that step.",
+                "No condition, step, form or table of this process reads “%(name)s”: this does not affect the plan's "
+                "path. Check the name; to continue without a step, skip that step.",
                 name=name,
             )
 
@@ -67,7 +67,7 @@ def _written_anew(process: Process, standing: Sequence[str], corrected: Values) 
         for output in process.elements[step].outputs:
             if output.target in corrected and not _reads(output.source, corrected):
                 yield _(
-                    "When “%(step)s” is done, it writes this value anew: the correction does not outlast that.",
+                    "Completing “%(step)s” will overwrite this correction.",
                     step=names.get(step, step),
                 )
 
@@ -80,14 +80,14 @@ def _of_doers(read: Reading, task: Task, groups: Expression | None, corrected: V
     titles = directory().group_titles(read.session, {*new, *task.candidate_groups})
     if new and not (task.candidate_groups or task.candidate_users or task.assignee):
         whom = ", ".join(titles[one] for one in new)
-        yield _("“%(step)s” has reached nobody so far: with this value it goes to %(new)s.", step=task.name, new=whom)
+        yield _("“%(step)s” has had no assignee so far: with this value it goes to %(new)s.", step=task.name, new=whom)
         return
     yield _(
-        "Who does “%(step)s” was taken from this value: the task stays with %(old)s. To give it to %(new)s, choose "
-        "“Do a step again” for this step afterwards.",
+        "The assignee of “%(step)s” was taken from this value: the task stays with %(old)s. To give it to %(new)s, "
+        "choose “Repeat a step” for this step afterwards.",
         step=task.name,
-        old=", ".join(titles[one] for one in task.candidate_groups) or _("whoever has it"),
-        new=", ".join(titles[one] for one in new) or _("whom the new value names"),
+        old=", ".join(titles[one] for one in task.candidate_groups) or _("the current assignee"),
+        new=", ".join(titles[one] for one in new) or _("the new assignee"),
     )
 
 

@@ -85,7 +85,7 @@ def carry_out_repair(instance_id: str) -> str | tuple[str, int] | Response:
     except RepairRefused as refused:
         if not _was_done(plan, typed.reason):
             return _preview(instance_id, typed, refused=refused.verdict)
-    flash(_("Done. What happened is told in the history."), "done")
+    flash(_("Done. See the history for details."), "done")
     for words in stays:
         flash(words, "due")
     return redirect(url_for("processes.instance", instance_id=instance_id), code=303)
@@ -118,7 +118,7 @@ def _preview(
     if refused is not None and verdict.possible:
         flash(_("The plan has moved on since you looked. This is what would happen now."), "due")
     elif changed:
-        flash(_("You have chosen something else since. Look at what would happen, then do it."), "due")
+        flash(_("Your selection has changed. Preview the repair again, then apply it."), "due")
     with reading() as read:
         page = repair_page(read, instance_id, typed, verdict)
     is_well = verdict.possible and not typed.errors and not changed and refused is None

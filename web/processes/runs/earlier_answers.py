@@ -65,7 +65,7 @@ def earlier_panel(read: Reading, task: Task) -> Panel | None:
         if entry.kind == _REPAIRED:
             title = history_words(entry.kind, entry.actor)
             said = RunValues(words.everywhere(), {}).said
-            done = ToldLine(_("What was put right"), [done_words(entry.details, names, said)])
+            done = ToldLine(_("Repairs made"), [done_words(entry.details, names, said)])
             lines = [done, ToldLine(_("Reason"), [str(entry.details.get("reason") or "–")])]
         else:
             title = names.get(entry.element_id or "", "")
@@ -75,7 +75,7 @@ def earlier_panel(read: Reading, task: Task) -> Panel | None:
             if latest[entry.element_id] is not entry:
                 where, mark = past, _("replaced since")
             elif entry.element_id == task.element_id:
-                where, mark = own, _("the round before")
+                where, mark = own, _("previous round")
         if lines:
             where.append(Earlier(title, people.at(entry.actor, entry.at), entry.at, ToldData(lines, ()), mark))
     context = {"steps": [*steps, *own], "past": past, "is_cut": len(entries) > MOST_SHOWN}
@@ -88,9 +88,9 @@ def earlier_panel(read: Reading, task: Task) -> Panel | None:
 
 def _title(last: HistoryEntry | None, who: str, names: Mapping[str, str]) -> str:
     if last is None or last.details.get("outcome") != "return":
-        return str(_("What earlier steps have answered"))
+        return str(_("Answers from earlier steps"))
     step = names.get(last.element_id or "", "")
-    return str(_("%(who)s has sent this back to be mended, at “%(step)s”", who=who, step=step))
+    return str(_("%(who)s returned this for correction at “%(step)s”", who=who, step=step))
 
 
 def _before(read: Reading, task: Task, entries: Sequence[HistoryEntry]) -> Iterator[HistoryEntry]:

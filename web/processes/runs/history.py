@@ -35,8 +35,8 @@ _QUIET: Final = frozenset({"lines", "outcome", "comment", "reason", "task", "wor
 _LABELS: Final[Mapping[str, LazyString]] = {
     "due_at": _l("Due date"),
     "previous": _l("Before"),
-    "order_ref": _l("By which order"),
-    "assignee": _l("Given to"),
+    "order_ref": _l("Under order"),
+    "assignee": _l("Handed to"),
     "groups": _l("Offered to"),
 }
 

@@ -28,11 +28,11 @@ def standing_panel(read: Reading, task: Task) -> Panel | None:
     is_replaced = again and not is_done_by_several(read.deployments.process(task.definition_id), task.element_id)
     last = ""
     if run.ended_at is None:
-        title = _("This matter is under way.")
+        title = _("This case is under way.")
     elif run.state is InstanceState.CANCELLED:
-        title = _("This matter was called off on %(when)s.", when=date_time(run.ended_at))
+        title = _("This case was cancelled on %(when)s.", when=date_time(run.ended_at))
     else:
-        title = _("This matter ended on %(when)s.", when=date_time(run.ended_at))
+        title = _("This case ended on %(when)s.", when=date_time(run.ended_at))
         steps = done if run is part else read.history.latest(run.id, limit=_LOOKED_AT, kinds=("task_completed",))
         if decided := next((one for one in steps if one.details.get("outcome")), None):
             step = element_names(read.deployments.process(run.definition_id)).get(decided.element_id or "", "")

@@ -42,10 +42,10 @@ def choose(instance_id: str) -> Response:
     try:
         transact_with_what_follows(act, further=own_ended, question=question)
     except (InstanceNotActive, InvalidArgument, StateConflict):
-        flash(_("Nothing was begun: this work can no longer be chosen."), "late")
+        flash(_("Nothing was started: this work can no longer be chosen."), "late")
     else:
-        begun = _("Begun. It stands in the history who chose it.")
-        flash(begun if element else _("Done. It stands in the history who said so."), "done")
+        begun = _("Started. Your choice is recorded in the history.")
+        flash(begun if element else _("Marked as done and recorded in the history."), "done")
     return redirect(back, code=303)
 
 

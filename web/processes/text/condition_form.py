@@ -100,14 +100,14 @@ class ConditionForm:
     def _fields(self) -> list[Mapping[str, object]]:
         """Return the fields, and note what is known of them."""
         fields: list[Mapping[str, object]] = []
-        holds = {CLICKED: _("When this holds"), WRITTEN: _("By an expression")}
+        holds = {CLICKED: _("When this condition is met"), WRITTEN: _("By an expression")}
         whens = {ALWAYS: _("Without a condition"), **holds}
         present = CLICKED if self._clicked.clauses else WRITTEN if self._text else ALWAYS
         if self._way is not None:
-            whens = {ALWAYS: _("Always"), OTHERWISE: _("When nothing else holds"), **holds}
+            whens = {ALWAYS: _("Always"), OTHERWISE: _("When no other condition is met"), **holds}
             present = OTHERWISE if self._way.otherwise else present
             self._known["name"] = self._way.name
-            fields.append(text_field("name", _("What is written at this way"), required=False, longest=255))
+            fields.append(text_field("name", _("Path label"), required=False, longest=255))
         self._known["when"] = present
         fields.append(choice_field("when", _("When"), values=_options(whens)))
         for number, clause in enumerate(self._clicked.clauses, start=1):
@@ -117,7 +117,7 @@ class ConditionForm:
             joints = {AND: _("All of these hold"), OR: _("One of these holds")}
             fields.append(choice_field("joint", _("How they go together"), values=_options(joints)))
         known = {name: value.label for name, value in self._values.items()}
-        hint = _("With the value chosen, save: then you can say what it is compared with.")
+        hint = _("Choose a value and save, then set what to compare it with.")
         fields.append(
             choice_field("more", _("Add a condition about"), hint=hint, required=False, values=_options(known))
         )
@@ -136,7 +136,7 @@ class ConditionForm:
         parts = [
             {**choice_field(f"comparison{number}", _("Comparison"), values=_options(signs)), **unless_gone},
             {**_value_field(f"value{number}", value, clause), **unless_gone},
-            {"type": "checkbox", "key": f"gone{number}", "label": _("Take this condition away")},
+            {"type": "checkbox", "key": f"gone{number}", "label": _("Remove this condition")},
         ]
         return {"type": "group", "label": value.label, "components": parts}
 

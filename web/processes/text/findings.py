@@ -44,7 +44,7 @@ _WORDS: Final[dict[str, LazyString]] = {
     "The output collection": _l("The output collection"),
     "an output element": _l("an output element"),
     "an output collection": _l("an output collection"),
-    "it holds something else": _l("it holds something else"),
+    "it holds something else": _l("it contains something else"),
     "it is nested too deeply": _l("it is nested too deeply"),
     "it is not a simple value or condition": _l("it is not a simple value or condition"),
     "it calls a method or function": _l("it calls a method or function"),
@@ -99,7 +99,7 @@ _WORDS: Final[dict[str, LazyString]] = {
     "date": _l("a date"),
     "an input": _l("an input"),
     "a decision": _l("a decision"),
-    "a whole number from 1 on": _l("a whole number from 1 on"),
+    "a whole number from 1 on": _l("a whole number of 1 or more"),
     "an error": _l("an error"),
     "an escalation": _l("an escalation"),
     "messages and signals": _l("messages and signals"),
@@ -109,8 +109,8 @@ _WORDS: Final[dict[str, LazyString]] = {
     "an incoming or outgoing flow": _l("an incoming or outgoing flow"),
     "nothing": _l("nothing"),
     "has no compensation boundary event": _l("has no compensation boundary event"),
-    "is none": _l("is none"),
-    "stands in another scope": _l("stands in another scope"),
+    "is none": _l("is not an activity"),
+    "stands in another scope": _l("is in another scope"),
     "a business knowledge model or a decision service": _l("a business knowledge model or a decision service"),
 }
 _FREE_FACTS: Final = frozenset(

@@ -19,7 +19,7 @@ from web.processes.text.step_names import KINDS, kind_of, name_of
 from web.processes.text.versions import by_result_words, value_words
 
 _FACTS: Final = {
-    "role": "Who does it",
+    "role": "Assigned to",
     "form": "Form",
     "due": "Due",
     "work": "What the system does",
@@ -111,7 +111,7 @@ def places_after(line: StepLine) -> list[Choice]:
     """Return where something new can be put behind a step: on each of its ways, or on one of its own."""
     found: list[Choice] = [{"value": way.way.id, "label": _("before “%(step)s”", step=way.target)} for way in line.ways]
     if is_open(line.step):
-        found.append({"value": line.step.id, "label": _("on a new way")})
+        found.append({"value": line.step.id, "label": _("on a new path")})
     return found
 
 
@@ -120,7 +120,7 @@ def places_before(line: StepLine, lines: Sequence[StepLine]) -> list[Choice]:
     coming = sum(way.target == line.step.id for one in lines for way in one.step.ways)
     if not coming or (coming > 1 and line.step.kind in _JOINING):
         return []
-    return [{"value": BEFORE + line.step.id, "label": _("before this step, on all ways to it but ways back")}]
+    return [{"value": BEFORE + line.step.id, "label": _("before this step, on all incoming paths except loops")}]
 
 
 def places_for(line: StepLine, lines: Sequence[StepLine]) -> list[Choice]:
@@ -135,7 +135,7 @@ def places_for(line: StepLine, lines: Sequence[StepLine]) -> list[Choice]:
                 label = _("between “%(before)s” and “%(after)s”", before=name, after=way.target)
                 found.append({"value": way.way.id, "label": label})
         if is_open(one.step):
-            found.append({"value": one.step.id, "label": _("after “%(step)s”, on a new way", step=name)})
+            found.append({"value": one.step.id, "label": _("after “%(step)s”, on a new path", step=name)})
     return found
 
 
@@ -158,5 +158,5 @@ def _fact(name: str, value: str, choices: Choices, known: KnownValues) -> str:
 
 def _when(way: Way, step: Step, known: KnownValues) -> str:
     if way.otherwise:
-        return str(_("When nothing else holds"))
+        return str(_("When no other condition is met"))
     return condition_words(way.condition, known.at(step.id)) if way.condition else ""

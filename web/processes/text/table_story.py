@@ -67,7 +67,7 @@ def remarks_on(grid: Grid, known: Known) -> list[Remark]:
     try:
         found.extend(_Table(grid, known).remarks())
     except _TooLarge:
-        found.append(Remark(_("The table is too large to tell of all rules whether they can be reached.")))
+        found.append(Remark(_("The table is too large to check whether every rule can be reached.")))
     return found
 
 
@@ -95,14 +95,14 @@ class _Table:
             widest = [whole if fits is None else fits for fits, (whole, _fits) in zip(row, columns, strict=True)]
             rivals = [one for other, one in sure.items() if other < at or (policy == "UNIQUE" and other > at)]
             if not all(widest):
-                message = _("Rule %(number)s is never reached: no value fits it.", number=number)
-                yield Remark(message, _("Correct its cells, or take it out."), rule.id)
+                message = _("Rule %(number)s is never reached: no value matches it.", number=number)
+                yield Remark(message, _("Correct its cells, or remove it."), rule.id)
             elif policy == "FIRST" and self._is_covered(widest, rivals):
-                message = _("Rule %(number)s is never reached: the rules above it take all its cases.", number=number)
-                yield Remark(message, _("Move it up, or take it out."), rule.id)
+                message = _("Rule %(number)s is never reached: the rules above it cover all its cases.", number=number)
+                yield Remark(message, _("Move it up, or remove it."), rule.id)
             elif policy == "UNIQUE" and self._is_covered(widest, rivals):
-                message = _("Rule %(number)s never decides: another one always fits, too.", number=number)
-                yield Remark(message, _("Correct its cells, or take it out."), rule.id)
+                message = _("Rule %(number)s never decides: another one always matches, too.", number=number)
+                yield Remark(message, _("Correct its cells, or remove it."), rule.id)
         looked_at = {column.text for column in self._grid.inputs}
         if policy not in _LISTING and len(sure) == len(cells) > 0 and len(looked_at) == len(columns):
             yield from self._gaps(list(sure.values()))
@@ -118,11 +118,11 @@ class _Table:
                 if (between := axis.inner(part[at]))
             ]
         said = list(dict.fromkeys(gap_words(self._axes, part) for part in left if all(part)))
-        remedy = _("Add a rule for this, or widen one; else the result for when no rule fits holds.")
+        remedy = _("Add a rule for this, or widen one. Otherwise, the default result applies.")
         for words in said[:_MOST_GAPS]:
-            yield Remark(_("No rule fits this case: %(case)s", case=words), remedy)
+            yield Remark(_("No rule matches this case: %(case)s", case=words), remedy)
         if len(said) > _MOST_GAPS:
-            yield Remark(_("More cases that no rule fits: %(number)s", number=len(said) - _MOST_GAPS), remedy)
+            yield Remark(_("More cases that no rule matches: %(number)s", number=len(said) - _MOST_GAPS), remedy)
 
     def _column(self, place: int, column: GridColumn) -> tuple[Fits, dict[str, Fits | None]]:
         """Return all values of a column, and for each of its cells those that fit; None where that is not known."""

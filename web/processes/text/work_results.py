@@ -8,7 +8,7 @@ from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
 RESULTS: Final[dict[str, tuple[LazyString, str]]] = {
-    "needs_consultation": (_l("The opinions of the people have to be heard"), "yes-no"),
+    "needs_consultation": (_l("Public consultation is required"), "yes-no"),
     "consultation_owed": (_l("A consultation is needed and has not been held yet"), "yes-no"),
     "opinion_count": (_l("Number of opinions in the register"), "number"),
     "must_amend": (_l("The draft has to be changed after the consultation"), "yes-no"),

@@ -37,15 +37,15 @@ from workflows.trials.script import Answer, Choice, LastDay, Message
 
 LONGEST_LIST: Final = 100
 HINDRANCES: Final[dict[Hindrance, LazyString]] = {
-    Hindrance.NO_TASK: _l("This task does not wait any more."),
-    Hindrance.NO_RECEIVER: _l("Nobody waits for this message any more."),
-    Hindrance.PAST: _l("Time goes on only: choose a later day, or go back a step."),
-    Hindrance.TOO_FAR: _l("A trial goes on for ten years at most."),
-    Hindrance.TOO_MANY: _l("A trial has two hundred steps at most."),
-    Hindrance.TOO_LONG: _l("It takes too long: perhaps something repeats itself again and again."),
-    Hindrance.NO_CHOICE: _l("This step cannot be begun any more."),
-    Hindrance.OWN_ANSWER: _l("No example fits the next form: answer it yourself, then let it go on."),
-    Hindrance.REFUSED: _l("The process cannot take this up."),
+    Hindrance.NO_TASK: _l("This task is no longer open."),
+    Hindrance.NO_RECEIVER: _l("Nothing is waiting for this message any more."),
+    Hindrance.PAST: _l("Time only moves forward: choose a later day, or go back a step."),
+    Hindrance.TOO_FAR: _l("A test run can cover at most ten years."),
+    Hindrance.TOO_MANY: _l("A test run has two hundred steps at most."),
+    Hindrance.TOO_LONG: _l("This is taking too long. The process may be in a loop."),
+    Hindrance.NO_CHOICE: _l("This step cannot be started any more."),
+    Hindrance.OWN_ANSWER: _l("No example fits the next form: answer it yourself, then continue."),
+    Hindrance.REFUSED: _l("The process cannot handle this."),
 }
 
 
@@ -209,7 +209,7 @@ def _done_line(done: Done) -> DoneLine:
     if isinstance(move, Choice) and not move.chosen:
         return DoneLine(done.at, str(_("“%(step)s” is done", step=done.step)), "")
     if isinstance(move, Choice):
-        return DoneLine(done.at, str(_("“%(step)s” was begun by choice", step=done.step)), "")
+        return DoneLine(done.at, str(_("“%(step)s” was started by choice", step=done.step)), "")
     if isinstance(move, LastDay):
-        return DoneLine(done.at, str(_("Time went on to the last day of “%(step)s”", step=done.step)), "")
-    return DoneLine(done.at, str(_("Time went on to %(day)s", day=weekday_date(move.until))), "")
+        return DoneLine(done.at, str(_("Time advanced to the last day of “%(step)s”", step=done.step)), "")
+    return DoneLine(done.at, str(_("Time advanced to %(day)s", day=weekday_date(move.until))), "")

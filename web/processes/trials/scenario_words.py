@@ -15,11 +15,11 @@ from workflows.trials.outcomes import Difference, What
 from workflows.trials.scenarios import Scenario, name_of_files, scenarios_of, undone_scenarios
 
 _WORDS: Final[dict[What, LazyString]] = {
-    What.OTHER_WAY: _l("The way between the steps is another one"),
-    What.DUE: _l("“%(step)s” is due on %(after)s, before on %(before)s"),
+    What.OTHER_WAY: _l("The path between the steps has changed"),
+    What.DUE: _l("“%(step)s” is due on %(after)s, previously %(before)s"),
     What.ENDS: _l("The process ends now, on %(after)s"),
-    What.ENDS_NOT: _l("The process does not end any more, before on %(before)s"),
-    What.END_MOVED: _l("The process ends on %(after)s, before on %(before)s"),
+    What.ENDS_NOT: _l("The process no longer ends; previously it ended on %(before)s"),
+    What.END_MOVED: _l("The process ends on %(after)s, previously %(before)s"),
 }
 _ENDS: Final = (What.ENDS, What.ENDS_NOT, What.END_MOVED)
 _TOGETHER: Final[dict[What, LazyString]] = {

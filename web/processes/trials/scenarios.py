@@ -67,7 +67,7 @@ def keep_scenario(draft_id: int) -> Response:
         if kept is None:
             return look_again(draft_id)
         if not name:
-            flash(_("Nothing was kept: give the scenario a name."), "due")
+            flash(_("Nothing was saved: give the scenario a name."), "due")
             return back
         files = name_of_files(read.drafts.files(draft_id))
         try:
@@ -80,11 +80,9 @@ def keep_scenario(draft_id: int) -> Response:
         lambda uow: save_scenario(uow.session, draft_id, name, script, outcome, files=files, by=person, now=uow.now)
     )
     if done:
-        flash(
-            _("Kept as a scenario: it is played again before the draft is proposed and before it is approved."), "done"
-        )
+        flash(_("Saved as a scenario. It is replayed before the draft is proposed and before it is approved."), "done")
     else:
-        flash(_("A draft has twenty scenarios at most: take one out first."), "due")
+        flash(_("A draft has twenty scenarios at most: remove one first."), "due")
     return redirect(url_for("processes.draft", draft_id=draft_id, _anchor="scenarios"), code=303)
 
 
@@ -113,8 +111,8 @@ def _play(draft_id: int) -> None:
     try:
         require_scenarios(draft_id)
     except ScenariosChanged:
-        flash(_("Some scenarios come to something else than before: it stands below what has changed."), "due")
+        flash(_("Some scenarios give different results. The changes are shown below."), "due")
     except DeploymentRejected:
-        flash(_("It can be tried when what must be mended is mended."), "due")
+        flash(_("Fix the errors before starting a test run."), "due")
     else:
-        flash(_("All scenarios come to what was accepted."), "done")
+        flash(_("All scenarios give their accepted results."), "done")

@@ -247,10 +247,10 @@ def _to_trial(draft_id: int) -> Response:
 
 def look_again(draft_id: int) -> Response:
     """Lead back to a trial that has changed since the page was made."""
-    flash(_("The trial has changed in another window: look at how it stands now."), "due")
+    flash(_("The test run has changed in another window: check the current status."), "due")
     return _to_trial(draft_id)
 
 
 def _to_be_mended(draft_id: int) -> Response:
-    flash(_("It can be tried when what must be mended is mended."), "due")
+    flash(_("Fix the errors before starting a test run."), "due")
     return redirect(url_for("processes.draft", draft_id=draft_id), code=303)

@@ -71,12 +71,10 @@ def put_back(definition_id: int) -> Response | tuple[str, int]:
     try:
         draft = hand_in(propose)
     except StateConflict:
-        flash(_("New plans use just this already; nothing was proposed."), "due")
+        flash(_("New plans use this version already; nothing was proposed."), "due")
         return redirect(url_for("processes.version", definition_id=definition_id), code=303)
     except DeploymentRejected:
-        problem = _(
-            "The check has become stricter since and refuses this version. Begin a draft of it and mend it there."
-        )
+        problem = _("This version fails the current validation rules. Start a draft from it and fix it there.")
         return _refused(definition_id, problem, reason)
     return redirect(url_for("processes.draft", draft_id=draft.id), code=303)
 

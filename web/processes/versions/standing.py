@@ -44,7 +44,7 @@ class Place:
     def badges(self) -> list[dict[str, str]]:
         """What stands beside the step on the diagram: words beside each number, so that no colour says it alone."""
         count = self.count
-        here = ngettext("%(num)d plan stands here", "%(num)d plans stand here", count.runs)
+        here = ngettext("%(num)d plan is at this step", "%(num)d plans are at this step", count.runs)
         late = ngettext("%(num)d late", "%(num)d late", count.late)
         stuck = ngettext("%(num)d stuck", "%(num)d stuck", count.stuck)
         told = (

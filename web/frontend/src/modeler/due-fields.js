@@ -30,7 +30,7 @@ export function dueFields(element, translate, choices) {
       { id: "due-days", ...days, get: (target) => read(target).value, set: change((number) => ({ value: number })) },
       {
         id: "due-whose",
-        label: "Whose days off count",
+        label: "Use the holidays of",
         kind: "select",
         get: (target) => read(target).whose,
         set: change((area) => ({ whose: area })),

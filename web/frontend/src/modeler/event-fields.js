@@ -5,7 +5,7 @@ import { NOTHING, inWords, withPresent } from "./pickers.js";
 import { startFields, startOf } from "./start-fields.js";
 import { readWait, writeWait } from "./waits.js";
 
-const WAITS = { days: "Some days", period: "A statutory period, which does not end on a day off", due: "Until the task is due", other: "By an expression" };
+const WAITS = { days: "A number of days", period: "A statutory period, which does not end on a holiday", due: "Until the task is due", other: "By an expression" };
 const definitionOf = (element, type) => getBusinessObject(element).get("eventDefinitions")?.find((definition) => is(definition, type));
 
 const TIMES = ["timeDate", "timeDuration", "timeCycle"];
@@ -92,7 +92,7 @@ export function messageFields(element, translate, choices) {
   }
   fields.push({
     id: "message-key",
-    label: "It is about",
+    label: "Relates to",
     kind: "select",
     get: () => subscription()?.get("correlationKey") ?? "",
     set: (services, target, key) => writeKey(services, target, message, subscription(), key),

@@ -1,6 +1,6 @@
 // What the server's check finds: drawn on the shapes and listed; each entry has a button that opens the field or mends it.
-const WORDS = { field: "Open the field", mapping: "Open the field", change: "Choose another kind", remove: "Take it out", draw: "Mend it", clean: "Mend it", mend: "Mend it", files: "To the files", law: "Name the change of the law" };
-const DRAWN = { to: "Draw a line to …", from: "Draw a line from …", end: "Let it end here", ends: "Draw the end", start: "Draw the beginning", "way out": "End instead of going round", twin: "Make one of the two", dissolve: "Take it out", outcome: "Draw its way", gather: "Lead that way here, too" };
+const WORDS = { field: "Open the field", mapping: "Open the field", change: "Choose another kind", remove: "Take it out", draw: "Fix it", clean: "Fix it", mend: "Fix it", files: "Go to the files", law: "Cite the legal change" };
+const DRAWN = { to: "Draw a line to …", from: "Draw a line from …", end: "Let it end here", ends: "Add an end event", start: "Add a start event", "way out": "End instead of looping", twin: "Merge the two", dissolve: "Take it out", outcome: "Draw its path", gather: "Lead that way here, too" };
 
 /** Make `show(problems, file)`; without `mend` the draft can only be looked at, and there are no buttons. */
 export function startFindings({ modeler, place, mend, draft, files }) {
@@ -44,7 +44,7 @@ export function startFindings({ modeler, place, mend, draft, files }) {
     const steps = Object.assign(document.createElement("select"), { className: "form-select form-select-sm", required: true, ariaLabel: words });
     steps.append(new Option(words, ""), ...mend.partners(problem.button).map(({ value, label }) => new Option(label, value)));
     const form = Object.assign(document.createElement("form"), { className: "finding-choice", hidden: steps.length < 2 });
-    const made = Object.assign(document.createElement("button"), { className: "btn btn-sm btn-quiet", textContent: translate("Draw a way") });
+    const made = Object.assign(document.createElement("button"), { className: "btn btn-sm btn-quiet", textContent: translate("Draw a path") });
     made.dataset.mend = problem.button.of[0];
     form.append(steps, made);
     form.addEventListener("submit", (event) => {

@@ -31,7 +31,7 @@ export function Listed({ id, element, label, getValue, setValue, getOptions, tra
             jsx("summary", { id: name, class: "bio-properties-panel-input", "aria-labelledby": `${name}-label ${name}`, "data-value": present, children: present || translate("Not given") }),
             radio("", translate("Not given"), !writes && !present, () => choose("")),
             ...getOptions(element).map(({ value, label: words }) => radio(value, words, !writes && value === present, () => choose(value))),
-            radio("another", translate("Another one (write it yourself)"), writes, () => setWrites(true)),
+            radio("another", translate("Other (enter your own)"), writes, () => setWrites(true)),
             writes && own,
           ],
         }),

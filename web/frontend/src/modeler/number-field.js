@@ -8,7 +8,7 @@ const MOST_DAYS = 3650;
 const COUNTED = ["working days", "calendar days"];
 
 /** Describe a number of days; the kind of days that is counted may stand behind it, and the other one is told. */
-export const daysField = (areWorking) => ({ label: "How many days", kind: "number", whole: true, min: 0, max: MOST_DAYS, units: ["days", COUNTED[areWorking ? 0 : 1]], otherUnit: COUNTED[areWorking ? 1 : 0] });
+export const daysField = (areWorking) => ({ label: "Number of days", kind: "number", whole: true, min: 0, max: MOST_DAYS, units: ["days", COUNTED[areWorking ? 0 : 1]], otherUnit: COUNTED[areWorking ? 1 : 0] });
 
 const inSight = (node) => node?.scrollIntoView({ block: "nearest" });
 export const wrongAt = (name, words) => jsx("div", { id: `${name}-wrong`, class: "bio-properties-panel-error", role: "alert", ref: inSight, children: words }, "wrong");
@@ -28,7 +28,7 @@ export function Figure({ id, element, label, getValue, setValue, translate, unit
   };
   const isWrong = typed !== undefined && read(typed) === null;
   const isOther = isWrong && otherUnit && readNumber(typed, { units: [otherUnit, translate(otherUnit)] }) !== null;
-  const words = isOther ? "Here {unit} are counted, not {other}. Until then {value} holds." : whole ? "Write a whole number from {min} to {max}. Until then {value} holds." : "Write a number, for example 7. Until then {value} holds.";
+  const words = isOther ? "Enter {unit}, not {other}. Until then, {value} is used." : whole ? "Write a whole number from {min} to {max}. Until then, {value} is used." : "Write a number, for example 7. Until then, {value} is used.";
   const input = { id: name, name: id, type: "text", class: "bio-properties-panel-input", autocomplete: "off", value: typed ?? kept, onInput: ({ target }) => setTyped(target.value), onChange: keep };
   return jsxs("div", {
     class: `bio-properties-panel-entry${isWrong ? " has-error" : ""}`,

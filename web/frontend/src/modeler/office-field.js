@@ -17,7 +17,7 @@ export function OfficeSearch({ id, label, about, setValue, translate, url, among
   };
   const typed = ({ target: { value } }) => {
     const isNewest = () => input.current?.value === value;
-    const failed = () => ({ found: [], said: translate("The search does not answer now. Type again in a moment.") });
+    const failed = () => ({ found: [], said: translate("Search is not responding. Try again in a moment.") });
     setTimeout(async () => {
       if (!isNewest()) return;
       const answer = await ask(value).catch(failed);

@@ -61,11 +61,11 @@ export function panelModule({ choices, levels, offices, known, pages, file }) {
     const place = conditionPlace(element);
     const text = textOf(place);
     const way = flow.get("sourceRef")?.get?.("default") === flow ? "default" : !text ? "always" : readCondition(text) ? "simple" : "other";
-    const ways = { always: "Always", default: "When nothing else holds", simple: "When this holds", ...(way === "other" && { other: "By an expression" }) };
+    const ways = { always: "Always", default: "When no other condition is met", simple: "When this condition is met", ...(way === "other" && { other: "By an expression" }) };
     return {
       way,
       id: "way",
-      label: "This way is taken",
+      label: "Take this path",
       kind: "select",
       get: () => way,
       set: (services, target, value) => {
@@ -93,7 +93,7 @@ export function panelModule({ choices, levels, offices, known, pages, file }) {
   function groupsOf(element, translate) {
     if (is(element, "bpmn:Collaboration")) return []; // nobody sees its name: that of the process stands at its pool
     const general = [attribute("name", "name", "Name", { kind: isAny(element, ["bpmn:Activity", "bpmn:Gateway", "bpmn:Event"]) ? "long" : "text" })];
-    const groups = [{ id: "what", label: "What it is", fields: general }];
+    const groups = [{ id: "what", label: "Basic details", fields: general }];
     if (isAny(element, ["bpmn:Activity", "bpmn:Process", "bpmn:Participant", "bpmn:Event"])) general.push(documentation);
     if (is(element, "bpmn:Lane")) general.push(laneField(choices.roles));
     if (is(element, "bpmn:Activity")) general.push(lawField);
@@ -103,21 +103,21 @@ export function panelModule({ choices, levels, offices, known, pages, file }) {
       const priority = { ...urgency, kind: "number", whole: true, min: 0, max: 100, isOpen: true };
       const form = pick(setting("form", "zeebe:FormDefinition", "formId", "Form"), choices.forms);
       groups.push(
-        { id: "who", label: "Who does it", fields: whoFields(element, translate, { choices, levels, offices }, (known.before[element.id] ?? known.before[""]).map((number) => known.values[number])) },
-        { id: "form-of-task", label: "What is filled in", fields: [form, fileLink(element, form, "form", ["Edit this form", "Make a new form"])] },
-        { id: "until-when", label: "Until when", fields: [...dueFields(element, translate, choices), ladder, priority] },
+        { id: "who", label: "Assigned to", fields: whoFields(element, translate, { choices, levels, offices }, (known.before[element.id] ?? known.before[""]).map((number) => known.values[number])) },
+        { id: "form-of-task", label: "Form to fill in", fields: [form, fileLink(element, form, "form", ["Edit this form", "Make a new form"])] },
+        { id: "until-when", label: "Deadline", fields: [...dueFields(element, translate, choices), ladder, priority] },
       );
     }
     if (is(element, "bpmn:ServiceTask") || is(element, "bpmn:SendTask")) {
       groups.push({ id: "work", label: "What the system does", fields: [pick(setting("work-type", "zeebe:TaskDefinition", "type", "Work"), choices.work), retries] });
     }
     if (is(element, "bpmn:CallActivity")) {
-      groups.push({ id: "called", label: "Which process runs here", fields: [pick(setting("called-process", "zeebe:CalledElement", "processId", "Process"), choices.processes)] });
+      groups.push({ id: "called", label: "Process to call", fields: [pick(setting("called-process", "zeebe:CalledElement", "processId", "Process"), choices.processes)] });
     }
     if (is(element, "bpmn:BusinessRuleTask")) {
       const decision = pick(setting("decision", "zeebe:CalledDecision", "decisionId", "Decision"), choices.decisions);
-      const result = setting("result", "zeebe:CalledDecision", "resultVariable", "The result is called");
-      groups.push({ id: "decided", label: "Which decision is made", fields: [decision, fileLink(element, decision, "decision", ["Edit this table", "Make a new table"]), result] });
+      const result = setting("result", "zeebe:CalledDecision", "resultVariable", "Name of the result");
+      groups.push({ id: "decided", label: "Decision to evaluate", fields: [decision, fileLink(element, decision, "decision", ["Edit this table", "Make a new table"]), result] });
     }
     if (waitKind(element) !== undefined) groups.unshift({ id: "wait", label: startsProcess(element) ? "When it starts" : "How long it waits", fields: waitFields(element, translate) });
     if (messageHolder(element)) groups.push({ id: "told", label: "Which message", fields: messageFields(element, translate, choices) });

@@ -44,6 +44,6 @@ export function startFields(timer, kind, write, translate) {
     get: () => kind,
     options: () => [...(kind ? [] : [NOTHING]), ...inWords(KINDS, translate)],
   };
-  const time = { ...field("time", "At what time", TIMES), description: "What starts by itself belongs to no unit: choose the unit at each task." };
+  const time = { ...field("time", "At what time", TIMES), description: "A process that starts automatically has no unit. Choose the unit for each task." };
   return parts[kind] ? [choice, ...parts[kind], time] : [choice];
 }

@@ -19,9 +19,9 @@ from web.processes.text.known_values import Known
 from web.text.typed_text import whole
 
 MOST_RULES: Final = 1_000
-_TOO_MANY: Final = _l("because a table has room for 1,000 rules.")
+_TOO_MANY: Final = _l("because a table is limited to 1,000 rules.")
 _TOO_LONG: Final = _l(
-    "because a cell in the next row is longer than 2,000 letters. Shorten it, and put the rest in again."
+    "because a cell in the next row is longer than 2,000 characters. Shorten it, and paste the rest again."
 )
 
 
@@ -152,9 +152,7 @@ def left_out(grid: Grid, wish: Wish) -> str:
     rows, why = _rows(grid, wish)
     if why is None:
         return ""
-    taken = (
-        ngettext("%(num)d row was put in", "%(num)d rows were put in", len(rows)) if rows else _("Nothing was put in")
-    )
+    taken = ngettext("%(num)d row was added", "%(num)d rows were added", len(rows)) if rows else _("Nothing was added")
     return f"{taken} {why}"
 
 
@@ -188,6 +186,6 @@ ACTS: Final[dict[str, Act]] = {
     "outputs": Act(_new_output),
     "left": Act(_shift_column(-1)),
     "right": Act(_shift_column(1)),
-    "take": Act(_take, _l("Taken out. This can be undone.")),
-    "paste": Act(_paste, _l("Put into the table. This can be undone.")),
+    "take": Act(_take, _l("Removed. This can be undone.")),
+    "paste": Act(_paste, _l("Added to the table. This can be undone.")),
 }

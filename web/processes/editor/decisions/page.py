@@ -128,7 +128,7 @@ class TablePage:
     def otherwise(self) -> list[Cell]:
         """What comes of the table when no rule fits."""
         return [
-            self._shown(otherwise_name(column.id), column, column.otherwise, str(_("When no rule fits")), ())
+            self._shown(otherwise_name(column.id), column, column.otherwise, str(_("When no rule matches")), ())
             for column in self.grid.outputs
         ]
 

@@ -43,7 +43,7 @@ def both_cells(typed: Typed, grid: Grid, known: Known, names: Collection[str]) -
     shown = {name: (label, text) for name, label, text in _shown(grid, known)}
     lines = []
     for name in (name for name in typed if name in names):
-        label, theirs = shown.get(name, (str(_("In a rule or column that was taken out")), ""))
+        label, theirs = shown.get(name, (str(_("In a rule or column that was removed")), ""))
         words = HIT_POLICIES if name == "policy" else TYPES if name.startswith("type:") else {}
         lines.append(DifferentLine(label, *(str(words.get(text, text)) for text in (typed[name], theirs))))
     return lines
@@ -55,15 +55,15 @@ def _part(name: str) -> str:
 
 def _shown(grid: Grid, known: Known) -> Iterator[tuple[str, str, str]]:
     """Yield each input with what people call it and what it shows."""
-    yield "name", _("What the decision is called"), grid.name
-    yield "policy", _("When several rules fit"), f"{grid.hit_policy} {grid.aggregation}".strip()
+    yield "name", _("Decision name"), grid.name
+    yield "policy", _("When several rules match"), f"{grid.hit_policy} {grid.aggregation}".strip()
     for column in (*grid.inputs, *grid.outputs):
         for what in _OF_COLUMNS:
             yield f"{what}:{column.id}", column.label or column.text, getattr(column, what)
     for column in grid.outputs:
         yield (
             otherwise_name(column.id),
-            _("When no rule fits"),
+            _("When no rule matches"),
             shown_cell(column.otherwise, column.type, is_test=False),
         )
     words = {column.id: words_of(column, known) for column in grid.inputs}

@@ -21,10 +21,10 @@ from web.text.formatting import long_date
 
 _PATH: Final = re.compile(rf"{ONE_WORD}(?:\.{ONE_WORD})*")
 FAILURES: Final[dict[str, LazyString]] = {
-    "table_input": _l("What was entered does not fit a column: its type or its allowed values."),
-    "table_output": _l("A result does not fit its column: its type or its allowed values."),
-    "hit_policy": _l("More rules fit than the table allows, or they do not agree."),
-    "unreadable": _l("An expression cannot be read; the check says which."),
+    "table_input": _l("An input does not match its column's type or allowed values."),
+    "table_output": _l("A result does not match its column's type or allowed values."),
+    "hit_policy": _l("More rules match than the table allows, or they do not agree."),
+    "unreadable": _l("An expression is invalid. See the validation results."),
 }
 
 

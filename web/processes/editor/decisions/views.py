@@ -154,7 +154,7 @@ def begin_decision(draft_id: int) -> Answer:
         return {f"{key}{SUFFIX}": grids.written(), **given_to(files, came, "decision", key)}
 
     keep(draft_id, begin)
-    flash(_("The table is there. Now write its rules."), "done")
+    flash(_("Table created. Now add its rules."), "done")
     return redirect(url_for("processes.draft_decision", draft_id=draft_id, decision=key, **came), code=303)
 
 
@@ -168,10 +168,10 @@ def import_decisions(draft_id: int) -> Answer:
     wrong = [name for name in upload.files if not name.lower().endswith(SUFFIX) or name not in readable]
     if upload.errors or wrong:
         refused = upload.errors[0].message if upload.errors else ""
-        words = refused or _("This is no decision (DMN): %(names)s", names=", ".join(wrong))
+        words = refused or _("Not a decision (DMN) file: %(names)s", names=", ".join(wrong))
         return _listed(draft_id, refused=words), 422
     keep(draft_id, lambda _files: upload.files)
-    flash(_("Taken in. This can be undone."), "done")
+    flash(_("Imported. This can be undone."), "done")
     return _to_list(draft_id)
 
 
@@ -193,13 +193,13 @@ def remove_decision(draft_id: int) -> Answer:
     with reading() as read:
         files = read.drafts.files(draft_id)
     if name not in files or not name.lower().endswith(SUFFIX):
-        return _listed(draft_id, refused=str(_("This file is not there any more. Nothing was changed."))), 422
+        return _listed(draft_id, refused=str(_("This file no longer exists. Nothing was changed."))), 422
     used = used_at(files, "decision")
     if steps := [step for key in _ids_in(files, name) for step in used.get(key, ())]:
         words = _("It is still used at: %(steps)s. Choose another decision there first.", steps=", ".join(steps))
         return _listed(draft_id, refused=words), 422
     keep(draft_id, lambda _files: {name: None})
-    flash(_("Taken out. This can be undone."), "done")
+    flash(_("Removed. This can be undone."), "done")
     return _to_list(draft_id)
 
 
@@ -244,11 +244,11 @@ def _known_at(read: Reading, draft_id: int, came: Mapping[str, str]) -> Sequence
 def _new_table(read: Reading, known: Sequence[KnownValue]) -> TaskForm:
     """Return the form with which a table is begun."""
     values = choices([(value.name, value.label) for value in known])
-    hint = _("Further ones are added later.")
+    hint = _("You can add more later.")
     fields = (
-        text_field("name", _("What the decision is called"), longest=200),
-        choice_field("asks", _("Which value it looks at first"), hint=hint, values=values),
-        text_field("answers", _("What its result is called"), longest=200),
+        text_field("name", _("Decision name"), longest=200),
+        choice_field("asks", _("First input"), hint=hint, values=values),
+        text_field("answers", _("Name of the first result"), longest=200),
     )
     return page_form(read, schema("decision", *fields))
 
@@ -287,7 +287,7 @@ def _state(page: TablePage, **facts: object) -> str:
 
 
 def _gone(draft_id: int) -> Response:
-    words = _("This decision is not there any more. Nothing was changed.")
+    words = _("This decision no longer exists. Nothing was changed.")
     if by_itself():
         return beside("grid-editor", words)
     flash(words, "due")

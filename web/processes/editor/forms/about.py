@@ -21,7 +21,7 @@ _NO_FILE_NAME: Final = re.compile(r'[\\/:*?"<>|=%\x00-\x1f]|^\.')
 
 def new_form(read: Reading, taken: Collection[str], typed: Typed | None = None) -> BoundForm:
     """Return the form with which a new form is begun, empty or with what was typed."""
-    form = page_form(read, schema("new-form", text_field("name", _("What the form is called"), longest=LONGEST)))
+    form = page_form(read, schema("new-form", text_field("name", _("Form name"), longest=LONGEST)))
     return form.open({}) if typed is None else _checked(form.submit({}, typed), taken)
 
 
@@ -29,12 +29,12 @@ def about_form(
     read: Reading, document: FormDocument, name: str, taken: Collection[str] = (), typed: Typed | None = None
 ) -> BoundForm:
     """Return the form about a form, with what it says or with what was typed."""
-    hint = _("The steps that use it follow.")
+    hint = _("Steps that use it are updated automatically.")
     fields = schema(
         "about-form",
-        text_field("name", _("What the form is called"), hint=hint, longest=LONGEST),
-        text_field("submit", _("Word of the button at the end"), longest=60, required=False),
-        text_field("confirm", _("What is said before the button"), longest=500, required=False),
+        text_field("name", _("Form name"), hint=hint, longest=LONGEST),
+        text_field("submit", _("Submit button label"), longest=60, required=False),
+        text_field("confirm", _("Text above the button"), longest=500, required=False),
     )
     own = own_part(document.root)
     known = {"name": name, **{key: own.get(place) for key, place in _PLACES.items()}}
@@ -58,7 +58,7 @@ def write_about(document: FormDocument, values: Mapping[str, object]) -> None:
 def _checked(bound: BoundForm, taken: Collection[str]) -> BoundForm:
     name = str(bound.values.get("name") or "")
     if _NO_FILE_NAME.search(name):
-        add_error(bound, "name", _("Leave out signs like / : * ? and =."))
+        add_error(bound, "name", _("Do not use characters such as / : * ? and =."))
     elif name in taken:
         add_error(bound, "name", _("Another form has this name already."))
     return bound

@@ -73,8 +73,8 @@ ACTS: Final[dict[str, Act]] = {
     "open": Act(lambda _document, sent: sent.target),
     "up": Act(_move(-1)),
     "down": Act(_move(1)),
-    "take": Act(_take, _l("Taken out. This can be undone.")),
-    "add": Act(_add, _l("Added. Now say what this field asks.")),
+    "take": Act(_take, _l("Removed. This can be undone.")),
+    "add": Act(_add, _l("Added. Now configure this field.")),
 }
 
 

@@ -22,33 +22,31 @@ def care_fields(kind: str) -> list[Mapping[str, object]]:
     """Return the group of fields about it; nothing where there is nothing to say."""
     if kind in {"", OUTCOME, *WITHOUT_ANSWER}:
         return []
-    hint = _(
-        "What an earlier step has given, for example meeting.place. So a step that is sent back keeps its answers."
-    )
-    fields = [text_field("source", _("Filled in at first with"), hint=hint, longest=LONGEST, required=False)]
+    hint = _("A value from an earlier step, such as meeting.place. This lets a returned step keep its answers.")
+    fields = [text_field("source", _("Default value"), hint=hint, longest=LONGEST, required=False)]
     if kind == LIST:
-        fields.append({"type": "checkbox", "key": "paste", "label": _("Lines of Excel or Word can be pasted")})
-        fields.append({"type": "checkbox", "key": "table", "label": _("Shown as a table, one line for a row")})
+        fields.append({"type": "checkbox", "key": "paste", "label": _("Allow pasting rows from Excel or Word")})
+        fields.append({"type": "checkbox", "key": "table", "label": _("Show as a table, one line per row")})
     else:
         fields += [
-            {"type": "checkbox", "key": "said", "label": _("Only shown, not asked")},
+            {"type": "checkbox", "key": "said", "label": _("Read-only")},
             _checks_field(),
         ]
-    return [{"type": GROUP, "label": _("Help with filling it in"), "components": fields}]
+    return [{"type": GROUP, "label": _("Input options"), "components": fields}]
 
 
 def _checks_field() -> dict[str, object]:
     when = _("Condition, for example due < previous.due; previous is the row before")
     rows = [
         text_field("when", when, longest=LONGEST, required=False),
-        text_field("say", _("What is said then"), longest=LONGEST, required=False),
-        {"type": "checkbox", "key": "refuse", "label": _("It cannot be: refuse it, do not only ask")},
+        text_field("say", _("Message to show"), longest=LONGEST, required=False),
+        {"type": "checkbox", "key": "refuse", "label": _("Reject the answer instead of warning")},
     ]
     return {
         "type": LIST,
         "path": CHECKS,
         "label": _("Ask whether the answer is right"),
-        "description": _("A row without a condition is left out."),
+        "description": _("A row without a condition is ignored."),
         "components": rows,
     }
 
@@ -66,7 +64,7 @@ def add_unreadable(bound: BoundForm) -> None:
         try:
             compile_expression(text.removeprefix("="))
         except FeelError as error:
-            add_error(bound, key, _("This is not written as FEEL: %(error)s", error=error))
+            add_error(bound, key, _("This is not valid FEEL: %(error)s", error=error))
 
 
 def write_checks(component: Component, rows: Sequence[Row]) -> None:

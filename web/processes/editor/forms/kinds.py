@@ -29,20 +29,20 @@ class Kind:
 
 
 KINDS: Final[dict[str, Kind]] = {
-    "textfield": Kind(_l("A line of text"), {"type": "textfield"}),
-    "textarea": Kind(_l("A longer text"), {"type": "textarea"}),
+    "textfield": Kind(_l("Single-line text"), {"type": "textfield"}),
+    "textarea": Kind(_l("Multi-line text"), {"type": "textarea"}),
     "number": Kind(_l("A number"), {"type": "number"}),
     "datetime": Kind(_l("A date"), {"type": "datetime", "subtype": "date"}),
-    "checkbox": Kind(_l("A single tick"), {"type": "checkbox"}),
-    "radio": Kind(_l("One of several, all in sight"), {"type": "radio", "values": []}),
-    "select": Kind(_l("One of several, from a list"), {"type": "select", "values": []}),
-    "checklist": Kind(_l("Any of several"), {"type": "checklist", "values": []}),
+    "checkbox": Kind(_l("Checkbox"), {"type": "checkbox"}),
+    "radio": Kind(_l("Single choice (radio buttons)"), {"type": "radio", "values": []}),
+    "select": Kind(_l("Single choice (drop-down list)"), {"type": "select", "values": []}),
+    "checklist": Kind(_l("Multiple choice"), {"type": "checklist", "values": []}),
     "file": Kind(_l("A file of the plan"), {"type": "textfield", "saanphaen": {"reference": "file"}}),
     "edition": Kind(_l("An edition of the plan"), {"type": "textfield", "saanphaen": {"reference": "edition"}}),
-    OUTCOME: Kind(_l("The decision: buttons at the end"), {"type": "radio", "saanphaen": {"role": OUTCOME}}),
-    "text": Kind(_l("A text to read"), {"type": "text"}),
-    GROUP: Kind(_l("A heading with fields below it"), {"type": GROUP, "components": []}),
-    LIST: Kind(_l("A list to which rows are added"), {"type": LIST}),
+    OUTCOME: Kind(_l("Decision buttons"), {"type": "radio", "saanphaen": {"role": OUTCOME}}),
+    "text": Kind(_l("Static text"), {"type": "text"}),
+    GROUP: Kind(_l("Group of fields"), {"type": GROUP, "components": []}),
+    LIST: Kind(_l("Repeating list"), {"type": LIST}),
 }
 WITHOUT_ANSWER: Final = frozenset({"text", GROUP})
 

@@ -24,18 +24,18 @@ def limits_field(document: FormDocument, part: Part) -> dict[str, object]:
     distance = {"min": -FURTHEST, "max": FURTHEST}
     rows = [
         choice_field("side", _("The date is"), values=sides),
-        choice_field("day", _("Which day"), values=choices(list(_days(document, part).items()))),
+        choice_field("day", _("Reference date"), values=choices(list(_days(document, part).items()))),
         {
             "type": "number",
             "key": "days",
-            "label": _("So many days after it; with a minus, before it"),
+            "label": _("Days after it (negative for before)"),
             "decimalDigits": 0,
             "validate": distance,
         },
-        {"type": "checkbox", "key": "ask", "label": _("It may be right: only ask")},
+        {"type": "checkbox", "key": "ask", "label": _("Warn only")},
         folded(text_field("say", _("The rule in your own words"), longest=1000, required=False)),
     ]
-    hint = _("Whoever enters another day is told the rule and the nearest day that is possible.")
+    hint = _("Anyone who enters another date sees the rule and the nearest allowed date.")
     return {
         "type": LIST,
         "path": LIMITS,

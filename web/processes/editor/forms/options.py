@@ -23,17 +23,17 @@ def options_field(kind: str, component: Component) -> Mapping[str, object] | Non
     """Return the list in which options are edited; None where there are none, or they come from the process."""
     if kind not in _WITH_OPTIONS or any(component.get(name) for name in _FROM_DATA):
         return None
-    row = [text_field("label", _("What people read"), longest=300, required=False)]
-    folded = [text_field("code", _("Value that is kept"), longest=100, required=False)]
+    row = [text_field("label", _("Option label"), longest=300, required=False)]
+    folded = [text_field("code", _("Stored value"), longest=100, required=False)]
     if kind == OUTCOME:
         row.append(text_field("explain", _("What happens then"), longest=300, required=False))
         folded.append({"type": "checkbox", "key": "reason", "label": _("A reason must be given")})
-        folded.append({"type": "checkbox", "key": "quiet", "label": _("Not the usual way: a quieter button")})
+        folded.append({"type": "checkbox", "key": "quiet", "label": _("Show as a secondary button")})
     return {
         "type": LIST,
         "path": "options",
-        "label": _("What can be chosen"),
-        "description": _("A row without words is left out."),
+        "label": _("Options"),
+        "description": _("Rows without a label are ignored."),
         "saanphaen": {"ordered": True},
         "components": [*row, *({**field, "saanphaen": {"folded": "always"}} for field in folded)],
     }
@@ -55,8 +55,8 @@ def options_problem(rows: Sequence[Row]) -> str:
     """Return what is wrong with rows that were typed; empty where nothing is."""
     codes = [row["code"] for row in rows if row.get("label") and row.get("code")]
     if not any(row.get("label") for row in rows):
-        return str(_("Write at least one thing that can be chosen."))
-    return str(_("Two rows keep the same value.")) if len(codes) > len(set(codes)) else ""
+        return str(_("Enter at least one option."))
+    return str(_("Two rows have the same value.")) if len(codes) > len(set(codes)) else ""
 
 
 def write_options(component: Component, rows: Sequence[Row]) -> None:

@@ -73,7 +73,7 @@ def submit_settings(read: Reading, document: FormDocument, part: Part, typed: Ma
     bound = page_form(read, schema("field", *_asked(document, part))).submit(_known(document, part), typed)
     name = str(bound.values.get("name") or "")
     if name and not is_usable(name):
-        add_error(bound, "name", _("Expressions cannot ask for an answer by this name: use letters, digits and _."))
+        add_error(bound, "name", _("This name cannot be used in expressions. Use letters, digits and _."))
     elif name in names_beside(document, str(bound.values.get("inside") or ""), without=part.id):
         add_error(bound, "name", _("Another field has this name already."))
     if "options" in bound.values and (wrong := options_problem(_rows(bound.values, "options"))):
@@ -81,7 +81,7 @@ def submit_settings(read: Reading, document: FormDocument, part: Part, typed: Ma
     add_unreadable(bound)
     least, most = bound.values.get("least"), bound.values.get("most")
     if isinstance(least, Decimal) and isinstance(most, Decimal) and least > most:
-        add_error(bound, "most", _("This is less than the smallest number that is allowed."))
+        add_error(bound, "most", _("This is less than the minimum."))
     return bound
 
 
@@ -149,16 +149,18 @@ def _asked(document: FormDocument, part: Part) -> list[Mapping[str, object]]:
     kind = kind_of(component)
     fields = [*_words(kind), *_own(kind, component)]
     if kind == "datetime" and component.get("subtype") != "time":
-        fields += [_tick("day_off", _("Point out a day off")), limits_field(document, part)]
+        fields += [_tick("day_off", _("Warn if it is a holiday")), limits_field(document, part)]
     rest: list[Mapping[str, object]] = []
     if kind not in WITHOUT_ANSWER:
-        hint = _("Conditions and later steps ask for the answer by it. Left empty, it is made of the label.")
+        hint = _(
+            "Conditions and later steps refer to the answer by this name. If empty, it is generated from the label."
+        )
         rest.append(text_field("name", _("Name of the answer"), hint=hint, longest=LONGEST_NAME, required=False))
     if _places(document, part):
-        rest.append(choice_field("inside", _("Stands in"), required=False, valuesKey="places"))
+        rest.append(choice_field("inside", _("Parent group"), required=False, valuesKey="places"))
     if conditions_for(document, part, str(_read(component, _PLACES["shown"]) or "")):
-        hint = _("Left open, it is always there.")
-        rest.append(choice_field("shown", _("Only there when"), hint=hint, required=False, valuesKey="conditions"))
+        hint = _("Leave empty to always show the field.")
+        rest.append(choice_field("shown", _("Show only when"), hint=hint, required=False, valuesKey="conditions"))
     fields += care_fields(kind)
     if rest:
         fields.append({"type": GROUP, "label": _("Name and place"), "components": rest})
@@ -168,10 +170,10 @@ def _asked(document: FormDocument, part: Part) -> list[Mapping[str, object]]:
 def _words(kind: str) -> list[Mapping[str, object]]:
     """Return the fields about what people read."""
     if kind == "text":
-        hint = _("An empty line begins a new paragraph; lines that begin with “- ” make a list.")
+        hint = _("An empty line starts a new paragraph; lines that start with “- ” make a list.")
         return [{**text_field("text", _("Text"), hint=hint, longest=10_000), "type": "textarea"}]
     label = text_field("label", _("Heading") if kind == GROUP else _("What is asked"), required=kind != GROUP)
-    return [label] if kind == GROUP else [label, text_field("hint", _("Help below it"), longest=1000, required=False)]
+    return [label] if kind == GROUP else [label, text_field("hint", _("Help text"), longest=1000, required=False)]
 
 
 def _own(kind: str, component: Component) -> list[Mapping[str, object]]:
@@ -181,26 +183,26 @@ def _own(kind: str, component: Component) -> list[Mapping[str, object]]:
         values = choices([(each, str(KINDS[each].label)) for each in alike])
         fields.append(choice_field("type", _("Kind"), values=values))
     if kind not in {"", OUTCOME, *WITHOUT_ANSWER}:
-        words = {"checkbox": _("It must be ticked to go on"), LIST: _("At least one row is needed")}
-        fields.append(_tick("required", words.get(kind, _("It must be answered"))))
+        words = {"checkbox": _("It must be ticked to continue"), LIST: _("At least one row is needed")}
+        fields.append(_tick("required", words.get(kind, _("Required field"))))
     if (options := options_field(kind, component)) is not None:
         fields.append(options)
     if kind == "textfield":
-        kinds = choices([("email", _("an e-mail address")), ("phone", _("a telephone number"))])
-        fields.append(choice_field("text_kind", _("It has to be"), required=False, values=kinds))
+        kinds = choices([("email", _("an email address")), ("phone", _("a telephone number"))])
+        fields.append(choice_field("text_kind", _("Required format"), required=False, values=kinds))
     if kind in {"textfield", "textarea"}:
-        fields.append(_number("longest", _("How many characters at most"), digits=0, least=1))
+        fields.append(_number("longest", _("Maximum length"), digits=0, least=1))
     if kind == "number":
         fields += [
-            text_field("unit", _("Unit behind the number"), hint=_("For example baht"), longest=40, required=False),
-            _number("least", _("Smallest number that is allowed")),
-            _number("most", _("Greatest number that is allowed")),
-            _number("digits", _("How many decimal places at most"), digits=0, least=0),
+            text_field("unit", _("Unit after the number"), hint=_("For example baht"), longest=40, required=False),
+            _number("least", _("Minimum value")),
+            _number("most", _("Maximum value")),
+            _number("digits", _("Maximum decimal places"), digits=0, least=0),
         ]
     if kind == "datetime":
         kinds = choices([("date", _("a date")), ("time", _("a time")), ("datetime", _("a date with a time"))])
         fields += [
-            choice_field("subtype", _("What is entered"), values=kinds),
+            choice_field("subtype", _("Input type"), values=kinds),
             _tick("not_past", _("Not before today")),
         ]
     return fields

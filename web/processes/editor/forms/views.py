@@ -102,7 +102,7 @@ def save_form(draft_id: int) -> Answer:
         flash(str(ACTS[sent.act].done), "done")
     if sent.act == "take":
         for name in page.still_asked_for(sent.target):
-            flash(_("Steps or tables still ask for “%(name)s”: change them, or take this back.", name=name), "due")
+            flash(_("Steps or tables still refer to “%(name)s”. Change them, or undo this.", name=name), "due")
     anchor = f"{sent.act}-{sent.target}" if sent.act in ("up", "down") else f"part-{following}"
     return _to_form(draft_id, sent.form, field=following or None, _anchor=anchor if following else None)
 
@@ -128,7 +128,7 @@ def begin_form(draft_id: int) -> Answer:
     except ChangedMeanwhile:
         with reading() as read:
             return _listed(draft_id, new=new_form(read, {name}, request.form.to_dict(flat=False))), 422
-    flash(_("The form is there. Now add what it asks."), "done")
+    flash(_("Form created. Now add its fields."), "done")
     return _to_form(draft_id, name)
 
 
@@ -175,7 +175,7 @@ def remove_form(draft_id: int) -> Answer:
         )
         return _listed(draft_id, refused=words), 422
     keep(draft_id, lambda _files: {file: None})
-    flash(_("Taken out. This can be undone."), "done")
+    flash(_("Removed. This can be undone."), "done")
     return redirect(url_for("processes.draft_forms", draft_id=draft_id, **origin()), code=303)
 
 

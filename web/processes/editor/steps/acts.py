@@ -34,15 +34,15 @@ from web.text.typed_text import whole
 Sent = Mapping[str, str]
 LONGEST_NAME: Final = 255
 REFUSALS: Final[dict[str, LazyString]] = {
-    "unknown": _l("This step or way is not there any more. Nothing was changed."),
-    "start": _l("Nothing can lead to this step, and it stays where it is."),
+    "unknown": _l("This step or path no longer exists. Nothing was changed."),
+    "start": _l("This step cannot have incoming paths or be moved."),
     "end": _l("Nothing can follow an end."),
-    "several": _l("Several ways lead on from here. First take away those that are to go, until one is left."),
-    "apart": _l("These two are not in the same sub-process; a way cannot lead from one into the other."),
+    "several": _l("This step has several outgoing paths. Remove all but one first."),
+    "apart": _l("These two are not in the same sub-process; a path cannot lead from one into the other."),
     "itself": _l("A step cannot follow itself."),
-    "twice": _l("There is such a way already."),
-    "event": _l("Only at something that takes time can something else happen meanwhile."),
-    "join": _l("This step waits for several ways. Put the new step behind it, or on one of those ways."),
+    "twice": _l("This path already exists."),
+    "event": _l("Events can only be attached to steps that take time."),
+    "join": _l("This step joins several paths. Put the new step after it, or on one of those paths."),
     "roles": _l("No task has a role yet. First say who does the tasks."),
 }
 
@@ -119,16 +119,16 @@ def _lanes(steps: DiagramSteps, _sent: Sent) -> str:
 
 
 ACTS: Final[dict[str, Act]] = {
-    "add": Act(_add, _l("Added. Now say what has to be known of it.")),
+    "add": Act(_add, _l("Added. Now configure it.")),
     "move": Act(_move, _l("Moved.")),
-    "connect": Act(_connect, _l("The way is there.")),
-    "redirect": Act(_redirect, _l("The way leads there now. Its name and its condition are as they were.")),
-    "part": Act(_part, _l("The way is gone.")),
-    "remove": Act(_remove, _l("Taken out. What came before it leads on to what came after it.")),
-    "attach": Act(_attach, _l("Added. Now say what has to be known of it.")),
-    "arrange": Act(_arrange, _l("The drawing was arranged anew.")),
+    "connect": Act(_connect, _l("Path added.")),
+    "redirect": Act(_redirect, _l("Path redirected. Its name and condition are unchanged.")),
+    "part": Act(_part, _l("Path removed.")),
+    "remove": Act(_remove, _l("Removed. The steps before and after it are now connected.")),
+    "attach": Act(_attach, _l("Added. Now configure it.")),
+    "arrange": Act(_arrange, _l("The diagram has been rearranged.")),
     "lane": Act(_lane, _l("Moved.")),
-    "lanes": Act(_lanes, _l("Each task stands in the lane of its role.")),
+    "lanes": Act(_lanes, _l("Each task appears in the lane of its role.")),
 }
 
 

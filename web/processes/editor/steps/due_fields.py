@@ -106,13 +106,13 @@ def with_due(known: dict[str, object], choices: Choices) -> Mapping[str, object]
             conditional=only_if(of_cycle),
         ),
         {
-            **days_field("due_days", _("How many days")),
+            **days_field("due_days", _("Number of days")),
             "conditional": only_if(f"{by_days} or ({of_cycle} and {by_side})"),
         },
         choice_field(
             "due_whose",
-            _("Whose days off count"),
-            hint=_("Leave it empty for those of the unit whose plan or matter it is."),
+            _("Use the holidays of"),
+            hint=_("Leave it empty for those of the unit whose plan or case it is."),
             required=False,
             valuesKey="due_whose_choices",
             conditional=only_if(by_days),
@@ -122,7 +122,7 @@ def with_due(known: dict[str, object], choices: Choices) -> Mapping[str, object]
             "conditional": only_if(f'due_kind = "{OTHER}"'),
         },
     ]
-    return {"type": "group", "label": _("Until when"), "components": fields}
+    return {"type": "group", "label": _("Deadline"), "components": fields}
 
 
 def only_if(condition: str) -> Mapping[str, str]:

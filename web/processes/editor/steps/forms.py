@@ -88,8 +88,8 @@ def submit_form(
             bound,
             "unit",
             _(
-                "There is no such role in this unit. Choose another unit, or leave it empty for the unit whose plan or "
-                "matter it is."
+                "There is no such role in this unit. Choose another unit, or leave it empty for the unit whose plan "
+                "or case it is."
             ),
         )
     return bound
@@ -136,11 +136,11 @@ def _asked(
         text_field("name", _("Name"), longest=LONGEST_NAME, required=False),
     ]
     labels = {
-        "role": _("Who does it"),
+        "role": _("Assigned to"),
         "form": _("Form"),
         "work": _("What the system does"),
-        "process": _("Which process runs here"),
-        "decision": _("Which decision is made"),
+        "process": _("Process to call"),
+        "decision": _("Decision to evaluate"),
     }
     if step.kind is ElementKind.USER_TASK and (who := _known_who(step)):
         known |= {"role": who[0], "office" if who[0] in _AT_OFFICES else "unit": "" if who[1] == OFFICE else who[1]}
@@ -152,16 +152,16 @@ def _asked(
             fields += [_picker(name, labels[name], [*choices["roles"], *result_choices(results)], known), *by_answer]
             fields += _unit_fields(choices, known)
     if step.kind is ElementKind.BUSINESS_RULE_TASK:
-        fields.append(text_field("result", _("The result is called"), required=False, longest=100))
+        fields.append(text_field("result", _("Name of the result"), required=False, longest=100))
     if step.kind is ElementKind.USER_TASK:
         known |= due_known(step.settings.get("due", ""))
         fields.append(with_due(known, choices))
-        hint = _("When who is reminded. Leave it empty for the usual one of the role or process.")
+        hint = _("Sets who is reminded and when. Leave empty to use the default for the role or process.")
         fields.append(_picker("ladder", _("Reminders"), choices["ladders"], known, hint=hint))
     if step.event is EventKind.MESSAGE:
         fields.append(_picker("message", _("Message"), choices["messages"], known))
-        hint = _("So that a message finds the run that waits for it.")
-        fields.append(_picker("key", _("It is about"), choices["keys"], known, hint=hint))
+        hint = _("Used to match a message to the run that is waiting for it.")
+        fields.append(_picker("key", _("Relates to"), choices["keys"], known, hint=hint))
     if step.event is EventKind.TIMER:
         fields += _wait_fields(step, known)
     if step.kind in TAKES_TIME:
@@ -174,12 +174,12 @@ def _unit_fields(choices: Choices, known: dict[str, object]) -> list[Mapping[str
     """Return of which unit a role is: a choice among the areas, or for a role within provinces a search."""
     areas = [choice for kind in _AREAS for choice in choices[f"unit-{kind}"]]
     unit = _picker(
-        "unit", _("Of which unit"), areas, known, hint=_("Leave it empty for the unit whose plan or matter it is.")
+        "unit", _("Of which unit"), areas, known, hint=_("Leave it empty for the unit whose plan or case it is.")
     )
     hints = [
         _("The step then always goes to this one office, also for the plans of all other provinces."),
         _("While it has the task, it reads the plan and the edition sent to it, never a working copy."),
-        _("Left empty, it is the office for which a matter is started; a plan has none."),
+        _("If empty, this is the office for which a case is started; a plan has none."),
     ]
     office = office_field("office", _("Find an office by its name"), hint=" ".join(hints), required=False)
     at_office = f"list contains({json.dumps(_AT_OFFICES)}, role)"
@@ -193,7 +193,7 @@ def _law_fields(choices: Choices, known: dict[str, object]) -> list[Mapping[str,
     laws = with_present(choices["laws"], present)
     ends: list[Choice] = [
         {"value": NO_LAW, "label": _("Not given")},
-        {"value": OTHER_LAW, "label": _("Another one (write it yourself)")},
+        {"value": OTHER_LAW, "label": _("Other (enter your own)")},
     ]
     known |= {"law": present or NO_LAW, "law_choices": [ends[0], *laws, ends[1]]}
     picked = choice_field("law", _("Legal basis"), required=False, valuesKey="law_choices")
@@ -208,14 +208,14 @@ def _wait_fields(step: Step, known: dict[str, object]) -> list[Mapping[str, obje
     if wait is None:
         return []
     known |= {"time": wait[0], "whole": wait[1]}
-    whole = _("A statutory period: where its last day is a day off, it ends on the next working day")
+    whole = _("A statutory period: where its last day is a holiday, it ends on the next working day")
     fields = [
-        days_field("time", _("How many days it waits"), required=True),
+        days_field("time", _("Days to wait"), required=True),
         {"type": "checkbox", "key": "whole", "label": whole},
     ]
     if step.attached_to:
         known["at_due"] = step.settings.get("at") == AT_DUE
-        at_due = _("When the step is due, whatever that day is; the days count where it has no due date")
+        at_due = _("On the step's due date (the number of days is used only if it has none)")
         fields.append({"type": "checkbox", "key": "at_due", "label": at_due})
     return fields
 

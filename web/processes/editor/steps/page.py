@@ -91,8 +91,8 @@ class StepsPage:
     def clashed(self) -> str:
         """Say who has changed the same fields meanwhile, and what saving again does."""
         text = _(
-            "%(name)s changed the same as you, %(at)s. Nothing is saved yet. Both values stand below: "
-            "put the one that is to hold into the field, and save again.",
+            "%(name)s changed the same field, %(at)s. Nothing is saved yet. Both values are shown below. Enter the "
+            "one to keep and save again.",
             name=changed_by(self.read, self.draft),
             at=date_time(self.draft.changed_at),
         )
@@ -140,7 +140,7 @@ class StepsPage:
             refused=refused,
             sent=sent or {},
             lanes=lane_choices(self.lanes, self.choices),
-            kinds={_("Single steps"): STEPS, _("Ready to run"): READY},
+            kinds={_("Single steps"): STEPS, _("Ready-made blocks"): READY},
             beside=[*places_after(line), *places_before(line, self.lines)],
             places=places_for(line, self.lines),
             targets=[one for one in self.lines if one.step.scope == line.step.scope and one is not line],
@@ -169,7 +169,7 @@ class StepsPage:
             page=self,
             line=line,
             place=place,
-            title=_("The way to %(step)s", step=way.target) if way is not None else _(WAITING[place]),
+            title=_("The path to %(step)s", step=way.target) if way is not None else _(WAITING[place]),
             form=form,
             refused=refused,
             lines=lines,

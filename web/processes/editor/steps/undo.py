@@ -41,7 +41,7 @@ def undo_step(draft_id: int) -> Response:
     try:
         flash(_("Undone: %(what)s", what=transact(undo)), "done")
     except StateConflict:
-        flash(_("This cannot be undone any more: the draft was changed in another way since."), "due")
+        flash(_("This can no longer be undone because the draft has changed since."), "due")
     where, key = request.form.get("place", ""), request.form.get("key", "")
     if key and where == "decisions":  # which leads to all of them where it is gone
         return redirect(url_for("processes.draft_decision", draft_id=draft_id, decision=key, **origin()), code=303)
