@@ -1,4 +1,4 @@
-"""A BPMN engine for any organisation; this file is its one door."""
+"""An embeddable BPMN 2.0 process engine. This module is its public API; start with `ProcessEngine`."""
 
 from __future__ import annotations
 

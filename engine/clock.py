@@ -6,8 +6,8 @@ import datetime as dt
 
 
 class SystemClock:
-    """Tells the machine's time in UTC."""
+    """The default clock, which reads the system time."""
 
     def now(self) -> dt.datetime:
-        """Return the present moment."""
+        """Return the current time in UTC."""
         return dt.datetime.now(dt.UTC)  # noqa: TID251 (the one place where the clock is read)

@@ -51,10 +51,10 @@ def register(kind: type, tag: str, encode: Encoder, decode: Decoder) -> None:
 
 
 def dumps(value: object) -> bytes:
-    """Encode a value, keys in the order given.
+    """Serialise a value to the engine's JSON format, preserving types and key order.
 
     Raises:
-        InvalidVariables: A value cannot be stored exactly; the message names where it stands.
+        InvalidVariables: A value cannot be stored without loss. The message gives its path.
     """
     return _pack(_to_json(value, "", 0), 0)
 
@@ -69,7 +69,7 @@ def dumps_canonical(value: object) -> bytes:
 
 
 def loads(data: bytes | str) -> Any:
-    """Decode what `dumps` wrote."""
+    """Deserialise data produced by `engine.write_variables`."""
     value = orjson.loads(data)
     tagged = '"$' in data if isinstance(data, str) else b'"$' in data
     return from_json(value) if tagged else value

@@ -28,37 +28,40 @@ _POSITIVE: Final = (
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class EngineConfig:
-    """Settings of one engine."""
+    """The settings of an engine. Pass them to `ProcessEngine.open`."""
 
-    zone: dt.tzinfo = dt.UTC  # of local dates and times without an offset
-    step_budget: int = 1_000  # automatic elements in one transaction; the rest goes on in the next
-    steps_without_wait: int = 100_000  # then the run is taken for an endless loop: an incident
-    max_items: int = 10_000  # of one multi-instance
-    max_call_depth: int = 50  # call activities in call activities
-    job_retries: int = 3  # attempts of a job whose diagram does not say
-    retry_base: dt.timedelta = dt.timedelta(seconds=10)  # back-off: base, then times four, with jitter
+    zone: dt.tzinfo = dt.UTC  #: The time zone for dates and for times without an offset.
+    step_budget: int = 1_000  #: The number of automatic elements run per transaction. A job runs the rest.
+    steps_without_wait: int = 100_000  #: After this many elements without a wait, an endless loop incident is created.
+    max_items: int = 10_000  #: The maximum number of items of a multi-instance activity.
+    max_call_depth: int = 50  #: The maximum nesting depth of call activities.
+    job_retries: int = 3  #: The number of attempts for a job, unless its diagram sets `retries`.
+    retry_base: dt.timedelta = dt.timedelta(seconds=10)
+    """The first retry delay. It grows fourfold per attempt, up to `retry_longest`."""
     retry_longest: dt.timedelta = dt.timedelta(hours=1)
-    lock_duration: dt.timedelta = dt.timedelta(minutes=5)  # lease of external work
-    unserved_after: dt.timedelta | None = dt.timedelta(minutes=1)  # external work without a taker is an incident then
-    lapsed_leases: int | None = 5  # external work whose lease ran out so often is an incident; None offers it for ever
-    message_time_to_live: dt.timedelta = dt.timedelta(days=1)  # of a message whose sender does not say
-    command_memory: dt.timedelta = dt.timedelta(days=30)  # how long a repeated idempotency key is recognised
-    inline_jobs: int = 1_000  # immediate jobs that the caller of a command runs itself; the worker takes the rest
-    page_limit: int = 1_000  # longest page of any list
-    model_cache: int = 256  # process versions kept ready
-    attempts: int = 5  # of a command that lost a race in the database
-    busy_timeout_ms: int = 10_000  # how long SQLite waits for another writer
+    lock_duration: dt.timedelta = dt.timedelta(minutes=5)  #: The default lease on an external job.
+    unserved_after: dt.timedelta | None = dt.timedelta(minutes=1)
+    """How long external jobs may go unfetched before an incident is created. None disables the check."""
+    lapsed_leases: int | None = 5  #: The number of expired leases on a job that causes an incident, or None.
+    message_time_to_live: dt.timedelta = dt.timedelta(days=1)
+    """How long a message without a receiver is buffered by default."""
+    command_memory: dt.timedelta = dt.timedelta(days=30)  #: How long an idempotency key is remembered.
+    inline_jobs: int = 1_000  #: How many follow-up jobs a command's caller runs. The worker runs the rest.
+    page_limit: int = 1_000  #: The maximum page size of list methods.
+    model_cache: int = 256  #: The number of parsed process versions to cache.
+    attempts: int = 5  #: The number of attempts for a command that conflicts with another transaction.
+    busy_timeout_ms: int = 10_000  #: How long SQLite waits for another writer.
     pool_size: int = 5
-    patience: dt.timedelta | None = None  # with PostgreSQL, for each answer; None waits however long it takes
-    heartbeat: dt.timedelta = dt.timedelta(seconds=10)  # the worker looks at least this often
-    path_events: bool = True  # whether listeners hear of every element that a run enters
-    outbox: frozenset[str] = frozenset()  # names of events (e.g. "TaskCreated") also kept in bpm_outbox
+    patience: dt.timedelta | None = None  #: The timeout for each PostgreSQL response, or None for no timeout.
+    heartbeat: dt.timedelta = dt.timedelta(seconds=10)  #: The longest interval between a worker's polls.
+    path_events: bool = True  #: Whether listeners receive an `ElementEntered` event for every element.
+    outbox: frozenset[str] = frozenset()  #: The events, such as `TaskCreated`, that are also stored in the outbox.
     # limits of the deploy gate
     max_file_bytes: int = 25_000_000
     max_elements: int = 20_000
     max_depth: int = 200
     max_name: int = 255
-    max_variables_bytes: int = 5_000_000  # handed in by one command
+    max_variables_bytes: int = 5_000_000  #: The maximum size of the variables passed to one command.
 
     def __post_init__(self) -> None:
         wrong = [name for name in _POSITIVE if getattr(self, name) <= 0]

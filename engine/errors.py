@@ -1,7 +1,7 @@
-"""The one tree of errors the engine raises: a rejected command, told so that a person can act on it.
+"""The errors that the engine raises when it rejects a command.
 
-Every class carries a stable `code`, by which hosts translate it; its docstring is the default message. A rejected
-command has changed nothing. What stops a running process is not an error here but an incident.
+Every class has a stable `code`, which applications use to translate it. The first line of its docstring is its default
+message. A rejected command changes nothing. A failure inside a running process creates an incident instead.
 """
 
 from __future__ import annotations
@@ -16,7 +16,11 @@ _LISTED = 10  # problems in one message
 
 
 class EngineError(Exception):
-    """The engine rejected the command."""
+    """The engine rejected the command.
+
+    The base class of the errors raised for a rejected command. `code` is a stable identifier, `message` is an English
+    explanation, and `facts` is a dictionary of details.
+    """
 
     code: ClassVar[str] = "engine_error"
 
@@ -27,169 +31,254 @@ class EngineError(Exception):
 
 
 class NotFound(EngineError):
-    """Expected an existing record, but there is none with this id."""
+    """Expected an existing record, but there is none with this id.
+
+    The requested record does not exist.
+    """
 
     code = "not_found"
 
 
 class ProcessNotFound(NotFound):
-    """Expected a deployed process with this key and version, but there is none; deploy it first."""
+    """Expected a deployed process with this key and version, but there is none; deploy it first.
+
+    No deployed process matches the given ID, version or version tag.
+    """
 
     code = "process_not_found"
 
 
 class InstanceNotFound(NotFound):
-    """Expected a process instance with this id, but there is none."""
+    """Expected a process instance with this id, but there is none.
+
+    The process instance does not exist.
+    """
 
     code = "instance_not_found"
 
 
 class TaskNotFound(NotFound):
-    """Expected a task with this id, but there is none."""
+    """Expected a task with this id, but there is none.
+
+    The user task does not exist.
+    """
 
     code = "task_not_found"
 
 
 class JobNotFound(NotFound):
-    """Expected a job with this id, but there is none."""
+    """Expected a job with this id, but there is none.
+
+    The job does not exist.
+    """
 
     code = "job_not_found"
 
 
 class IncidentNotFound(NotFound):
-    """Expected an incident with this id, but there is none."""
+    """Expected an incident with this id, but there is none.
+
+    The incident does not exist.
+    """
 
     code = "incident_not_found"
 
 
 class DraftNotFound(NotFound):
-    """Expected a draft with this id, but there is none."""
+    """Expected a draft with this id, but there is none.
+
+    The process draft does not exist.
+    """
 
     code = "draft_not_found"
 
 
 class StateConflict(EngineError):
-    """Expected another state for this command, but somebody was faster; read again."""
+    """Expected another state for this command, but somebody was faster; read again.
+
+    The record's current state does not allow the command, often because another user changed it first.
+    """
 
     code = "state_conflict"
 
 
 class TaskNotActive(StateConflict):
-    """Expected an open task, but it is already completed or cancelled."""
+    """Expected an open task, but it is already completed or cancelled.
+
+    The task is already completed or cancelled. `facts["by"]` and `facts["at"]` say by whom and when.
+    """
 
     code = "task_not_active"
 
 
 class TaskFollowed(StateConflict):
-    """Expected a finished task of which nothing has come yet, but something has, or it cannot be opened again."""
+    """Expected a finished task of which nothing has come yet, but something has, or it cannot be opened again.
+
+    The task cannot be reopened, because the process has advanced or no snapshot was saved when it was completed.
+    """
 
     code = "task_followed"
 
 
 class TaskAlreadyClaimed(StateConflict):
-    """Expected a task that nobody has taken, but another person has it."""
+    """Expected a task that nobody has taken, but another person has it.
+
+    The task cannot be claimed, because it is assigned to another person.
+    """
 
     code = "task_already_claimed"
 
 
 class InstanceNotActive(StateConflict):
-    """Expected a running process instance, but it has ended or is suspended."""
+    """Expected a running process instance, but it has ended or is suspended.
+
+    The process instance is in the wrong state for the command, for example ended or suspended.
+    """
 
     code = "instance_not_active"
 
 
 class JobNotLocked(StateConflict):
-    """Expected a job locked by this worker, but it is finished or another worker has it."""
+    """Expected a job locked by this worker, but it is finished or another worker has it.
+
+    The worker does not hold the job's lease. The job has finished, or another worker has fetched it.
+    """
 
     code = "job_not_locked"
 
 
 class ConcurrentUpdate(StateConflict):
-    """Expected the instance as it was read, but another command changed it meanwhile; try again."""
+    """Expected the instance as it was read, but another command changed it meanwhile; try again.
+
+    The transaction conflicted with another one and was rolled back. It is safe to retry.
+    """
 
     code = "concurrent_update"
 
 
 class DraftChanged(StateConflict):
-    """Expected the draft as it was opened, but somebody has saved it meanwhile."""
+    """Expected the draft as it was opened, but somebody has saved it meanwhile.
+
+    Someone has changed the draft since the revision that the caller passed.
+    """
 
     code = "draft_changed"
 
 
 class DraftNotEditable(StateConflict):
-    """Expected a draft in another state for this act."""
+    """Expected a draft in another state for this act.
+
+    The draft's state does not allow the operation. For example, a proposed draft cannot be edited.
+    """
 
     code = "draft_not_editable"
 
 
 class DraftOvertaken(StateConflict):
-    """Expected a draft of the version in force, but a newer one has come; merge the two first."""
+    """Expected a draft of the version in force, but a newer one has come; merge the two first.
+
+    A newer process version was deployed after the draft was created. Merge it with `uow.proposals.catch_up`.
+    """
 
     code = "draft_overtaken"
 
 
 class IdempotencyMismatch(StateConflict):
-    """Expected the same command under one idempotency key, but this one differs from the first."""
+    """Expected the same command under one idempotency key, but this one differs from the first.
+
+    The idempotency key was already used with a different command, actor or arguments.
+    """
 
     code = "idempotency_mismatch"
 
 
 class NotAuthorized(EngineError):
-    """Expected an actor with authority for this act, but the actor has none."""
+    """Expected an actor with authority for this act, but the actor has none.
+
+    The permission policy does not allow the actor to perform the operation.
+    """
 
     code = "not_authorized"
 
 
 class DecidedByOthers(NotAuthorized):
-    """Expected data that people may correct, but only those who decide at a step write what comes of it."""
+    """Expected data that people may correct, but only those who decide at a step write what comes of it.
+
+    The command would set a variable or send a message that belongs to a protected decision step. See `Reserved`.
+    """
 
     code = "decided_by_others"
 
 
 class InvalidVariables(EngineError):
-    """Expected variables that can be stored exactly, but some cannot."""
+    """Expected variables that can be stored exactly, but some cannot.
+
+    A variable has a value that the engine cannot store without loss.
+    """
 
     code = "invalid_variables"
 
 
 class LimitExceeded(EngineError):
-    """Expected input within the configured limits, but it is larger."""
+    """Expected input within the configured limits, but it is larger.
+
+    The input exceeds a size limit, such as one set in `EngineConfig`.
+    """
 
     code = "limit_exceeded"
 
 
 class InvalidArgument(EngineError):
-    """Expected a well-formed argument, but it is not."""
+    """Expected a well-formed argument, but it is not.
+
+    An argument has the wrong type or an invalid value.
+    """
 
     code = "invalid_argument"
 
 
 class ChangeRefused(EngineError):
-    """Expected a change that leaves the steps of a diagram in order, but this one does not; `why` says how."""
+    """Expected a change that leaves the steps of a diagram in order, but this one does not; `why` says how.
+
+    A diagram edit is not possible. `DiagramSteps` lists the reason codes.
+    """
 
     code = "change_refused"
 
 
 class ExpressionError(EngineError):
-    """Expected a FEEL expression that can be evaluated, but it fails."""
+    """Expected a FEEL expression that can be evaluated, but it fails.
+
+    A FEEL expression cannot be parsed or evaluated.
+    """
 
     code = "expression_error"
 
 
 class DatabaseUnavailable(EngineError):
-    """Expected the database to answer, but it does not; nothing was changed, try again."""
+    """Expected the database to answer, but it does not; nothing was changed, try again.
+
+    The database is unreachable, busy, full or at the wrong schema revision; see `facts["reason"]`. If `facts` has
+    `may_be_saved`, the connection was lost during the commit, so check the result before you retry.
+    """
 
     code = "database_unavailable"
 
 
 class StateUnreadable(DatabaseUnavailable):
-    """Expected the state of a run in a format of this version, but a later version has written it; start that one."""
+    """Expected the state of a run in a format of this version, but a later version has written it; start that one.
+
+    A newer release of the engine stored this process instance in a format that this release cannot read.
+    """
 
     code = "state_unreadable"
 
 
 class DeploymentRejected(EngineError):
-    """Expected files that the engine executes exactly, but it found problems; mend them and deploy again."""
+    """Expected files that the engine executes exactly, but it found problems; mend them and deploy again.
+
+    The files failed validation. The `problems` attribute lists the errors and warnings.
+    """
 
     code = "deployment_rejected"
 
@@ -205,7 +294,7 @@ class DeploymentRejected(EngineError):
 
     @property
     def counted(self) -> str:
-        """How many there are, in words: `1 error (and 2 warnings)`."""
+        """The number of problems as text, such as `1 error (and 2 warnings)`."""
         errors = sum(one.severity == "error" for one in self.problems)
         counts = {"error": errors, "warning": len(self.problems) - errors}
         first, *rest = [f"{n} {word}{'' if n == 1 else 's'}" for word, n in counts.items() if n] or ["a problem"]

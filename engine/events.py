@@ -1,4 +1,4 @@
-"""What happened, as plain facts: handed to the host's listeners inside the transaction that made them true."""
+"""The events that the engine passes to listeners, inside the transaction that caused them."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Event:
-    """A fact; `actor` and `capacity` say who caused it."""
+    """The base class of all events. `actor` is who caused the event, and `capacity` is the role they acted in."""
 
     at: dt.datetime
     actor: str
@@ -18,7 +18,7 @@ class Event:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class DefinitionDeployed(Event):
-    """A new version of a process can be started."""
+    """A new version of a process was deployed."""
 
     definition_id: int
     process_id: str
@@ -27,7 +27,7 @@ class DefinitionDeployed(Event):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class DraftMoved(Event):
-    """Something happened to a draft of a process; `kind` is as in its history: proposed, returned, approved."""
+    """A process draft changed state. `kind` matches its history entry, such as `proposed` or `approved`."""
 
     draft_id: int
     revision: int
@@ -37,12 +37,12 @@ class DraftMoved(Event):
     proposed_by: str | None
     changed_by: str
     effective_at: dt.datetime | None
-    authors: tuple[str, ...] = ()  # all who have edited or proposed it
+    authors: tuple[str, ...] = ()  #: Everyone who edited or proposed the draft.
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class InstanceEvent(Event):
-    """A fact about one run."""
+    """The base class of events about one process instance."""
 
     instance_id: str
     process_id: str
@@ -52,7 +52,7 @@ class InstanceEvent(Event):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class InstanceStarted(InstanceEvent):
-    """A run began."""
+    """A process instance started."""
 
     parent_id: str | None = None
     root_id: str = ""
@@ -60,7 +60,7 @@ class InstanceStarted(InstanceEvent):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class InstanceEnded(InstanceEvent):
-    """A run is over; `reason` is empty when it simply reached its end."""
+    """A process instance ended. `reason` is empty if it completed normally."""
 
     state: str
     reason: str | None = None
@@ -68,17 +68,17 @@ class InstanceEnded(InstanceEvent):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class InstanceSuspended(InstanceEvent):
-    """A run was stopped for a while."""
+    """A process instance was suspended."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class InstanceResumed(InstanceEvent):
-    """A stopped run goes on."""
+    """A suspended process instance was resumed."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class InstanceMigrated(InstanceEvent):
-    """A run goes on in another version of its process, or is back in the one before; `version` is the present one."""
+    """A process instance was migrated, or its migration was undone. `version` is the version that it now uses."""
 
     previous_version: int
     plan_id: str
@@ -86,15 +86,15 @@ class InstanceMigrated(InstanceEvent):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class InstanceRepaired(InstanceEvent):
-    """An administrator has put a run right by hand."""
+    """An administrator repaired a process instance."""
 
     reason: str
-    variables: Mapping[str, object] = field(default_factory=dict)  # those that were written with it
+    variables: Mapping[str, object] = field(default_factory=dict)  #: The variables that the repair set.
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class TaskEvent(InstanceEvent):
-    """A fact about one user task."""
+    """The base class of events about one user task."""
 
     task_id: str
     element_id: str
@@ -108,29 +108,29 @@ class TaskEvent(InstanceEvent):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class TaskCreated(TaskEvent):
-    """A task waits for a person."""
+    """A user task was created."""
 
-    due_date: object = None  # the due date as the diagram gave it, before the calendar
-    properties: Mapping[str, str] = field(default_factory=dict)  # what the diagram says of it beside BPMN
-    resumes: str | None = None  # after a repair: the earlier task whose due date this one goes on with, as it stood
-    counted_from: dt.datetime | None = None  # after a repair: from when its due date is counted, where not from now
+    due_date: object = None  #: The due date value from the diagram, before the calendar resolved it.
+    properties: Mapping[str, str] = field(default_factory=dict)  #: The task's extension properties in the diagram.
+    resumes: str | None = None  #: After a repair, the ID of the earlier task whose due date this task inherits.
+    counted_from: dt.datetime | None = None  #: After a repair, the start of the due period, if it is not now.
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class TaskClaimed(TaskEvent):
-    """A person took a task."""
+    """A person claimed a task."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class TaskReleased(TaskEvent):
-    """A person gave a task back to its candidates."""
+    """A task was released, so its candidates can claim it again."""
 
     previous_assignee: str | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class TaskAssigned(TaskEvent):
-    """A task was given to a person."""
+    """A task was assigned to a person."""
 
     previous_assignee: str | None = None
     reason: str = ""
@@ -138,7 +138,7 @@ class TaskAssigned(TaskEvent):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class TaskCompleted(TaskEvent):
-    """A person finished a task."""
+    """A task was completed."""
 
     variables: Mapping[str, object] = field(default_factory=dict)
     outcome: str | None = None
@@ -147,54 +147,54 @@ class TaskCompleted(TaskEvent):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class TaskCancelled(TaskEvent):
-    """A task is no longer needed: interrupted, or its run was cancelled."""
+    """A task was cancelled, because it was interrupted or its process instance was cancelled."""
 
     reason: str = ""
-    handed_on: bool = False  # its due date goes on with another task, which names it
+    handed_on: bool = False  #: Whether another task inherits the due date; see `TaskCreated.resumes`.
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class TaskReopened(TaskEvent):
-    """A task that was finished, or withdrawn by that, is open again as it stood before."""
+    """A completed task, or a task that its completion had cancelled, was reopened in its previous state."""
 
     reason: str = ""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class TaskDueChanged(TaskEvent):
-    """A task has another due moment; `due_at` is the new one."""
+    """A task's due date changed. `due_at` is the new value."""
 
     previous_due_at: dt.datetime | None = None
     reason: str = ""
-    order_ref: str = ""  # the order behind it, where there is one
+    order_ref: str = ""  #: The reference of the official order that authorised the change, if any.
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class TaskMigrated(TaskDueChanged):
-    """A task belongs to another version of its process: its step, who may do it and until when may be others."""
+    """A task moved to another process version. Its element, candidates and due date may have changed."""
 
-    due_date: object = None  # as the diagram gives it, before the calendar; where the due date is counted anew
-    counted_from: dt.datetime | None = None  # from when it is; None where it stays as it was
-    properties: Mapping[str, str] = field(default_factory=dict)  # what the diagram says of the task beside BPMN
-    further_groups: tuple[str, ...] = ()  # of the candidates, those that could not take it before
+    due_date: object = None  #: The due date value from the new diagram, if the due date is recalculated.
+    counted_from: dt.datetime | None = None  #: The start of the due period, or None if the due date is kept.
+    properties: Mapping[str, str] = field(default_factory=dict)  #: The task's extension properties in the diagram.
+    further_groups: tuple[str, ...] = ()  #: The candidate groups that the migration added.
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class TaskOffered(TaskEvent):
-    """More people may take a task; `candidate_groups` are all of them."""
+    """Candidate groups were added to a task. `candidate_groups` is the complete new list."""
 
     reason: str = ""
-    further_groups: tuple[str, ...] = ()  # those that could not take it before
+    further_groups: tuple[str, ...] = ()  #: The groups that were added.
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class TaskRenamed(TaskEvent):
-    """The name of a task was worked out again."""
+    """A task's name was recomputed from its name expression."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class TaskPriorityChanged(TaskEvent):
-    """A task has another priority."""
+    """A task's priority changed."""
 
     previous_priority: int = 50
     reason: str = ""
@@ -202,14 +202,14 @@ class TaskPriorityChanged(TaskEvent):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ElementEntered(InstanceEvent):
-    """A run arrived at an element."""
+    """A token of a process instance entered an element."""
 
     element_id: str
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class IncidentCreated(Event):
-    """A run cannot go on until someone repairs it."""
+    """An incident was created, which records a failure that needs an administrator."""
 
     incident_id: int
     instance_id: str | None
@@ -220,7 +220,7 @@ class IncidentCreated(Event):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class IncidentResolved(Event):
-    """What stopped a run was repaired."""
+    """An incident was resolved."""
 
     incident_id: int
     instance_id: str | None
@@ -229,7 +229,7 @@ class IncidentResolved(Event):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class JobFailed(Event):
-    """An attempt at a job failed; `retries` are left."""
+    """An attempt to run a job failed. `retries` is the number of attempts left."""
 
     job_id: int
     instance_id: str | None
@@ -240,7 +240,7 @@ class JobFailed(Event):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class MessagePublished(Event):
-    """A message was published; `receiver` is the run that gets it, None while it is buffered."""
+    """A message was published. `receiver` is the receiving process instance, or None if the message is buffered."""
 
     message_id: int
     name: str
@@ -250,7 +250,7 @@ class MessagePublished(Event):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class SignalBroadcast(Event):
-    """A signal went to all who listen."""
+    """A signal was broadcast."""
 
     name: str
     receivers: int

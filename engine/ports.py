@@ -15,11 +15,16 @@ if TYPE_CHECKING:
     from engine.views import Instance, Task
 
 Variables = Mapping[str, object]
+"""A mapping from process variable names to values."""
 
 
 @dataclass(frozen=True, slots=True)
 class Actor:
-    """Who acts: an opaque person id, the capacity in which they act, and groups known without asking the host."""
+    """The person who performs an operation.
+
+    `id` is any identifier that your application uses. `capacity` is the role recorded in the audit log. `groups` are
+    the person's candidate groups, in addition to those from the `IdentityProvider`.
+    """
 
     id: str
     capacity: str = ""
@@ -27,57 +32,57 @@ class Actor:
 
 
 SYSTEM = Actor("system", "system")
-"""The engine itself: jobs, timers, set-up. It may do everything."""
+"""The actor that represents the engine itself, for jobs, timers and set-up. It has every permission."""
 
 
 class Clock(Protocol):
-    """Tells the time; the only source of it below the host."""
+    """The engine's only source of the current time. Replace it to control time in tests."""
 
     def now(self) -> dt.datetime:
-        """Return the present moment, aware, in UTC."""
+        """Return the current time as a timezone-aware UTC value."""
         ...
 
 
 class IdentityProvider(Protocol):
-    """Tells which candidate groups a person is in at a moment."""
+    """Looks up the groups that a person belongs to."""
 
     def groups_of(self, session: Session, actor: Actor, at: dt.datetime) -> frozenset[str]:
-        """Return the group codes (candidate groups of tasks) that the actor holds at `at`."""
+        """Return the candidate groups that the actor belongs to at the time `at`."""
         ...
 
 
 class AsksAhead(Protocol):
-    """What an identity provider may also be: its question then travels with what a command reads anyway."""
+    """An optional extension of `IdentityProvider` that prefetches its query to save a database round trip."""
 
     def ask_ahead(self, session: Session, actor: Actor, at: dt.datetime) -> None:
-        """Put aside, with `Prepared.ahead`, what `groups_of` will ask for this actor and moment."""
+        """Use `Prepared.ahead` to queue the query that `groups_of` will run for this actor and time."""
         ...
 
 
 @runtime_checkable
 class AsksOfTasks(Protocol):
-    """What a listener may also be: its question of a task that ends then travels with what a command reads anyway."""
+    """An optional extension of `EventListener` that prefetches task data to save a database round trip."""
 
     def ask_of(self, session: Session, task_id: int) -> None:
-        """Put aside, with `Prepared.ahead`, what it will ask when this task is completed."""
+        """Use `Prepared.ahead` to queue the query that the listener will run when this task is completed."""
         ...
 
 
 class AuthorityPolicy(Protocol):
-    """Decides whether an actor may do an act; raises NotAuthorized when not."""
+    """The application's permission checks. Each method raises `NotAuthorized` to deny an operation."""
 
     def check_task(
         self, session: Session, act: str, task: Task, actor: Actor, at: dt.datetime, *, assignee: str | None = None
     ) -> None:
-        """Check an act on a task.
+        """Check whether the actor may perform the operation `act` on a task.
 
-        These are `claim`, `release`, `assign` (to `assignee`), `complete`, `set_due`, `set_priority`, `offer`,
-        `escalate`, `reopen` (one that is finished) and `save_draft`.
+        The operations are `claim`, `release`, `assign` (to `assignee`), `complete`, `set_due`, `set_priority`, `offer`,
+        `escalate`, `reopen` and `save_draft`.
         """
         ...
 
     def check(self, session: Session, act: str, actor: Actor, at: dt.datetime, instance: Instance | None) -> None:
-        """Check any other act: `deploy`, `start`, `cancel`, `suspend`, `resume`, `retry_incident`, `correlate` …."""
+        """Check an operation that is not about a task, such as `deploy`, `start`, `cancel` or `correlate`."""
         ...
 
 
@@ -104,34 +109,34 @@ class ChoicePolicy(Protocol):
 
 
 class DueDateCalendar(Protocol):
-    """Turns the due-date text of a user task into a moment (the host may know working days)."""
+    """Converts the due date of a user task to a timestamp. Implement it to support working days, for example."""
 
     def resolve(self, session: Session, value: object, *, now: dt.datetime, variables: Variables) -> dt.datetime:
-        """Return the due moment (UTC) of an evaluated due date: ISO text, a date value or the host's own form."""
+        """Return the UTC due time for `value`, which is ISO text, a date value or an application-defined format."""
         ...
 
 
 @runtime_checkable
 class SpelledDueDates(DueDateCalendar, Protocol):
-    """What a calendar may add: due dates as events tell them, with what they were counted by."""
+    """An optional extension of `DueDateCalendar` that adds context to the due date values reported in events."""
 
     def spell(self, session: Session, value: object, *, now: dt.datetime, variables: Variables) -> object:
-        """Return a due date that says by itself what it depends on, such as the unit whose working days count.
+        """Return a self-contained due date value, for example one that names the holiday calendar to use.
 
-        It is asked first, with the same moment; `resolve` gets what it has answered.
+        The engine calls this first, and then passes the result and the same `now` to `resolve`.
         """
         ...
 
 
 class WorkingCalendar(Protocol):
-    """Counts working days for expressions: `add working days`, `working days between` (docs/feel.md)."""
+    """Implements the FEEL functions `add working days` and `working days between`. `unit` selects the calendar."""
 
     def add(self, session: Session, day: dt.date, count: int, unit: str) -> dt.date:
-        """Return the day so many working days of a unit after a day; before it, where negative."""
+        """Return the date `count` working days after `day`, or before it if `count` is negative."""
         ...
 
     def between(self, session: Session, start: dt.date, end: dt.date, unit: str) -> int:
-        """Return how many working days of a unit lie after a day up to and with another; negative backwards."""
+        """Count the working days after `start` up to and including `end`. The count is negative if `end` is first."""
         ...
 
 
@@ -145,10 +150,10 @@ class FinishedTask:
 
 @dataclass(slots=True)
 class HandlerContext:
-    """What a service-task handler gets; it works in the engine's transaction and must not talk to the network.
+    """The argument of a service task handler. Handlers run in the engine's transaction and must not use the network.
 
-    The dict that the handler returns becomes the element's result variables (through its output mappings, if any).
-    It may raise `BpmnError(code, message, variables)` to reach an error event; any other exception becomes an incident.
+    The mapping that a handler returns becomes the task's result, to which any output mappings apply. A handler can
+    raise `BpmnError` to trigger an error event. Any other exception causes retries and then an incident.
     """
 
     session: Session
@@ -159,15 +164,15 @@ class HandlerContext:
     business_key: str | None
     element_id: str
     element_name: str | None
-    variables: Variables  # the input mappings' result, else everything visible in scope
+    variables: Variables  #: The result of the input mappings, or all variables in scope if there are none.
     headers: Mapping[str, str]
-    after: FinishedTask | None = None  # where the work follows a person's step at once
-    process: Process | None = None  # the version that runs
-    process_of: Callable[[int], Process] | None = None  # the version on which another run stands, by its id
+    after: FinishedTask | None = None  #: The user task whose completion led directly to this call, if any.
+    process: Process | None = None  #: The parsed process version that the instance uses.
+    process_of: Callable[[int], Process] | None = None  #: Returns the parsed process of another instance, given its ID.
 
 
 class BpmnError(Exception):
-    """A business error thrown by a handler or worker; caught by error events with the same code."""
+    """A business error that a handler raises. A BPMN error event with the same `code` catches it."""
 
     def __init__(self, code: str, message: str = "", variables: Variables | None = None) -> None:
         self.code = code
@@ -177,24 +182,25 @@ class BpmnError(Exception):
 
 
 TaskHandler = Callable[[HandlerContext], Mapping[str, object] | None]
+"""A function that implements a service task. It takes a `HandlerContext` and returns result variables or None."""
 
 Inverse = Callable[[HandlerContext], None]
-"""Takes back what a handler has written: its variables are what that was told and has answered."""
+"""A function that undoes a handler's writes when a task is reopened. It gets the handler's inputs and results."""
 
 
 class DefinitionRule(Protocol):
-    """A check of the host on a diagram at deploy: known roles, forms, handlers."""
+    """An application check that runs on each BPMN file at deployment, for example to detect unknown roles."""
 
     def __call__(self, definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:
-        """Return what is wrong; `resources` are the other files of the bundle by name."""
+        """Return the problems found. `resources` holds the other deployed files by name."""
         ...
 
 
 class ChangeRule(Protocol):
-    """A check of the host at deploy that needs what is installed: its own tables, or the version in force."""
+    """An application check at deployment that can read the database and the current version of the process."""
 
     def __call__(self, session: Session, file: str, process: Process, in_force: Process | None, /) -> Sequence[Problem]:
-        """Return what is wrong with a process of a file that is to take the place of the one in force, if any."""
+        """Return the problems found in the new `process`. `in_force` is the current version, if there is one."""
         ...
 
 
@@ -203,18 +209,18 @@ WithFiles = tuple["Process", Mapping[str, bytes]]
 
 
 class VersionRule(Protocol):
-    """A check of the host at deploy that compares two versions with their forms and decisions."""
+    """An application check at deployment that compares two process versions, including their forms and decisions."""
 
     def __call__(self, file: str, new: WithFiles, in_force: WithFiles, /) -> Sequence[Problem]:
-        """Return what is wrong with a version that is to take the place of the one in force."""
+        """Return the problems found in replacing the current version, `in_force`, with `new`."""
         ...
 
 
 class EventListener(Protocol):
-    """Follows what happened, inside the same transaction (the host's clocks, notifications, read models)."""
+    """A function that receives engine events inside the transaction that caused them."""
 
     def __call__(self, session: Session, event: object, now: dt.datetime) -> None:
-        """Handle one event of engine.events."""
+        """Handle one event, which is an instance of a class in `engine.events`."""
         ...
 
 
@@ -232,83 +238,83 @@ class HearsMany(EventListener, Protocol):
 
 
 class Duty(Protocol):
-    """The host's own work that falls due: done by whoever runs what is due, beside the engine's jobs."""
+    """A scheduled job of the application. `run_due` and `Worker` run it together with the engine's own jobs."""
 
     def earliest(self, session: Session) -> dt.datetime | None:
-        """Return the moment at which something falls due next, None when nothing will."""
+        """Return the next time at which work is due, or None if nothing is scheduled."""
         ...
 
     def run(self, uow: Any) -> int:
-        """Do a batch of what is due by `uow.now` in this one unit of work and return how much; 0 when nothing is left.
+        """Process one batch of the work due by `uow.now`, and return the number of items, or 0 if none is left.
 
-        `uow` is a `UnitOfWork`; several workers may run a duty at once, so that it claims what it does.
+        `uow` is a `UnitOfWork`. Several workers can call this at the same time, so lock the rows that you process.
         """
         ...
 
 
 @runtime_checkable
 class AsksWhen(Protocol):
-    """What a duty may also be: its question when something falls due then travels with those of the others."""
+    """An optional extension of `Duty` that prefetches its next due time to save a database round trip."""
 
     def ask_when(self, session: Session) -> None:
-        """Put aside, with `Prepared.ahead`, what `earliest` will ask."""
+        """Use `Prepared.ahead` to queue the query that `earliest` will run."""
         ...
 
 
 @dataclass(frozen=True, slots=True)
 class LeftOut:
-    """A step that a run goes on without: whose it was, why and by which rule, and who asked another for that."""
+    """The details of a step that a repair skips, as passed to the `Reserved` port."""
 
-    instance: Instance  # of a step that calls a process: the run that it has begun
+    instance: Instance  #: The affected instance. For a call activity, this is the called instance.
     element_id: str
     name: str
-    tasks: tuple[Task, ...]  # that end by it, with what is known there
-    reason: str  # empty while somebody only looks what would happen
-    basis: str  # empty where nobody decides there and no law asks for it
+    tasks: tuple[Task, ...]  #: The tasks that the repair cancels, with their variables.
+    reason: str  #: The reason for the repair. It is empty during a preview.
+    basis: str  #: The law or rule that allows the skip. It is empty if none is required.
     asked_by: str
-    actor: Actor  # who approves it
+    actor: Actor  #: The person who approves the repair.
 
 
 class Reserved(Protocol):
-    """Steps in which somebody decides: nobody else writes what comes of them, neither by a repair nor otherwise."""
+    """Identifies protected decision steps, such as approvals, whose results administrators must not set or bypass."""
 
     @property
     def messages(self) -> Collection[str]:
-        """The messages that tell what somebody has decided: processes send them, people never."""
+        """The names of messages that carry a decision. Processes can send them, but people cannot."""
         ...
 
     def steps(self, process: Process) -> Mapping[str, Collection[str]]:
-        """Return the steps of a version in which somebody decides, each with the variables that only it writes."""
+        """Map the ID of each decision step to the variables that only that step may set."""
         ...
 
     def required(self, process: Process) -> Collection[str]:
-        """Return the other steps of a version that a run goes on without only by a law or rule."""
+        """Return the IDs of other steps that may be skipped only with a legal basis."""
         ...
 
     def records(self, process: Process) -> Mapping[str, Collection[str]]:
-        """Return the work of a version that keeps a decision, each with the steps in which that is taken."""
+        """Map each automatic step that records a decision to the steps in which the decision is made."""
         ...
 
     def subjects(self, process: Process) -> Collection[str]:
-        """Return the variables of a version that say what is decided on: only its own steps change them."""
+        """Return the variables that identify the subject of a decision. Only the process itself may change them."""
         ...
 
     def awaits_word(self, session: Session, run_id: int, at: Collection[str], old: Process, new: Process) -> str:
-        """Return the step among `at` where a run waits to be told a decision that only its old version can take."""
+        """Return the step in `at` that awaits a decision which only version `old` can handle, or an empty string."""
         ...
 
     def note_skipped(self, session: Session, left_out: LeftOut, now: dt.datetime) -> None:
-        """Keep that a step which needs no law for that was not done."""
+        """Record that a repair skipped a step that requires no legal basis."""
         ...
 
     def leave_out(self, session: Session, left_out: LeftOut, now: dt.datetime) -> Variables:
-        """Keep that a decision was left out, tell whose it was, and return what the step says instead of an answer."""
+        """Record a skipped decision, notify the people responsible, and return variables to use as its result."""
         ...
 
 
 @dataclass(frozen=True, slots=True)
 class Ports:
-    """All that a host may plug; every default works without a host."""
+    """The extension points that an application passes to `ProcessEngine.open`. All of them are optional."""
 
     clock: Clock | None = None
     identity: IdentityProvider | None = None
@@ -317,12 +323,15 @@ class Ports:
     working_days: WorkingCalendar | None = None
     handlers: Mapping[str, TaskHandler] = field(default_factory=dict)
     rules: Sequence[DefinitionRule] = ()
-    messages: Collection[str] = ()  # names of those that the host, or a process deployed apart, sends
+    messages: Collection[str] = ()
+    """The names of messages sent by the application or by separately deployed processes."""
     listeners: Sequence[EventListener] = ()
     duties: Sequence[Duty] = ()
     reserved: Reserved | None = None
-    inverses: Mapping[str, Inverse] = field(default_factory=dict)  # of handlers, by their type of work
+    inverses: Mapping[str, Inverse] = field(default_factory=dict)
+    """The function that undoes each handler, by job type."""
     change_rules: Sequence[ChangeRule] = ()
-    need_grounds: Collection[str] = ()  # codes of warnings with the fact `name` that a proposal passes only on grounds
+    need_grounds: Collection[str] = ()
+    """The codes of warnings that a proposal must justify. Each such warning needs a `name` fact."""
     version_rules: Sequence[VersionRule] = ()
-    not_approved: Collection[str] = ()  # codes of warnings with which no proposal passes
+    not_approved: Collection[str] = ()  #: The codes of warnings that block a proposal.

@@ -7,7 +7,7 @@ from enum import StrEnum
 
 
 class Severity(StrEnum):
-    """An error refuses the deployment; a warning is shown and recorded with it."""
+    """The severity of a validation problem. An error blocks deployment; a warning is stored with the deployment."""
 
     ERROR = "error"
     WARNING = "warning"
@@ -15,7 +15,7 @@ class Severity(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Problem:
-    """One finding; `rule` is the stable code by which hosts translate `message` and `remedy` with `facts`."""
+    """A validation error or warning. To translate `message` and `remedy`, use the stable `rule` code and `facts`."""
 
     rule: str
     message: str
@@ -25,7 +25,7 @@ class Problem:
     line: int | None = None
     severity: Severity = Severity.ERROR
     facts: dict[str, str] = field(default_factory=dict)
-    clause: str = ""  # where the standard says so, for example `BPMN 2.0.2, 10.5.2`
+    clause: str = ""  #: The relevant clause of the standard, such as `BPMN 2.0.2, 10.5.2`.
 
 
 STANDARD = "BPMN 2.0.2"
@@ -36,9 +36,9 @@ NOTHING = "nothing"
 
 @dataclass(frozen=True, slots=True)
 class Rule:
-    """A check with its stable code; `message` and `remedy` are templates over the problem's facts.
+    """A validation rule with a stable code. `message` and `remedy` are format strings filled with a problem's facts.
 
-    The clause is that of the standard; what this engine or another dialect asks has none.
+    `clause` cites the standard. It is empty for requirements of this engine or of a vendor extension.
     """
 
     code: str
@@ -46,7 +46,7 @@ class Rule:
     remedy: str
     severity: Severity = Severity.ERROR
     clause: str = ""
-    only_warns: str = ""  # where a rule that refuses is a warning, in words
+    only_warns: str = ""  #: A description of the cases in which this error is only a warning.
 
     def problem(
         self,
@@ -56,7 +56,7 @@ class Rule:
         line: int | None = None,
         **facts: object,
     ) -> Problem:
-        """Return a problem of this rule; facts are shortened so that a hostile file cannot flood a report."""
+        """Create a `Problem` for this rule. Long facts are truncated so that a file cannot flood the report."""
         told = {name: _shortened(str(value)) for name, value in facts.items()}
         in_words = {name: value if value.strip() else NOTHING for name, value in told.items()}
         return Problem(

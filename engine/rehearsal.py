@@ -41,7 +41,10 @@ class _Clock:
 
 
 class Rehearsal:
-    """One run and what it causes; every act returns the rehearsal, after all that needs no further answer has run."""
+    """A test run of a diagram on a private engine with a simulated clock.
+
+    Each action runs the process as far as it can go and returns the rehearsal, so calls can be chained.
+    """
 
     def __init__(
         self,
@@ -55,20 +58,21 @@ class Rehearsal:
         beside: Iterable[Mapping[str, bytes]] = (),
         url: str = "sqlite://",
     ) -> None:
-        """Deploy files to an engine of its own.
+        """Open the private engine and deploy the files.
 
         Args:
-            files: As `ProcessEngine.deploy` takes them.
-            answers: By the id of a user task or of an element with work, or by the type of work.
-            automatic: Whether tasks and jobs without an answer are completed as they are, without variables.
-            now: The moment at which the clock stands.
-            ports: What else is plugged in.
-            config: Settings of the engine.
-            beside: Files of processes that these call, each set after those that it calls itself.
-            url: Where it is kept; in memory, unless given.
+            files: The files to deploy, in any form that `ProcessEngine.deploy` accepts.
+            answers: Prepared results by element ID or job type. Each is a mapping of variables, a function from the
+                current variables to such a mapping, or a `BpmnError`.
+            automatic: Whether to complete tasks and jobs that have no prepared result, without variables.
+            now: The initial time of the simulated clock.
+            ports: Handlers and other extensions for the engine.
+            config: The engine's settings.
+            beside: The files of called processes, with dependencies first.
+            url: The database URL. The default is an in-memory database.
 
         Raises:
-            DeploymentRejected: The gate found problems; all of them are in it.
+            DeploymentRejected: The files fail validation. The error's `problems` lists the reasons.
         """
         self._clock = _Clock(now)
         self._answers = dict(answers or {})
@@ -91,16 +95,16 @@ class Rehearsal:
     def start(
         self, variables: Variables | None = None, *, process_id: str | None = None, business_key: str | None = None
     ) -> Self:
-        """Start a run of a process; of the first one in the files, unless it is named."""
+        """Start an instance of `process_id`, which defaults to the first process in the files."""
         first = self.deployment.definitions[0].key
         self._run = self.engine.start(process_id or first, variables, business_key)
         return self._go_on()
 
     def complete(self, element_id: str, variables: Variables | None = None) -> Self:
-        """Complete the oldest task or job that waits at an element.
+        """Complete the oldest open task or job at an element.
 
         Raises:
-            NotFound: None does.
+            NotFound: No task or job is waiting at the element.
         """
         for task in self.tasks:
             if task.element_id == element_id:
@@ -113,22 +117,22 @@ class Rehearsal:
         raise NotFound(f"Expected a task or job at {element_id!r}, but what waits is {self.waiting}.")
 
     def send(self, message: str, key: str = "", variables: Variables | None = None) -> Self:
-        """Send a message; it may start a run."""
+        """Publish a message with a correlation key. The message can also start an instance."""
         self.engine.correlate(message, key, variables)
         return self._go_on()
 
     def signal(self, name: str, variables: Variables | None = None) -> Self:
-        """Send a signal to all who listen."""
+        """Broadcast a signal."""
         self.engine.broadcast(name, variables)
         return self._go_on()
 
     def forward(self, **duration: float) -> Self:
-        """Move the clock on (`days=3`, `hours=1` …) and do what falls due."""
+        """Advance the clock by `timedelta` arguments, such as `days=3`, and then run the work that is due."""
         self._clock.moment += dt.timedelta(**duration)
         return self._go_on()
 
     def until(self, moment: dt.datetime) -> Self:
-        """Move the clock on to a moment, and stop at each on the way at which something falls due: it is never late."""
+        """Advance the clock to `moment`, stopping at each due time on the way so that no timer fires late."""
         while (due := self.engine.earliest_due()) is not None and self.now < due < moment:
             self._clock.moment = due
             self._go_on()
@@ -136,22 +140,22 @@ class Rehearsal:
         return self._go_on()
 
     def close(self) -> None:
-        """Forget everything."""
+        """Close the private engine, which discards an in-memory database."""
         self.engine.close()
 
     # -- what has come of it ----------------------------------------------------------------------------------------
 
     @property
     def now(self) -> dt.datetime:
-        """The moment at which the clock stands."""
+        """The current time of the simulated clock."""
         return self._clock.now()
 
     @property
     def run(self) -> Instance:
-        """The run as it is now; one that a message or timer began, where none was started by hand.
+        """The instance created by `start`, or else one that a message or timer started.
 
         Raises:
-            NotFound: There is none yet.
+            NotFound: No instance has started yet.
         """
         if self._run is None:
             self._run = next(iter(self.engine.instances(limit=1)), None)
@@ -161,12 +165,12 @@ class Rehearsal:
 
     @property
     def state(self) -> InstanceState:
-        """Whether the run goes on."""
+        """The state of the instance, such as `active` or `completed`."""
         return self.run.state
 
     @property
     def visited(self) -> list[str]:
-        """The elements that a token has entered, in their order."""
+        """The IDs of the elements that the instance has entered, in order."""
         found: list[str] = []
         after = 0
         while lines := self.engine.history(self.run.id, limit=_PAGE, after=after):
@@ -176,24 +180,24 @@ class Rehearsal:
 
     @property
     def variables(self) -> Variables:
-        """The variables of the run."""
+        """The process-level variables of the instance."""
         return self.engine.variables(self.run.id)
 
     @property
     def tasks(self) -> list[Task]:
-        """All open tasks, of called processes, too."""
+        """The open user tasks, including those of called processes."""
         return self.engine.tasks(limit=_PAGE)
 
     @property
     def jobs(self) -> list[Job]:
-        """All work that waits for a worker."""
+        """The external jobs that are waiting or leased."""
         with self.engine.reading() as read:
             found = read.jobs.find(kind=JobKind.EXTERNAL, limit=_PAGE)
         return [job for job in found if job.state in (JobState.WAITING, JobState.LOCKED)]
 
     @property
     def waiting(self) -> list[str]:
-        """The elements at which the run waits: for people, workers, messages, time."""
+        """The IDs of the elements at which the instance is waiting."""
         return [token.element_id for token in self.engine.tokens(self.run.id)]
 
     # -- answers ----------------------------------------------------------------------------------------------------

@@ -29,10 +29,11 @@ _ODD: Final = re.compile("เเ| [\u0e48-\u0e4b]?\u0e32|[\u0e4d\u00ad\u200b-\u2
 
 
 def mended(text: str) -> str:
-    """Return a text written as it looks: nothing that people see changes, and what looks alike is the same.
+    """Normalise Thai text so that strings which look the same are equal.
 
-    Private characters out of PDFs are the ordinary ones, ำ and แ are one letter each, nothing is invisible.
-    PDFs of Word give a blank for the ring of ำ: `ส านักงาน` is `สำนักงาน`.
+    This replaces private-use characters copied from PDFs, removes invisible characters, and joins the vowels sara am
+    (ำ) and sara ae (แ) where they were typed as two characters. It also restores a sara am that a PDF made by Word has
+    turned into a space and another vowel.
     """
     if _ODD.search(text):
         text = _SPLIT_AM.sub("\\1\u0e33", text.translate(_AS_SEEN)).replace("เเ", "แ")
@@ -41,16 +42,16 @@ def mended(text: str) -> str:
 
 
 def fold(text: str) -> str:
-    """Return a text as it is searched.
+    """Normalise text for searching.
 
-    Mended, in one form of composed letters (NFKC), no case, Arabic for Thai digits, one space for each gap.
+    This applies `mended`, NFKC and case folding, converts Thai digits to ASCII digits, and collapses whitespace.
     """
     plain = unicodedata.normalize("NFKC", mended(_CONTROLS.sub("", text))).casefold().translate(_SAME)
     return " ".join(_TONE_AFTER_NIKHAHIT.sub("\\1\u0e4d", plain).split())
 
 
 def sought_words(text: str) -> list[str]:
-    """Return the words of a search, folded and each once; signs that stand alone between words are none."""
+    """Split a query into distinct normalised words. Standalone punctuation is dropped unless nothing else is left."""
     typed = list(dict.fromkeys(fold(text).split()))
     return [word for word in typed if any(map(str.isalnum, word))] or typed
 

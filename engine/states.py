@@ -7,7 +7,7 @@ from typing import Final
 
 
 class InstanceState(StrEnum):
-    """Life of a process instance."""
+    """The lifecycle states of a process instance."""
 
     ACTIVE = "active"
     SUSPENDED = "suspended"
@@ -16,7 +16,7 @@ class InstanceState(StrEnum):
 
 
 class TaskState(StrEnum):
-    """Life of a user task."""
+    """The lifecycle states of a user task."""
 
     CREATED = "created"
     ASSIGNED = "assigned"
@@ -25,7 +25,7 @@ class TaskState(StrEnum):
 
 
 class JobState(StrEnum):
-    """Life of a job."""
+    """The lifecycle states of a job."""
 
     WAITING = "waiting"
     LOCKED = "locked"
@@ -35,42 +35,42 @@ class JobState(StrEnum):
 
 
 class JobKind(StrEnum):
-    """What a job row asks for."""
+    """The kinds of job. The engine runs all of them itself, except `EXTERNAL`."""
 
-    TIMER = "timer"  # a due moment of a catch, boundary or start event
-    EXTERNAL = "external"  # work of an outside worker, fetched by type
-    CONTINUE = "continue"  # the rest of a step that met its budget, or one parked token's next attempt
-    MESSAGE = "message"  # deliver a published message to its one receiver
-    SIGNAL = "signal"  # deliver a signal to one listening instance
-    START_CHILD = "start_child"  # start the child instance of a call activity
-    CHILD_DONE = "child_done"  # hand a child's end (or its error) to the caller
-    CANCEL_CHILD = "cancel_child"  # cancel a child whose caller has left
+    TIMER = "timer"  #: Fires a timer event.
+    EXTERNAL = "external"  #: Waits for an external worker, which fetches it by type.
+    CONTINUE = "continue"  #: Continues an instance that used up its `step_budget`, or retries a failed token.
+    MESSAGE = "message"  #: Delivers a message to its receiver.
+    SIGNAL = "signal"  #: Delivers a signal to one waiting instance.
+    START_CHILD = "start_child"  #: Starts the child instance of a call activity.
+    CHILD_DONE = "child_done"  #: Passes a child instance's result or error to its parent.
+    CANCEL_CHILD = "cancel_child"  #: Cancels a child instance whose call activity was interrupted.
 
 
 class DraftState(StrEnum):
-    """Life of a draft of a process."""
+    """The lifecycle states of a process draft."""
 
     EDITING = "editing"
-    PROPOSED = "proposed"  # nobody edits it while another person looks at it
-    APPROVED = "approved"  # waits for the day from which it is to hold
+    PROPOSED = "proposed"  #: The draft is read-only and awaits approval.
+    APPROVED = "approved"  #: The draft will be deployed at its effective time.
     DEPLOYED = "deployed"
     DISCARDED = "discarded"
 
 
 class IncidentState(StrEnum):
-    """Life of an incident."""
+    """The lifecycle states of an incident."""
 
     OPEN = "open"
     RESOLVED = "resolved"
 
 
 class MigrationState(StrEnum):
-    """What has become of an instance in a batch of migrations."""
+    """The state of one process instance in a migration batch."""
 
     WAITING = "waiting"
-    MOVED = "moved"  # it goes on in the other version
-    BACK = "back"  # the batch took a migration back
-    STAYS = "stays"  # something was in the way, or it has moved on since
+    MOVED = "moved"  #: The instance was migrated.
+    BACK = "back"  #: The instance's migration was undone.
+    STAYS = "stays"  #: The instance was not changed, because of an obstacle or because it had advanced.
 
 
 INSTANCE_TRANSITIONS: Final = {

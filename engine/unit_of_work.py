@@ -107,7 +107,10 @@ class _Service(Generic[S]):
 
 
 class UnitOfWork:
-    """The verbs of one transaction; leaving it commits, an exception rolls everything back."""
+    """One database transaction, with the engine's operations grouped into services such as `tasks` and `instances`.
+
+    Open it with `ProcessEngine.unit_of_work`, `reading` or `trying`, and use it only in the thread that opened it.
+    """
 
     tasks = _Service(lambda tx, commands, _: Tasks(tx, commands))
     reopenings = _Service(lambda tx, *_: Reopenings(tx))
@@ -137,50 +140,50 @@ class UnitOfWork:
 
     @property
     def session(self) -> Session:
-        """The host's session in this transaction; it must not commit."""
+        """A SQLAlchemy session in this transaction, for the application's own tables. Do not commit it."""
         return self._tx.session
 
     @property
     def now(self) -> dt.datetime:
-        """The moment of this unit of work."""
+        """The timestamp that all operations in this unit of work use."""
         return self._tx.now
 
     @property
     def actor(self) -> Actor:
-        """Who acts."""
+        """The person who performs the operations."""
         return self._tx.actor
 
     def as_system(self) -> AbstractContextManager[None]:
-        """Let the engine itself do what follows from an act for which the host has asked the policy."""
+        """Run a `with` block as `SYSTEM`, for the consequences of an operation that you have already authorised."""
         return self._tx.acting(SYSTEM)
 
     def acting_as(self, actor: Actor) -> AbstractContextManager[None]:
-        """Act in the name, and with the permissions, of somebody whose earlier request the host now carries out."""
+        """Run a `with` block with another person's name and permissions, to carry out their earlier request."""
         return self._tx.acting(actor)
 
     @property
     def replayed(self) -> bool:
-        """Whether a verb was answered from an earlier run under the same idempotency key."""
+        """Whether an operation returned a stored result because its idempotency key had been used before."""
         return self._commands.replayed
 
     @property
     def locked(self) -> tuple[int, ...]:
-        """The process instances that were worked on, in the order in which they were locked."""
+        """The IDs of the process instances that this transaction has locked, in locking order."""
         return tuple(self._tx.runs)
 
     @property
     def happened(self) -> Sequence[Event]:
-        """What the verbs have made true so far, in order, as listeners hear it."""
+        """The events that this transaction has produced so far, in order."""
         return self._tx.happened
 
     @property
     def woken(self) -> list[int]:
-        """Immediate jobs that the verbs caused; they can run after the commit."""
+        """The IDs of the follow-up jobs that can run as soon as this transaction commits."""
         return self._tx.woken
 
     @property
     def earliest_due(self) -> dt.datetime | None:
-        """The earliest due moment that was written."""
+        """The earliest due time that this transaction has scheduled, or None."""
         return self._tx.earliest_due
 
 

@@ -15,14 +15,14 @@ class ProcessDefinition:
     """One deployed version of a process."""
 
     id: int
-    key: str  # BPMN process id
+    key: str  #: The process's `id` in the BPMN file.
     version: int
     version_tag: str | None
     name: str | None
-    bundle_hash: str  # SHA-256, hex, over diagram + forms + decisions
+    bundle_hash: str  #: The hexadecimal SHA-256 hash of the diagram, forms and decisions.
     file: str
     deployed_at: dt.datetime
-    author: str  # who proposed it, where somebody else put it in force
+    author: str  #: The person who proposed the version, or who deployed it without a proposal.
     note: str
     deployment_id: int
 
@@ -42,25 +42,25 @@ class DecisionDefinition:
 
 @dataclass(frozen=True, slots=True)
 class Deployment:
-    """The act of making files runnable; `created` is False for definitions whose bytes were deployed before."""
+    """The result of deploying files. `created` is False if the files were unchanged, so no version was added."""
 
     id: int
     definitions: tuple[ProcessDefinition, ...]
     created: bool
     warnings: tuple[Problem, ...]
     at: dt.datetime
-    new_ids: frozenset[int] = frozenset()  # of the definitions that this act made
+    new_ids: frozenset[int] = frozenset()  #: The IDs of the process definitions that this deployment created.
     decisions: tuple[DecisionDefinition, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
 class Draft:
-    """Files that somebody edits before they are deployed."""
+    """A set of process files that can be edited and approved before deployment."""
 
     id: int
     title: str
-    process_id: str  # of its diagram; empty while it has none
-    base_id: int | None  # the version that it began as
+    process_id: str  #: The ID of the process in the draft's diagram, or empty if there is none.
+    base_id: int | None  #: The definition ID of the version that the draft is based on.
     revision: int
     state: DraftState
     created_at: dt.datetime
@@ -76,10 +76,10 @@ class Draft:
 
 @dataclass(frozen=True, slots=True)
 class DraftEvent:
-    """Something that happened to a draft."""
+    """An entry in the history of a process draft."""
 
     at: dt.datetime
-    kind: str  # created, proposed, withdrawn, returned, approved, deployed, unchanged, refused, discarded, restored
+    kind: str  #: What happened, such as `created`, `proposed`, `withdrawn`, `returned`, `approved` or `deployed`.
     actor: str
     capacity: str
     revision: int
@@ -88,39 +88,39 @@ class DraftEvent:
 
 @dataclass(frozen=True, slots=True)
 class Approval:
-    """By whom a draft was approved before it was deployed."""
+    """The draft that a deployment came from, and the person who approved it."""
 
     draft_id: int
     approved_by: str
-    alone: bool  # by whoever proposed it, as an installation with one administrator allows
+    alone: bool  #: Whether an author approved their own draft as the only administrator.
 
 
 @dataclass(frozen=True, slots=True)
 class Overtaken:
-    """The version that has come into force since a draft was begun, and the files that merging the two gives."""
+    """A version that was deployed after a draft was created, and the result of merging the two."""
 
     base: ProcessDefinition
     newer: ProcessDefinition
-    parts: tuple[str, ...]  # ids of the steps and ways that both have changed
-    whole_files: tuple[str, ...]  # other files that both have changed
-    merged: Mapping[str, bytes]  # with the newer version's changes there
-    own_first: Mapping[str, bytes]  # with the draft's
-    ancestor: Mapping[str, bytes] | None = None  # an update is merged from these files instead of those of `base`
+    parts: tuple[str, ...]  #: The IDs of the elements and flows that both sides changed.
+    whole_files: tuple[str, ...]  #: The names of other files that both sides changed.
+    merged: Mapping[str, bytes]  #: The merged files, with conflicts resolved in favour of the newer version.
+    own_first: Mapping[str, bytes]  #: The merged files, with conflicts resolved in favour of the draft.
+    ancestor: Mapping[str, bytes] | None = None  #: For a release update, the common ancestor used instead of `base`.
 
     @property
     def clashes(self) -> bool:
-        """Tell whether somebody has to choose."""
+        """Whether the merge has conflicts that a person must resolve."""
         return bool(self.parts or self.whole_files)
 
 
 @dataclass(frozen=True, slots=True)
 class MigrationBatch:
-    """Migrations of many instances that somebody asked for in one act."""
+    """A request to migrate many process instances in the background."""
 
     id: int
-    source: int  # ids of the two versions
+    source: int  #: The definition ID of the old version. `target` is that of the new version.
     target: int
-    undoes: int | None  # the batch that this one takes back
+    undoes: int | None  #: The ID of the batch that this batch undoes, if any.
     reason: str
     asked_by: str
     asked_at: dt.datetime
@@ -129,10 +129,10 @@ class MigrationBatch:
 
 @dataclass(frozen=True, slots=True)
 class Instance:
-    """One run of a process definition."""
+    """A process instance, which is one execution of a process definition."""
 
     id: str
-    process_id: str  # the definition's key
+    process_id: str  #: The process's `id` in the BPMN file.
     version: int
     definition_id: int
     business_key: str | None
@@ -143,14 +143,14 @@ class Instance:
     parent_id: str | None
     parent_element_id: str | None
     root_id: str
-    end_reason: str | None = None  # e.g. the code of an error that nobody caught
+    end_reason: str | None = None  #: Why the instance ended abnormally, such as the code of an uncaught error.
     has_incident: bool = False
-    variables: Mapping[str, object] = field(default_factory=dict)  # of the process scope
+    variables: Mapping[str, object] = field(default_factory=dict)  #: The process-level variables.
 
 
 @dataclass(frozen=True, slots=True)
 class Task:
-    """A user task waiting for a person, or done."""
+    """A user task, which is a step of a process instance that a person completes."""
 
     id: str
     instance_id: str
@@ -167,15 +167,16 @@ class Task:
     form_id: str | None
     due_at: dt.datetime | None
     follow_up_at: dt.datetime | None
-    priority: int  # 0–100, 50 unless said
+    priority: int  #: The priority from 0 to 100. The default is 50.
     created_at: dt.datetime
     claimed_at: dt.datetime | None
     ended_at: dt.datetime | None
     completed_by: str | None
-    variables: Mapping[str, object] = field(default_factory=dict)  # visible in the task's scope; empty in lists
+    variables: Mapping[str, object] = field(default_factory=dict)
+    """The variables in the task's scope. List methods leave this empty."""
 
     def is_offered_to(self, person: str, groups: Collection[str]) -> bool:
-        """Tell whether it is the work of a person in these groups; where it names no candidates, of whoever has it."""
+        """Return whether the person is a candidate. Without candidates, its assignee or whoever completed it counts."""
         if self.candidate_groups or self.candidate_users:
             return person in self.candidate_users or not set(groups).isdisjoint(self.candidate_groups)
         return person in {self.assignee, self.completed_by}
@@ -183,11 +184,11 @@ class Task:
 
 @dataclass(frozen=True, slots=True)
 class Job:
-    """Machine work with a due moment, retries and a lock."""
+    """A stored piece of automatic work, such as a timer or a service task for an external worker."""
 
     id: int
     kind: JobKind
-    type: str | None  # of external work
+    type: str | None  #: The type by which workers fetch an external job.
     instance_id: str | None
     element_id: str | None
     state: JobState
@@ -196,31 +197,31 @@ class Job:
     lock_owner: str | None
     lock_until: dt.datetime | None
     error: str | None
-    token: str | None = None  # that waits for it, by id
+    token: str | None = None  #: The ID of the token that waits for the job.
     variables: Mapping[str, object] = field(default_factory=dict)
     headers: Mapping[str, str] = field(default_factory=dict)
-    business_key: str | None = None  # of its run, where open external work is fetched or looked up
+    business_key: str | None = None  #: The instance's business key. It is set for open external jobs.
 
 
 @dataclass(frozen=True, slots=True)
 class Message:
-    """A published message: on its way to its one receiver, buffered, or expired because nobody waited."""
+    """A published BPMN message and its delivery state."""
 
     id: int
     name: str
     correlation_key: str
     message_id: str | None
-    state: str  # buffered, delivered, expired
+    state: str  #: One of `buffered`, `delivered` and `expired`.
     published_at: dt.datetime
     expires_at: dt.datetime
-    instance_id: str | None  # the receiver; None while it is buffered or about to start a run
+    instance_id: str | None  #: The receiver, or None while the message is buffered or about to start an instance.
 
 
 @dataclass(frozen=True, slots=True)
 class Awaited:
-    """A message or signal that a run waits for, or that starts a process (then `instance_id` is None)."""
+    """A message or signal that an instance is waiting for. For a start event, `instance_id` is None."""
 
-    kind: str  # message, signal
+    kind: str  #: Either `message` or `signal`.
     name: str
     correlation_key: str
     element_id: str
@@ -229,7 +230,7 @@ class Awaited:
 
 @dataclass(frozen=True, slots=True)
 class Incident:
-    """A run that cannot go on until someone repairs it."""
+    """A record of a failure that blocks part of a process instance until an administrator deals with it."""
 
     id: int
     instance_id: str | None
@@ -245,36 +246,37 @@ class Incident:
 
 @dataclass(frozen=True, slots=True)
 class HistoryEntry:
-    """One line of the audit trail: who, in what capacity, what, when, with what outcome; chained by `hash`."""
+    """An audit entry that records who did what, when and in which role. `hash` chains it to the previous entry."""
 
     instance_id: str
     seq: int
     at: dt.datetime
     actor: str
     capacity: str
-    kind: str  # e.g. instance_started, element_entered, task_completed, variable_changed
+    kind: str  #: What happened, such as `instance_started`, `element_entered` or `task_completed`.
     element_id: str | None
-    details: Mapping[str, object]  # outcome, comment, variables changed …
+    details: Mapping[str, object]  #: Data that depends on the kind, such as the outcome, comment or variables.
     previous_hash: str
     hash: str
 
 
 @dataclass(frozen=True, slots=True)
 class Token:
-    """Where a run stands: an element that is live now."""
+    """A current position of a process instance in its diagram. Parallel paths each have their own token."""
 
     id: str
     element_id: str
-    since: dt.datetime | None  # of a user task
-    kind: str  # user_task, job, timer, message, signal, child, join, other
-    items: tuple[str, ...] = ()  # what is worked on here, where a step is done for each of several; the outermost first
-    whole: bool = False  # it stands for all of several, which have tokens of their own
-    task: str | None = None  # the user task that waits there
+    since: dt.datetime | None  #: For a user task, the time since which the token has waited.
+    kind: str
+    """What the token waits for: `user_task`, `job`, `timer`, `message`, `signal`, `child`, `join` or `other`."""
+    items: tuple[str, ...] = ()  #: The labels of the enclosing multi-instance items, outermost first.
+    whole: bool = False  #: Whether the token represents a whole multi-instance activity rather than one item.
+    task: str | None = None  #: The ID of the user task that the token waits for.
 
 
 @dataclass(frozen=True, slots=True)
 class StepCount:
-    """How many runs stand at an element: all, those with a task there that is late, and those that are stuck there."""
+    """The number of instances at an element: all (`runs`), with an overdue task (`late`) or an incident (`stuck`)."""
 
     runs: int
     late: int
@@ -283,18 +285,18 @@ class StepCount:
 
 @dataclass(frozen=True, slots=True)
 class AdHocChoice:
-    """An ad-hoc sub-process that runs, and what may be begun in it now: names by element id."""
+    """An active ad-hoc sub-process. `elements` maps the IDs of the activities that can start now to their names."""
 
     id: str
     element_id: str
     name: str
     elements: Mapping[str, str]
-    may_conclude: bool = False  # somebody ends it by saying that it is done
+    may_conclude: bool = False  #: Whether `conclude` can complete the sub-process.
 
 
 @dataclass(frozen=True, slots=True)
 class AuditFinding:
-    """The first entry of a chain that was altered, removed or re-ordered."""
+    """The first entry of an audit chain that was altered, removed or reordered."""
 
     instance_id: str
     seq: int
@@ -303,7 +305,7 @@ class AuditFinding:
 
 @dataclass(frozen=True, slots=True)
 class AnchorFinding:
-    """An anchor that is not signed, not in its series, or missing; 0 where it does not even tell its number."""
+    """An audit anchor that is missing, out of sequence or not validly signed. `sequence` is 0 if it is unreadable."""
 
     sequence: int
     reason: str
@@ -311,17 +313,17 @@ class AnchorFinding:
 
 @dataclass(frozen=True, slots=True)
 class AuditReport:
-    """What `audit verify` saw."""
+    """The result of verifying the audit log."""
 
     instances: int
     entries: int
     findings: tuple[AuditFinding, ...]
-    heads: str = ""  # one hash over the heads of all chains: equal for equal histories
-    erased: int = 0  # lines from which something was taken, as later lines of their chains attest
-    anchors: int = 0  # that were compared with
+    heads: str = ""  #: A hash of the last hashes of all chains. Identical audit logs have the same value.
+    erased: int = 0  #: The number of entries with erased data whose erasure a later entry records.
+    anchors: int = 0  #: The number of anchors that the chains were compared with.
     anchor_findings: tuple[AnchorFinding, ...] = ()
 
     @property
     def verified(self) -> bool:
-        """True when every chain holds, and every anchor."""
+        """Whether all chains and anchors passed verification."""
         return not self.findings and not self.anchor_findings

@@ -29,7 +29,11 @@ _COVERED: Final = "SELECT coalesce(sum(most), 0) FROM (SELECT max(lines) AS most
 
 
 class AnchorSeries:
-    """What anchors say, kept in a file of its own while it is needed: there may be millions of heads."""
+    """A sequence of signed audit anchors, checked against the given public keys.
+
+    Pass it to `ProcessEngine.verify_audit`. Anchors can list millions of chains, so the data is kept in a temporary
+    file. Use the object as a context manager, or call `close`.
+    """
 
     def __init__(self, keys: Sequence[PublicKey]) -> None:
         self._keys: Mapping[str, PublicKey] = {key.id: key for key in keys}
@@ -54,12 +58,12 @@ class AnchorSeries:
         self.close()
 
     def close(self) -> None:
-        """Throw the file away."""
+        """Delete the temporary file."""
         self._marks.close()
         self._folder.cleanup()
 
     def add(self, anchors: Iterable[SignedAnchor]) -> None:
-        """Take anchors in, in the order of their numbers; one that is not what it must be becomes a finding."""
+        """Add anchors in sequence order. An invalid anchor is recorded in `findings` and raises no error."""
         self._marks.execute("BEGIN")
         for signed in anchors:
             try:
@@ -71,7 +75,7 @@ class AnchorSeries:
         self._marks.execute("COMMIT")
 
     def compare(self, own: Iterable[SignedAnchor]) -> None:
-        """Find anchors that stand otherwise in the database, or do not stand there any more."""
+        """Record a finding for each added anchor that differs from, or is missing in, the database's `own` anchors."""
         kept = {signed.anchor.sequence: signed.hash for signed in own}
         for sequence, hashed in self._hashes.items():
             if kept.get(sequence) != hashed:
@@ -79,7 +83,7 @@ class AnchorSeries:
 
     @property
     def anchored(self) -> Marks:
-        """What the anchors say of the chains."""
+        """The chain lengths and hashes that the added anchors attest."""
         since = {**self._since}
         if self._complete_at is not None:
             since[None] = moment_text(self._complete_at - GRACE)
@@ -87,12 +91,12 @@ class AnchorSeries:
 
     @property
     def last_at(self) -> dt.datetime | None:
-        """When the last anchor was taken; None where there is none."""
+        """The time of the last anchor, or None if no anchor was added."""
         return self._last.anchor.at if self._last is not None else None
 
     @property
     def covered(self) -> int:
-        """How many lines of all chains the anchors hold."""
+        """The total number of audit entries that the anchors cover."""
         return int(self._marks.execute(_COVERED).fetchone()[0])
 
     def _take(self, signed: SignedAnchor, anchor: Anchor) -> None:
@@ -146,11 +150,11 @@ class AnchorSeries:
 
 
 def read_anchors(path: Path) -> Iterator[SignedAnchor]:
-    """Read an anchor's file, or all in a folder (`anchor-*.txt`) in the order of their numbers.
+    """Read one anchor file, or all `anchor-*.txt` files of a folder in sequence order.
 
     Raises:
-        InvalidArgument: There is none, or one of the files is something else.
-        OSError: They cannot be read.
+        InvalidArgument: The folder has no anchors, or a file is not an anchor.
+        OSError: A file cannot be read.
     """
     files = sorted(path.glob("anchor-*.txt")) if path.is_dir() else [path]
     if not files:
@@ -163,5 +167,5 @@ def read_anchors(path: Path) -> Iterator[SignedAnchor]:
 
 
 def file_name(signed: SignedAnchor) -> str:
-    """Name the file of an anchor by its number, so that it sorts, and its hash, so that none takes another's place."""
+    """Return an anchor's file name, which has its sequence number for sorting and part of its hash for uniqueness."""
     return f"anchor-{signed.anchor.sequence:010d}-{signed.hash[:8]}.txt"

@@ -29,7 +29,7 @@ _LINES: Final = 2
 
 @dataclass(frozen=True, slots=True)
 class ChainHead:
-    """How long the chain of an instance was, and in which hash it ended."""
+    """The number of entries (`lines`) and the last hash (`head`) of one process instance's audit chain."""
 
     instance_id: int
     lines: int
@@ -38,17 +38,20 @@ class ChainHead:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Anchor:
-    """The chains that changed since the anchor before; `complete` when no more had changed at that moment."""
+    """A checkpoint of the audit log that lists the chains changed since the previous anchor.
+
+    `complete` is False if more chains had changed than fit into one anchor.
+    """
 
     sequence: int
     at: dt.datetime
-    previous: str  # SHA-256 of the signed bytes of the anchor before
-    key: str  # id of the key that signs
+    previous: str  #: The SHA-256 hash of the previous anchor's signed bytes.
+    key: str  #: The ID of the signing key.
     chains: tuple[ChainHead, ...]
     complete: bool
 
     def encode(self) -> bytes:
-        """Return the bytes that are signed."""
+        """Return the anchor as canonical JSON, which is the content that gets signed."""
         content = {
             "at": moment_text(self.at),
             "chains": [[chain.instance_id, chain.lines, chain.head.hex()] for chain in self.chains],
@@ -62,10 +65,10 @@ class Anchor:
 
     @classmethod
     def decode(cls, content: bytes) -> Self:
-        """Read signed bytes.
+        """Parse the bytes produced by `encode`.
 
         Raises:
-            InvalidArgument: They are no anchor.
+            InvalidArgument: The bytes are not a valid anchor.
         """
         try:
             found = json.loads(content)
@@ -90,23 +93,23 @@ class Anchor:
 
 @dataclass(frozen=True, slots=True)
 class SignedAnchor:
-    """An anchor with its signature, as it is kept and sent."""
+    """An encoded audit anchor and its signature, in the form in which it is stored and sent."""
 
     content: bytes
     signature: bytes
 
     @classmethod
     def sign(cls, anchor: Anchor, key: SigningKey) -> Self:
-        """Sign an anchor."""
+        """Encode an anchor and sign it with `key`."""
         content = anchor.encode()
         return cls(content, key.sign(content))
 
     @classmethod
     def read(cls, text: bytes) -> Self:
-        """Read the two lines of a file.
+        """Parse the content of an anchor file without verifying the signature.
 
         Raises:
-            InvalidArgument: They are something else.
+            InvalidArgument: The text is not one line of content followed by one line with a Base64 signature.
         """
         lines = text.split(b"\n")
         if len(lines) > _LINES and not any(lines[_LINES:]):
@@ -121,25 +124,25 @@ class SignedAnchor:
 
     @property
     def text(self) -> bytes:
-        """The two lines of its file."""
+        """The content of the anchor file: one line of JSON and one line with the Base64 signature."""
         return self.content + b"\n" + base64.b64encode(self.signature) + b"\n"
 
     @property
     def hash(self) -> str:
-        """What the next anchor follows."""
+        """The SHA-256 hash of the content, which the next anchor stores as `previous`."""
         return hashlib.sha256(self.content).hexdigest()
 
     @property
     def anchor(self) -> Anchor:
-        """What it says.
+        """The decoded anchor.
 
         Raises:
-            InvalidArgument: It says nothing that can be read.
+            InvalidArgument: The content is not a valid anchor.
         """
         return Anchor.decode(self.content)
 
     def is_signed_by(self, key: PublicKey) -> bool:
-        """Tell whether a key signed these bytes."""
+        """Return whether the signature is valid for the given public key."""
         return key.verifies(self.signature, self.content)
 
 

@@ -39,13 +39,15 @@ def verify_chains_of(
     anchored: Marks | None = None,
     progress: Progress | None = None,
 ) -> Seen:
-    """Verify all chains of a database in one state, whoever writes meanwhile; of any revision since the first.
+    """Verify all audit chains in one consistent snapshot of a database, and return the totals.
+
+    This works at every schema revision and while other transactions write.
 
     Args:
-        connection: In a transaction that has read nothing yet.
-        found: Told of every chain that does not hold.
-        anchored: What anchors say.
-        progress: Told now and then.
+        connection: A connection whose transaction has not read anything yet.
+        found: Called with a finding for each chain that fails verification.
+        anchored: The value of `AnchorSeries.anchored`, to compare the chains with anchors.
+        progress: Called periodically with the number of verified chains and the total.
     """
     if connection.dialect.name == "postgresql":
         connection.execute(text("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ, READ ONLY"))

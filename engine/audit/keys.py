@@ -18,14 +18,14 @@ _OWNER_ONLY = 0o600
 
 @dataclass(frozen=True, slots=True)
 class PublicKey:
-    """What an outsider needs to check a signature."""
+    """An Ed25519 public key that verifies the signatures of audit anchors."""
 
-    id: str  # the first 16 hexadecimal digits of the SHA-256 of the raw key
+    id: str  #: The first 16 hexadecimal digits of the SHA-256 hash of the raw key.
     _key: Ed25519PublicKey
 
     @classmethod
     def of(cls, key: Ed25519PublicKey) -> Self:
-        """Return a key with its id."""
+        """Wrap a key from the `cryptography` package and compute its ID."""
         from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
         raw = key.public_bytes(Encoding.Raw, PublicFormat.Raw)
@@ -33,11 +33,11 @@ class PublicKey:
 
     @classmethod
     def read(cls, path: Path) -> Self:
-        """Read a PEM file.
+        """Load a public key from a PEM file.
 
         Raises:
-            InvalidArgument: It holds no public Ed25519 key.
-            OSError: It cannot be read.
+            InvalidArgument: The file does not contain an Ed25519 public key.
+            OSError: A file cannot be read.
         """
         from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
         from cryptography.hazmat.primitives.serialization import load_pem_public_key
@@ -52,13 +52,13 @@ class PublicKey:
 
     @property
     def pem(self) -> bytes:
-        """The key as it stands in a file."""
+        """The key in PEM format."""
         from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
         return self._key.public_bytes(Encoding.PEM, PublicFormat.SubjectPublicKeyInfo)
 
     def verifies(self, signature: bytes, content: bytes) -> bool:
-        """Tell whether this key's private half has signed the content."""
+        """Return whether `signature` is a valid signature of `content` for this key."""
         from cryptography.exceptions import InvalidSignature
 
         try:
@@ -70,16 +70,16 @@ class PublicKey:
 
 @dataclass(frozen=True, slots=True)
 class SigningKey:
-    """What signs; whoever can read its file can forge anchors."""
+    """An Ed25519 private key that signs audit anchors. Anyone who can read its file can forge anchors."""
 
     _key: Ed25519PrivateKey
 
     @classmethod
     def create(cls, path: Path) -> Self:
-        """Make a key in a new file that only its owner may read.
+        """Generate a key and save it in a new file that only its owner can read.
 
         Raises:
-            FileExistsError: There is a file already: a key is never overwritten.
+            FileExistsError: The file already exists. A key is never overwritten.
         """
         from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
         from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
@@ -95,11 +95,11 @@ class SigningKey:
 
     @classmethod
     def read(cls, path: Path) -> Self:
-        """Read a PEM file.
+        """Load a private key from a PEM file.
 
         Raises:
-            InvalidArgument: It holds no private Ed25519 key.
-            OSError: It cannot be read.
+            InvalidArgument: The file does not contain an Ed25519 private key.
+            OSError: A file cannot be read.
         """
         from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
         from cryptography.hazmat.primitives.serialization import load_pem_private_key
@@ -114,14 +114,14 @@ class SigningKey:
 
     @property
     def public(self) -> PublicKey:
-        """The half that may be shown."""
+        """The matching public key."""
         return PublicKey.of(self._key.public_key())
 
     @property
     def id(self) -> str:
-        """The same for both halves."""
+        """The key ID, which is the same as that of the public key."""
         return self.public.id
 
     def sign(self, content: bytes) -> bytes:
-        """Sign: 64 bytes."""
+        """Return the 64-byte signature of `content`."""
         return self._key.sign(content)

@@ -16,7 +16,7 @@ _NO_FACTS: Final = frozenset({"id", "line", "incoming", "outgoing", "boundary", 
 
 
 class ChangeKind(StrEnum):
-    """What has become of an element or a flow."""
+    """Whether an element or sequence flow was added, removed or changed between two process versions."""
 
     ADDED = "added"
     REMOVED = "removed"
@@ -25,20 +25,24 @@ class ChangeKind(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Change:
-    """One difference; `fact` is the path of what changed, e.g. `user_task.due_date`, empty for a whole element."""
+    """One difference between two versions of a process.
+
+    `fact` is the path of the changed attribute, such as `user_task.due_date`. It is empty if the whole element was
+    added or removed.
+    """
 
     kind: ChangeKind
     element_id: str
-    element_kind: str  # its BPMN tag; `sequenceFlow`, `process`
+    element_kind: str  #: The element's BPMN tag, which can also be `sequenceFlow` or `process`.
     fact: str = ""
     before: str | None = None
     after: str | None = None
-    source: str = ""  # id of where a flow leads from
-    target: str = ""  # id of where it leads to
+    source: str = ""  #: For a sequence flow, the ID of its source element.
+    target: str = ""  #: For a sequence flow, the ID of its target element.
 
 
 def differences(old: Process, new: Process) -> tuple[Change, ...]:
-    """Return all differences in the order of the new version, then what is gone."""
+    """Compare two process versions. Changes are returned in the order of the new version, followed by removals."""
     found = [*_changed_facts("process", new.id, _of_process(old), _of_process(new))]
     for element_id, element in new.elements.items():
         before = old.elements.get(element_id)

@@ -61,5 +61,5 @@ def link_ends(process: Process) -> Mapping[str, list[Element]]:
 
 
 def link_targets(process: Process) -> Mapping[str, str]:
-    """Return where each link throw event leads, by ids; one that leads nowhere, or to several, is left out."""
+    """Map the ID of each link throw event to its catch event's ID, omitting links with no target or several."""
     return {throw: found[0].id for throw, found in link_ends(process).items() if len(found) == 1}

@@ -15,7 +15,7 @@ from engine.problems import Problem
 
 
 class ElementKind(StrEnum):
-    """The BPMN tag of a flow node (local name)."""
+    """The type of an activity, event or gateway. Each value is the BPMN tag without its namespace."""
 
     START_EVENT = "startEvent"
     END_EVENT = "endEvent"
@@ -42,7 +42,7 @@ class ElementKind(StrEnum):
 
 
 class EventKind(StrEnum):
-    """What an event waits for or throws; NONE is an event without a definition."""
+    """The type of trigger that an event catches or throws. `NONE` is an event without an event definition."""
 
     NONE = "none"
     MESSAGE = "message"
@@ -67,12 +67,12 @@ class TimerKind(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Expression:
-    """A text of the diagram: FEEL when `is_feel` (its leading `=` removed), else a literal."""
+    """A value in a diagram: a FEEL expression without its leading `=` if `is_feel` is set, otherwise a literal."""
 
     text: str
     is_feel: bool
-    written: str = ""  # what the file says, where the FEEL was translated from another language
-    language: str = ""  # what the file names, where it is no language that is read or translated
+    written: str = ""  #: The original text, if the expression was translated to FEEL from another language.
+    language: str = ""  #: The expression language that the file declares, if the engine does not support it.
 
 
 @dataclass(frozen=True, slots=True)
@@ -105,7 +105,7 @@ class Message:
 
 @dataclass(frozen=True, slots=True)
 class EventDefinition:
-    """One event definition; `name` is the signal's name, `code` an error or escalation code (None catches all)."""
+    """One trigger of an event. `name` is a signal name; `code` is an error or escalation code, or None for any."""
 
     kind: EventKind
     id: str | None = None
@@ -113,13 +113,13 @@ class EventDefinition:
     message: Message | None = None
     name: Expression | None = None
     code: Expression | None = None
-    reference: str | None = None  # id of the message, signal, error, escalation or activity as written
-    wait_for_completion: bool = True  # of compensation: whether a throw waits until all is undone
+    reference: str | None = None  #: The ID of the referenced message, signal, error, escalation or activity.
+    wait_for_completion: bool = True  #: Whether a compensation throw event waits for compensation to finish.
     condition: Expression | None = None
-    code_variable: str | None = None  # takes the code of the error or escalation that is caught
-    message_variable: str | None = None  # takes the error's message
-    any_code: bool = False  # the file gives no code, an id stands in: caught are its like, else all others, too
-    sources: tuple[str, ...] = ()  # of a link: ids of what leads to it, where the file says so
+    code_variable: str | None = None  #: The variable that receives the caught error or escalation code.
+    message_variable: str | None = None  #: The variable that receives the caught error's message.
+    any_code: bool = False  #: The file has no code, so an ID is used. Other codes are caught as a fallback.
+    sources: tuple[str, ...] = ()  #: For a link event, the IDs of the sources that the file declares.
 
 
 @dataclass(frozen=True, slots=True)
@@ -221,21 +221,25 @@ class DecisionSettings:
 
 @dataclass(frozen=True, slots=True)
 class SequenceFlow:
-    """An arrow; an id is made of source and target where the file has none."""
+    """A connection between two elements. If the file gives it no ID, one is derived from its source and target."""
 
     id: str
     source: str
     target: str
     condition: Expression | None = None
     name: str | None = None
-    scope: str = ""  # the (sub-)process in which the file has it
+    scope: str = ""  #: The ID of the enclosing process or sub-process.
     properties: Mapping[str, str] = field(default_factory=dict)
     line: int | None = None
 
 
 @dataclass(frozen=True, slots=True)
 class Element:
-    """A flow node. `incoming` and `outgoing` are flow ids in document order; `scope` is the enclosing (sub-)process."""
+    """An activity, event or gateway of a parsed process.
+
+    `incoming` and `outgoing` are sequence flow IDs in document order. `scope` is the ID of the enclosing process or
+    sub-process.
+    """
 
     id: str
     kind: ElementKind
@@ -246,58 +250,62 @@ class Element:
     outgoing: tuple[str, ...] = ()
     default_flow: str | None = None
     events: tuple[EventDefinition, ...] = ()
-    attached_to: str | None = None  # boundary events
-    handlers: tuple[str, ...] = ()  # compensation boundary events: what their associations lead to; the first undoes
-    interrupting: bool = True  # boundary events (cancelActivity) and starts of event sub-processes (isInterrupting)
-    triggered_by_event: bool = False  # event sub-processes
+    attached_to: str | None = None  #: For a boundary event, the ID of its activity.
+    handlers: tuple[str, ...] = ()
+    """For a compensation boundary event, the associated activities. The first one is the handler."""
+    interrupting: bool = True  #: Whether a boundary event or the start event of an event sub-process interrupts.
+    triggered_by_event: bool = False  #: Whether the element is an event sub-process.
     parallel_multiple: bool = False
     instantiate: bool = False
     for_compensation: bool = False
-    start_quantity: int = 1  # tokens that must come before an activity begins
-    completion_quantity: int = 1  # tokens that leave it on each flow that is taken
+    start_quantity: int = 1  #: The number of tokens that must arrive before the activity starts.
+    completion_quantity: int = 1  #: The number of tokens that the activity sends along each flow taken.
     event_gateway_type: str = "Exclusive"
-    activation: Expression | None = None  # complex gateways: the activation condition
-    boundary: tuple[str, ...] = ()  # ids of attached boundary events
+    activation: Expression | None = None  #: The activation condition of a complex gateway.
+    boundary: tuple[str, ...] = ()  #: The IDs of the attached boundary events.
     multi_instance: MultiInstance | None = None
     standard_loop: StandardLoop | None = None
     ad_hoc: AdHoc | None = None
-    data: tuple[str, ...] = ()  # all that the file says of its data
-    data_objects: Mapping[str, Expression | None] = field(default_factory=dict)  # its own variables, first values
+    data: tuple[str, ...] = ()  #: The data declarations that the file has for this element.
+    data_objects: Mapping[str, Expression | None] = field(default_factory=dict)
+    """The element's local variables and their initial values."""
     inputs: tuple[Mapping_, ...] = ()
     outputs: tuple[Mapping_, ...] = ()
-    brings_all: bool = False  # its results go to variables also beside output mappings
-    keeps: tuple[Mapping_, ...] = ()  # of its message: into variables of the process that have no value yet
+    brings_all: bool = False  #: Whether all results become variables even if there are output mappings.
+    keeps: tuple[Mapping_, ...] = ()  #: Mappings from the element's message to process variables that are still unset.
     user_task: UserTaskSettings | None = None
     work: WorkSettings | None = None
     script: ScriptSettings | None = None
     call: CallSettings | None = None
     decision: DecisionSettings | None = None
-    message: Message | None = None  # send and receive tasks
-    lane: str | None = None  # innermost lane's name
-    properties: Mapping[str, str] = field(default_factory=dict)  # zeebe:properties and saanphaen: attributes
+    message: Message | None = None  #: The message of a send task or receive task.
+    lane: str | None = None  #: The name of the innermost lane that contains the element.
+    properties: Mapping[str, str] = field(default_factory=dict)
+    """The element's `zeebe:properties` and `saanphaen:` attributes."""
     line: int | None = None
 
     @property
     def event_kind(self) -> EventKind:
-        """The kind of the only event definition; NONE when there is none."""
+        """The kind of the element's first event definition, or `NONE` if it has none."""
         return self.events[0].kind if self.events else EventKind.NONE
 
 
 @dataclass(frozen=True, slots=True)
 class Process:
-    """An executable process or, inside `scopes`, one of its sub-processes: elements in document order."""
+    """A parsed BPMN process, including the content of its sub-processes, in document order."""
 
     id: str
     name: str | None
     executable: bool
     version_tag: str | None
-    elements: Mapping[str, Element]  # of all scopes, by id
-    flows: Mapping[str, SequenceFlow]  # of all scopes, by id
-    children: Mapping[str, tuple[str, ...]]  # scope id (process or sub-process) -> element ids directly in it
+    elements: Mapping[str, Element]  #: All elements by ID, including those in sub-processes.
+    flows: Mapping[str, SequenceFlow]  #: All sequence flows by ID, including those in sub-processes.
+    children: Mapping[str, tuple[str, ...]]  #: The IDs of the direct children of the process and of each sub-process.
     documentation: str | None = None
-    data: tuple[str, ...] = ()  # all that the file says of its data
-    data_objects: Mapping[str, Expression | None] = field(default_factory=dict)  # as of an element
-    global_task: bool = False  # a global task, read as a process of one task
+    data: tuple[str, ...] = ()  #: The data declarations that the file has for this process.
+    data_objects: Mapping[str, Expression | None] = field(default_factory=dict)
+    """The declared process variables and their initial values."""
+    global_task: bool = False  #: Whether this is a BPMN global task, parsed as a process with one task.
     properties: Mapping[str, str] = field(default_factory=dict)
     line: int | None = None
 
@@ -318,12 +326,12 @@ class Unread:
 
 @dataclass(frozen=True, slots=True)
 class Definitions:
-    """One BPMN file."""
+    """A parsed BPMN file with its processes."""
 
     file: str
     processes: tuple[Process, ...]
     unread: tuple[Unread, ...] = ()
     exporter: str | None = None
     has_diagram: bool = False
-    forms: Mapping[str, str] = field(default_factory=dict)  # that stand in the file, as JSON, by id
-    problems: tuple[Problem, ...] = ()  # what contradicts itself in the file and has no place in the model
+    forms: Mapping[str, str] = field(default_factory=dict)  #: The JSON of the forms embedded in the file, by form ID.
+    problems: tuple[Problem, ...] = ()  #: Inconsistencies in the file that the model cannot represent.

@@ -20,7 +20,7 @@ def entries(process: Process) -> Iterator[Element]:
 
 
 def begins_alone(element: Element) -> bool:
-    """Tell whether an element without incoming flow begins together with its scope."""
+    """Return whether an element has no incoming flow and starts implicitly when its process or sub-process starts."""
     return not (
         element.incoming
         or element.kind in (ElementKind.START_EVENT, ElementKind.BOUNDARY_EVENT)

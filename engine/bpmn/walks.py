@@ -9,7 +9,7 @@ Place = TypeVar("Place", bound=Hashable)
 
 
 def walk_from(starts: Iterable[Place], following: Callable[[Place], Iterable[Place]]) -> Iterator[Place]:
-    """Yield some places and all to which they lead, the nearest first; each is yielded, then asked, once."""
+    """Traverse a graph breadth-first. Each node is yielded once, before `following` is called for its successors."""
     places = list(dict.fromkeys(starts))
     seen = set(places)
     for place in places:  # it grows meanwhile

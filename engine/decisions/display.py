@@ -38,7 +38,7 @@ class WrittenTable:
 
 @dataclass(frozen=True, slots=True)
 class WrittenDecision:
-    """A decision or business knowledge model: a table, or the text of its expression."""
+    """A DMN decision or business knowledge model prepared for display, as a table or as expression text."""
 
     id: str
     name: str
@@ -47,7 +47,7 @@ class WrittenDecision:
 
 
 def written_decisions(data: bytes, limits: Limits) -> tuple[WrittenDecision, ...]:
-    """Return the decisions of a file in its order; none where it cannot be read."""
+    """Return a DMN file's decisions for display, in document order. An unreadable file gives an empty result."""
     try:
         root = parse_any(data, "", replace(limits, max_depth=max(limits.max_depth, DEPTH)))
     except UnreadableXml:

@@ -21,7 +21,7 @@ from engine.feel.values import Function, Value
 
 @dataclass(frozen=True, slots=True)
 class Outcome:
-    """A decision's value, what its tables did in the order in which they were asked, and what went wrong."""
+    """The result of `decide`: the value, a trace of the decision tables in evaluation order, and any failures."""
 
     value: Value
     tables: tuple[TableRecord, ...] = ()
@@ -37,19 +37,19 @@ def decide(
     zone: dt.tzinfo,
     functions: HostFunctions | None = None,
 ) -> Outcome:
-    """Return what a decision, or a decision service with its inputs by name, comes to.
+    """Evaluate a DMN decision or decision service.
 
     Args:
-        element: What is asked.
-        files: The files of the bundle: names that they define are seen only by what requires them; other names that
-            are given are seen by every decision, as tools without input data write their tables.
-        inputs: Values by the names of input data, or under the name of their import.
-        now: The moment of `now()`, aware.
-        zone: That of `now()` and `today()`.
-        functions: Functions that the host lends.
+        element: The decision or decision service, from the result of `read_decisions`.
+        files: The parsed DMN files. A name that they define is visible only to decisions that require it. Any other
+            name in `inputs` is visible to every decision, because some tools declare no input data.
+        inputs: The values by input data name. Inputs of an imported model can be nested under the import's name.
+        now: The timezone-aware value of `now()`.
+        zone: The time zone for `now()` and `today()`.
+        functions: Functions supplied by the application, such as the one for `ADD_WORKING_DAYS`.
 
     Raises:
-        FeelError: An expression passes a limit, or an `assert` does not hold.
+        FeelError: An expression exceeds a limit, or an `assert` fails.
     """
     defined = {part.variable for file in files for part in file.elements}
     free = {name: value for name, value in inputs.items() if name not in defined}

@@ -32,19 +32,19 @@ _NAMED: Final = frozenset({"input", "output", "rule", "inputEntry", "outputEntry
 
 @dataclass(frozen=True, slots=True)
 class GridColumn:
-    """An input or output; what the file does not say is empty, and so is the id of a new one."""
+    """An input or output column of a decision table. Unset attributes and the ID of a new column are empty."""
 
     id: str = ""
     label: str = ""
-    text: str = ""  # of an input the expression that it asks, of an output its name
+    text: str = ""  #: The expression of an input column, or the name of an output column.
     type: str = ""
-    values: str = ""  # that are allowed
-    otherwise: str = ""  # of an output: what it is when no rule fits
+    values: str = ""  #: The allowed values.
+    otherwise: str = ""  #: The default value of an output column, used when no rule matches.
 
 
 @dataclass(frozen=True, slots=True)
 class GridRule:
-    """A row: a cell for each column, and a remark."""
+    """A row of a decision table, with one cell per column and an annotation."""
 
     id: str = ""
     inputs: tuple[str, ...] = ()
@@ -54,7 +54,7 @@ class GridRule:
 
 @dataclass(frozen=True, slots=True)
 class Grid:
-    """A decision that is a table; `id` is that of the decision."""
+    """An editable decision table. `id` is the ID of its decision."""
 
     id: str
     name: str
@@ -66,13 +66,13 @@ class Grid:
 
 
 class DecisionGrids:
-    """A decision file whose tables can be changed; `written` returns the file with all changes."""
+    """An in-memory editor for the decision tables of a DMN file. Call `written` to get the edited file."""
 
     def __init__(self, data: bytes, file: str = "", limits: Limits = _DEFAULT_LIMITS) -> None:
-        """Read a file.
+        """Parse the DMN file in `data`.
 
         Raises:
-            DeploymentRejected: It is no DMN.
+            DeploymentRejected: The data is not a DMN file.
         """
         limits = replace(limits, max_depth=max(limits.max_depth, DEPTH))
         self._root = parse_any(data, file, limits, whole=True)
@@ -88,23 +88,23 @@ class DecisionGrids:
                     part.set("id", self._fresh(local(part)))
 
     def written(self) -> bytes:
-        """Return the file."""
+        """Return the DMN file with all edits applied."""
         text = etree.tostring(self._root.getroottree(), encoding="unicode")
         return f'<?xml version="1.0" encoding="UTF-8"?>\n{text}\n'.encode()
 
     def grids(self) -> tuple[Grid, ...]:
-        """Return the decisions that are tables, in the order of the file."""
+        """Return the file's decision tables in document order."""
         return tuple(self._grid(decision, table) for decision, table in self._decisions() if table is not None)
 
     def others(self) -> tuple[str, ...]:
-        """Return the names of what no grid shows: expressions, knowledge models, services, further remarks."""
+        """Return the names of what `grids` omits: expressions, knowledge models, services and extra annotations."""
         decisions = [str(decision.get("name")) for decision, table in self._decisions() if table is None]
         more = children(self._root, *(DRG - {DECISION, "inputData"}))
         remarks = (each for table in self._tables().values() for each in list(children(table, "annotation"))[1:])
         return (*decisions, *(str(each.get("name")) for each in (*more, *remarks)))
 
     def place_of(self, element_id: str) -> tuple[str, str]:
-        """Return the ids of the rule and the column to which an element belongs; empty where to none."""
+        """Return the IDs of the rule and the column that contain an XML element. Either can be empty."""
         xml = next((each for each in self._root.iter("*") if each.get("id") == element_id), None)
         if xml is None or local(xml) not in _NAMED:
             return "", ""
@@ -118,7 +118,7 @@ class DecisionGrids:
         return str(row.get("id")), columns[place] if place < len(columns) else ""
 
     def write(self, grid: Grid) -> None:
-        """Let a table say what a grid says; a grid of a decision that is not there changes nothing."""
+        """Replace a decision table with the content of `grid`. An unknown decision ID is ignored."""
         table = self._tables().get(grid.id)
         if table is None:
             return

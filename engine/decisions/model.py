@@ -26,7 +26,7 @@ ANY: Final = ItemType(SIMPLE["Any"])
 
 @dataclass(eq=False, slots=True)
 class Element:
-    """A part of the requirement graph; `variable` is the name by which others read it."""
+    """A node of a DMN decision requirements graph. Other nodes read its value by the name in `variable`."""
 
     id: str
     name: str
@@ -60,7 +60,7 @@ class Knowledge(Element):
 
 @dataclass(eq=False, slots=True)
 class Service(Element):
-    """A decision service: called like a function of its inputs; `type` is that of its result."""
+    """A DMN decision service, which is called like a function of its inputs. `type` is its result type."""
 
     outputs: tuple[Decision, ...] = ()
     parameters: tuple[InputData | Decision, ...] = ()

@@ -45,7 +45,10 @@ class _Source:
 
 
 def read_decisions(files: Mapping[str, bytes], limits: Limits) -> DecisionFiles:
-    """Read decision files that may import each other by namespace."""
+    """Parse DMN files, given as content by file name, and resolve their imports by namespace.
+
+    The result has the parsed `files` and the `problems` found. An invalid file raises no error.
+    """
     problems: list[Problem] = []
     sources: list[_Source] = []
     for name, data in files.items():
@@ -96,7 +99,7 @@ def _import(source: _Source, sources: list[_Source]) -> None:
 
 
 def needed_with(name: str, files: Mapping[str, bytes], limits: Limits) -> dict[str, bytes]:
-    """Return a decision file and, of the others, those that it imports, directly or not."""
+    """Return the DMN file `name` and all files that it imports, directly or indirectly."""
     needed, waiting = {name: files[name]}, [name]
     roots: dict[str, etree._Element] = {}
     for file, data in files.items():

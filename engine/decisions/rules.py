@@ -115,6 +115,6 @@ DECISION_SERVICE = Rule(
 )
 
 UNREADABLE_TEXTS: Final = frozenset({DECISION_SYNTAX.code, DECISION_LANGUAGE.code, DECISION_EXPRESSION.code})
-"""Rules about single texts: the rest of the file still means something."""
+"""The codes of DMN validation problems that affect one expression and leave the rest of the file usable."""
 
 DECISION_RULES: Final = tuple(rule for rule in tuple(globals().values()) if isinstance(rule, Rule))

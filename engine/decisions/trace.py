@@ -29,12 +29,12 @@ class MatchedRule:
 
 @dataclass(frozen=True, slots=True)
 class TableRecord:
-    """One evaluation of a decision table."""
+    """The trace of one decision table evaluation: its inputs, matching rules and result."""
 
     element_id: str
     name: str
     hit_policy: str
-    inputs: tuple[tuple[str, Value], ...]  # what the columns ask, and the values
+    inputs: tuple[tuple[str, Value], ...]  #: Each input column with its value.
     matched: tuple[MatchedRule, ...]
     result: Value
 

@@ -35,7 +35,10 @@ GROUNDS_CONFIRMED: Final = "grounds_confirmed"
 
 
 class Proposals:
-    """The verbs of four eyes."""
+    """Two-person approval of process drafts: one person proposes a draft, and another approves its deployment.
+
+    The `revision` argument is the `Draft.revision` that the actor last saw. It guards against concurrent changes.
+    """
 
     def __init__(self, tx: Transaction, commands: Commands, deployments: Deployments, drafts: Drafts) -> None:
         self._tx = tx
@@ -55,19 +58,19 @@ class Proposals:
         version_tag: str | None = None,
         grounds: str = "",
     ) -> Draft:
-        """Hand a draft to another person, who deploys it or gives it back; nobody edits it meanwhile.
+        """Submit a draft for approval. It is read-only until it is withdrawn or returned.
 
         Args:
-            draft_id: Which.
-            revision: As the actor has seen it.
-            note: What changes, and why.
-            effective_at: From when it is to hold; None is at once.
-            version_tag: By which other diagrams may call the version that comes of it.
-            grounds: What allows that which the host lets pass only on grounds (`Ports.need_grounds`).
+            draft_id: The ID of the draft.
+            revision: The revision that the actor last saw.
+            note: A description of the change and its reason.
+            effective_at: When to deploy the approved draft. None deploys it on approval.
+            version_tag: A tag by which other diagrams can call the new version.
+            grounds: The justification for any warnings listed in `Ports.need_grounds`.
 
         Raises:
-            DeploymentRejected: The gate would refuse it; all that it found is in it.
-            InvalidArgument: The note says nothing.
+            DeploymentRejected: The files fail validation. The error's `problems` lists the reasons.
+            InvalidArgument: The note is empty.
         """
         grounds = self._expect_proposable(self._rows.files(draft_id), grounds)
         return self._hand_over(
@@ -84,11 +87,11 @@ class Proposals:
         grounds: str = "",
         idempotency_key: str | None = None,
     ) -> Draft:
-        """Propose files that were drawn elsewhere, as a draft that nobody edits here first.
+        """Create a draft from files and propose it in one step. The other arguments are those of `propose`.
 
         Raises:
-            DeploymentRejected: The gate would refuse them; all that it found is in it.
-            InvalidArgument: The note says nothing.
+            DeploymentRejected: The files fail validation. The error's `problems` lists the reasons.
+            InvalidArgument: The note is empty.
         """
 
         def act() -> Draft:
@@ -104,12 +107,12 @@ class Proposals:
         return self._commands.once(Draft, "submit", arguments, act, idempotency_key)
 
     def roll_back(self, definition_id: int, *, title: str, note: str, idempotency_key: str | None = None) -> Draft:
-        """Propose to put an earlier version in force again, byte by byte as it was.
+        """Propose to redeploy the exact files of an earlier version, and return the new draft.
 
         Raises:
-            StateConflict: It does what the version in force does.
-            DeploymentRejected: The gate would refuse it by now.
-            InvalidArgument: The note says nothing.
+            StateConflict: The version has the same content as the current version.
+            DeploymentRejected: The files fail validation. The error's `problems` lists the reasons.
+            InvalidArgument: The note is empty.
         """
 
         def act() -> Draft:
@@ -128,7 +131,7 @@ class Proposals:
         return self._commands.once(Draft, "roll_back", arguments, act, idempotency_key)
 
     def goes_back_to(self, draft_id: int) -> ProcessDefinition | None:
-        """Return the earlier version that a proposal puts in force again as it was; None for any other draft."""
+        """Return the earlier version that a rollback proposal restores, or None for any other draft."""
         row = self._rows.read(draft_id)
         if row.state != str(DraftState.PROPOSED) or row.base_id is None:
             return None
@@ -138,28 +141,29 @@ class Proposals:
         return base if self._rows.files(draft_id) == self._deployments.files(base.id) else None
 
     def grounds(self, draft_id: int) -> str:
-        """Return what the latest proposal of a draft names as its grounds; empty where it needed none."""
+        """Return the justification given with the draft's latest proposal, or an empty string if none was needed."""
         return next(iter(self._noted(draft_id, GROUNDS_NAMED, since="proposed")), "")
 
     def overtaken(self, draft_id: int) -> Overtaken | None:
-        """Return the version that has come since a draft was begun, and what merging the two would give."""
+        """Return the version deployed since the draft was created, with a merge preview, or None if there is none."""
         return self._catching_up.overtaken(draft_id)
 
     def catch_up(self, draft_id: int, *, revision: int, newer_id: int, keep: str = "", note: str = "") -> Draft:
-        """Merge a draft with the version that has overtaken it; that makes nobody an author.
+        """Merge a newer deployed version into a draft. This does not make the actor an author of the draft.
 
-        A proposal stays one where nothing had to be chosen; else, and after an approval, it is edited again.
+        A proposed draft stays proposed if no choice was needed. Otherwise it returns to editing, as does an approved
+        draft.
 
         Args:
-            draft_id: Which.
-            revision: As the actor has seen it.
-            newer_id: The version that the actor has seen in force.
-            keep: `newer` or `own`, where both changed the same; `whole` merges nothing, and undoes the newer version.
-            note: Names what is undone.
+            draft_id: The ID of the draft.
+            revision: The revision that the actor last saw.
+            newer_id: The definition ID of the current version that the actor saw.
+            keep: The side that wins conflicts, `newer` or `own`. `whole` discards all changes of the newer version.
+            note: A description of the changes that are discarded.
 
         Raises:
-            DraftChanged: The draft or the version in force is not as it was seen.
-            InvalidArgument: Both changed the same and nothing is chosen, or what is undone is not named.
+            DraftChanged: The draft or the current version has changed since the actor saw it.
+            InvalidArgument: There are conflicts and `keep` is empty, or a required note is missing.
         """
         return self._catching_up.catch_up(draft_id, revision=revision, newer_id=newer_id, keep=keep, note=note)
 
@@ -183,9 +187,9 @@ class Proposals:
         return self._catching_up.offer_update(definition_id, release, ancestor=ancestor, title=title)
 
     def adopt(self, draft_id: int, *, revision: int) -> Draft:
-        """Answer for what others have edited in a draft, having read it: the actor is its only author from now on.
+        """Make the actor the only author of a draft, after they have reviewed the other authors' edits.
 
-        So every change still has two people: what the others changed has this one, and all of it the approver.
+        A former author can then approve the draft, and two people have still seen every change.
         """
         check(self._tx, "draft")
         row, actor = self._rows.claim(draft_id, revision, DraftState.EDITING), self._tx.actor.id
@@ -195,14 +199,14 @@ class Proposals:
         return view(self._rows.read(draft_id))
 
     def withdraw(self, draft_id: int, *, revision: int, note: str = "") -> Draft:
-        """Take a proposal back, or an approval before its day, to edit on."""
+        """Return a proposed draft, or an approved draft that is not yet deployed, to editing."""
         return self._rows.move(draft_id, revision, DraftState.EDITING, "withdrawn", note=note)
 
     def give_back(self, draft_id: int, *, revision: int, note: str) -> Draft:
-        """Return a proposal to its author with the reason.
+        """Reject a proposal and return it to editing, with the reason in `note`.
 
         Raises:
-            InvalidArgument: The reason is empty.
+            InvalidArgument: The note is empty.
         """
         if not note.strip():
             raise InvalidArgument("Expected a reason, but it is empty.", field="note")
@@ -212,19 +216,19 @@ class Proposals:
     def approve(
         self, draft_id: int, *, revision: int, note: str = "", single: bool = False, confirmed: Collection[str] = ()
     ) -> Draft:
-        """Approve a proposal: it is deployed at once, or on the day that it names.
+        """Approve a proposal. It is deployed immediately, or at its `effective_at` time.
 
         Args:
-            draft_id: Which.
-            revision: As the actor has seen it.
-            note: What the actor says to it.
-            single: The installation has one administrator, who may approve alone; that is told in its history.
-            confirmed: The names of all for which the actor confirms the grounds of the proposal.
+            draft_id: The ID of the draft.
+            revision: The revision that the actor last saw.
+            note: The approver's comment.
+            single: Allow self-approval because there is only one administrator. The draft's history records this.
+            confirmed: The `name` fact of each `Ports.need_grounds` warning whose justification the approver accepts.
 
         Raises:
-            NotAuthorized: The actor proposed or edited it, and is not the only administrator.
-            DeploymentRejected: The gate refuses it by now, or something that needs grounds is not confirmed.
-            DraftOvertaken: A version has come since it was begun, and it is not merged with it.
+            NotAuthorized: The actor lacks permission, or is an author of the draft and `single` is not set.
+            DeploymentRejected: The draft no longer passes validation, or a justification is not confirmed.
+            DraftOvertaken: A newer version has been deployed and is not merged into the draft.
         """
         tx = self._tx
         check(tx, "deploy")
@@ -246,9 +250,9 @@ class Proposals:
         return view(self._rows.read(draft_id))
 
     def deploy_due(self) -> int:
-        """Deploy the approved draft whose day has come the longest ago; returns how many there were: 0 or 1.
+        """Deploy the approved draft that has been due longest, and return the number of drafts handled (0 or 1).
 
-        One that the gate refuses by now, or that another version has overtaken, goes back to its author.
+        A draft returns to editing if it no longer passes validation or a newer version has been deployed.
         """
         tx = self._tx
         statement = (

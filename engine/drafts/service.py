@@ -39,7 +39,7 @@ _APPROVALS: Final = ("approved", "approved_alone")
 
 
 class Drafts:
-    """Verbs and reads of drafts."""
+    """Create, edit and read drafts, which are sets of process files that are not deployed yet."""
 
     def __init__(self, tx: Transaction, deployments: Deployments) -> None:
         self._tx = tx
@@ -48,18 +48,18 @@ class Drafts:
         self._past = DraftUndo(tx)
 
     def get(self, draft_id: int) -> Draft:
-        """Return a draft.
+        """Return the draft with this ID.
 
         Raises:
-            DraftNotFound: There is none with this id.
+            DraftNotFound: The draft does not exist.
         """
         return view(self._rows.read(draft_id))
 
     def files(self, draft_id: int) -> dict[str, bytes]:
-        """Return the files of a draft by name.
+        """Return the content of a draft's files by file name.
 
         Raises:
-            DraftNotFound: There is none with this id.
+            DraftNotFound: The draft does not exist.
         """
         self._rows.read(draft_id)
         return self._rows.files(draft_id)
@@ -72,7 +72,7 @@ class Drafts:
         limit: int = 100,
         after: int | None = None,
     ) -> list[Draft]:
-        """List drafts, newest first; `after` is the last id of the page before."""
+        """List drafts, newest first. `after` is the last ID of the previous page."""
         statement = select(DraftRow.__table__).order_by(_D.id.desc()).limit(bounded(self._tx, limit))
         if process_id is not None:
             statement = statement.where(_D.process_id == process_id)
@@ -83,7 +83,7 @@ class Drafts:
         return [view(row) for row in self._tx.connection.execute(statement)]
 
     def events(self, draft_id: int) -> list[DraftEvent]:
-        """Return what happened to a draft, the oldest first."""
+        """Return the history of a draft, oldest entry first."""
         shown = _E.kind.not_in((EDITED, SOURCE))
         statement = select(DraftEventRow.__table__).where(_E.draft_id == draft_id, shown).order_by(_E.id)
         return [
@@ -97,24 +97,24 @@ class Drafts:
         return source.release if source else None
 
     def authors(self, draft_id: int) -> frozenset[str]:
-        """Return who cannot be the second person for a draft: all who have edited it, and who has proposed it."""
+        """Return the people who edited or proposed a draft, and who therefore cannot approve it."""
         return self._rows.authors(self._rows.read(draft_id))
 
     def editors(self, draft_id: int) -> frozenset[str]:
-        """Return who stays an author whoever changes the draft next: not one who has only begun it from a version."""
+        """Return the people who edited a draft. Creating it from a deployed version does not count as editing."""
         return self._rows.editors(draft_id)
 
     def problems(self, draft_id: int) -> list[Problem]:
-        """Ask the gate about a draft as its approval does: every problem at once, warnings included."""
+        """Validate a draft with the rules used at approval, and return all errors and warnings."""
         row, files = self._rows.read(draft_id), self.files(draft_id)
         is_sent = row.state not in {str(DraftState.EDITING), str(DraftState.DISCARDED)}
         goes_back = is_sent and row.base_id is not None and files == self._deployments.files(row.base_id)
         return self._deployments.check_proposed(files, goes_back=goes_back)
 
     def bundles(self, draft_id: int, *, instead: Mapping[str, bytes] | None = None) -> list[Bundle]:
-        """Return the processes that a draft would put in force; a diagram that cannot be read is left out.
+        """Return the processes that a draft would deploy, omitting unreadable diagrams.
 
-        With `instead` as if these files were in it, in the place of its own.
+        Files in `instead` replace the draft's files of the same name for this call.
         """
         files = {**self._rows.files(draft_id), **(instead or {})}
         found: list[Bundle] = []
@@ -128,16 +128,16 @@ class Drafts:
         return found
 
     def migrations(self, draft_id: int) -> list[DraftMigration]:
-        """Return for each process of a draft what tries out whether running instances could go over to it."""
+        """Return, for each process in a draft, an object that previews migrating running instances to it."""
         bundles = self.bundles(draft_id)
         together = frozenset(bundle.process.id for bundle in bundles)
         return [DraftMigration(self._tx, bundle, together) for bundle in bundles]
 
     def decide(self, draft_id: int, decision_id: str, variables: Mapping[str, object]) -> Outcome | None:
-        """Make a decision of a draft as a process would; None where there is none that can be read.
+        """Evaluate a DMN decision in a draft. Return None if the decision is missing or unreadable.
 
         Raises:
-            ExpressionError: An expression in it passes a limit, or an `assert` does not hold.
+            ExpressionError: An expression exceeds a limit, or an `assert` fails.
         """
         tx = self._tx
         tables = {name: content for name, content in self._rows.files(draft_id).items() if is_decision(name)}
@@ -152,11 +152,11 @@ class Drafts:
             raise ExpressionError(f"Expected a decision within the limits, but {decision_id!r}: {error}") from error
 
     def called(self, draft_id: int) -> list[dict[str, bytes]]:
-        """Return the files of the deployed processes that a draft calls, each after those that it calls itself."""
+        """Return the files of the deployed processes that a draft calls, with dependencies first."""
         return self._deployments.called_from([bundle.process for bundle in self.bundles(draft_id)])
 
     def approvals(self, deployment_ids: Collection[int]) -> dict[int, Approval]:
-        """Return by deployment which draft it came of and who approved that; what came by command has none."""
+        """Return the draft and approver by deployment ID. Deployments made without a draft are omitted."""
         statement = (
             select(_D.deployment_id, _D.id, _E.actor, _E.kind)
             .join(DraftEventRow.__table__, _E.draft_id == _D.id)
@@ -176,14 +176,12 @@ class Drafts:
         base_id: int | None = None,
         authors: Collection[str] | None = None,
     ) -> Draft:
-        """Begin a draft of these files; without a title it is called as its process.
-
-        Whoever brings the files is their author, unless `authors` says whose work they are.
+        """Create a draft from files. The title defaults to the process name, and the author to the actor.
 
         Raises:
-            InvalidArgument: There is neither diagram nor decision among them, or the title is empty or too long.
-            LimitExceeded: There are too many files, or one is too large.
-            NotAuthorized: The actor may not edit processes.
+            InvalidArgument: The files include no diagram or decision, or the title is empty or too long.
+            LimitExceeded: There are too many files, or a file is too large.
+            NotAuthorized: The actor lacks permission.
         """
         tx = self._tx
         check(tx, "draft")
@@ -209,10 +207,10 @@ class Drafts:
         return self.get(draft_id)
 
     def begin_from(self, definition_id: int, *, title: str) -> Draft:
-        """Begin a draft of the files of a version; a diagram without a layout gets one.
+        """Create a draft from the files of a deployed version, adding a layout if the diagram has none.
 
         Raises:
-            ProcessNotFound: There is no such version.
+            ProcessNotFound: The process version does not exist.
         """
         definition = self._deployments.get(definition_id)
         files = {**self._deployments.files(definition_id), definition.file: self._deployments.drawing(definition_id)}
@@ -228,19 +226,19 @@ class Drafts:
         undoable: bool = False,
         goes_on: bool = False,
     ) -> Draft:
-        """Write changed files into a draft in which these are still as they were when it was opened.
+        """Save changed files in a draft and return the updated draft.
 
         Args:
-            draft_id: Which.
-            changes: Files by name; None takes one out.
-            revision: The one that was opened.
-            title: A new one.
-            undoable: It can be taken back by `undo`.
-            goes_on: It is taken back together with the change before it, if that was of the same files.
+            draft_id: The ID of the draft.
+            changes: The new content by file name. None deletes a file.
+            revision: The revision that the changes are based on.
+            title: A new title for the draft.
+            undoable: Whether `undo` can revert this change.
+            goes_on: Whether to combine this and the previous change to the same files into one undo step.
 
         Raises:
-            DraftChanged: Somebody has saved one of them meanwhile; nothing was written.
-            DraftNotEditable: It is proposed, deployed or discarded.
+            DraftChanged: Someone has saved one of these files since `revision`.
+            DraftNotEditable: The draft is not in the editing state.
         """
         check(self._tx, "draft")
         row = self._rows.claim(draft_id, revision, DraftState.EDITING, files=changes)
@@ -260,20 +258,20 @@ class Drafts:
         return self.get(draft_id)
 
     def is_edited_since(self, draft_id: int, revision: int) -> bool:
-        """Tell whether a file was written since a revision; proposing makes a revision, too, but writes none."""
+        """Return whether any file has been saved since `revision`. A state change such as proposing does not count."""
         return not self._rows.are_since(draft_id, None, revision)
 
     def can_undo(self, draft_id: int) -> bool:
-        """Tell whether the latest change of a draft can be undone."""
+        """Return whether the latest change to a draft can be undone."""
         return self._past.latest(draft_id, self._rows.files(draft_id)) is not None
 
     def undo(self, draft_id: int, *, revision: int) -> Draft:
-        """Bring the files of a draft back to what they were before its latest undoable change.
+        """Revert the latest undoable change to a draft's files.
 
         Raises:
-            DraftChanged: Somebody has saved it meanwhile; nothing was written.
-            DraftNotEditable: It is proposed, deployed or discarded.
-            StateConflict: There is no such change, or the draft was changed in another way since.
+            DraftChanged: Someone has saved the draft since `revision`.
+            DraftNotEditable: The draft is not in the editing state.
+            StateConflict: There is no undoable change, or another kind of change came after it.
         """
         check(self._tx, "draft")
         row = self._rows.claim(draft_id, revision, DraftState.EDITING)
@@ -288,16 +286,16 @@ class Drafts:
         return self.get(draft_id)
 
     def remark(self, draft_id: int, kind: str, note: str) -> None:
-        """Write a line of the host's own into the history of a draft: what it did with what it keeps beside it."""
+        """Add an application-defined entry to the history of a draft."""
         check(self._tx, "draft")
         self._rows.tell(draft_id, kind, self._rows.read(draft_id).revision, note)
 
     def discard(self, draft_id: int, *, revision: int) -> Draft:
-        """Lay a draft aside; it can be taken up again."""
+        """Mark a draft as discarded. `restore` reverses this."""
         return self._rows.move(draft_id, revision, DraftState.DISCARDED, "discarded")
 
     def restore(self, draft_id: int, *, revision: int) -> Draft:
-        """Take up a draft that was laid aside."""
+        """Return a discarded draft to editing."""
         return self._rows.move(draft_id, revision, DraftState.EDITING, "restored", only_from=DraftState.DISCARDED)
 
     def _check_files(self, files: Mapping[str, bytes]) -> None:

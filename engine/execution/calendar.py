@@ -17,16 +17,16 @@ _A_DATE: Final = len("2026-01-01")
 
 
 class IsoCalendar:
-    """Reads what ISO 8601 can say; a bare date is due at the end of that day in the engine's zone."""
+    """The default due date calendar, for ISO 8601 values. A date without a time means the end of that local day."""
 
     def __init__(self, zone: dt.tzinfo) -> None:
         self._zone = zone
 
     def resolve(self, session: Session | None, value: object, *, now: dt.datetime, variables: Variables) -> dt.datetime:  # noqa: ARG002 (the port's signature)
-        """Return the due moment in UTC.
+        """Convert a date, timestamp or duration to a due time in UTC.
 
         Raises:
-            ValueError: The value is no date, moment or duration.
+            ValueError: The value is not a date, timestamp or duration.
         """
         if isinstance(value, str):
             value = self._read(value.strip())

@@ -35,9 +35,10 @@ class _Attested:
 
 
 def attest(session: Session, kind: str, details: Mapping[str, object], *, by: Actor) -> None:
-    """Add a line to the history of the run for which a handler or listener is at work; it is undone with their rows.
+    """Add an audit entry to the current process instance from inside a handler or listener.
 
-    Outside of these there is no such run, and no line: `History.attest` names one.
+    The entry is rolled back with the handler's other writes. Anywhere else, this function does nothing; use
+    `uow.history.attest` there.
     """
     if not isinstance(session, HostSession):
         return

@@ -29,9 +29,9 @@ def note_subject(tx: Transaction, key: str | None) -> None:
 
 
 def describe_subjects(session: Session, words: Mapping[str, str]) -> None:
-    """Say by which words people look for what business keys name, beside the keys themselves: titles, names of units.
+    """Set the searchable text for business keys. `words` maps each key to a text, such as a document's title.
 
-    In the host's session; a key may be described before anything is started under it, and again when it is renamed.
+    You can describe a key before any process instance uses it. Another call replaces the text.
     """
     if words:
         rows = [{"key": key, "words": fold(f"{key} {text}")} for key, text in words.items()]

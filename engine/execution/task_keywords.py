@@ -10,6 +10,6 @@ from engine.store import TaskRow
 
 
 def find_task_by(session: Session, task_id: str, text: str) -> None:
-    """Let searches find a task by a text too; for handlers and listeners, in whose transaction it is written."""
+    """Add search keywords to a task. Call this from a handler or listener, with the session that it received."""
     words = func.coalesce(TaskRow.words + " ", "") + fold(text)
     session.connection().execute(update(TaskRow).where(TaskRow.id == int(task_id)).values(words=words))

@@ -30,7 +30,7 @@ FEEL_FUNCTIONS: Final[Mapping[str, tuple[str, ...]]] = {
     "is defined": ("value",),  # which the compiler does itself
     **{name: function.parameters for name, function in BUILTINS.items()},
 }
-"""All functions that an expression can call, with the names of their parameters."""
+"""The parameter names of every built-in FEEL function, by function name."""
 
 __all__ = [
     "ADD_WORKING_DAYS",

@@ -6,7 +6,7 @@ from typing_extensions import override
 
 
 class FeelError(Exception):
-    """An expression cannot be read, or passes a limit; what DMN answers with null is null and no error."""
+    """A FEEL expression is invalid or exceeds a limit. Operations that DMN defines as null do not raise this."""
 
     def __init__(self, message: str) -> None:
         self.message = message

@@ -138,15 +138,15 @@ class CompiledExpression:
 def compile_expression(
     text: str, names: Iterable[str] = (), types: Mapping[str, FeelType] | None = None
 ) -> CompiledExpression:
-    """Compile an expression; what was compiled before is kept, unless it needs names or types of its own.
+    """Compile a FEEL expression. The result is cached unless `names` or `types` are given.
 
     Args:
-        text: FEEL, without the `=` that diagrams write before it.
-        names: Names with signs or keywords in them that will be in scope; others are found at evaluation.
-        types: Types that the host has named.
+        text: The expression, without the leading `=` used in diagrams.
+        names: Variable names that contain operators or keywords. Other names are resolved during evaluation.
+        types: Named types defined by the application.
 
     Raises:
-        FeelSyntaxError: The text is no FEEL.
+        FeelSyntaxError: The text is not valid FEEL. This is a `FeelError`.
     """
     if names or types:
         return CompiledExpression(text, vocabulary_of(names, types), parse)
@@ -156,10 +156,10 @@ def compile_expression(
 def compile_unary_tests(
     text: str, names: Iterable[str] = (), types: Mapping[str, FeelType] | None = None
 ) -> CompiledExpression:
-    """Compile the unary tests of a decision table's cell; the value they test is the variable `?`.
+    """Compile the unary tests in a decision table cell, such as `< 5`. The tested value is the variable `?`.
 
     Raises:
-        FeelSyntaxError: The text is no unary tests.
+        FeelSyntaxError: The text is not a valid list of unary tests. This is a `FeelError`.
     """
     if names or types:
         return CompiledExpression(text, vocabulary_of(names, types), parse_tests)

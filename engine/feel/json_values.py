@@ -16,10 +16,10 @@ _MOMENTS: Final = frozenset({Kind.DATE, Kind.TIME, Kind.DATE_TIME, Kind.DAYS, Ki
 
 
 def as_json(value: Value) -> Any:
-    """Return a value as dict, list, str, bool, None, int and Decimal; ints that 64 bits do not hold are Decimals.
+    """Convert a FEEL value to dict, list, str, bool, None, int and Decimal. Integers over 64 bits become Decimal.
 
     Raises:
-        LimitReached: There is too much in the value, or it is nested too deeply.
+        LimitReached: The value is too large or too deeply nested. This is a `FeelError`.
     """
     check_size([value])
     return _plain(value)

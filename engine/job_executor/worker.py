@@ -19,7 +19,10 @@ _TIDY_EVERY: Final = dt.timedelta(hours=1)
 
 
 class Worker:
-    """A worker in this process; as many as wanted may run on one database."""
+    """A background thread that runs due timers, retries and scheduled jobs. Several workers can share a database.
+
+    `after_beat` is called with the current time after each poll, for example to record that the worker is alive.
+    """
 
     def __init__(self, engine: ProcessEngine, *, after_beat: Callable[[dt.datetime], None] | None = None) -> None:
         self._engine = engine
@@ -30,25 +33,25 @@ class Worker:
         self.last_beat: dt.datetime | None = None
 
     def start(self) -> None:
-        """Begin to work in a thread of its own."""
+        """Start the background thread and return."""
         self._stopping.clear()
         self._engine.on_due = self._heartbeat.wake_at
         self._heartbeat.start()
 
     def stop(self) -> None:
-        """Finish the job in hand, then stop."""
+        """Finish the current job, then stop the background thread."""
         self._stopping.set()
         self._engine.on_due = None
         self._heartbeat.stop()
 
     def run_forever(self) -> None:
-        """Work until `stop` is called, e.g. by a signal handler."""
+        """Start the worker and block until `stop` or `request_stop` is called."""
         self.start()
         self._stopping.wait()
         self._heartbeat.stop()
 
     def request_stop(self) -> None:
-        """Ask `run_forever` to end; safe in a signal handler."""
+        """Ask `run_forever` to return. This is safe to call from a signal handler."""
         self._stopping.set()
 
     def _beat(self) -> dt.timedelta | None:

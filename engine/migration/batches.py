@@ -38,7 +38,7 @@ _NEXT: Final = select(MigrationBatchRow.__table__).where(UNFINISHED).order_by(_B
 
 
 class MigrationBatches:
-    """Verbs and reads of migrations in batches."""
+    """Migrate many process instances in the background. This requires `BatchedMigrations` in `Ports.duties`."""
 
     def __init__(self, tx: Transaction, commands: Commands, migrations: Migrations) -> None:
         self._tx = tx
@@ -54,20 +54,20 @@ class MigrationBatches:
         reason: str = "",
         idempotency_key: str | None = None,
     ) -> MigrationBatch:
-        """Ask for the migration of instances that run by the version which a plan leaves.
+        """Queue the migration of the running instances of a plan's source version, and return the batch.
 
         Args:
-            plan: By which they go over.
-            only: Which of them; None are all.
-            without: Which of them not.
-            reason: Why; it stands in the history of each.
-            idempotency_key: Makes a repetition harmless.
+            plan: The migration plan to apply.
+            only: The IDs of the instances to migrate, or None for all.
+            without: The IDs of instances to exclude.
+            reason: The reason recorded in each instance's audit log.
+            idempotency_key: A key that makes the call safe to repeat.
 
         Raises:
-            ProcessNotFound: There is no such version.
-            InvalidArgument: They are not two versions of one process.
-            StateConflict: None of them runs by that version any more.
-            NotAuthorized: The actor may not.
+            ProcessNotFound: The process version does not exist.
+            InvalidArgument: The source and target are not two versions of the same process.
+            StateConflict: None of the selected instances is still running on the source version.
+            NotAuthorized: The actor lacks permission.
         """
         check(self._tx, "migrate")
         self._migrations.check(plan)
@@ -82,12 +82,12 @@ class MigrationBatches:
         )
 
     def undo(self, batch_id: int, *, reason: str = "") -> MigrationBatch:
-        """Ask for all instances that a batch has moved to be brought back; those that have moved on since stay.
+        """Queue a new batch that undoes a batch's migrations. Instances that have advanced since are not changed.
 
         Raises:
-            NotFound: There is no such batch.
-            StateConflict: It has moved none, or is such a way back itself.
-            NotAuthorized: The actor may not.
+            NotFound: The batch does not exist.
+            StateConflict: The batch migrated no instances, or is itself an undo batch.
+            NotAuthorized: The actor lacks permission.
         """
         check(self._tx, "migrate")
         row = self._row(batch_id)
@@ -97,7 +97,7 @@ class MigrationBatches:
         return self._begin(_plan(row), moved, reason, undoes=batch_id)
 
     def run_next(self) -> int:
-        """Carry out the next migration that is asked for; returns how much was done: 0 when there is nothing to do."""
+        """Process the next queued migration. Return the amount of work done, which is 0 if there was none."""
         tx = self._tx
         batch = tx.connection.execute(_NEXT).first()
         if batch is None:
@@ -119,27 +119,27 @@ class MigrationBatches:
     # -- reads ------------------------------------------------------------------------------------------------------
 
     def get(self, batch_id: int) -> MigrationBatch:
-        """Return a batch.
+        """Return the batch with this ID.
 
         Raises:
-            NotFound: There is none with this id.
+            NotFound: The batch does not exist.
         """
         return _view(self._row(batch_id))
 
     def find(self, definition_id: int, *, limit: int = 20) -> list[MigrationBatch]:
-        """List the batches that move instances away from a version, or back to it, newest first."""
+        """List the batches whose source is this process version, including undo batches, newest first."""
         statement = select(MigrationBatchRow.__table__).where(_B.source_id == definition_id).order_by(_B.id.desc())
         return [_view(row) for row in self._tx.connection.execute(statement.limit(bounded(self._tx, limit)))]
 
     def count(self, batch_id: int) -> Mapping[MigrationState, int]:
-        """Count the instances of a batch by what has become of them."""
+        """Count the instances of a batch by migration state."""
         statement = select(_M.state, func.count().label("items")).where(_M.batch_id == batch_id).group_by(_M.state)
         return {MigrationState(row.state): row.items for row in self._tx.connection.execute(statement)}
 
     def items(
         self, batch_id: int, *, state: MigrationState | None = None, limit: int = 100, after: str | None = None
     ) -> list[MigrationItem]:
-        """List what has become of each instance; `after` is the last id of the page before."""
+        """List the result for each instance of a batch. `after` is the last instance ID of the previous page."""
         statement = select(MigrationItemRow.__table__).where(_M.batch_id == batch_id).order_by(_M.instance_id)
         if state is not None:
             statement = statement.where(_M.state == str(state))

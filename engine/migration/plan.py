@@ -14,80 +14,82 @@ from engine.states import MigrationState
 
 
 class TimeChoice(StrEnum):
-    """What becomes of a time that runs, a timer or a due date, when its instance goes over to another version."""
+    """How a migration or repair treats a running timer or due date."""
 
-    KEEP = "keep"  # it ends when it was to end
-    RESTART = "restart"  # as the new version says, counted from the moment of the migration
-    REBASE = "rebase"  # as the new version says, counted from when it began
+    KEEP = "keep"  #: Keep the current due time.
+    RESTART = "restart"  #: Apply the new duration, counted from now.
+    REBASE = "rebase"  #: Apply the new duration, counted from the original start.
 
 
 class ObstacleCode(StrEnum):
-    """Why a plan does not hold, or an instance cannot go over or be repaired; hosts translate these."""
+    """The stable codes for the reasons that block a migration or repair."""
 
     # of a plan
-    UNKNOWN_ELEMENT = "unknown_element"  # one of the two is not there
+    UNKNOWN_ELEMENT = "unknown_element"  #: The source or target element does not exist.
     KIND_CHANGED = "kind_changed"
-    SCOPE_CHANGED = "scope_changed"  # one is inside a sub-process that the other is not in
-    REPETITION_CHANGED = "repetition_changed"  # only one runs several times, or one by one, or as a loop
-    EVENTS_CHANGED = "events_changed"  # they wait for events of other kinds
-    HOST_CHANGED = "host_changed"  # boundary events of steps that are not each other's
-    DOUBLED = "doubled"  # two elements would go to one
+    SCOPE_CHANGED = "scope_changed"  #: The source and target elements are in different sub-processes.
+    REPETITION_CHANGED = "repetition_changed"  #: The elements have different loop or multi-instance markers.
+    EVENTS_CHANGED = "events_changed"  #: The source and target elements wait for different kinds of event.
+    HOST_CHANGED = "host_changed"  #: The boundary events belong to activities that are not mapped to each other.
+    DOUBLED = "doubled"  #: Two source elements are mapped to the same target.
     # of an instance
-    NOT_RUNNING = "not_running"  # it has ended
-    OTHER_VERSION = "other_version"  # it does not run the version that the plan leaves
-    NOT_AT_REST = "not_at_rest"  # something is on its way to it, or it is in the middle of a step
-    NO_PLACE = "no_place"  # it stands at a step for which the plan names none
-    NO_SUCH_STATE = "no_such_state"  # no run of the new version can ever stand where this one would
-    CANNOT_TELL = "cannot_tell"  # whether one can was not found out with reasonable effort
-    JOIN_CHANGED = "join_changed"  # tokens wait for others at a join, on ways that the new version does not have
-    INPUTS_CHANGED = "inputs_changed"  # the step has begun with other data than the new version gives it
-    ITEMS_CHANGED = "items_changed"  # a step that runs several times would do so over other items
-    WORK_CHANGED = "work_changed"  # work that is with a worker would be other work
-    CALL_CHANGED = "call_changed"  # the process that runs below would be another one, or another version
-    CHOICES_CHANGED = "choices_changed"  # what may be chosen in an ad-hoc sub-process differs
-    COMPLEX_GATEWAY = "complex_gateway"  # tokens wait at one
-    UNDOING = "undoing"  # something is being undone
-    UNDO_CHANGED = "undo_changed"  # what is done would be undone otherwise than the new version says
-    DECIDED_THERE = "decided_there"  # only those who decide at a step write what comes of it, and none leads past it
-    AWAITS_WORD = "awaits_word"  # a decision was taken by the rules of its version, and it has not been told yet
-    EXPRESSION_FAILED = "expression_failed"  # the new version asks for data that the instance does not have
+    NOT_RUNNING = "not_running"  #: The instance has ended.
+    OTHER_VERSION = "other_version"  #: The instance does not use the plan's source version.
+    NOT_AT_REST = "not_at_rest"  #: The instance has a pending delivery or is in the middle of a step.
+    NO_PLACE = "no_place"  #: The instance waits at an element that the plan does not map.
+    NO_SUCH_STATE = "no_such_state"  #: The new version can never reach the resulting token positions.
+    CANNOT_TELL = "cannot_tell"  #: The engine could not determine whether the token positions are reachable.
+    JOIN_CHANGED = "join_changed"  #: Tokens wait at a join on flows that the new version does not have.
+    INPUTS_CHANGED = "inputs_changed"  #: The new version gives different inputs to an activity that has started.
+    ITEMS_CHANGED = "items_changed"  #: A running multi-instance activity would have different items.
+    WORK_CHANGED = "work_changed"  #: The new version defines a pending external job differently.
+    CALL_CHANGED = "call_changed"  #: A running call activity would call a different process or version.
+    CHOICES_CHANGED = "choices_changed"  #: An ad-hoc sub-process offers different activities.
+    COMPLEX_GATEWAY = "complex_gateway"  #: Tokens are waiting at a complex gateway.
+    UNDOING = "undoing"  #: Compensation is in progress.
+    UNDO_CHANGED = "undo_changed"  #: The new version compensates a completed activity differently.
+    DECIDED_THERE = "decided_there"  #: The change would bypass a protected decision step or set its result.
+    AWAITS_WORD = "awaits_word"  #: The instance still awaits a decision that was made under its current version.
+    EXPRESSION_FAILED = "expression_failed"  #: An expression needs data that the instance does not have.
     # of a time that runs there
-    TIME_UNDECIDED = "time_undecided"  # nobody has chosen what becomes of it
-    NOTHING_TO_KEEP = "nothing_to_keep"  # it is new, or of another sort
-    HAS_FIRED = "has_fired"  # a repeated timer that has come before cannot be counted from its beginning
+    TIME_UNDECIDED = "time_undecided"  #: The plan needs a `TimeChoice` for a timer or due date.
+    NOTHING_TO_KEEP = "nothing_to_keep"  #: The timer or due date cannot be kept, as it is new or of another kind.
+    HAS_FIRED = "has_fired"  #: A repeating timer that has already fired cannot be rebased.
     BEGINNING_UNKNOWN = "beginning_unknown"
-    DATE_WAS_SET = "date_was_set"  # an order, or a person, has set this due date: it stands above the diagram
+    DATE_WAS_SET = "date_was_set"  #: The due date was set explicitly, so it can only be kept.
     # of a repair, beside those above that fit
-    MOVED_ON = "moved_on"  # the run, or one of the tokens, is not where it was seen
+    MOVED_ON = "moved_on"  #: The instance or a token has advanced since the plan was prepared.
     SUSPENDED = "suspended"
-    DECIDED_ON = "decided_on"  # a variable says what others decide on: only the steps of the process change it
-    RECORDS_DECISION = "records_decision"  # from there a decision would be kept that nobody has taken anew
-    NOT_A_PLACE = "not_a_place"  # no token can be set there: it belongs to a step, joins others, or is chosen by people
-    NEVER_THERE = "never_there"  # what the run has never come to cannot be repeated
-    OTHER_SCOPE = "other_scope"  # it would leave a sub-process alone: that as a whole can be moved
-    IN_A_BODY = "in_a_body"  # into or out of one of several runs of a step
-    IN_A_RACE = "in_a_race"  # one of several events of which the first counts: the whole can be moved
-    TRANSACTION = "transaction"  # what a transaction has done would not be undone
-    EVENT_HANDLER = "event_handler"  # an event sub-process begins by its event only
-    LAST_ONE = "last_one"  # nothing would be left: skip it, or cancel the run
-    DEAD_JOIN = "dead_join"  # a join would wait for ever
-    CANNOT_SKIP = "cannot_skip"  # there is nothing to be counted as done
-    NO_SCOPE = "no_scope"  # no variables of their own are there
+    DECIDED_ON = "decided_on"  #: The variable identifies the subject of a decision; only the process can set it.
+    RECORDS_DECISION = "records_decision"
+    """The process would record a decision without running its decision step again."""
+    NOT_A_PLACE = "not_a_place"
+    """The target cannot take a token, such as a boundary event, a join or an ad-hoc activity."""
+    NEVER_THERE = "never_there"  #: The instance never reached the element, so it cannot be repeated.
+    OTHER_SCOPE = "other_scope"  #: A token cannot leave its sub-process. Move the sub-process's own token.
+    IN_A_BODY = "in_a_body"  #: A token cannot enter or leave one iteration of a repeated activity.
+    IN_A_RACE = "in_a_race"  #: The token is one of several competing events, which can only move together.
+    TRANSACTION = "transaction"  #: The completed work of a transaction sub-process would not be compensated.
+    EVENT_HANDLER = "event_handler"  #: An event sub-process can only be started by its event.
+    LAST_ONE = "last_one"  #: The last token cannot be dropped. Skip its step or cancel the instance.
+    DEAD_JOIN = "dead_join"  #: A joining gateway would wait forever.
+    CANNOT_SKIP = "cannot_skip"  #: The token is not waiting for anything that can be skipped.
+    NO_SCOPE = "no_scope"  #: The token given as `scope` has no local variables.
     NOTHING_TO_RETRY = "nothing_to_retry"
-    NOT_ALONE = "not_alone"  # ending a run goes with no other step
-    NO_BASIS = "no_basis"  # a decision is left out by a law or rule, and none is named
-    IS_CALLED = "is_called"  # what another run has called ends with that
-    SKIP_INSIDE = "skip_inside"  # another run waits for a message from the called process
+    NOT_ALONE = "not_alone"  #: `RepairAct.END` cannot be combined with other repair steps.
+    NO_BASIS = "no_basis"  #: Skipping the step requires a legal `basis`, and none was given.
+    IS_CALLED = "is_called"  #: A called instance can only be ended through its parent.
+    SKIP_INSIDE = "skip_inside"  #: Another instance is waiting for a message from the called process.
 
 
 @dataclass(frozen=True, slots=True)
 class Obstacle:
-    """One reason, with the element that it is about, the one that it should go to, and a message for administrators."""
+    """One reason that blocks a migration or repair. `element_id` is the affected element and `to` is its target."""
 
     code: ObstacleCode
     element_id: str = ""
     to: str = ""
-    message: str = ""  # what is known of this case; it begins with its element, and ends with what to do
+    message: str = ""  #: An explanation for administrators that names the element and says what to do.
 
     def __post_init__(self) -> None:
         if not self.message.endswith(advice := ADVICE[self.code]):
@@ -99,7 +101,7 @@ class Obstacle:
 
 @dataclass(frozen=True, slots=True)
 class MigrationItem:
-    """One instance of a batch of migrations, and what was in its way."""
+    """The state of one process instance in a migration batch, with any obstacles that blocked it."""
 
     instance_id: str
     state: MigrationState
@@ -108,16 +110,17 @@ class MigrationItem:
 
 @dataclass(frozen=True, slots=True)
 class MigrationPlan:
-    """Which element of one version goes to which of another, and what becomes of the times that run there."""
+    """A mapping of elements from one process version to another, with choices for running timers and due dates."""
 
-    source: int  # ids of the two definitions
+    source: int  #: The definition ID of the old version. `target` is that of the new version.
     target: int
-    elements: Mapping[str, str]  # what is left out has no place in the new version
-    times: Mapping[str, TimeChoice] = field(default_factory=dict)  # by timer event or user task of the new version
+    elements: Mapping[str, str]  #: The target element ID for each mapped source element ID.
+    times: Mapping[str, TimeChoice] = field(default_factory=dict)
+    """The choice for each timer event or user task, by its ID in the new version."""
 
     @property
     def id(self) -> str:
-        """Names its content: equal plans have one id, and history tells by it what was carried out."""
+        """A hash of the plan's content, which identifies the plan in the audit log."""
         content = [
             self.source,
             self.target,
@@ -129,7 +132,7 @@ class MigrationPlan:
     def edited(
         self, elements: Mapping[str, str | None] | None = None, times: Mapping[str, TimeChoice | str] | None = None
     ) -> MigrationPlan:
-        """Return the plan with some places picked anew (None takes one out) and some times decided."""
+        """Return a copy with updated element mappings and time choices. Mapping an element to None unmaps it."""
         places = {**self.elements, **(elements or {})}
         decided = {**self.times, **{name: TimeChoice(choice) for name, choice in (times or {}).items()}}
         return replace(self, elements={old: new for old, new in places.items() if new is not None}, times=decided)
@@ -137,13 +140,13 @@ class MigrationPlan:
 
 @dataclass(frozen=True, slots=True)
 class TimeMove:
-    """What becomes of one time that runs; None stands for none."""
+    """The due time of a timer or task `before` and `after` a migration or repair. None means no due time."""
 
-    element_id: str  # of the new version
+    element_id: str  #: The ID of the timer event or task in the new version.
     choice: TimeChoice
     before: dt.datetime | None
     after: dt.datetime | None
-    at_once: bool = False  # that moment is over: the timer fires, or the task is overdue, as soon as it is done
+    at_once: bool = False  #: Whether the new time has passed, so the timer fires or the task is overdue at once.
 
     @classmethod
     def seen_at(
@@ -154,27 +157,27 @@ class TimeMove:
         before: dt.datetime | None,
         after: dt.datetime | None,
     ) -> TimeMove:
-        """Return one that is done at this moment."""
+        """Create a `TimeMove`, computing `at_once` relative to `now`."""
         return cls(element_id, choice, before, after, at_once=after is not None and after <= now)
 
 
 @dataclass(frozen=True, slots=True)
 class MigrationVerdict:
-    """What a plan does to one instance, or why it cannot be carried out there; a dry run and the act itself agree."""
+    """The effect of a migration on one instance, or the obstacles that block it. A dry run gives the same result."""
 
     instance_id: str
     plan_id: str
     obstacles: tuple[Obstacle, ...] = ()
-    steps: tuple[tuple[str, str], ...] = ()  # where it stands, and where it will
+    steps: tuple[tuple[str, str], ...] = ()  #: The old and new ID of each element at which the instance waits.
     times: tuple[TimeMove, ...] = ()
-    passed_over: tuple[str, ...] = ()  # steps that the new version puts before that place and that were never done
+    passed_over: tuple[str, ...] = ()  #: Earlier steps of the new version that this instance never executed.
 
     @property
     def fires_at_once(self) -> tuple[str, ...]:
-        """The timers and tasks whose time is over as soon as it has gone: the next `run_due` acts on them."""
+        """The IDs of the timers and tasks whose new due time has passed. The next `run_due` acts on them."""
         return tuple(dict.fromkeys(time.element_id for time in self.times if time.at_once))
 
     @property
     def moves(self) -> bool:
-        """Whether it can go over, or has gone."""
+        """Whether the migration is possible or, after `migrate`, has succeeded."""
         return not self.obstacles

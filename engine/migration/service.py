@@ -35,56 +35,56 @@ _GOING: Final = (InstanceState.ACTIVE, InstanceState.SUSPENDED)
 
 
 class Migrations:
-    """Verbs and reads of migrations."""
+    """Plan, preview, apply and undo the migration of a process instance to another version."""
 
     def __init__(self, tx: Transaction) -> None:
         self._tx = tx
 
     def propose(self, source: int, target: int) -> MigrationPlan:
-        """Return a plan from one version to another, by their definition ids; no time in it is decided.
+        """Return a suggested migration plan between two definition IDs. The plan has no time choices yet.
 
         Raises:
-            ProcessNotFound: There is no such version.
-            InvalidArgument: They are not two versions of one process.
+            ProcessNotFound: The process version does not exist.
+            InvalidArgument: The source and target are not two versions of the same process.
         """
         old, new = self._versions(source, target)
         return MigrationPlan(source, target, mapping.propose(old, new))
 
     def between(self, process_id: str, source: int, target: int) -> MigrationPlan:
-        """Return a plan as `propose` does, for versions by their numbers.
+        """Return a suggested migration plan like `propose`, given a process ID and two version numbers.
 
         Raises:
-            ProcessNotFound: There is no such version.
-            InvalidArgument: They are one version.
+            ProcessNotFound: The process version does not exist.
+            InvalidArgument: The source and target are the same version.
         """
         return self.propose(*(find_version(self._tx, process_id, version=version) for version in (source, target)))
 
     def check(self, plan: MigrationPlan) -> tuple[Obstacle, ...]:
-        """Return what is wrong with a plan, whatever runs by it.
+        """Return the obstacles in a plan's element mapping, without looking at any instance.
 
         Raises:
-            ProcessNotFound: There is no such version.
-            InvalidArgument: They are not two versions of one process.
+            ProcessNotFound: The process version does not exist.
+            InvalidArgument: The source and target are not two versions of the same process.
         """
         old, new = self._versions(plan.source, plan.target)
         return mapping.check(old, new, plan.elements)
 
     def try_out(self, plan: MigrationPlan, instance_id: str) -> MigrationVerdict:
-        """Return what a plan would do to an instance, or why it cannot; nothing is changed.
+        """Preview the migration of an instance without changing anything.
 
         Raises:
-            InstanceNotFound: There is none with this id.
+            InstanceNotFound: The instance does not exist.
         """
         return self._foresee(plan, self._row(number(instance_id, InstanceNotFound)))[0]
 
     def migrate(self, plan: MigrationPlan, instance_id: str, *, reason: str = "") -> MigrationVerdict:
-        """Let an instance go on in another version; where something is in the way, nothing changes.
+        """Migrate an instance. If the returned verdict has obstacles, nothing was changed.
 
-        The same plan again changes nothing and has the same answer.
+        Applying the same plan again changes nothing and returns the same result.
 
         Raises:
-            InstanceNotFound: There is none with this id.
-            NotAuthorized: The actor may not.
+            InstanceNotFound: The instance does not exist.
+            NotAuthorized: The actor lacks permission.
         """
         run = lock_run(self._tx, number(instance_id, InstanceNotFound))
         row = self._row(run.id)
@@ -97,12 +97,12 @@ class Migrations:
         return verdict
 
     def undo(self, instance_id: str, *, reason: str = "") -> Instance:
-        """Bring an instance back to the version, and to all that it was, before its last migration.
+        """Restore the version and state that an instance had before its last migration.
 
         Raises:
-            InstanceNotFound: There is none with this id.
-            StateConflict: It has moved on since, or never migrated.
-            NotAuthorized: The actor may not.
+            InstanceNotFound: The instance does not exist.
+            StateConflict: The instance has advanced since the migration, or was never migrated.
+            NotAuthorized: The actor lacks permission.
         """
         run = lock_run(self._tx, number(instance_id, InstanceNotFound))
         before = self._row(run.id)

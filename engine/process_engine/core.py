@@ -37,7 +37,7 @@ _BATCH: Final = 100
 
 
 class Worked(NamedTuple):
-    """What a worker got done, and when something is due next (UTC)."""
+    """The result of `ProcessEngine.work`: the number of jobs done and the next due time in UTC."""
 
     done: int
     next_at: dt.datetime | None
@@ -73,7 +73,12 @@ def _never() -> bool:
 
 
 class ProcessEngine(Verbs):
-    """A BPMN engine on one database; safe for many threads, and in the child of a fork."""
+    """A BPMN process engine that stores its state in one database. Create it with `open`.
+
+    Threads can share an engine, and a forked child process can keep using it. Each command runs in its own transaction;
+    use `unit_of_work` to combine several. The `actor` argument is an `Actor` or a person's ID. List methods return one
+    page: pass the last ID as `after` to get the next.
+    """
 
     def __init__(self, database: Database, clock: Clock) -> None:
         self._database = database
@@ -93,11 +98,17 @@ class ProcessEngine(Verbs):
         config: EngineConfig | None = None,
         migrate: bool = False,
     ) -> Self:
-        """Open the engine on a database; an empty one gets its tables, an outdated one only with `migrate`.
+        """Open an engine on a database, creating the tables if the database is empty.
+
+        Args:
+            url: A SQLite or PostgreSQL URL. The default is an in-memory database.
+            clock: The source of time. The default is `ports.clock`, or else the system clock.
+            ports: The application's handlers, listeners, permission policy and other extensions.
+            config: The time zone, limits and other settings.
+            migrate: Whether to upgrade an older schema, or add the engine's tables to a database with other tables.
 
         Raises:
-            DatabaseUnavailable: The database is of an earlier revision than this code and `migrate` was not given, or
-                it is of a later one.
+            DatabaseUnavailable: The database needs `migrate=True`, or its schema is newer than this release.
         """
         ports = ports or Ports()
         config = config or EngineConfig()
@@ -124,25 +135,25 @@ class ProcessEngine(Verbs):
         return cls(Database(engine, config, ports, models), clock or ports.clock or SystemClock())
 
     def close(self) -> None:
-        """Give the database's connections back."""
+        """Close the engine's database connections."""
         self._database.connections.close()
         self._database.engine.dispose()
 
     @property
     def config(self) -> EngineConfig:
-        """The settings."""
+        """The settings that the engine was opened with."""
         return self._database.config
 
     @property
     def clock(self) -> Clock:
-        """The source of time."""
+        """The clock from which the engine reads the current time."""
         return self._clock
 
     def evaluate(self, text: str, variables: Mapping[str, object]) -> object:
-        """Evaluate a FEEL expression (without its `=`) over variables, as diagrams do: for the host's forms.
+        """Evaluate a FEEL expression, given without a leading `=`, using the engine's clock and calendar.
 
         Raises:
-            ExpressionError: It cannot be read or evaluated.
+            ExpressionError: The expression cannot be parsed or evaluated.
         """
         from engine.execution.working_days import lent_functions
         from engine.feel import FeelError, compile_expression
@@ -163,20 +174,32 @@ class ProcessEngine(Verbs):
     def unit_of_work(
         self, actor: Actor | str = SYSTEM, *, idempotency_key: str | None = None, now: dt.datetime | None = None
     ) -> Iterator[UnitOfWork]:
-        """Several verbs, and the host's own rows, in one transaction; immediate jobs run after its commit."""
+        """Open one transaction for several engine operations and the application's own writes.
+
+        Leaving the `with` block commits and then runs any follow-up jobs. An exception rolls everything back.
+
+        Args:
+            actor: The person who performs the operations.
+            idempotency_key: The default key for those operations in the block that accept one.
+            now: The time of the transaction. The default is the clock's time.
+
+        Raises:
+            ConcurrentUpdate: The transaction conflicted with another one. The block is not retried automatically.
+            DatabaseUnavailable: The database is unreachable, busy or full.
+        """
         moment = now or self._clock.now()
         with open_unit(self._database, as_actor(actor), moment, idempotency_key=idempotency_key) as uow:
             yield uow
         self._afterwards(uow, now)
 
     def reading(self, actor: Actor | str = SYSTEM) -> AbstractContextManager[UnitOfWork]:
-        """The same services for reading only; nothing is written."""
+        """Open a read-only unit of work, for use in a `with` block."""
         return open_unit(self._database, as_actor(actor), self._clock.now(), writes=False)
 
     @override
     @contextmanager
     def trying(self, actor: Actor | str = SYSTEM) -> Iterator[UnitOfWork]:
-        """All verbs, to see what would come of them; everything is taken back on leaving, and no job runs."""
+        """Open a unit of work for a dry run. Leaving the block rolls everything back and runs no follow-up jobs."""
         with open_unit(self._database, as_actor(actor), self._clock.now(), keeps=False) as uow:
             yield uow
 
@@ -202,15 +225,15 @@ class ProcessEngine(Verbs):
             return query(uow)
 
     def run_due(self, now: dt.datetime | None = None, *, stopping: Callable[[], bool] = _never) -> int:
-        """Run all that is due until none is left; return how much: internal jobs, then the host's duties.
+        """Run all due internal jobs, such as timers, and then `Ports.duties`. Return the number of items done.
 
-        Jobs (timers, continuations, messages …) whose instance another transaction works on are left to it;
-        `stopping` is asked between two jobs.
+        Jobs of an instance that another transaction has locked are skipped. `stopping` is called between jobs and can
+        return True to stop early.
         """
         return self.work(now, stopping=stopping).done
 
     def work(self, now: dt.datetime | None = None, *, stopping: Callable[[], bool] = _never) -> Worked:
-        """Do what `run_due` does, and tell from its last look when something is due next."""
+        """Run due work like `run_due`, and return the count (`done`) and the next due time (`next_at`)."""
         done = 0
         while True:
             look = self._look(now)
@@ -234,7 +257,7 @@ class ProcessEngine(Verbs):
         return done
 
     def run_job(self, job_id: int, *, now: dt.datetime | None = None) -> Outcome:
-        """Run one internal job in its own unit of work; a failure is recorded in another."""
+        """Run one internal job in its own transaction. A failure is recorded on the job and is not raised."""
         begun, uow = time.perf_counter(), None
         try:
             with open_unit(self._database, SYSTEM, now or self._clock.now()) as uow:
@@ -252,11 +275,11 @@ class ProcessEngine(Verbs):
         return outcome
 
     def earliest_due(self) -> dt.datetime | None:
-        """Return the earliest moment at which an internal job or a duty of the host is due."""
+        """Return the next time at which an internal job or a `Duty` is due, or None if nothing is scheduled."""
         return self._next(self._look(None))
 
     def tidy(self) -> None:
-        """Housekeeping: expired messages, old idempotency keys; the worker does it every hour."""
+        """Expire old buffered messages and delete old idempotency keys. A `Worker` calls this every hour."""
         self._do(SYSTEM, lambda uow: uow.outbox.tidy())
 
     def _look(self, now: dt.datetime | None) -> _Look:

@@ -100,24 +100,24 @@ class Duties:
 
 
 class BatchedMigrations:
-    """A duty of the engine: carries out the migrations that were asked for in batches."""
+    """A scheduled job that processes migration batches. Add it to `Ports.duties` to enable them."""
 
     def earliest(self, session: Session) -> dt.datetime | None:
-        """Return since when one is asked for."""
+        """Return when the oldest unfinished batch was requested, or None if there is none."""
         return earliest_asked(session)
 
     def run(self, uow: UnitOfWork) -> int:
-        """Carry out the next one."""
+        """Process the next queued migration."""
         return uow.migration_batches.run_next()
 
 
 class ApprovedDrafts:
-    """A duty of the engine: deploys approved drafts on the day from which they are to hold."""
+    """A scheduled job that deploys approved drafts at their effective time. Add it to `Ports.duties`."""
 
     def earliest(self, session: Session) -> dt.datetime | None:
-        """Return when one is to be deployed next."""
+        """Return when the next approved draft is due for deployment, or None if there is none."""
         return earliest_approved(session)
 
     def run(self, uow: UnitOfWork) -> int:
-        """Deploy the next one whose day has come."""
+        """Deploy the next approved draft that is due."""
         return uow.proposals.deploy_due()

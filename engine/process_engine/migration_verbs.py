@@ -11,22 +11,22 @@ from engine.views import Instance
 
 @checks_arguments
 class MigrationVerbs(Units):
-    """Running instances go over to another version of their process."""
+    """The `ProcessEngine` methods that migrate running instances to another process version."""
 
     def plan_migration(self, process_id: str, source: int, target: int) -> MigrationPlan:
-        """Propose which element of one version goes to which of another; no time that runs is decided."""
+        """Return a suggested migration plan between two version numbers. See :meth:`.Migrations.between`."""
         return self._read(lambda uow: uow.migrations.between(process_id, source, target))
 
     def try_migration(self, plan: MigrationPlan, instance_id: str) -> MigrationVerdict:
-        """Tell what a plan would do to a run, or why it cannot; nothing is changed."""
+        """Preview a migration without changing anything. The verdict lists its effects or its obstacles."""
         return self._read(lambda uow: uow.migrations.try_out(plan, instance_id))
 
     def migrate(
         self, plan: MigrationPlan, instance_id: str, *, reason: str = "", actor: Actor | str = SYSTEM
     ) -> MigrationVerdict:
-        """Let a run go on in another version, unless something is in the way; see `Migrations.migrate`."""
+        """Migrate an instance, unless the returned verdict has obstacles. See :meth:`.Migrations.migrate`."""
         return self._do(actor, lambda uow: uow.migrations.migrate(plan, instance_id, reason=reason))
 
     def undo_migration(self, instance_id: str, *, reason: str = "", actor: Actor | str = SYSTEM) -> Instance:
-        """Bring a run back to what it was, while it has not moved on."""
+        """Undo an instance's last migration, if it has not advanced since. See :meth:`.Migrations.undo`."""
         return self._do(actor, lambda uow: uow.migrations.undo(instance_id, reason=reason))

@@ -14,14 +14,14 @@ from engine.unit_of_work import UnitOfWork
 
 @checks_arguments
 class RepairVerbs(Units):
-    """An administrator puts running instances right."""
+    """The `ProcessEngine` methods that repair running instances."""
 
     @abstractmethod
     def trying(self, actor: Actor | str = SYSTEM) -> AbstractContextManager[UnitOfWork]:
-        """All verbs, to see what would come of them; everything is taken back on leaving."""
+        """Open a unit of work for a dry run. Leaving the block rolls everything back."""
 
     def preview_repair(self, plan: RepairPlan, *, actor: Actor | str = SYSTEM) -> RepairVerdict:
-        """Tell what a repair would do to a run, or why it cannot be done; nothing is changed."""
+        """Preview a repair without changing anything. The verdict lists its effects or its obstacles."""
         with self.trying(actor) as uow:
             try:
                 return uow.repairs.carry_out(plan, reason="")
@@ -29,5 +29,5 @@ class RepairVerbs(Units):
                 return refused.verdict
 
     def repair(self, plan: RepairPlan, *, reason: str, actor: Actor | str = SYSTEM) -> RepairVerdict:
-        """Repair a run, unless something is in the way; see `Repairs.carry_out`."""
+        """Apply a repair plan, or raise `RepairRefused`. See :meth:`.Repairs.carry_out`."""
         return self._do(actor, lambda uow: uow.repairs.carry_out(plan, reason=reason))

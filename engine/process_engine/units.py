@@ -17,7 +17,7 @@ T = TypeVar("T")
 
 
 class Units(ABC):
-    """Does one verb in a unit of work of its own."""
+    """The base class of methods that run one operation in its own unit of work."""
 
     @abstractmethod
     def _do(self, actor: Actor | str, verb: Callable[[UnitOfWork], T], now: dt.datetime | None = None) -> T:

@@ -38,7 +38,7 @@ _SUFFIXES: Final = (".bpmn", ".form", ".dmn", ".json")
 
 @checks_arguments
 class Verbs(MigrationVerbs, RepairVerbs):
-    """What a caller may do with the engine in one line."""
+    """The `ProcessEngine` methods that each perform one operation."""
 
     # -- deployments ------------------------------------------------------------------------------------------------
 
@@ -50,10 +50,12 @@ class Verbs(MigrationVerbs, RepairVerbs):
         note: str = "",
         version_tag: str | None = None,
     ) -> Deployment:
-        """Make BPMN files with their forms runnable: a path, several, a folder, or bytes by name.
+        """Validate and deploy BPMN, DMN and form files. Each changed process or decision gets a new version.
+
+        `files` is a file path, a folder path, a list of paths, or a mapping from file names to bytes.
 
         Raises:
-            DeploymentRejected: The gate found problems; all of them are in it.
+            DeploymentRejected: The files fail validation. The error's `problems` lists the reasons.
         """
         given = _read_files(files)
         return self._do(actor, lambda uow: uow.deployments.deploy(given, note=note, version_tag=version_tag))
@@ -72,7 +74,7 @@ class Verbs(MigrationVerbs, RepairVerbs):
         actor: Actor | str = SYSTEM,
         idempotency_key: str | None = None,
     ) -> Instance:
-        """Start a run; see `Instances.start`."""
+        """Start a process instance and run it until it waits or ends. See :meth:`.Instances.start`."""
         return self._move(
             actor,
             lambda uow: uow.instances.start(
@@ -87,25 +89,25 @@ class Verbs(MigrationVerbs, RepairVerbs):
         )
 
     def cancel(self, instance_id: str, *, reason: str, actor: Actor | str = SYSTEM) -> Instance:
-        """End a run and everything below it; see `Instances.cancel`."""
+        """Cancel an instance and the instances that it called. See :meth:`.Instances.cancel`."""
         return self._do(actor, lambda uow: uow.instances.cancel(instance_id, reason=reason))
 
     def suspend(self, instance_id: str, *, reason: str = "", actor: Actor | str = SYSTEM) -> Instance:
-        """Stop a run and everything below it for a while."""
+        """Suspend an instance and the instances that it called. See :meth:`.Instances.suspend`."""
         return self._do(actor, lambda uow: uow.instances.suspend(instance_id, reason=reason))
 
     def resume(self, instance_id: str, *, actor: Actor | str = SYSTEM) -> Instance:
-        """Let a suspended run go on."""
+        """Resume a suspended instance. See :meth:`.Instances.resume`."""
         return self._do(actor, lambda uow: uow.instances.resume(instance_id))
 
     def set_variables(
         self, instance_id: str, variables: Mapping[str, object], *, reason: str = "", actor: Actor | str = SYSTEM
     ) -> Instance:
-        """Set variables of a run's process scope: a repair."""
+        """Correct an instance's variables and retry its failed steps. See :meth:`.Instances.set_variables`."""
         return self._move(actor, lambda uow: uow.instances.set_variables(instance_id, variables, reason=reason))
 
     def instance(self, instance_id: str) -> Instance:
-        """Return a run with the variables of its process scope."""
+        """Return a process instance with its process-level variables, or raise `InstanceNotFound`."""
         return self._read(lambda uow: uow.instances.get(instance_id))
 
     def instances(
@@ -120,7 +122,7 @@ class Verbs(MigrationVerbs, RepairVerbs):
         limit: int = 100,
         after: str | None = None,
     ) -> list[Instance]:
-        """List runs, newest first."""
+        """List the matching process instances, newest first. Running instances are listed without variables."""
         return self._read(
             lambda uow: uow.instances.find(
                 process_id=process_id,
@@ -137,23 +139,23 @@ class Verbs(MigrationVerbs, RepairVerbs):
     def activate(
         self, instance_id: str, ad_hoc: str, elements: Sequence[str], *, actor: Actor | str = SYSTEM
     ) -> Instance:
-        """Begin what somebody has chosen in an ad-hoc sub-process; see `OptionalWork.activate`."""
+        """Start activities in an ad-hoc sub-process. See :meth:`.OptionalWork.activate`."""
         return self._move(actor, lambda uow: uow.optional_work.activate(instance_id, ad_hoc, elements))
 
     def conclude(self, instance_id: str, ad_hoc: str, *, actor: Actor | str = SYSTEM) -> Instance:
-        """End an ad-hoc sub-process because somebody says that it is done; see `OptionalWork.conclude`."""
+        """Complete an ad-hoc sub-process manually. See :meth:`.OptionalWork.conclude`."""
         return self._move(actor, lambda uow: uow.optional_work.conclude(instance_id, ad_hoc))
 
     def choices(self, instance_id: str) -> list[AdHocChoice]:
-        """Return the ad-hoc sub-processes that run, with what may be begun in each."""
+        """Return an instance's active ad-hoc sub-processes and the activities that can be started in each."""
         return self._read(lambda uow: uow.optional_work.choices(instance_id))
 
     def tokens(self, instance_id: str) -> list[Token]:
-        """Return where a run stands."""
+        """Return an instance's tokens, which mark its current positions in the diagram."""
         return self._read(lambda uow: uow.instances.tokens(instance_id))
 
     def variables(self, instance_id: str) -> Mapping[str, object]:
-        """Return the variables of a run's process scope."""
+        """Return an instance's process-level variables, or their final values if it has ended."""
         return self._read(lambda uow: uow.instances.variables(instance_id))
 
     # -- tasks ------------------------------------------------------------------------------------------------------
@@ -173,7 +175,11 @@ class Verbs(MigrationVerbs, RepairVerbs):
         limit: int = 100,
         after: str | Task | None = None,
     ) -> list[Task]:
-        """List tasks, open ones unless a state is given; `actor`: those that this person has or may take."""
+        """List user tasks without their variables. Only open tasks are listed unless `state` is given.
+
+        `actor` selects the tasks that a person is assigned to or can claim. `order` is `created` (oldest first), `due`
+        (earliest due date first) or `ended` (most recently ended first).
+        """
         wanted = TaskFilter(
             instance_id=instance_id,
             business_key=business_key,
@@ -187,19 +193,19 @@ class Verbs(MigrationVerbs, RepairVerbs):
         return self._read(lambda uow: uow.tasks.find(wanted, order=order, limit=limit, after=after))
 
     def task(self, task_id: str) -> Task:
-        """Return a task with the variables that it sees."""
+        """Return a user task with the variables in its scope, or raise `TaskNotFound`."""
         return self._read(lambda uow: uow.tasks.get(task_id))
 
     def claim(self, task_id: str, actor: Actor | str) -> Task:
-        """Take a task that nobody has."""
+        """Assign an unassigned task to the actor. See :meth:`.Tasks.claim`."""
         return self._do(actor, lambda uow: uow.tasks.claim(task_id))
 
     def release(self, task_id: str, actor: Actor | str) -> Task:
-        """Give a task back to its candidates."""
+        """Remove a task's assignee so that its candidates can claim it. See :meth:`.Tasks.release`."""
         return self._do(actor, lambda uow: uow.tasks.release(task_id))
 
     def assign(self, task_id: str, assignee: str, actor: Actor | str) -> Task:
-        """Give a task to a person."""
+        """Assign a task to a person. See :meth:`.Tasks.assign`."""
         return self._do(actor, lambda uow: uow.tasks.assign(task_id, assignee))
 
     def complete(
@@ -212,7 +218,7 @@ class Verbs(MigrationVerbs, RepairVerbs):
         comment: str | None = None,
         idempotency_key: str | None = None,
     ) -> Task:
-        """Complete a task and run its process to the next wait states; see `Tasks.complete`."""
+        """Complete a task and run its instance until it waits again or ends. See :meth:`.Tasks.complete`."""
         return self._do(
             actor,
             lambda uow: uow.tasks.complete(
@@ -233,7 +239,7 @@ class Verbs(MigrationVerbs, RepairVerbs):
         message_id: str | None = None,
         idempotency_key: str | None = None,
     ) -> Message:
-        """Publish a message to its one receiver; see `Messages.correlate`."""
+        """Publish a message to one receiver, matched by name and correlation key. See :meth:`.Messages.correlate`."""
         return self._do(
             actor,
             lambda uow: uow.messages.correlate(
@@ -249,13 +255,13 @@ class Verbs(MigrationVerbs, RepairVerbs):
     def broadcast(
         self, signal: str, variables: Mapping[str, object] | None = None, *, actor: Actor | str = SYSTEM
     ) -> int:
-        """Send a signal to every run that listens; return how many receive it."""
+        """Broadcast a signal and return the number of receivers. See :meth:`.Messages.broadcast`."""
         return self._do(actor, lambda uow: uow.messages.broadcast(signal, variables))
 
     def evaluate_conditions(
         self, variables: Mapping[str, object], *, business_key: str | None = None, actor: Actor | str = SYSTEM
     ) -> list[str]:
-        """Start every process with a conditional start event that holds; return the ids of the runs."""
+        """Start each process whose conditional start event is true for `variables`, and return the instance IDs."""
         return self._do(actor, lambda uow: uow.messages.evaluate_conditions(variables, business_key=business_key))
 
     # -- jobs -------------------------------------------------------------------------------------------------------
@@ -269,7 +275,7 @@ class Verbs(MigrationVerbs, RepairVerbs):
         lock: dt.timedelta | None = None,
         actor: Actor | str = SYSTEM,
     ) -> list[Job]:
-        """Lease external work of a type."""
+        """Lease external jobs of one type to a worker for the duration `lock`. See :meth:`.Jobs.fetch`."""
         return self._do(actor, lambda uow: uow.jobs.fetch(type, worker=worker, limit=limit, lock=lock))
 
     def finish_job(
@@ -280,7 +286,7 @@ class Verbs(MigrationVerbs, RepairVerbs):
         worker: str = "worker",
         actor: Actor | str = SYSTEM,
     ) -> Job:
-        """Hand in the result of external work."""
+        """Complete a leased external job with its result variables. See :meth:`.Jobs.finish`."""
         return self._do(actor, lambda uow: uow.jobs.finish(job_id, variables, worker=worker))
 
     def fail_job(
@@ -293,7 +299,7 @@ class Verbs(MigrationVerbs, RepairVerbs):
         worker: str = "worker",
         actor: Actor | str = SYSTEM,
     ) -> Job:
-        """Tell that an attempt at external work failed."""
+        """Report that an attempt at a leased external job failed. See :meth:`.Jobs.fail`."""
         return self._do(
             actor, lambda uow: uow.jobs.fail(job_id, error, retries=retries, back_off=back_off, worker=worker)
         )
@@ -308,7 +314,7 @@ class Verbs(MigrationVerbs, RepairVerbs):
         worker: str = "worker",
         actor: Actor | str = SYSTEM,
     ) -> Job:
-        """Answer external work with a business error."""
+        """End a leased external job with a BPMN error. See :meth:`.Jobs.throw_error`."""
         return self._do(actor, lambda uow: uow.jobs.throw_error(job_id, code, message, variables, worker=worker))
 
     # -- incidents, history -----------------------------------------------------------------------------------------
@@ -322,7 +328,7 @@ class Verbs(MigrationVerbs, RepairVerbs):
         limit: int = 100,
         after: int | None = None,
     ) -> list[Incident]:
-        """List incidents, newest first."""
+        """List incidents, newest first. Pass `state=None` to include resolved incidents."""
         return self._read(
             lambda uow: uow.incidents.find(
                 instance_id=instance_id, process_id=process_id, state=state, limit=limit, after=after
@@ -330,19 +336,19 @@ class Verbs(MigrationVerbs, RepairVerbs):
         )
 
     def retry_incident(self, incident_id: int, actor: Actor | str = SYSTEM) -> Incident:
-        """Try the failed job of an incident again, after a repair."""
+        """Retry the failed job of an incident after fixing its cause. See :meth:`.Incidents.retry`."""
         return self._do(actor, lambda uow: uow.incidents.retry(incident_id))
 
     def resolve_incident(self, incident_id: int, actor: Actor | str = SYSTEM) -> Incident:
-        """Lay an incident down without trying again."""
+        """Close an incident without retrying its job. See :meth:`.Incidents.resolve`."""
         return self._do(actor, lambda uow: uow.incidents.resolve(incident_id))
 
     def history(self, instance_id: str, *, limit: int = 1_000, after: int = 0) -> list[HistoryEntry]:
-        """List the lines of a run's audit trail in order."""
+        """List an instance's audit entries, oldest first. `after` is the last `seq` of the previous page."""
         return self._read(lambda uow: uow.history.of_instance(instance_id, limit=limit, after=after))
 
     def verify_audit(self, progress: Progress | None = None, *, anchors: AnchorSeries | None = None) -> AuditReport:
-        """Recompute every audit chain, and compare it with anchors that were kept elsewhere."""
+        """Verify the hash chain of every instance's audit log, and compare it with `anchors` if they are given."""
         known = anchors.anchored if anchors is not None else None
         report = self._read(lambda uow: uow.history.verify(progress, anchored=known))
         if anchors is None:
@@ -350,11 +356,11 @@ class Verbs(MigrationVerbs, RepairVerbs):
         return dataclasses.replace(report, anchors=anchors.count, anchor_findings=tuple(anchors.findings))
 
     def export_history(self, file: BinaryIO, progress: Progress | None = None) -> int:
-        """Write all lines of all audit trails as they were hashed; return how many."""
+        """Write all audit entries to a binary file exactly as they were hashed, and return their number."""
         return self._read(lambda uow: uow.history.export(file, progress))
 
     def take_anchors(self, key: SigningKey) -> list[SignedAnchor]:
-        """Anchor all chains that have changed since the last anchor; none, when none has."""
+        """Sign, store and return anchors (checkpoints) for the audit chains that changed since the last anchor."""
         taken: list[SignedAnchor] = []
         while (signed := self._do(SYSTEM, lambda uow: uow.anchors.take(key))) is not None:
             taken.append(signed)
@@ -363,7 +369,7 @@ class Verbs(MigrationVerbs, RepairVerbs):
         return taken
 
     def anchors(self) -> Iterator[SignedAnchor]:
-        """Return all anchors in order, read a few at a time."""
+        """Iterate over all stored audit anchors in sequence order."""
         after = 0
         while page := self._read(lambda uow: uow.anchors.find(after=after, limit=_ANCHORS_AT_ONCE)):  # noqa: B023
             yield from page

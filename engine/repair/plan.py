@@ -16,20 +16,20 @@ from engine.views import Task
 
 
 class RepairAct(StrEnum):
-    """What one step of a repair does."""
+    """The action that a `RepairStep` performs."""
 
-    MOVE = "move"  # tokens end where they stand, and one begins elsewhere
-    REPEAT = "repeat"  # the same, at an element to which the run has come before
-    SKIP = "skip"  # what a token waits for counts as done
-    LEAVE_OUT = "leave_out"  # somebody decides there, and does not: that is kept, and the run goes on without them
-    DROP = "drop"  # a token ends, and nothing follows it
-    SET = "set"  # variables get values, and whatever is stuck tries again
-    RETRY = "retry"  # the failed work of an incident is tried again
-    END = "end"  # the whole run is cancelled; this is a repair by itself
+    MOVE = "move"  #: Cancel `tokens` and start one new token at the element `to`.
+    REPEAT = "repeat"  #: Like `MOVE`, but to an element that the instance has reached before.
+    SKIP = "skip"  #: Treat the step at which a token waits as completed.
+    LEAVE_OUT = "leave_out"  #: Skip a protected decision step and record the legal `basis` for doing so.
+    DROP = "drop"  #: Remove a token without continuing its path.
+    SET = "set"  #: Set `variables` and retry failed steps.
+    RETRY = "retry"  #: Retry the failed job of `incident`.
+    END = "end"  #: Cancel the instance. This must be the only step of the repair.
 
     @property
     def asked_as(self) -> str:
-        """What the policy is asked about it: some are verbs of their own, the others are `repair`."""
+        """The operation name that `AuthorityPolicy.check` receives for this action; for most it is `repair`."""
         return _ASKED_AS.get(self, "repair")
 
 
@@ -43,15 +43,16 @@ _ASKED_AS: Final = {
 
 @dataclass(frozen=True, slots=True)
 class RepairStep:
-    """One step of a repair; which fields count depends on its act."""
+    """One step of a repair plan. Its `act` determines which of the other fields apply."""
 
     act: RepairAct
-    tokens: tuple[str, ...] = ()  # by id, as `ProcessEngine.tokens` tells them
-    to: str = ""  # the element at which one begins
-    variables: Mapping[str, object] = field(default_factory=dict)  # that are set, or that a skipped step hands on
-    scope: str = ""  # of the variables: a token with variables of its own; empty for the process
+    tokens: tuple[str, ...] = ()  #: Token IDs, as returned by `ProcessEngine.tokens`.
+    to: str = ""  #: The ID of the element at which the new token starts.
+    variables: Mapping[str, object] = field(default_factory=dict)
+    """The variables to set, or the result of a skipped step."""
+    scope: str = ""  #: The ID of the token whose local variables are set. Empty means the process level.
     incident: int = 0
-    basis: str = ""  # the law or rule by which a decision is left out
+    basis: str = ""  #: The law or rule that allows a decision step to be skipped.
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "act", RepairAct(self.act))
@@ -59,24 +60,25 @@ class RepairStep:
 
 @dataclass(frozen=True, slots=True)
 class RepairPlan:
-    """What is to be done with one run, in order, and what becomes of the times that begin again by it."""
+    """An ordered list of manual changes to one process instance, with choices for affected timers and due dates."""
 
     instance_id: str
     steps: tuple[RepairStep, ...]
-    times: Mapping[str, TimeChoice] = field(default_factory=dict)  # by timer event or user task
-    revision: int | None = None  # of the run as it was seen, refused when it has moved on; None takes it as it is
+    times: Mapping[str, TimeChoice] = field(default_factory=dict)  #: The choice by timer event or user task ID.
+    revision: int | None = None
+    """The revision from a preview. If given, the repair is refused once the instance has changed."""
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "times", {name: TimeChoice(choice) for name, choice in self.times.items()})
 
     def written(self) -> str:
-        """Return the plan as a text, from which `read` makes it again: it can wait for somebody."""
+        """Serialise the plan to text, for example to store it until it is approved."""
         steps = [codec.fields_of(step) for step in self.steps]
         return codec.dumps({**codec.fields_of(self), "steps": steps}).decode()
 
     @classmethod
     def read(cls, text: str) -> RepairPlan:
-        """Return a plan that was written."""
+        """Deserialise a plan produced by `written`."""
         found = codec.loads(text)
         steps = tuple(RepairStep(**{**step, "tokens": tuple(step["tokens"])}) for step in found["steps"])
         return cls(**{**found, "steps": steps})
@@ -84,36 +86,39 @@ class RepairPlan:
 
 @dataclass(frozen=True, slots=True)
 class Waiting:
-    """Something that a run waits for."""
+    """A wait, such as a user task or timer, that a repair ends or starts."""
 
-    kind: str  # as that of a token
+    kind: str  #: The kind of wait, as in `Token.kind`.
     element_id: str
     due_at: dt.datetime | None = None
     task: Task | None = None
-    items: tuple[str, ...] = ()  # as those of a token
+    items: tuple[str, ...] = ()  #: The multi-instance items, as in `Token.items`.
 
 
 @dataclass(frozen=True, slots=True)
 class RepairVerdict:
-    """What a repair does to a run, or why it cannot be done; a preview and the act itself agree."""
+    """The effect of a repair on an instance, or the obstacles that block it. A preview gives the same result."""
 
     instance_id: str
-    revision: int  # of the run as it was seen
+    revision: int  #: The instance's revision before the repair, for use as `RepairPlan.revision`.
     obstacles: tuple[Obstacle, ...] = ()
     ended: tuple[Waiting, ...] = ()
     opened: tuple[Waiting, ...] = ()
     times: tuple[TimeMove, ...] = ()
-    path: tuple[str, ...] = ()  # elements that the run enters by it, up to where it waits again
-    state: InstanceState = InstanceState.ACTIVE  # afterwards
+    path: tuple[str, ...] = ()  #: The elements that the instance enters before it waits again.
+    state: InstanceState = InstanceState.ACTIVE  #: The state of the instance after the repair.
 
     @property
     def possible(self) -> bool:
-        """Whether it can be done, or has been."""
+        """Whether the repair is free of obstacles."""
         return not self.obstacles
 
 
 class RepairRefused(EngineError):
-    """Expected a repair after which the run is sound, but something is in the way; nothing was changed."""
+    """Expected a repair after which the run is sound, but something is in the way; nothing was changed.
+
+    The repair cannot be applied. `verdict.obstacles` lists the reasons.
+    """
 
     code = "repair_refused"
 

@@ -37,7 +37,7 @@ _FIND: Final = select(InstanceRow.__table__).where(_I.id == bindparam("key"))
 
 
 class Repairs:
-    """Verbs of repairs."""
+    """Apply manual corrections to running process instances."""
 
     def __init__(self, tx: Transaction, instances: Instances, incidents: Incidents) -> None:
         self._tx = tx
@@ -46,37 +46,37 @@ class Repairs:
         self._tasks = TaskLists(tx)
 
     def expect_may(self, act: str, instance_id: str) -> Instance:
-        """Return a run for whose repair the actor may ask (`ask`), or answer somebody who has (`approve`, `withdraw`).
+        """Check that the actor may `ask` for, `approve` or `withdraw` a repair, and return the instance.
 
         Raises:
-            InstanceNotFound: There is none with this id.
-            NotAuthorized: The actor may not.
+            InstanceNotFound: The instance does not exist.
+            NotAuthorized: The actor lacks permission.
         """
         found = self._instances.get(instance_id)
         check(self._tx, act, found)
         return found
 
     def deciding_calls(self, instance_id: str) -> list[str]:
-        """Return the steps of a run that call a process in which somebody decides: they are left out like a decision.
+        """Return the IDs of call activities that lead to a protected decision step and are therefore protected too.
 
         Raises:
-            InstanceNotFound: There is none with this id.
+            InstanceNotFound: The instance does not exist.
         """
         found = self._instances.get(instance_id)
         return deciding_calls(self._tx, found.definition_id, int(found.id))
 
     def approve(self, plan: RepairPlan, *, reason: str, asked_by: str, single: bool = False) -> RepairVerdict:
-        """Carry out what another person has asked for: the history names both.
+        """Apply a repair that another person requested. The audit log names both people.
 
         Args:
-            plan: What was asked for.
-            reason: Why, in the words of who asked.
-            asked_by: Who that was.
-            single: The installation has one administrator, who may approve alone; that is told in the history.
+            plan: The requested repair.
+            reason: The requester's reason.
+            asked_by: The requester's ID.
+            single: Allow self-approval because there is only one administrator. The audit log records this.
 
         Raises:
-            NotAuthorized: The actor has asked for it, and is not the only administrator; or may not approve.
-            RepairRefused: Something is in the way, by now.
+            NotAuthorized: The actor lacks permission, or is the requester and `single` is not set.
+            RepairRefused: An obstacle blocks the repair.
         """
         alone = approves_alone(self._tx, asked_by, single=single)
         self._tx.approves = True
@@ -86,15 +86,15 @@ class Repairs:
             self._tx.approves = False
 
     def carry_out(self, plan: RepairPlan, *, reason: str) -> RepairVerdict:
-        """Repair a run; in `ProcessEngine.trying` that tells what would come of it.
+        """Apply a repair plan and return its effects. Inside `ProcessEngine.trying`, this is a preview.
 
-        Tasks that end are withdrawn with the reason; where a token is put, all begins as if it had arrived there.
+        Tasks that the repair ends are cancelled with `reason`. A moved token starts its target element normally.
 
         Raises:
-            InstanceNotFound: There is none with this id.
-            RepairRefused: Something is in the way; the transaction has to be given up, as an exception does.
-            InvalidVariables: A variable cannot be stored exactly.
-            NotAuthorized: The actor may not.
+            InstanceNotFound: The instance does not exist.
+            RepairRefused: An obstacle blocks the repair. Let the error leave the unit of work so that it rolls back.
+            InvalidVariables: A variable cannot be stored without loss.
+            NotAuthorized: The actor lacks permission.
         """
         return self._carry_out(plan, reason, {})
 

@@ -33,7 +33,7 @@ _IN_USE: Final = Prepared(select(_D.id).where(select(_I.id).where(_I.definition_
 
 
 class OptionalWork:
-    """The verbs and the read of ad-hoc sub-processes."""
+    """Control ad-hoc sub-processes, in which people choose the activities to run."""
 
     def __init__(self, tx: Transaction, commands: Commands, instances: Instances) -> None:
         self._tx = tx
@@ -41,10 +41,10 @@ class OptionalWork:
         self._instances = instances
 
     def choices(self, instance_id: str) -> list[AdHocChoice]:
-        """Return the ad-hoc sub-processes that run, with what may be begun in each now.
+        """Return an instance's active ad-hoc sub-processes and the activities that can be started in each.
 
         Raises:
-            InstanceNotFound: There is none with this id.
+            InstanceNotFound: The instance does not exist.
         """
         found = self._instances.get(instance_id)
         if found.state not in (InstanceState.ACTIVE, InstanceState.SUSPENDED):
@@ -64,12 +64,14 @@ class OptionalWork:
     def reached(
         self, wanted: Callable[[Process, str], bool], *, limit: int = 100, after: int | None = None
     ) -> list[str]:
-        """List the active runs that have come to an ad-hoc sub-process, newest first; `choices` says what still runs.
+        """List the IDs of active instances that have entered an ad-hoc sub-process, newest first.
+
+        The sub-process may have ended since; use `choices` to check.
 
         Args:
-            wanted: Tells by the diagram and its id there whether a sub-process is of interest.
-            limit: How many at most.
-            after: The last id of the page before.
+            wanted: A filter that is called with the parsed process and the sub-process's ID.
+            limit: The page size.
+            after: The last ID of the previous page.
         """
         tx, of_versions = self._tx, []
         for version in _IN_USE.rows(tx.connection, {}):
@@ -87,15 +89,15 @@ class OptionalWork:
     def activate(
         self, instance_id: str, ad_hoc: str, elements: Sequence[str], *, idempotency_key: str | None = None
     ) -> Instance:
-        """Begin elements inside an ad-hoc sub-process, named by its id in the diagram or of its choice.
+        """Start `elements` in an ad-hoc sub-process. `ad_hoc` is its element ID or an `AdHocChoice.id`.
 
         Raises:
-            InstanceNotFound: There is none with this id.
-            InstanceNotActive: It is not active.
-            InvalidArgument: It is none of what may be chosen.
-            StateConflict: No such sub-process runs, or several do; or nothing may be begun in it now.
-            NotAuthorized: The actor may not.
-            IdempotencyMismatch: The key was used for another command.
+            InstanceNotFound: The instance does not exist.
+            InstanceNotActive: The instance is suspended or has ended.
+            InvalidArgument: An element is not one of the available choices.
+            StateConflict: `ad_hoc` does not match exactly one active sub-process, or nothing can start in it now.
+            NotAuthorized: The actor lacks permission.
+            IdempotencyMismatch: The idempotency key was used for a different command.
         """
         arguments = {"instance": instance_id, "ad_hoc": ad_hoc, "elements": list(elements)}
         chosen: dict[str, object] = {"elements": list(elements)}
@@ -108,14 +110,14 @@ class OptionalWork:
         )
 
     def conclude(self, instance_id: str, ad_hoc: str, *, idempotency_key: str | None = None) -> Instance:
-        """End an ad-hoc sub-process because somebody says that it is done; it is named as in `activate`.
+        """Complete an ad-hoc sub-process manually. `ad_hoc` is its element ID or an `AdHocChoice.id`.
 
         Raises:
-            InstanceNotFound: There is none with this id.
-            InstanceNotActive: It is not active.
-            StateConflict: No such sub-process runs, or several do; or a condition ends it.
-            NotAuthorized: The actor may not.
-            IdempotencyMismatch: The key was used for another command.
+            InstanceNotFound: The instance does not exist.
+            InstanceNotActive: The instance is suspended or has ended.
+            StateConflict: `ad_hoc` does not match exactly one active sub-process, or it has a completion condition.
+            NotAuthorized: The actor lacks permission.
+            IdempotencyMismatch: The idempotency key was used for a different command.
         """
         arguments = {"instance": instance_id, "ad_hoc": ad_hoc}
         return self._act(

@@ -31,15 +31,15 @@ _AT_ONCE: Final = 500
 
 
 class Anchors:
-    """The anchors of one unit of work."""
+    """Create and read anchors, which are signed checkpoints of the audit log."""
 
     def __init__(self, tx: Transaction) -> None:
         self._tx = tx
 
     def take(self, key: SigningKey, *, most: int = MOST_CHAINS) -> SignedAnchor | None:
-        """Anchor the chains that changed since they were anchored last; None when none did.
+        """Sign and store an anchor for up to `most` changed audit chains. Return None if no chain has changed.
 
-        An instance that another transaction works on is left to the next anchor.
+        An instance that another transaction has locked is left for the next anchor.
         """
         connection = self._tx.connection
         if self._tx.locks_rows:
@@ -73,21 +73,21 @@ class Anchors:
         return signed
 
     def latest(self) -> SignedAnchor | None:
-        """Return the last anchor, None before there is one."""
+        """Return the most recent anchor, or None if there is none."""
         row = self._tx.connection.execute(_LATEST).first()
         return None if row is None else _signed(row)
 
     def find(self, *, after: int = 0, limit: int = 100) -> list[SignedAnchor]:
-        """List anchors in order, a page at a time; `after` is a sequence number."""
+        """List anchors in sequence order. `after` is the last sequence number of the previous page."""
         chosen = select(AnchorRow.__table__).where(_A.sequence > after).order_by(_A.sequence)
         return [_signed(row) for row in self._tx.connection.execute(chosen.limit(bounded(self._tx, limit)))]
 
     def count(self) -> int:
-        """Count the anchors."""
+        """Return the number of stored anchors."""
         return self._tx.connection.execute(select(func.count()).select_from(AnchorRow.__table__)).scalar_one()
 
     def is_due(self) -> bool:
-        """Tell whether any chain has changed since it was anchored last."""
+        """Return whether any audit chain has changed since it was last anchored."""
         return self._tx.connection.execute(_ANY_CHANGED).first() is not None
 
 

@@ -17,9 +17,9 @@ Files = Mapping[str, bytes]
 
 @dataclass(frozen=True, slots=True)
 class BundleFile:
-    """A file of a bundle."""
+    """One file of a `Bundle`, with its content and hash."""
 
-    kind: str  # diagram, form, other
+    kind: str  #: The type of file: `diagram`, `form` or `other`.
     form_id: str | None
     sha256: str
     content: bytes
@@ -27,15 +27,15 @@ class BundleFile:
 
 @dataclass(frozen=True, slots=True)
 class Bundle:
-    """A process with its diagram, its forms, and all decisions and texts beside them."""
+    """All files of one process version: its diagram, its forms, and the decisions and texts deployed with it."""
 
     process: Process
-    file: str  # of the diagram
+    file: str  #: The name of the BPMN file.
     files: Mapping[str, BundleFile]
 
     @property
     def sha256(self) -> str:
-        """The hash over everything that is executed: two versions with the same one do the same."""
+        """A hash of the process ID and all files. Versions with the same hash have the same content."""
         # The diagram's file name says nothing about what is executed; the names of the others are how they are found.
         parts: Iterable[list[str]] = (
             [file.kind, "" if file.kind == "diagram" else name, file.sha256] for name, file in self.files.items()
@@ -62,7 +62,7 @@ def bundle_of(file: str, process: Process, files: Files) -> Bundle:
 
 
 def form_ids(files: Files) -> dict[str, str]:
-    """Map form ids to file names: the form's own `id`, else the name of its file."""
+    """Map form IDs to file names. A form without an `id` is identified by its file name without the extension."""
     found: dict[str, str] = {}
     for name, data in files.items():
         if PurePath(name).suffix in (".form", ".json"):

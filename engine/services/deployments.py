@@ -94,19 +94,20 @@ class _Act:
 
 
 class Deployments:
-    """Verbs and reads of deployed processes."""
+    """Deploy processes and read the deployed versions. A `definition_id` identifies one version of one process."""
 
     def __init__(self, tx: Transaction) -> None:
         self._tx = tx
 
     def check(self, files: Files) -> list[Problem]:
-        """Ask the gate about files without deploying them: every problem at once."""
+        """Validate files without deploying them, and return all errors and warnings."""
         return list(self._validate(files).problems)
 
     def check_proposed(self, files: Files, *, goes_back: bool = False) -> list[Problem]:
-        """Ask the gate as approval does: a way that stops refuses, and so do the warnings that the host names.
+        """Validate files with the stricter rules for approving a draft, and return all problems.
 
-        Files that go back to an earlier version cannot be mended: of their warnings only what needs grounds refuses.
+        Paths without an end event, and the warnings in `Ports.not_approved` and `Ports.need_grounds`, become errors.
+        For a rollback (`goes_back`), whose files cannot be edited, only those in `need_grounds` do.
         """
         ports = self._tx.ports
         refusing = {*ports.need_grounds, *(() if goes_back else (*OPEN_WAYS, *ports.not_approved))}
@@ -118,17 +119,17 @@ class Deployments:
     def deploy(
         self, files: Files, *, note: str = "", version_tag: str | None = None, author: str | None = None
     ) -> Deployment:
-        """Make files runnable: a new version of each process whose bundle differs from its newest.
+        """Validate and deploy files. Each process whose files differ from its latest version gets a new version.
 
         Args:
-            files: Diagrams with their forms, decisions and texts, by name.
-            note: What has changed, and why.
-            version_tag: By which diagrams may call just this version.
-            author: Whose work it is, where somebody else deploys it.
+            files: The content of the diagrams, forms, decisions and texts, by file name.
+            note: A description of the change and its reason.
+            version_tag: A tag by which other diagrams can call this version.
+            author: The author of the files, if that is not the actor.
 
         Raises:
-            DeploymentRejected: The gate found problems; all of them are in it.
-            NotAuthorized: The actor may not.
+            DeploymentRejected: The files fail validation. The error's `problems` lists the reasons.
+            NotAuthorized: The actor lacks permission.
         """
         tx = self._tx
         check(tx, "deploy")
@@ -172,10 +173,10 @@ class Deployments:
         hold_versions(self._tx)
 
     def get(self, definition_id: int) -> ProcessDefinition:
-        """Return a version.
+        """Return the process version with this definition ID.
 
         Raises:
-            ProcessNotFound: There is none with this id.
+            ProcessNotFound: The process version does not exist.
         """
         row = self._tx.connection.execute(_FIND, {"key": definition_id}).first()
         if row is None:
@@ -183,10 +184,10 @@ class Deployments:
         return definition_view(row)
 
     def latest(self, process_id: str) -> ProcessDefinition:
-        """Return the newest version of a process.
+        """Return the latest version of a process.
 
         Raises:
-            ProcessNotFound: It is not deployed.
+            ProcessNotFound: The process is not deployed.
         """
         row = self._tx.connection.execute(_LATEST, {"process": process_id}).first()
         if row is None:
@@ -202,7 +203,7 @@ class Deployments:
         limit: int = 100,
         after: int | None = None,
     ) -> list[ProcessDefinition]:
-        """List versions, newest first; `after` is the last id of the page before."""
+        """List process versions, newest first. `after` is the last ID of the previous page."""
         statement = select(DefinitionRow.__table__).order_by(_D.id.desc()).limit(bounded(self._tx, limit))
         if process_id is not None:
             statement = statement.where(_D.key == process_id)
@@ -216,34 +217,34 @@ class Deployments:
         return [definition_view(row) for row in self._tx.connection.execute(statement)]
 
     def process(self, definition_id: int) -> Process:
-        """Return a version's diagram as read: elements, names, forms, documentation.
+        """Return the parsed model of a process version.
 
         Raises:
-            ProcessNotFound: There is none with this id.
+            ProcessNotFound: The process version does not exist.
         """
         return self._tx.models.get(self._tx.connection, definition_id).process
 
     def xml(self, definition_id: int) -> bytes:
-        """Return a version's diagram as it was deployed.
+        """Return a version's BPMN file exactly as it was deployed.
 
         Raises:
-            ProcessNotFound: There is none with this id.
+            ProcessNotFound: The process version does not exist.
         """
         return self.resource(definition_id, self.get(definition_id).file)
 
     def drawing(self, definition_id: int) -> bytes:
-        """Return a version's diagram for people to look at: with a layout, where its file brings none.
+        """Return a version's BPMN file for display, with an automatic layout if it has none.
 
         Raises:
-            ProcessNotFound: There is none with this id.
+            ProcessNotFound: The process version does not exist.
         """
         return _drawn(self.xml(definition_id), self._limits())
 
     def resource(self, definition_id: int, name: str) -> bytes:
-        """Return a file of a version's bundle.
+        """Return the content of a file that was deployed with a version.
 
         Raises:
-            NotFound: The bundle has no such file.
+            NotFound: The version has no file with this name.
         """
         values = {"definition": definition_id, "file": name}
         content = self._tx.connection.execute(_FILE, values).scalar()
@@ -252,10 +253,10 @@ class Deployments:
         return bytes(content)
 
     def form(self, definition_id: int, form_id: str) -> bytes:
-        """Return a form of a version's bundle.
+        """Return the JSON of a form that was deployed with a version.
 
         Raises:
-            NotFound: The bundle has no such form.
+            NotFound: The version has no form with this ID.
         """
         known = self._tx.models.get(self._tx.connection, definition_id).forms
         if form_id not in known:
@@ -269,10 +270,10 @@ class Deployments:
         return known[form_id]
 
     def warnings(self, definition_id: int) -> tuple[Problem, ...]:
-        """Return what the gate warned of when a version was deployed.
+        """Return the validation warnings that were recorded when a version was deployed.
 
         Raises:
-            ProcessNotFound: There is none with this id.
+            ProcessNotFound: The process version does not exist.
         """
         told = self._tx.connection.execute(_WARNINGS, {"key": definition_id}).scalar()
         if told is None:
@@ -280,10 +281,10 @@ class Deployments:
         return tuple(Problem(**{**row, "severity": Severity(row["severity"])}) for row in codec.loads(told))
 
     def bundle(self, definition_id: int) -> Bundle:
-        """Return a version with all its files.
+        """Return a process version with all its files.
 
         Raises:
-            ProcessNotFound: There is none with this id.
+            ProcessNotFound: The process version does not exist.
         """
         rows = self._tx.connection.execute(_FILES, {"definition": definition_id})
         files = {row.name: BundleFile(row.kind, row.form_id, row.sha256, bytes(row.content)) for row in rows}
@@ -291,10 +292,10 @@ class Deployments:
         return Bundle(deployed.process, deployed.definition.file, files)
 
     def files(self, definition_id: int) -> dict[str, bytes]:
-        """Return all that a version needs to be deployed once more: its files, and what the others in its diagram use.
+        """Return all files needed to redeploy a version, including those of other processes in the same BPMN file.
 
         Raises:
-            ProcessNotFound: There is none with this id.
+            ProcessNotFound: The process version does not exist.
         """
         definition, own = self.get(definition_id), self.bundle(definition_id)
         found: dict[str, bytes] = {}
@@ -308,12 +309,12 @@ class Deployments:
         return found | {name: file.content for name, file in own.files.items()}
 
     def resources(self, definition_id: int) -> list[str]:
-        """List the names of the files in a version's bundle."""
+        """List the names of the files that were deployed with a version."""
         statement = select(_B.name).where(_B.definition_id == definition_id).order_by(_B.name)
         return list(self._tx.connection.execute(statement).scalars())
 
     def called_from(self, processes: Sequence[Process]) -> list[dict[str, bytes]]:
-        """Return the files of all deployed processes that these call, directly or not; each after what it calls."""
+        """Return the files of all deployed processes that these call, directly or indirectly, dependencies first."""
         found: list[dict[str, bytes]] = []
         self._add_called(processes, {process.id for process in processes}, found)
         return found

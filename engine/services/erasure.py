@@ -55,13 +55,13 @@ class Found:
 
 
 class Erasure:
-    """Finds and takes out a text wherever people may have typed it."""
+    """Find and erase a text, such as a person's name, in the data that users have entered."""
 
     def __init__(self, tx: Transaction) -> None:
         self._tx = tx
 
     def find(self, text: str) -> list[Found]:
-        """Count the rows in which a text stands, the lines of history first; tables without any are left out."""
+        """Count the rows that contain a text, by table, starting with the audit log. Omit tables without a match."""
         counted = [("bpm_history", self._count(_table("bpm_history"), ("details",), _as_json(text)))]
         for name, columns in _JSON.items():
             counted.append((name, self._count(_table(name), columns, _as_json(text))))
@@ -70,11 +70,11 @@ class Erasure:
         return [Found(name, rows) for name, rows in counted if rows]
 
     def erase(self, text: str, instead: str, *, reason: str, progress: Progress | None = None) -> int:
-        """Put another text in the place of one, everywhere; returns how many lines of history it stood in.
+        """Replace `text` with `instead` in the engine's data, and return the number of audit entries changed.
 
         Raises:
-            NotAuthorized: The actor may not.
-            ValueError: The text is so short that it would be found in the middle of others.
+            NotAuthorized: The actor lacks permission.
+            ValueError: The text has fewer than four characters, so it would match inside unrelated words.
         """
         check(self._tx, "erase")
         if len(text.strip()) < SHORTEST:

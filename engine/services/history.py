@@ -40,16 +40,16 @@ _LAST: Final = select(_LINES).order_by(_LINES.c.seq.desc()).limit(bindparam("mos
 
 
 class History:
-    """Reads of the audit trail; its lines are written by the verbs, and by a host that attests."""
+    """Read, verify and append to the audit log. Each process instance has its own hash chain of entries."""
 
     def __init__(self, tx: Transaction) -> None:
         self._tx = tx
 
     def attest(self, instance_id: str, kind: str, details: Mapping[str, object], *, element_id: str | None) -> None:
-        """Add a line of the host's own in the actor's name, for an act that the host has asked the policy about.
+        """Append an application-defined audit entry in the actor's name. The caller must check permissions first.
 
         Raises:
-            InstanceNotFound: There is none with this id.
+            InstanceNotFound: The instance does not exist.
         """
         run = lock_run(self._tx, number(instance_id, InstanceNotFound))
         run.record(kind, element_id, details, by=self._tx.actor)
@@ -58,27 +58,27 @@ class History:
     def of_instance(
         self, instance_id: str, *, limit: int = 1_000, after: int = 0, kinds: tuple[str, ...] | None = None
     ) -> list[HistoryEntry]:
-        """List the lines of an instance in order, a page at a time.
+        """List an instance's audit entries, oldest first. `after` is the last `seq` of the previous page.
 
         Raises:
-            InstanceNotFound: There is none with this id.
+            InstanceNotFound: The instance does not exist.
         """
         return self._lines(_FIRST, instance_id, limit, after, kinds)
 
     def latest(self, instance_id: str, *, limit: int = 100, kinds: tuple[str, ...] | None = None) -> list[HistoryEntry]:
-        """List the last lines of an instance, the latest first.
+        """List an instance's most recent audit entries, newest first.
 
         Raises:
-            InstanceNotFound: There is none with this id.
+            InstanceNotFound: The instance does not exist.
         """
         return self._lines(_LAST, instance_id, limit, 0, kinds)
 
     def search(self, wanted: HistoryFilter, *, limit: int = 100) -> list[HistoryEntry]:
-        """List lines of all instances, the latest first, a page at a time."""
+        """Return one page of the audit entries of all instances that match a filter, newest first."""
         return [_entry(row) for row in self._tx.connection.execute(lines_wanted(wanted, bounded(self._tx, limit)))]
 
     def latest_of(self, instance_ids: Collection[str], *, kinds: tuple[str, ...]) -> dict[str, HistoryEntry]:
-        """Return the last line of these kinds for each of many instances; one that has none is missing."""
+        """Return each instance's latest audit entry of the given kinds. Instances without one are omitted."""
         runs = {int(run) for run in instance_ids}
         last = (
             select(_H.instance_id, func.max(_H.seq).label("seq"))
@@ -95,10 +95,10 @@ class History:
         return {str(row.instance_id): _entry(row) for row in self._tx.connection.execute(wanted)}
 
     def entered(self, instance_id: str) -> frozenset[str]:
-        """Return the elements that an instance has ever entered, however often.
+        """Return the IDs of all elements that an instance has entered.
 
         Raises:
-            InstanceNotFound: There is none with this id.
+            InstanceNotFound: The instance does not exist.
         """
         run = self._existing(instance_id)
         return frozenset(self._tx.connection.execute(_ENTERED, {"run": run}).scalars())
@@ -118,15 +118,18 @@ class History:
         return run
 
     def export(self, file: BinaryIO, progress: Progress | None = None) -> int:
-        """Write all lines as they were hashed, for outsiders; nothing else may have been read. Returns how many."""
+        """Write all audit entries as they were hashed, and return the count.
+
+        This must be the transaction's first read.
+        """
         return write_history(self._tx.connection, file, progress)
 
     def verify(self, progress: Progress | None = None, *, anchored: Marks | None = None) -> AuditReport:
-        """Recompute every chain and name the first line of each that does not hold; nothing else may have been read.
+        """Verify every audit chain and report its first invalid entry. This must be the transaction's first read.
 
         Args:
-            progress: Told how many chains of how many are verified.
-            anchored: What anchors say of the chains.
+            progress: Called periodically with the number of verified chains and the total.
+            anchored: The value of `AnchorSeries.anchored`, to compare the chains with anchors.
         """
         findings: list[AuditFinding] = []
         seen = verify_chains_of(self._tx.connection, found=findings.append, anchored=anchored, progress=progress)

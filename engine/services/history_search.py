@@ -21,21 +21,21 @@ _I: Final = InstanceRow.__table__.c
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class HistoryFilter:
-    """Which lines are wanted; `since` belongs to the time, `until` does not."""
+    """The criteria for `uow.history.search`. `since` is inclusive and `until` is exclusive."""
 
     ROUTINE: ClassVar[tuple[str, ...]] = ROUTINE
-    """Kinds that are found with `business_keys` only."""
+    """Very frequent kinds of entry. To search for them, also give `business_keys`."""
 
     kinds: Collection[str]
     actor: str | None = None
     with_asked: bool = False
-    """Also the lines of the repairs that `actor` has asked for: they are written in the name of who approved."""
+    """Whether to include repairs that `actor` requested. Their entries are recorded under the approver's name."""
     since: dt.datetime | None = None
     until: dt.datetime | None = None
     business_keys: Mapping[str, str] | None = None
-    """Only of instances with these keys; a text beside a key must stand in the details of a line of the same act."""
+    """The business keys to search. A key's value, unless empty, must occur in an entry of the same operation."""
     before: tuple[dt.datetime, int, int] | None = None
-    """Moment, instance and number of the last line of the page before."""
+    """The time, instance ID and `seq` of the last entry of the previous page."""
 
 
 def lines_wanted(wanted: HistoryFilter, limit: int) -> Select[Any]:

@@ -33,11 +33,13 @@ from engine.store.task import ANYBODY, NEVER, NOBODY
 from engine.views import Task
 
 LONGEST_PAGE: Final = 200
-COUNT_LIMIT: Final = 999  # beyond it a list says "more than": an exact number costs more than it helps
+COUNT_LIMIT: Final = 999
+"""The largest exact count of an inbox list. Counting stops above it to keep the query fast."""
 _FEW: Final = 6_000  # open tasks at some steps, each looked at in the index alone
 _FEW_TASKS: Final = 3_000  # open ones of the subjects of a person: all are read and sorted
 _SOME_STEPS: Final = 5_000  # done by a person: their subjects are gathered quicker than asked for with each task
-PART_LIMIT: Final = 99  # the same for a part of a list: what is due when, what has a text
+PART_LIMIT: Final = 99
+"""The largest exact count of a section of an inbox list, such as the overdue tasks or the search results."""
 _AFTER: Final = "%Y-%m-%dT%H:%M:%S.%f%z"
 
 
@@ -46,19 +48,19 @@ _SORTED: Final = frozenset({Walk.WAITING_BY_SUBJECT, Walk.WAITING_BY_STEP})
 
 
 class TaskList(StrEnum):
-    """The four lists of a person."""
+    """The four task lists in a person's inbox."""
 
-    MINE = "mine"  # taken by me, and still within what I may do
-    TAKEABLE = "takeable"  # of my groups, taken by nobody
-    WAITING = "waiting"  # of what I have finished a step of, now with others
-    DONE = "done"  # finished by me
+    MINE = "mine"  #: Tasks assigned to the person that they are still allowed to work on.
+    TAKEABLE = "takeable"  #: Unassigned tasks that the person can claim.
+    WAITING = "waiting"  #: Other people's open tasks in cases where the person has completed a step.
+    DONE = "done"  #: Tasks that the person has completed.
 
 
 @dataclass(frozen=True, slots=True)
 class Withheld:
-    """Business keys that the host keeps from who no longer has work there.
+    """Business keys that the application hides from a person who no longer has tasks for them.
 
-    `keys` is one statement for all persons, so that questions can be kept; its bound parameters are in `values`.
+    `keys` is a SQL query that is the same for every person, so it can be cached. `values` holds its parameters.
     """
 
     keys: Select[tuple[str]]
@@ -67,24 +69,24 @@ class Withheld:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class InboxFilter:
-    """Who asks, and what narrows the list."""
+    """The person whose inbox is read, their groups, and optional filters."""
 
     person: str
     groups: frozenset[str] = frozenset()
     task_id: str | None = None
-    text: str = ""  # each word in the name, the subject (`engine.describe_subjects`), the number, or among `named`
-    named: tuple[Named, ...] = ()  # whom its words name
+    text: str = ""  #: Search words. Each must match the task's name, subject (`describe_subjects`), number, or `named`.
+    named: tuple[Named, ...] = ()  #: The people, groups and steps that the search words match.
     process_id: str = ""
     due_from: dt.datetime | None = None
     due_before: dt.datetime | None = None
-    without_due: bool = False  # with due_from: those without a due moment too
+    without_due: bool = False  #: Whether `due_from` also matches tasks without a due date.
     came_late: CameLate | None = None
-    withheld: Withheld | None = None  # from the lists of what waits and what is done
+    withheld: Withheld | None = None  #: The business keys to hide from the `WAITING` and `DONE` lists.
 
 
 @dataclass(frozen=True, slots=True)
 class TaskPage:
-    """One page; `next` continues after it."""
+    """One page of an inbox list. Pass `next` as `after` to get the following page."""
 
     items: tuple[Task, ...]
     next: str | None
@@ -94,7 +96,7 @@ _Asked: TypeAlias = tuple[TaskList, InboxFilter, tuple[dt.datetime, ...]]
 
 
 class Inbox:
-    """Reads of a person's lists."""
+    """Read and count the tasks in a person's inbox."""
 
     def __init__(self, tx: Transaction) -> None:
         self._tx = tx
@@ -115,18 +117,18 @@ class Inbox:
         bounds: Sequence[dt.datetime] = (),
         apart: CameLate | None = None,
     ) -> TaskPage:
-        """Return one page of a list: the most pressing first, the archive newest first.
+        """Return one page of an inbox list. Open tasks are sorted by urgency, and completed tasks newest first.
 
         Args:
-            which: The list.
-            wanted: Who asks, and what narrows it.
-            limit: Length of the page, at most LONGEST_PAGE.
-            after: `next` of the page before.
-            bounds: Those for which `count_by_due` will be asked; its numbers are found along where that saves work.
-            apart: The same for `count_part`, of those before the first bound that are of this kind, and the others.
+            which: The list to read.
+            wanted: The person and any filters.
+            limit: The page size, at most 200.
+            after: The `next` value of the previous page.
+            bounds: The bounds of a later `count_by_due` call, so that this query can compute its counts too.
+            apart: Likewise for `count_part`: splits the tasks due before the first bound by this filter.
 
         Raises:
-            InvalidArgument: `after` is not what an earlier page gave.
+            InvalidArgument: `after` is not a value from an earlier page.
         """
         limit = min(limit, LONGEST_PAGE)
         question = self._question(which, wanted)
@@ -147,11 +149,11 @@ class Inbox:
         return TaskPage(tuple(self._view(row) for row in shown), following)
 
     def count(self, which: TaskList, wanted: InboxFilter) -> int:
-        """Return how many there are, at most COUNT_LIMIT + 1."""
+        """Count the tasks in an inbox list, stopping at `COUNT_LIMIT + 1`."""
         return self.counts({which: COUNT_LIMIT}, wanted)[which]
 
     def counts(self, limits: Mapping[TaskList, int], wanted: InboxFilter) -> dict[TaskList, int]:
-        """Return how many there are in each of these lists, at most one more than its limit."""
+        """Count the tasks in several inbox lists, stopping at one more than each list's limit."""
         whole = not (wanted.task_id or wanted.text.strip() or wanted.process_id or wanted.due_from or wanted.due_before)
         ask = self._list if whole else self._question  # all that waits is counted through the subjects, up to the limit
         asked = {which: question for which in limits if (question := ask(which, wanted)) is not None}
@@ -159,16 +161,16 @@ class Inbox:
         return dict.fromkeys(limits, 0) | dict(zip(asked, found, strict=True))
 
     def count_part(self, which: TaskList, wanted: InboxFilter) -> int:
-        """Return how many a part of a list has, at most PART_LIMIT + 1."""
+        """Count the tasks in a filtered section of an inbox list, stopping at `PART_LIMIT + 1`."""
         known = self._parts.get((which, wanted))
         return self.counts({which: PART_LIMIT}, wanted)[which] if known is None else min(known, PART_LIMIT + 1)
 
     def count_by_due(
         self, which: TaskList, wanted: InboxFilter, bounds: Sequence[dt.datetime], parts: Sequence[int] | None = None
     ) -> tuple[int, ...]:
-        """Return how many are due before the first bound, before the second …, and later or never.
+        """Count tasks in the due date intervals separated by `bounds`. The last includes tasks without a due date.
 
-        Each is at most PART_LIMIT + 1. Of some `parts` alone, by their places, where only those are shown.
+        Each count stops at `PART_LIMIT + 1`. `parts` selects intervals by index.
         """
         places = range(len(bounds) + 1) if parts is None else parts
         known = self._by_due.get((which, wanted, tuple(bounds)))

@@ -70,16 +70,16 @@ class After(Enum):
 
 @dataclass(frozen=True, slots=True)
 class CameLate:
-    """Only tasks that opened after their due moment, or only the others.
+    """An inbox filter for tasks that were already overdue when created or, if `wanted` is False, for all others.
 
-    `begun` is one statement for all: ids of tasks, each with when its work came, which may be before it opened anew.
+    `begun` is a SQL query for task IDs and the time the work first arrived, which is earlier for a recreated task.
     """
 
     wanted: bool
     begun: Select[int, dt.datetime]
 
     def condition(self, task_id: Any) -> ColumnElement[bool]:
-        """Return that a task is among those wanted; each is looked up on the way of its list."""
+        """Return the SQL condition that applies this filter to a task ID column."""
         came, (task, since) = _CAME.c, self.begun.subquery().c
         in_time = select(literal(1)).where(task == came.id, since <= came.due_at).correlate(_CAME)
         late = select(came.id).where(came.id == task_id, came.created_at > came.due_at, ~asked_for_each(in_time))

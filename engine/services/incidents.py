@@ -37,16 +37,16 @@ _RETRY: Final = (
 
 
 class Incidents:
-    """Verbs and reads of incidents."""
+    """Read, retry and resolve incidents, which are process failures that need an administrator."""
 
     def __init__(self, tx: Transaction) -> None:
         self._tx = tx
 
     def get(self, incident_id: int) -> Incident:
-        """Return an incident.
+        """Return the incident with this ID.
 
         Raises:
-            IncidentNotFound: There is none with this id.
+            IncidentNotFound: The incident does not exist.
         """
         return incident_view(self._row(incident_id))
 
@@ -59,7 +59,7 @@ class Incidents:
         limit: int = 100,
         after: int | None = None,
     ) -> list[Incident]:
-        """List incidents, newest first; `state` None means all."""
+        """List incidents, newest first. Pass `state=None` to include resolved incidents."""
         statement = select(IncidentRow.__table__).order_by(_N.id.desc()).limit(bounded(self._tx, limit))
         if state is not None:
             statement = statement.where(_N.state == str(state))
@@ -76,20 +76,20 @@ class Incidents:
         return [incident_view(row) for row in self._tx.connection.execute(statement).mappings()]
 
     def count(self) -> int:
-        """Count the open ones."""
+        """Return the number of open incidents."""
         statement = select(func.count()).select_from(IncidentRow.__table__).where(_N.state == str(IncidentState.OPEN))
         return self._tx.connection.execute(statement).scalar_one()
 
     def retry(self, incident_id: int) -> Incident:
-        """Try the failed job again, after a repair, as often as its diagram says; the incident is resolved.
+        """Resolve an incident and retry its failed job with the original number of attempts.
 
-        External work whose handler this engine has is done by that. Work that nobody takes, and that nothing here
-        can do, is on offer already: its incident stays open until somebody takes it.
+        If this engine has a handler for an external job's type, the handler runs it. Without a handler, a `no_worker`
+        incident stays open until a worker fetches the job.
 
         Raises:
-            IncidentNotFound: There is none with this id.
-            StateConflict: It is resolved, or nothing can be tried again: use `resolve`.
-            NotAuthorized: The actor may not.
+            IncidentNotFound: The incident does not exist.
+            StateConflict: The incident is already resolved, or has no job to retry; use `resolve` for the latter.
+            NotAuthorized: The actor lacks permission.
         """
         run, row = self._lock(incident_id, "retry_incident")
         wait_id = self._tx.connection.execute(_WORK_AT, {"key": row["job_id"]}).scalar()
@@ -117,12 +117,12 @@ class Incidents:
         return job.type in self._tx.ports.handlers or (code == NO_WORKER and work is not None and work.type.is_feel)
 
     def resolve(self, incident_id: int) -> Incident:
-        """Lay an incident down without trying again; a failed job of it stays failed.
+        """Close an incident without retrying. Its job, if it has failed, stays failed.
 
         Raises:
-            IncidentNotFound: There is none with this id.
-            StateConflict: It is resolved already.
-            NotAuthorized: The actor may not.
+            IncidentNotFound: The incident does not exist.
+            StateConflict: The incident is already resolved.
+            NotAuthorized: The actor lacks permission.
         """
         run, row = self._lock(incident_id, "resolve_incident")
         return self._close(run, row)

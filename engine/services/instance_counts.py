@@ -42,16 +42,16 @@ _LISTEN: Final = frozenset({ElementKind.BOUNDARY_EVENT, ElementKind.START_EVENT}
 
 
 class InstanceCounts:
-    """Reads of where runs stand: what waits for people, time, messages or others, and what is stuck."""
+    """Count and list running process instances by the element at which they are waiting."""
 
     def __init__(self, tx: Transaction) -> None:
         self._tx = tx
 
     def count(self, definition_id: int) -> dict[str, StepCount]:
-        """Count the runs of a version that go on, by the element at which each stands; a run may stand at several.
+        """Count a version's running instances by element ID. An instance can be at several elements at once.
 
         Raises:
-            ProcessNotFound: There is no such version.
+            ProcessNotFound: The process version does not exist.
         """
         places = self._places(definition_id).subquery()
         runs, late, stuck = places.c.run, places.c.late, places.c.stuck
@@ -74,10 +74,10 @@ class InstanceCounts:
         limit: int = 100,
         after: str | None = None,
     ) -> list[Instance]:
-        """List the runs that `count` counts at an element, newest first; `after` is the last id of the page before.
+        """List the instances at an element, newest first. `late` selects overdue tasks and `stuck` incidents.
 
         Raises:
-            ProcessNotFound: There is no such version.
+            ProcessNotFound: The process version does not exist.
         """
         places = self._places(definition_id).subquery()
         here = select(places.c.run).where(places.c.element_id == element_id)

@@ -40,7 +40,7 @@ _BELOW: Final = select(_I.id).where(
 
 
 class Instances:
-    """Verbs and reads of process instances."""
+    """Start, control and read process instances."""
 
     def __init__(self, tx: Transaction, commands: Commands) -> None:
         self._tx = tx
@@ -57,15 +57,22 @@ class Instances:
         start_event: str | None = None,
         idempotency_key: str | None = None,
     ) -> Instance:
-        """Start a run of the newest (or the named) version and run it to its first wait states.
+        """Start a process instance, run it until it waits or ends, and return it.
 
-        It begins at the plain start event that is named, else at all of them.
+        Args:
+            process_id: The process's `id` in the BPMN file.
+            variables: The initial process variables.
+            business_key: The application's identifier for the case, such as an order number.
+            version: The version number to start. The default is the latest version.
+            version_tag: Selects the version by its tag.
+            start_event: The ID of a start event without a trigger. By default, all such start events fire.
+            idempotency_key: A key that makes the call safe to repeat.
 
         Raises:
-            ProcessNotFound: There is no such process.
-            InvalidVariables: A variable cannot be stored exactly.
-            NotAuthorized: The actor may not.
-            IdempotencyMismatch: The key was used for another command.
+            ProcessNotFound: The process version does not exist.
+            InvalidVariables: A variable cannot be stored without loss.
+            NotAuthorized: The actor lacks permission.
+            IdempotencyMismatch: The idempotency key was used for a different command.
         """
         handed = checked_variables(self._tx, variables)
         arguments = {
@@ -94,13 +101,13 @@ class Instances:
         return self._commands.once(Instance, "start", arguments, act, idempotency_key)
 
     def cancel(self, instance_id: str, *, reason: str) -> Instance:
-        """End a run and everything below it.
+        """Cancel an instance and all instances that it called.
 
         Raises:
-            InstanceNotFound: There is none with this id.
-            InstanceNotActive: It has ended.
-            StateConflict: It was called by another run: cancel that one.
-            NotAuthorized: The actor may not.
+            InstanceNotFound: The instance does not exist.
+            InstanceNotActive: The instance has already ended.
+            StateConflict: Another instance called this one. Cancel the root instance instead.
+            NotAuthorized: The actor lacks permission.
         """
         run = self._lock(instance_id, "cancel", InstanceState.CANCELLED)
         if run.parent_id is not None:
@@ -113,24 +120,24 @@ class Instances:
         return self._saved(run)
 
     def suspend(self, instance_id: str, *, reason: str = "") -> Instance:
-        """Stop a run and everything below it: no task of it can be completed, no job of it runs.
+        """Suspend an instance and all instances that it called. Their tasks cannot be completed and no jobs run.
 
         Raises:
-            InstanceNotFound: There is none with this id.
-            InstanceNotActive: It is not active.
-            NotAuthorized: The actor may not.
+            InstanceNotFound: The instance does not exist.
+            InstanceNotActive: The instance is suspended or has ended.
+            NotAuthorized: The actor lacks permission.
         """
         run = self._lock(instance_id, "suspend", InstanceState.SUSPENDED)
         self._hold_tree(run, InstanceState.SUSPENDED, reason)
         return self._saved(run)
 
     def resume(self, instance_id: str) -> Instance:
-        """Let a suspended run and everything below it go on; what fell due meanwhile happens now, once.
+        """Resume a suspended instance and all instances that it called. Work that became due meanwhile runs once.
 
         Raises:
-            InstanceNotFound: There is none with this id.
-            InstanceNotActive: It is not suspended.
-            NotAuthorized: The actor may not.
+            InstanceNotFound: The instance does not exist.
+            InstanceNotActive: The instance is not suspended.
+            NotAuthorized: The actor lacks permission.
         """
         run = self._lock(instance_id, "resume", InstanceState.ACTIVE)
         self._hold_tree(run, InstanceState.ACTIVE, "")
@@ -144,16 +151,16 @@ class Instances:
         reason: str = "",
         idempotency_key: str | None = None,
     ) -> Instance:
-        """Set variables of a run's process scope, a repair by an administrator: what it had stopped tries again.
+        """Set process-level variables as an administrative correction, and retry the instance's failed steps.
 
         Raises:
-            InstanceNotFound: There is none with this id.
-            InstanceNotActive: It is not active.
-            InvalidVariables: A variable cannot be stored exactly.
-            NotAuthorized: The actor may not.
-            ExpressionError: An input of work that is still to be done cannot be evaluated with them.
-            DecidedByOthers: One of them is written only by those who decide at a step.
-            IdempotencyMismatch: The key was used for another command.
+            InstanceNotFound: The instance does not exist.
+            InstanceNotActive: The instance is suspended or has ended.
+            InvalidVariables: A variable cannot be stored without loss.
+            NotAuthorized: The actor lacks permission.
+            ExpressionError: An input mapping of a pending job cannot be evaluated with the new values.
+            DecidedByOthers: A variable belongs to a protected decision step.
+            IdempotencyMismatch: The idempotency key was used for a different command.
         """
         handed = checked_variables(self._tx, variables)
         run_id = number(instance_id, InstanceNotFound)
@@ -185,18 +192,18 @@ class Instances:
         return self._saved(run)
 
     def hold(self, instance_id: str) -> None:
-        """Let nobody else move a run until this transaction ends: a host locks it before its own rows, as steps do.
+        """Lock an instance until the transaction ends. To avoid deadlocks, call this before locking your own rows.
 
         Raises:
-            InstanceNotFound: There is none with this id.
+            InstanceNotFound: The instance does not exist.
         """
         lock_run(self._tx, number(instance_id, InstanceNotFound))
 
     def get(self, instance_id: str) -> Instance:
-        """Return a run with the variables of its process scope.
+        """Return a process instance with its process-level variables.
 
         Raises:
-            InstanceNotFound: There is none with this id.
+            InstanceNotFound: The instance does not exist.
         """
         found = self._plain(number(instance_id, InstanceNotFound))
         if found.state in (InstanceState.ACTIVE, InstanceState.SUSPENDED):
@@ -220,7 +227,7 @@ class Instances:
         limit: int = 100,
         after: str | None = None,
     ) -> list[Instance]:
-        """List runs, newest first, without variables of running ones; `after` is the last id of the page before."""
+        """List instances, newest first, without the variables of running ones. `after` is the last ID already read."""
         statement = select(InstanceRow.__table__).order_by(_I.id.desc()).limit(bounded(self._tx, limit))
         if process_id is not None:
             versions = select(_D.id).where(_D.key == process_id)
@@ -248,7 +255,7 @@ class Instances:
         ]
 
     def count_by_version(self, process_id: str | None = None) -> dict[int, dict[str, int]]:
-        """Count runs by definition id and state; `incidents` counts those that are stuck."""
+        """Count instances by definition ID and state. The extra key `incidents` counts those with an open incident."""
         runs = select(_I.definition_id, _I.state, func.count().label("runs")).group_by(_I.definition_id, _I.state)
         open_ones = select(_N.instance_id).where(OPEN_INCIDENT)
         stuck = select(_I.definition_id, func.count().label("runs")).where(_I.id.in_(open_ones))
@@ -264,10 +271,10 @@ class Instances:
         return counts
 
     def tokens(self, instance_id: str) -> list[Token]:
-        """Return where a run stands.
+        """Return the tokens that mark an instance's current positions. An ended instance has none.
 
         Raises:
-            InstanceNotFound: There is none with this id.
+            InstanceNotFound: The instance does not exist.
         """
         key = number(instance_id, InstanceNotFound)
         found = self._plain(key)
@@ -276,10 +283,10 @@ class Instances:
         return stepper.tokens(self._tx, key)
 
     def variables(self, instance_id: str) -> Mapping[str, object]:
-        """Return the variables of a run's process scope; at the end, those it ended with.
+        """Return an instance's process-level variables, or their final values if it has ended.
 
         Raises:
-            InstanceNotFound: There is none with this id.
+            InstanceNotFound: The instance does not exist.
         """
         return self.get(instance_id).variables
 

@@ -51,7 +51,7 @@ _EXTEND: Final = update(JobRow).where(_MINE).values(lock_until=bindparam("until"
 
 
 class JobLeases:
-    """The verbs of workers outside."""
+    """The operations that external workers use to fetch jobs and report results."""
 
     def __init__(self, tx: Transaction) -> None:
         self._tx = tx
@@ -59,10 +59,13 @@ class JobLeases:
     def fetch(
         self, work: str, *, worker: str = "worker", limit: int = 1, lock: dt.timedelta | None = None
     ) -> list[Job]:
-        """Lease external work of a type, with its variables as they are now; a lease that runs out goes to the next.
+        """Lease up to `limit` external jobs of the type `work`, and return them with their current variables.
+
+        The lease lasts for `lock`, by default `EngineConfig.lock_duration`. After that, another worker can fetch the
+        job.
 
         Raises:
-            NotAuthorized: The actor may not.
+            NotAuthorized: The actor lacks permission.
         """
         check(self._tx, "fetch_jobs")
         if not worker:
@@ -83,11 +86,11 @@ class JobLeases:
         return as_they_are(self._tx, [{**row, **leased} for row in found])
 
     def extend(self, job_id: int, *, worker: str = "worker", lock: dt.timedelta | None = None) -> Job:
-        """Keep a lease for longer.
+        """Renew a worker's lease on a job for the duration `lock`.
 
         Raises:
-            JobNotFound: There is none with this id.
-            JobNotLocked: It is finished, or another worker has it.
+            JobNotFound: The job does not exist.
+            JobNotLocked: The job has finished, or this worker does not hold its lease.
         """
         until = self._until(lock)
         job = self._row(job_id)
@@ -96,13 +99,13 @@ class JobLeases:
         return job_view(self._row(job_id))
 
     def finish(self, job_id: int, variables: Mapping[str, object] | None = None, *, worker: str = "worker") -> Job:
-        """Hand in the result of external work; its run goes on.
+        """Complete a leased job with its result variables, and continue its process instance.
 
         Raises:
-            JobNotFound: There is none with this id.
-            JobNotLocked: It is finished, or another worker has it.
-            InstanceNotActive: Its instance is suspended.
-            InvalidVariables: A variable cannot be stored exactly.
+            JobNotFound: The job does not exist.
+            JobNotLocked: The job has finished, or this worker does not hold its lease.
+            InstanceNotActive: The instance is suspended or has ended.
+            InvalidVariables: A variable cannot be stored without loss.
         """
         result = checked_variables(self._tx, variables)
         run, job = self._lock_mine(job_id, worker, "finish_job")
@@ -125,11 +128,13 @@ class JobLeases:
         back_off: dt.timedelta | None = None,
         worker: str = "worker",
     ) -> Job:
-        """Tell that an attempt failed; `retries` attempts are left (one less than before, unless said).
+        """Report a failed attempt at a leased job. When no attempts are left, the engine creates an incident.
+
+        `retries` overrides the number of attempts left, and `back_off` overrides the delay before the next one.
 
         Raises:
-            JobNotFound: There is none with this id.
-            JobNotLocked: It is finished, or another worker has it.
+            JobNotFound: The job does not exist.
+            JobNotLocked: The job has finished, or this worker does not hold its lease.
         """
         if retries is not None and retries < 0:
             raise InvalidArgument(f"Expected retries of at least 0, but got {retries}.")
@@ -146,12 +151,12 @@ class JobLeases:
         *,
         worker: str = "worker",
     ) -> Job:
-        """Answer with a business error; an error event with the code catches it, else it is an incident.
+        """End a leased job with a BPMN error. If no error event catches `code`, the engine creates an incident.
 
         Raises:
-            JobNotFound: There is none with this id.
-            JobNotLocked: It is finished, or another worker has it.
-            InvalidVariables: A variable cannot be stored exactly.
+            JobNotFound: The job does not exist.
+            JobNotLocked: The job has finished, or this worker does not hold its lease.
+            InvalidVariables: A variable cannot be stored without loss.
         """
         handed = checked_variables(self._tx, variables)
         run, job = self._lock_mine(job_id, worker, "throw_error")

@@ -44,15 +44,15 @@ class Outcome(StrEnum):
 
 
 class Jobs(JobLeases):
-    """Verbs and reads of jobs."""
+    """Read jobs, run the engine's internal jobs, and lease external jobs to workers."""
 
-    in_hand: Columns | None = None  # the job that `run` was last given
+    in_hand: Columns | None = None  #: The database row of the job most recently passed to `run`.
 
     def get(self, job_id: int) -> Job:
-        """Return a job.
+        """Return the job with this ID.
 
         Raises:
-            JobNotFound: There is none with this id.
+            JobNotFound: The job does not exist.
         """
         return as_they_are(self._tx, [self._row(job_id)])[0]
 
@@ -65,7 +65,7 @@ class Jobs(JobLeases):
         limit: int = 100,
         after: int | None = None,
     ) -> list[Job]:
-        """List open jobs (waiting, locked or failed), oldest first; `troubled`: those whose last attempt failed."""
+        """List waiting, leased and failed jobs, oldest first. `troubled` selects those whose last attempt failed."""
         wanted = TROUBLED if troubled else OPEN
         statement = select(JobRow.__table__).where(wanted).order_by(_J.id).limit(bounded(self._tx, limit))
         if instance_id is not None:
@@ -77,28 +77,28 @@ class Jobs(JobLeases):
         return as_they_are(self._tx, self._tx.connection.execute(statement).mappings().all())
 
     def count_due(self) -> int:
-        """Count internal jobs that should have run by now."""
+        """Return the number of internal jobs that are due."""
         statement = select(func.count()).select_from(JobRow.__table__).where(DUE, _J.due_at <= self._tx.now)
         return self._tx.connection.execute(statement).scalar_one()
 
     def due(self, count: int) -> list[int]:
-        """Return the ids of internal jobs that are due, the earliest first."""
+        """Return the IDs of up to `count` internal jobs that are due, earliest first."""
         return _DUE_NOW.column(self._tx.connection, {"now": self._tx.now, "count": count})
 
     def earliest_due(self) -> dt.datetime | None:
-        """Return the earliest moment at which an internal job is due."""
+        """Return the next time at which an internal job is due, or None if there is no such job."""
         found: dt.datetime | None = _EARLIEST.scalar(self._tx.connection, {})
         return found
 
     def run(self, job_id: int, *, wait: bool = False) -> Outcome:
-        """Run an internal job in this transaction; exactly one transaction ever commits it.
+        """Run an internal job in this transaction. Only one transaction can ever commit a given job.
 
         Args:
-            job_id: Which one.
-            wait: Whether to wait for an instance that another transaction works on.
+            job_id: The ID of the job.
+            wait: Whether to wait if another transaction has locked the job's instance.
 
         Raises:
-            StepFailed: It failed; roll back, then `record_failure` in another unit of work.
+            StepFailed: The job failed. Roll back, then call `record_failure` in a new unit of work.
         """
         tx = self._tx
         job = self.in_hand = JOB_BY_ID.row(tx.connection, {"key": job_id})
@@ -126,7 +126,7 @@ class Jobs(JobLeases):
         return Outcome.GONE
 
     def record_failure(self, job_id: int, failure: Failure) -> None:
-        """Record that an internal job failed: tried again later, or an incident."""
+        """Record the failure of an internal job, and schedule a retry or create an incident."""
         job = self._row(job_id)
         run = lock_run(self._tx, job["instance_id"]) if job["instance_id"] is not None else None
         job = self._row(job_id)

@@ -35,7 +35,7 @@ _AWAITED: Final = (
 
 
 class Messages:
-    """Verbs on messages and signals."""
+    """Send BPMN messages and signals to processes."""
 
     def __init__(self, tx: Transaction, commands: Commands) -> None:
         self._tx = tx
@@ -51,13 +51,16 @@ class Messages:
         message_id: str | None = None,
         idempotency_key: str | None = None,
     ) -> Message:
-        """Publish a message to its one receiver: a waiting run, else a process it starts, else whoever waits in time.
+        """Publish a message to one receiver, matched by `name` and the correlation `key`.
+
+        The oldest waiting instance receives it. If none is waiting, the message starts a process with a matching start
+        event, or else is buffered for `time_to_live`. A repeated `message_id` is treated as the same message.
 
         Raises:
-            InvalidArgument: The name is empty, or no text that can be stored.
-            InvalidVariables: A variable cannot be stored exactly.
-            NotAuthorized: The actor may not.
-            DecidedByOthers: It tells what somebody has decided, and only the process in which they did sends it.
+            InvalidArgument: The name is empty, or a text contains characters that cannot be stored.
+            InvalidVariables: A variable cannot be stored without loss.
+            NotAuthorized: The actor lacks permission.
+            DecidedByOthers: The message carries a protected decision, so only a process may send it.
         """
         if not name:
             raise InvalidArgument("Expected the name of a message, but got none.")
@@ -87,12 +90,12 @@ class Messages:
         return self._commands.once(Message, "correlate", arguments, publish, idempotency_key)
 
     def broadcast(self, signal: str, variables: Mapping[str, object] | None = None) -> int:
-        """Send a signal to every run that listens now, and to start events; return how many receive it.
+        """Send a signal to all waiting instances and signal start events, and return the number of receivers.
 
         Raises:
-            InvalidArgument: The name is empty, or no text that can be stored.
-            InvalidVariables: A variable cannot be stored exactly.
-            NotAuthorized: The actor may not.
+            InvalidArgument: The name is empty or contains characters that cannot be stored.
+            InvalidVariables: A variable cannot be stored without loss.
+            NotAuthorized: The actor lacks permission.
         """
         if not signal:
             raise InvalidArgument("Expected the name of a signal, but got none.")
@@ -107,7 +110,7 @@ class Messages:
         return receivers
 
     def awaited(self, limit: int = 100) -> list[Awaited]:
-        """Return the messages and signals that are waited for, those that were the first to be first."""
+        """List the messages and signals that instances and start events are waiting for, oldest first."""
         return [
             Awaited(
                 kind=row.kind,
@@ -120,15 +123,12 @@ class Messages:
         ]
 
     def evaluate_conditions(self, variables: Mapping[str, object], *, business_key: str | None = None) -> list[str]:
-        """Tell what is the case: every process with a conditional start event that holds for it is started.
-
-        Returns:
-            The ids of the runs.
+        """Start each process whose conditional start event is true for `variables`, and return the instance IDs.
 
         Raises:
-            InvalidVariables: A variable cannot be stored exactly.
-            NotAuthorized: The actor may not.
-            StepFailed: A condition cannot be evaluated, or a start cannot be made.
+            InvalidVariables: A variable cannot be stored without loss.
+            NotAuthorized: The actor lacks permission.
+            StepFailed: A condition cannot be evaluated, or an instance cannot be started.
         """
         check(self._tx, "evaluate_conditions")
         handed = checked_variables(self._tx, variables)

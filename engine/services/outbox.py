@@ -36,31 +36,31 @@ class OutboxEntry:
 
 
 class Outbox:
-    """Reads and writes of the outbox."""
+    """A transactional outbox, which stores entries for the application to send to other systems after the commit."""
 
     def __init__(self, tx: Transaction) -> None:
         self._tx = tx
 
     def put(self, topic: str, payload: Mapping[str, object]) -> None:
-        """Keep a fact of the host for sending.
+        """Add an entry to the outbox.
 
         Raises:
-            InvalidVariables: The payload cannot be stored exactly.
+            InvalidVariables: The payload cannot be stored without loss.
         """
         text = codec.dumps(payload).decode()
         self._tx.connection.execute(_PUT, {"topic": topic, "payload": text, "at": self._tx.now})
 
     def take(self, limit: int = 100) -> list[OutboxEntry]:
-        """Return the oldest facts; they are other senders' again when this unit of work ends without `sent`."""
+        """Lock and return the oldest entries. They become available again unless this transaction calls `sent`."""
         rows = self._tx.connection.execute(_TAKE, {"count": bounded(self._tx, limit)})
         return [OutboxEntry(row.id, row.topic, codec.loads(row.payload), row.at) for row in rows]
 
     def sent(self, ids: Iterable[int]) -> None:
-        """Remove facts that were sent."""
+        """Delete outbox entries that have been sent."""
         self._tx.connection.execute(_SENT, {"ids": list(ids)})
 
     def tidy(self) -> None:
-        """Mark messages that nobody took in time, and forget answers to commands that nobody repeats any more."""
+        """Mark expired buffered messages, and delete idempotency keys older than `EngineConfig.command_memory`."""
         self._tx.connection.execute(_EXPIRE, {"now": self._tx.now})
         before = self._tx.now - self._tx.config.command_memory
         self._tx.connection.execute(_FORGET, {"before": before})

@@ -70,12 +70,12 @@ class Hits(Enum):
 
 @dataclass(frozen=True, slots=True)
 class Named:
-    """The people, groups and steps that a word of a search names; only the host knows what they are called."""
+    """The people, groups and steps whose names match a search word. The application looks them up for the engine."""
 
-    word: str  # one of `sought_words`
+    word: str  #: One of the words returned by `sought_words`.
     people: frozenset[str] = frozenset()
     groups: frozenset[str] = frozenset()
-    steps: frozenset[str] = frozenset()  # each as `process/element`
+    steps: frozenset[str] = frozenset()  #: The matching steps, each as `process_id/element_id`.
 
 
 class Word(NamedTuple):
@@ -262,7 +262,7 @@ def _json(texts: Iterable[str]) -> str:
 
 
 def find_subjects(connection: Connection, text: str) -> Select[tuple[str]]:
-    """Return the business keys of all subjects that have each word of a text, in any order."""
+    """Return a SQL query for the business keys whose `describe_subjects` text contains every word of `text`."""
     has = [
         _is_in_subject(literal(pattern(word)), literal(phrase(word)), by_phrase=_by_phrase(connection, word))
         for word in sought_words(text)
@@ -275,7 +275,7 @@ def _by_phrase(connection: Connection, word: str) -> bool:
 
 
 def words_are_indexed(connection: Connection) -> bool:
-    """Tell whether the database has an index of words; without one, a search reads every subject."""
+    """Return whether the database has a text search index. Without one, `find_subjects` scans the whole table."""
     known = _indexed.get(connection.engine)
     if known is None:
         looks = inspect(connection)

@@ -19,7 +19,7 @@ _MOST_NAMES: Final = 200  # that begin and end like a word
 
 
 def in_parts(connection: Connection, text: str) -> Iterator[str]:
-    """Yield a search with one of its words in two parts, between which the name of some step has other words."""
+    """Yield variants of a query in which a compound word is split in two, to match a task name with text in between."""
     words = sought_words(text)
     for word in filter(_COMPOUND.fullmatch, words):
         alike = select(_N.words).where(_N.words.like(f"%{word[:_SHORTEST]}%{word[-_SHORTEST:]}%")).distinct()

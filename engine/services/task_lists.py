@@ -45,7 +45,10 @@ _CANDIDATES_OF: Final = 500  # groups in one question; more is a mistake
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class TaskFilter:
-    """Which tasks; everything given must hold. `candidate_groups` and `candidate_user` together mean either."""
+    """The criteria for `uow.tasks.find` and `uow.tasks.count`.
+
+    A task must match all given criteria, except that one of `candidate_groups` and `candidate_user` is enough.
+    """
 
     instance_id: str | None = None
     root_id: str | None = None
@@ -55,12 +58,12 @@ class TaskFilter:
     element_id: str | None = None
     assignee: str | None = None
     unassigned: bool = False
-    without_candidates: bool = False  # open, and nobody has it, and it names no group and no person
+    without_candidates: bool = False  #: Select open tasks that have no assignee and no candidates.
     candidate_groups: Iterable[str] | None = None
     candidate_user: str | None = None
-    actor: Actor | None = None  # what this person has, or may take
+    actor: Actor | None = None  #: Select the tasks that this person is assigned to or can claim.
     completed_by: str | None = None
-    state: TaskState | str | None = None  # None: open ones (created or assigned)
+    state: TaskState | str | None = None  #: The task state. None selects open tasks (created or assigned).
     due_before: dt.datetime | None = None
     due_from: dt.datetime | None = None
     without_due: bool = False
@@ -68,16 +71,16 @@ class TaskFilter:
 
 
 class TaskLists:
-    """Reads of user tasks."""
+    """Read user tasks."""
 
     def __init__(self, tx: Transaction) -> None:
         self._tx = tx
 
     def get(self, task_id: str) -> Task:
-        """Return a task with the variables that its scope sees.
+        """Return a task with the variables in its scope.
 
         Raises:
-            TaskNotFound: No task has this id.
+            TaskNotFound: The task does not exist.
         """
         row = self._row(task_id)
         try:
@@ -105,7 +108,7 @@ class TaskLists:
         return visible_variables(self._tx, run, wait, part, definition_id=version, head=head)
 
     def named(self, task_ids: Collection[str]) -> dict[str, Task]:
-        """Return tasks by their ids, whatever became of them; unknown ones are missing."""
+        """Return tasks in any state by ID. IDs that match no task are omitted."""
         ids = sorted(number(task_id, TaskNotFound) for task_id in task_ids)
         if not ids:
             return {}
@@ -115,11 +118,11 @@ class TaskLists:
         return {task.id: task for task in found}
 
     def ask_open_in_ahead(self, instance_id: str, *, limit: int) -> None:
-        """Ask for what `open_in` returns along with the next question."""
+        """Prefetch the result of `open_in` with the next query, to save a database round trip."""
         _OPEN_IN.ahead(self._tx.connection, self._open_in(instance_id, limit))
 
     def open_in(self, instance_id: str, *, limit: int) -> list[Task]:
-        """Return the open tasks of an instance, the oldest first; asked after every completion, so made once."""
+        """Return an instance's open tasks, oldest first, using a precompiled query."""
         get = self._tx.models.get
         rows = _OPEN_IN.rows(self._tx.connection, self._open_in(instance_id, limit))
         return [task_view(row, get(self._tx.connection, row["definition_id"]).definition) for row in rows]
@@ -135,13 +138,13 @@ class TaskLists:
         limit: int = 100,
         after: str | Task | None = None,
     ) -> list[Task]:
-        """List tasks, a page at a time.
+        """Return one page of the tasks that match a filter, without their variables.
 
         Args:
-            wanted: Which ones.
-            order: `created` (oldest first), `due` (most urgent first, without due date last) or `ended` (newest first).
-            limit: Length of the page.
-            after: The last task (or its id) of the page before.
+            wanted: The filter.
+            order: `created` (oldest first), `due` (earliest first, no due date last) or `ended` (newest first).
+            limit: The page size.
+            after: The last task of the previous page, or its ID.
         """
         statement = _ordered(select(TaskRow.__table__).where(*self._where(wanted)), order)
         if after is not None:
@@ -151,12 +154,12 @@ class TaskLists:
         return [task_view(row, get(self._tx.connection, row["definition_id"]).definition) for row in rows]
 
     def count(self, wanted: TaskFilter) -> int:
-        """Count tasks."""
+        """Return the number of tasks that match a filter."""
         statement = select(func.count()).select_from(TaskRow.__table__).where(*self._where(wanted))
         return self._tx.connection.execute(statement).scalar_one()
 
     def waiting_groups(self, *, limit: int, after: str = "") -> list[str]:
-        """List the candidate groups for which open tasks wait that nobody has, in their order, a page at a time."""
+        """Return one sorted page of the candidate groups that have unassigned open tasks."""
         statement = (
             select(_C.candidate)
             .distinct()
@@ -167,7 +170,7 @@ class TaskLists:
         return [name.removeprefix("g:") for name in self._tx.connection.execute(statement).scalars()]
 
     def awaited_persons(self, *, limit: int, after: str = "") -> list[str]:
-        """List who has open tasks, or is named by such as nobody has, in their order, a page at a time."""
+        """Return one sorted page of the assignees of open tasks and the candidate users of unassigned tasks."""
         named = select(func.substr(_C.candidate, 3).label("person")).where(
             _C.candidate > f"u:{after}", _C.candidate.startswith("u:"), _C.assignee == NOBODY
         )
@@ -176,7 +179,7 @@ class TaskLists:
         return list(self._tx.connection.execute(statement).scalars())
 
     def groups_of(self, actor: Actor) -> frozenset[str]:
-        """Return the candidate groups of an actor: its own and, where the host tells, the identity provider's."""
+        """Return the union of `actor.groups` and the groups that the identity provider reports for the actor."""
         identity = self._tx.ports.identity
         told = identity.groups_of(self._tx.session, actor, self._tx.now) if identity else frozenset()
         return actor.groups | told

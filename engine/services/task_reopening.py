@@ -26,7 +26,7 @@ def _is_for(job: Job, run: Run) -> bool:
 
 
 class Reopenings:
-    """Verbs by which a finished task can open again."""
+    """Undo the completion of user tasks."""
 
     def __init__(self, tx: Transaction) -> None:
         self._tx = tx
@@ -34,13 +34,13 @@ class Reopenings:
 
     @contextmanager
     def keeping(self, task_id: str) -> Iterator[None]:
-        """Keep how the run of a task stands, so that the task, which is finished inside, can open again.
+        """Save a snapshot so that a task completed inside this `with` block can be reopened later.
 
-        Where that cannot be (it sends messages, begins or calls off other runs, or has work done that the host cannot
-        take back) nothing is kept, and `refusal` says so.
+        No snapshot is kept if the completion sends messages, starts or cancels other instances, or runs a handler that
+        has no entry in `Ports.inverses`. `refusal` then reports that the task cannot be reopened.
 
         Raises:
-            TaskNotFound: No task has this id.
+            TaskNotFound: The task does not exist.
         """
         found = self._tasks.named([task_id]).get(task_id)
         if found is None:
@@ -53,10 +53,10 @@ class Reopenings:
             yield
 
     def refusal(self, task_id: str, actor: Actor | None = None) -> EngineError | None:
-        """Return why somebody, else the actor, cannot let a finished task open again now; None where they can.
+        """Return the error that `reopen` would raise for `actor` (by default the current actor), or None.
 
         Raises:
-            TaskNotFound: No task has this id.
+            TaskNotFound: The task does not exist.
         """
         task = self._tasks.get(task_id)
         try:
@@ -66,14 +66,14 @@ class Reopenings:
         return None
 
     def reopen(self, task_id: str, *, reason: str = "") -> Task:
-        """Let a finished task open again, and with it the tasks, events and timers that it had ended.
+        """Reopen a completed task, and restore the tasks, event subscriptions and timers that its completion ended.
 
-        What it has opened is withdrawn. History keeps both.
+        Tasks that the completion created are cancelled. The audit log keeps both the completion and the reopening.
 
         Raises:
-            TaskNotFound: No task has this id.
-            TaskFollowed: Something has come of it, or it was never kept; the facts say who has done what since.
-            NotAuthorized: The actor may not.
+            TaskNotFound: The task does not exist.
+            TaskFollowed: The process has advanced, or `keeping` saved no snapshot. `facts` has the details.
+            NotAuthorized: The actor lacks permission.
         """
         key = number(task_id, TaskNotFound)
         run = lock_run(self._tx, int(self._tasks.get(task_id).instance_id))

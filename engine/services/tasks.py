@@ -69,20 +69,20 @@ _CHANGE: Final = Prepared(
 
 
 class Tasks(TaskLists):
-    """Verbs on user tasks."""
+    """Read, assign and complete user tasks."""
 
     def __init__(self, tx: Transaction, commands: Commands) -> None:
         super().__init__(tx)
         self._commands = commands
 
     def claim(self, task_id: str) -> Task:
-        """Take a task that nobody has.
+        """Assign an unassigned task to the actor, and return the updated task.
 
         Raises:
-            TaskNotFound: No task has this id.
-            TaskNotActive: The task is already completed or cancelled; the facts say by whom and when.
-            TaskAlreadyClaimed: Another person has it.
-            NotAuthorized: The actor is no candidate.
+            TaskNotFound: The task does not exist.
+            TaskNotActive: The task is already completed or cancelled.
+            TaskAlreadyClaimed: The task is assigned to another person.
+            NotAuthorized: The actor is not a candidate for the task.
         """
         run, row = self._lock(task_id)
         check_task(self._tx, "claim", self._view(run, row))
@@ -94,13 +94,13 @@ class Tasks(TaskLists):
         return self._saved(run, changed)
 
     def release(self, task_id: str) -> Task:
-        """Give a task back to its candidates.
+        """Remove a task's assignee so that its candidates can claim it again.
 
         Raises:
-            TaskNotFound: No task has this id.
+            TaskNotFound: The task does not exist.
             TaskNotActive: The task is already completed or cancelled.
-            StateConflict: Nobody has taken it.
-            NotAuthorized: The actor does not have it.
+            StateConflict: The task has no assignee.
+            NotAuthorized: The actor is not the assignee.
         """
         run, row = self._lock(task_id)
         check_task(self._tx, "release", self._view(run, row))
@@ -115,12 +115,12 @@ class Tasks(TaskLists):
         return self._saved(run, changed)
 
     def assign(self, task_id: str, assignee: str, *, reason: str = "") -> Task:
-        """Give a task to a person, whoever has it now.
+        """Assign a task to a person, replacing any current assignee.
 
         Raises:
-            TaskNotFound: No task has this id.
+            TaskNotFound: The task does not exist.
             TaskNotActive: The task is already completed or cancelled.
-            NotAuthorized: The actor may not hand it over, or (where the host says so) the other may not do it.
+            NotAuthorized: The actor may not assign the task, or the policy rejects the new assignee.
         """
         if not assignee:
             raise InvalidArgument("Expected the person who gets the task, but got nobody; use release.")
@@ -139,15 +139,15 @@ class Tasks(TaskLists):
         return self._saved(run, changed)
 
     def set_due(self, task_id: str, due_at: dt.datetime | None, *, reason: str = "", order_ref: str = "") -> Task:
-        """Move the due moment of a task, for a reason and, where there is one, by an order.
+        """Change a task's due date. `order_ref` can cite the official order that authorises the change.
 
-        A suspended run is no obstacle: until when something is due does not depend on who works on it. Timers on the
-        task's edge that fire at its due moment move with it.
+        This also works while the instance is suspended. Boundary timers marked `saanphaen:at="due"` move with the due
+        date.
 
         Raises:
-            TaskNotFound: No task has this id.
+            TaskNotFound: The task does not exist.
             TaskNotActive: The task is already completed or cancelled.
-            NotAuthorized: The actor may not.
+            NotAuthorized: The actor lacks permission.
         """
         run, row = self._lock(task_id, active=False)
         check_task(self._tx, "set_due", self._view(run, row))
@@ -157,12 +157,12 @@ class Tasks(TaskLists):
     def set_due_of_many(
         self, moments: Mapping[str, dt.datetime], *, reason: str = "", order_ref: str = ""
     ) -> frozenset[str]:
-        """Move the due moments of some hundred tasks as `set_due` does, for a fraction of its cost.
+        """Apply `set_due` efficiently to a few hundred tasks. `moments` maps task IDs to their new due times.
 
-        Returns the ids of those that moved: what is completed or cancelled, or never was, stays as it is.
+        Return the IDs of the changed tasks. Completed, cancelled and unknown tasks are ignored.
 
         Raises:
-            NotAuthorized: The actor may not move one of them; then none moves.
+            NotAuthorized: The actor may not change one of the tasks. No task is changed.
         """
         found = lock_tasks(self._tx, [number(task_id, TaskNotFound) for task_id in moments])
         if self._tx.actor.id != SYSTEM.id:
@@ -173,13 +173,13 @@ class Tasks(TaskLists):
         return frozenset(str(row["id"]) for row in moved)
 
     def set_priority(self, task_id: str, priority: int, *, reason: str = "") -> Task:
-        """Give a task another priority, from 0 to 100.
+        """Set a task's priority, from 0 to 100.
 
         Raises:
-            TaskNotFound: No task has this id.
+            TaskNotFound: The task does not exist.
             TaskNotActive: The task is already completed or cancelled.
-            InvalidArgument: The priority is out of its range.
-            NotAuthorized: The actor may not.
+            InvalidArgument: The priority is out of range.
+            NotAuthorized: The actor lacks permission.
         """
         if not 0 <= priority <= _HIGHEST_PRIORITY:
             raise InvalidArgument(f"Expected a priority from 0 to {_HIGHEST_PRIORITY}, but got {priority}.")
@@ -193,17 +193,17 @@ class Tasks(TaskLists):
         return self._saved(run, changed)
 
     def name_anew(self, task_id: str, variables: Mapping[str, object]) -> Task:
-        """Work out the name of an open task again over these variables; only the system may (`NotAuthorized`)."""
+        """Re-evaluate an open task's name expression with `variables`. Actors except `SYSTEM` get `NotAuthorized`."""
         run, row = self._lock(task_id)
         return self._saved(run, name_anew(self._tx, run, row, variables))
 
     def offer(self, task_id: str, groups: Collection[str], *, reason: str = "") -> Task:
-        """Let further groups take a task, beside those who may already.
+        """Add candidate groups to a task.
 
         Raises:
-            TaskNotFound: No task has this id.
+            TaskNotFound: The task does not exist.
             TaskNotActive: The task is already completed or cancelled.
-            NotAuthorized: The actor may not.
+            NotAuthorized: The actor lacks permission.
         """
         run, row = self._lock(task_id)
         check_task(self._tx, "offer", self._view(run, row))
@@ -221,16 +221,16 @@ class Tasks(TaskLists):
         return self._saved(run, changed)
 
     def escalate(self, task_id: str, code: str, variables: Mapping[str, object] | None = None) -> None:
-        """Throw an escalation from an open task into its run: to its boundary events, then outwards.
+        """Throw a BPMN escalation from an open task, first to its boundary events and then to the enclosing scopes.
 
-        Nobody has to catch it; the history then says that nobody did.
+        An uncaught escalation is not an error. The audit log records that nothing caught it.
 
         Raises:
-            TaskNotFound: No task has this id.
+            TaskNotFound: The task does not exist.
             TaskNotActive: The task is already completed or cancelled.
-            InstanceNotActive: The process instance is suspended.
-            InvalidVariables: A variable cannot be stored exactly.
-            NotAuthorized: The actor may not.
+            InstanceNotActive: The instance is suspended or has ended.
+            InvalidVariables: A variable cannot be stored without loss.
+            NotAuthorized: The actor lacks permission.
         """
         handed = checked_variables(self._tx, variables)
         run, row = self._lock(task_id, opens=True)
@@ -244,29 +244,29 @@ class Tasks(TaskLists):
         self._tx.dispatch()
 
     def hold(self, task_id: str) -> Task:
-        """Return an open task with what it sees; until this transaction ends nobody else moves its run.
+        """Lock an open task's instance until the transaction ends, and return the task with its variables.
 
-        For a host that compares what somebody has seen with what stands there, before it acts.
+        Use this to check that the data a user saw is still current before you act on it.
 
         Raises:
-            TaskNotFound: No task has this id.
-            TaskNotActive: The task is already completed or cancelled; the facts say by whom and when.
+            TaskNotFound: The task does not exist.
+            TaskNotActive: The task is already completed or cancelled.
         """
         self._lock(task_id, active=False)
         return self.get(task_id)
 
     def check(self, act: str, task: Task) -> None:
-        """Ask the policy whether the actor may do an act of the host's own on a task, such as `save_draft`.
+        """Check the actor's permission for an application-defined operation on a task, such as `save_draft`.
 
         Raises:
-            NotAuthorized: The actor may not.
+            NotAuthorized: The actor lacks permission.
         """
         check_task(self._tx, act, task)
 
     def refusal(self, act: str, task: Task, actor: Actor, *, assignee: str | None = None) -> EngineError | None:
-        """Return why the policy would refuse an act on a task to somebody now, None where it would not.
+        """Return the error with which the policy would deny `act` to `actor`, or None if it is allowed.
 
-        So a page offers what the command takes, and nothing else.
+        Use this to show a user only the actions that they can perform.
         """
         try:
             check_task(self._tx, act, task, actor=actor, assignee=assignee)
@@ -284,19 +284,19 @@ class Tasks(TaskLists):
         words: Mapping[str, str] | None = None,
         idempotency_key: str | None = None,
     ) -> Task:
-        """Complete a task and run its process to the next wait states.
+        """Complete a task, run its instance until it waits again or ends, and return the completed task.
 
-        When what follows the task fails, the task is completed all the same: the rest becomes an incident. `words`
-        say what the person read where they chose outcomes, by code; they are kept with the task's line of history.
+        The task stays completed even if a later step fails. The audit entry records `outcome`, `comment` and `words`,
+        which maps outcome codes to the labels that the user saw.
 
         Raises:
-            TaskNotFound: No task has this id.
-            TaskNotActive: The task is already completed or cancelled; the facts say by whom and when.
+            TaskNotFound: The task does not exist.
+            TaskNotActive: The task is already completed or cancelled.
             NotAuthorized: The actor is neither the assignee nor a candidate.
-            InstanceNotActive: The process instance is suspended.
-            InvalidVariables: A variable cannot be stored exactly.
-            ExpressionError: The run could not be stored with these variables.
-            IdempotencyMismatch: The key was used for another command.
+            InstanceNotActive: The instance is suspended or has ended.
+            InvalidVariables: A variable cannot be stored without loss.
+            ExpressionError: The instance cannot be stored with these variables.
+            IdempotencyMismatch: The idempotency key was used for a different command.
         """
         submitted = checked_variables(self._tx, variables)
         arguments = {"task": task_id, "variables": submitted, "outcome": outcome, "comment": comment}

@@ -57,13 +57,13 @@ _NOTE: Final = {
 
 
 class UnclaimedJobs:
-    """What is known of external work and its takers, in one transaction."""
+    """Create and resolve `no_worker` incidents for external jobs that no worker fetches. The engine calls this."""
 
     def __init__(self, tx: Transaction) -> None:
         self._tx = tx
 
     def report(self, patience: dt.timedelta) -> int:
-        """Make incidents of a batch of jobs that have had no taker for so long; return how many."""
+        """Create incidents for a batch of jobs left unfetched for the duration `patience`, and return their number."""
         tx, told = self._tx, 0
         late = (job for since, job in _lying(tx.connection) if since + patience <= tx.now)
         for job in list(islice(late, _PAGE)):
@@ -82,11 +82,11 @@ class UnclaimedJobs:
         return told
 
     def taken(self, jobs: Sequence[Columns], *, leaves_more: bool) -> list[Columns]:
-        """End the incidents of jobs that a worker takes; return the jobs, but those whose instance is busy for that.
+        """Resolve the incidents of jobs being fetched. Return the jobs, except those whose instance was locked.
 
         Args:
-            jobs: Of one type; their rows are locked, so that nobody may wait for their instances.
-            leaves_more: Whether others of the type may be left: they stand in a queue that moves.
+            jobs: Job rows of one type. They are already locked, so this method does not wait for instance locks.
+            leaves_more: Whether more jobs of the type may be queued. They count as served while the queue moves.
         """
         tx = self._tx
         if not jobs:

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 
 
 class Base(DeclarativeBase):
-    """Parent of every table of the product; hosts derive theirs from it so that foreign keys may point down."""
+    """The SQLAlchemy declarative base of the engine. Derive your models from it to use foreign keys to its tables."""
 
     metadata = MetaData(
         naming_convention={
@@ -36,7 +36,7 @@ def in_utc(moment: dt.datetime) -> dt.datetime:
 
 
 class UtcDateTime(TypeDecorator[dt.datetime]):
-    """A moment: aware on both sides, UTC inside; SQLite keeps it as sortable text, PostgreSQL as timestamptz."""
+    """A column type for timezone-aware timestamps, stored in UTC as text (SQLite) or `timestamptz` (PostgreSQL)."""
 
     impl = DateTime(timezone=True)
     cache_ok = True

@@ -130,16 +130,16 @@ def begin(connection: Connection, *, writes: bool) -> RootTransaction:
 def open_database(
     url: str | URL, *, busy_timeout_ms: int = 10_000, pool_size: int = 5, patience: float | None = None
 ) -> Engine:
-    """Make the SQLAlchemy engine for a url: `sqlite://` (in memory), `sqlite:///file.db` or `postgresql://…`.
+    """Create a SQLAlchemy engine that is configured for use with the process engine.
 
     Args:
-        url: Where.
+        url: `sqlite://` (in memory), `sqlite:///file.db` or a `postgresql://` URL.
         busy_timeout_ms: How long SQLite waits for another writer.
-        pool_size: How many connections to a server stay open.
-        patience: Seconds that a server has for each answer; however long it takes, unless given.
+        pool_size: The number of PostgreSQL connections to keep open.
+        patience: The timeout in seconds for each PostgreSQL response, or None for no timeout.
 
     Raises:
-        InvalidArgument: The url names another database.
+        InvalidArgument: The URL is for an unsupported database.
     """
     parsed = make_url(url)
     name = parsed.get_backend_name()

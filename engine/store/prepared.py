@@ -73,7 +73,7 @@ class _Form:
 
 
 class Prepared:
-    """One statement, run many times; its values are named as its bound parameters are."""
+    """A SQLAlchemy statement that is compiled once and run many times. `values` maps parameter names to values."""
 
     def __init__(self, statement: Executable) -> None:
         self._statement: Final = statement
@@ -81,26 +81,26 @@ class Prepared:
         self._forms: dict[object, _Form] = {}  # by database; of an insert also by its rows and names
 
     def run(self, connection: Connection, values: Values) -> int:
-        """Run it; return how many rows it changed."""
+        """Execute the statement and return the number of changed rows."""
         raw = _raw(connection)
         if raw is None:
             return int(connection.execute(self._statement, values).rowcount)
         return int(_ask(connection, raw, self._form(connection, values), values).rowcount)
 
     def add(self, connection: Connection, values: Values) -> int:
-        """Insert a row on SQLite and return its number; to say RETURNING there costs half as much again."""
+        """Execute an insert on SQLite and return the new row ID. This is faster there than `RETURNING`."""
         raw = _raw(connection)
         if raw is None:
             return connection.execute(self._statement, values).lastrowid
         return int(_ask(connection, raw, self._form(connection, values), values).lastrowid)
 
     def put(self, connection: Connection, *values: Values, otherwise: Callable[[], Exception] | None = None) -> None:
-        """Run it for each of these, at the latest before this transaction asks anything or commits.
+        """Queue the statement for each set of values. It runs before the transaction's next query or its commit.
 
         Args:
-            connection: Where.
-            values: All have the same names.
-            otherwise: Makes the error that is raised, now or with what is asked next, unless one row is changed.
+            connection: The connection of the transaction.
+            values: The parameter sets, which must all have the same keys.
+            otherwise: Creates the error to raise, possibly at the next query, unless exactly one row changes.
         """
         if not values:
             return
@@ -133,9 +133,9 @@ class Prepared:
                 raise _wrapped(connection, form.sql, error) from error
 
     def ahead(self, connection: Connection, values: Values) -> None:
-        """Ask this along with the next question, because it will be asked with the same values soon.
+        """Prefetch this query's result together with the next query on the connection.
 
-        Whoever asks it then is answered without a journey, unless its tables were written to meanwhile.
+        Running it later with the same values needs no round trip, unless its tables were written to in between.
         """
         raw = _raw(connection)
         if raw is not None and raw.travels:
@@ -143,7 +143,7 @@ class Prepared:
             raw.ask_ahead(form.sql, form.parameters(values), form.tables)
 
     def row(self, connection: Connection, values: Values) -> dict[str, Any] | None:
-        """Return its first row by the names of the columns, None when there is none."""
+        """Run the query and return its first row as a dictionary, or None if there are no rows."""
         raw = _raw(connection)
         if raw is None:
             seen = connection.execute(self._statement, values).mappings().first()
@@ -153,7 +153,7 @@ class Prepared:
         return None if found is None else form.row(found)
 
     def rows(self, connection: Connection, values: Values) -> list[dict[str, Any]]:
-        """Return all its rows by the names of the columns."""
+        """Run the query and return all rows as dictionaries."""
         raw = _raw(connection)
         if raw is None:
             return [dict(seen) for seen in connection.execute(self._statement, values).mappings()]
@@ -161,7 +161,7 @@ class Prepared:
         return [form.row(found) for found in _ask(connection, raw, form, values).fetchall()]
 
     def column(self, connection: Connection, values: Values) -> list[Any]:
-        """Return the first column of all its rows."""
+        """Run the query and return the first column of every row."""
         raw = _raw(connection)
         if raw is None:
             return list(connection.execute(self._statement, values).scalars())
@@ -169,7 +169,7 @@ class Prepared:
         return [form.first_of(found) for found in _ask(connection, raw, form, values).fetchall()]
 
     def scalar(self, connection: Connection, values: Values) -> Any:
-        """Return the first column of its first row, None when there is none."""
+        """Run the query and return the first column of the first row, or None if there are no rows."""
         raw = _raw(connection)
         if raw is None:
             return connection.execute(self._statement, values).scalar()
@@ -201,14 +201,14 @@ class Prepared:
 
 
 class PreparedOfSome:
-    """A statement about some keys; made once for each of a few lengths, to which a key is repeated."""
+    """A `Prepared` query over a list of keys. It is compiled for a few list lengths, and shorter lists are padded."""
 
     def __init__(self, make: Callable[[Sequence[BindParameter[str]]], Executable]) -> None:
         self._make: Final = make
         self._made: dict[int, Prepared] = {}
 
     def rows(self, connection: Connection, keys: Collection[str], values: Values | None = None) -> list[dict[str, Any]]:
-        """Return its rows for all these keys; each key once, or a row might come twice."""
+        """Return the rows for all `keys`. Pass each key once, or a row may be returned twice."""
         asked, found = list(keys), list[dict[str, Any]]()
         for start in range(0, len(asked), _LENGTHS[-1]):
             some = asked[start : start + _LENGTHS[-1]]

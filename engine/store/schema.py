@@ -29,9 +29,9 @@ _in_memory: Final[list[sqlite3.Connection]] = []  # all tables without a row
 
 @cache
 def head_revision() -> str:
-    """Name the newest revision that this code brings: the one that no other follows.
+    """Return the latest database schema revision of this release.
 
-    Every start asks, so the migrations are read as text: Alembic and their code weigh megabytes.
+    This runs at every start, so it reads the migration scripts as text to avoid the memory cost of importing Alembic.
     """
     scripts = [dict(_LINKS.findall(path.read_text("utf-8"))) for path in (_scripts() / "versions").glob("[!_.]*.py")]
     heads: set[str] = {one["revision"] for one in scripts} - {one.get("down_revision") for one in scripts}
@@ -40,7 +40,7 @@ def head_revision() -> str:
 
 
 def knows_revision(revision: str) -> bool:
-    """Tell whether this code knows how to bring a database of a revision up."""
+    """Return whether this release has the given schema revision among its migrations."""
     from alembic.script import ScriptDirectory
     from alembic.util import CommandError
 
@@ -67,7 +67,7 @@ def ensure_not_newer(revision: str | None) -> None:
 
 
 def current_revision(engine: Engine) -> str | None:
-    """Name the revision of the database; None when it is empty."""
+    """Return the database's schema revision, or None if it has no engine tables."""
     with engine.connect() as connection:
         return _current(connection)
 
@@ -79,13 +79,13 @@ def is_empty(engine: Engine) -> bool:
 
 
 def upgrade(engine: Engine, revision: str = "head") -> None:
-    """Bring the database up to a revision, in one transaction; several processes may try at once.
+    """Upgrade the database schema to `revision` in one transaction. Several processes can call this concurrently.
 
-    Killed in the middle, it leaves the database as it was: start it again. Of databases in memory only the first of a
-    process is migrated, the others begin as its copy: whoever tries something out opens many.
+    An interrupted upgrade leaves the database unchanged and can be run again. For speed, only a process's first
+    in-memory database is migrated, and later ones are copied from it.
 
     Raises:
-        DatabaseUnavailable: A later version of this code has made or upgraded the database.
+        DatabaseUnavailable: A newer release created or upgraded the database.
     """
     copied = revision == "head" and is_in_memory(engine.url) and is_empty(engine)
     if not (copied and _in_memory):
@@ -95,10 +95,10 @@ def upgrade(engine: Engine, revision: str = "head") -> None:
 
 
 def downgrade(engine: Engine, revision: str) -> None:
-    """Bring the database down to a revision (`base` empties it), in one transaction.
+    """Downgrade the database schema to `revision` in one transaction. The revision `base` drops the tables.
 
     Raises:
-        DatabaseUnavailable: A later version of this code has made or upgraded the database.
+        DatabaseUnavailable: A newer release created or upgraded the database.
     """
     _migrate(engine, revision, up=False)
 

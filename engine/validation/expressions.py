@@ -38,7 +38,7 @@ def check_expressions(process: Process, report: Report) -> None:
 
 
 def expressions_in(process: Process) -> Iterator[tuple[Element | SequenceFlow, str, str]]:
-    """Yield every FEEL text of a process, with the element or flow and the place at which it stands."""
+    """Yield `(element or flow, setting name, text)` for every FEEL expression in a process."""
     places: list[tuple[Element | SequenceFlow, Place]] = [
         (element, place) for element in process.elements.values() for place in _places(element)
     ]
@@ -49,7 +49,7 @@ def expressions_in(process: Process) -> Iterator[tuple[Element | SequenceFlow, s
 
 
 def is_variable_path(text: str) -> bool:
-    """Tell whether a text names a variable, or a part of one with full stops between."""
+    """Return whether a text is a variable name or a dotted path, such as `order.total`."""
     return all(_is_name(part) for part in text.split("."))
 
 

@@ -28,27 +28,27 @@ _DEFAULT_LIMITS: Final = Limits()
 
 @dataclass(frozen=True, slots=True)
 class GateResult:
-    """What may run, and what is wrong; `definitions` are the files that could be read, in the order given."""
+    """The result of validation. `definitions` holds the parsed BPMN files in the order in which they were given."""
 
     definitions: tuple[Definitions, ...]
     problems: tuple[Problem, ...]
-    unreadable: frozenset[str] = frozenset()  # files without definitions: no BPMN XML, or beyond the limits
-    not_bpmn: frozenset[str] = frozenset()  # those among them that are no BPMN XML at all
+    unreadable: frozenset[str] = frozenset()  #: The files that are not BPMN XML or exceed the limits.
+    not_bpmn: frozenset[str] = frozenset()  #: The subset of `unreadable` that is not BPMN XML.
     decisions: DecisionFiles = NO_DECISIONS
 
     @property
     def errors(self) -> tuple[Problem, ...]:
-        """The problems that refuse the deployment."""
+        """The problems that block deployment."""
         return tuple(problem for problem in self.problems if problem.severity is Severity.ERROR)
 
     @property
     def warnings(self) -> tuple[Problem, ...]:
-        """The problems that are shown and recorded with the deployment."""
+        """The problems that are reported but do not block deployment."""
         return tuple(problem for problem in self.problems if problem.severity is Severity.WARNING)
 
     @property
     def deployable(self) -> bool:
-        """Tell whether nothing refuses the deployment."""
+        """Whether the files have no errors."""
         return not self.errors
 
 
@@ -69,7 +69,10 @@ def validate(
     limits: Limits = _DEFAULT_LIMITS,
     known: Known = _NOTHING_KNOWN,
 ) -> GateResult:
-    """Check a bundle: BPMN files, and forms, decisions and texts beside them (told apart by their suffix)."""
+    """Validate BPMN, DMN, form and text files as one deployment, and return all problems without raising an error.
+
+    `files` maps file names to content, and the extension determines each file's type. `rules` adds your own checks.
+    """
     too_many = _too_many_files(files, limits)
     if too_many:
         return GateResult((), tuple(too_many))

@@ -24,10 +24,10 @@ _NO_DMN: Final = NO_XML | {NOT_DMN.code}
 def validate_each(
     files: Mapping[str, bytes], *, rules: Sequence[DefinitionRule] = (), limits: Limits = _DEFAULT_LIMITS
 ) -> dict[str, GateResult]:
-    """Check each file as if it were deployed with those that it refers to, and tell what is wrong with itself.
+    """Validate each file separately, together with the files that it references, and return results by file name.
 
-    Called processes, forms, decisions and imported models are looked for among the others, first in the same folder.
-    Files that do not know each other may hold the same ids.
+    Called processes, forms, decisions and imports are looked up among the other files, first in the same folder.
+    Unrelated files may use the same IDs.
     """
     decisions = {name: data for name, data in files.items() if is_decision(name)}
     found = {name: _decision(name, decisions, limits) for name in decisions}

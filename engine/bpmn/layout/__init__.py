@@ -23,10 +23,10 @@ _DEFAULT_LIMITS: Final = Limits()
 
 
 def with_layout(data: bytes, file: str = "", limits: Limits = _DEFAULT_LIMITS) -> bytes:
-    """Return a BPMN file with a diagram, if only an empty one; what has one already comes back unchanged.
+    """Return a BPMN file with an automatic layout added. A file that already has a layout is returned unchanged.
 
     Raises:
-        UnreadableXml: The bytes are no BPMN 2.0 XML, are hostile, or are beyond the limits.
+        UnreadableXml: The data is not BPMN 2.0 XML, is unsafe, or exceeds the limits. This is a `DeploymentRejected`.
     """
     if b"BPMNShape" in data:
         return data
@@ -47,10 +47,10 @@ def with_layout(data: bytes, file: str = "", limits: Limits = _DEFAULT_LIMITS) -
 
 
 def in_utf_8(data: bytes, file: str = "") -> bytes:
-    """Return a BPMN file as browsers read it, whatever character set it came in.
+    """Convert a BPMN file to UTF-8 and update its XML declaration, so that browsers can read it.
 
     Raises:
-        UnreadableXml: It is in none that is read.
+        UnreadableXml: The file's encoding is not supported. This is a `DeploymentRejected`.
     """
     return _ENCODING.sub(r"\g<1>UTF-8", decoded(data, file), count=1).encode()
 

@@ -26,7 +26,7 @@ Sides = dict[str, Parts]
 
 @dataclass(frozen=True, slots=True)
 class Merged:
-    """Both changes in one file, and the ids of what both have changed, of which only one change is in it."""
+    """The result of `merge_diagrams`: the merged file (`content`) and the IDs of conflicting parts (`clashes`)."""
 
     content: bytes
     clashes: tuple[str, ...]
@@ -35,21 +35,21 @@ class Merged:
 def merge_diagrams(
     before: bytes, own: bytes, theirs: bytes, *, own_wins: bool, file: str = "", limits: Limits = DEFAULT_LIMITS
 ) -> Merged:
-    """Put two changes of a diagram together.
+    """Perform a three-way merge of two edited copies of a BPMN file.
 
-    They clash where both changed the same step or way otherwise, and where one needs what the other took out; where a
-    shape stands is no reason.
+    The copies conflict if they changed the same element or flow differently, or if one needs something that the other
+    removed. Shape positions never cause a conflict.
 
     Args:
-        before: What both began with.
-        own: One change.
-        theirs: The other one.
-        own_wins: Whose change is kept where they clash.
-        file: Its name.
-        limits: For reading.
+        before: The common ancestor.
+        own: The first edited copy.
+        theirs: The second edited copy.
+        own_wins: Whether conflicts are resolved in favour of `own`.
+        file: The file name for error messages.
+        limits: The size limits for parsing.
 
     Raises:
-        DeploymentRejected: One of the three is no diagram.
+        DeploymentRejected: One of the three files is not a BPMN file.
     """
     base, mine, other = (Parts(data, file, limits) for data in (before, own, theirs))
     winner = mine if own_wins else other

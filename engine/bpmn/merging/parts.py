@@ -46,10 +46,13 @@ class Part:
 
 @dataclass(frozen=True, slots=True)
 class Touch:
-    """What a change has done to one part; a name is None where the part was, or is, not there."""
+    """A part of a diagram that an edit affected.
+
+    `before` and `after` are the part's old and new name, or None if it does not exist in that version.
+    """
 
     id: str
-    kind: str  # its BPMN tag
+    kind: str  #: The part's BPMN tag.
     before: str | None
     after: str | None
     only_moved: bool
@@ -100,10 +103,10 @@ def held_by(holder: etree._Element) -> list[etree._Element]:
 
 
 def touched_parts(before: bytes, after: bytes, file: str = "", limits: Limits = DEFAULT_LIMITS) -> list[Touch]:
-    """Return the parts that a change has brought, taken, changed or moved.
+    """Return the parts that were added, removed, changed or moved between two versions of a BPMN file.
 
     Raises:
-        DeploymentRejected: One of the two is no diagram.
+        DeploymentRejected: One of the two files is not a BPMN file.
     """
     return list(_touches(Parts(before, file, limits), Parts(after, file, limits)))
 

@@ -44,44 +44,51 @@ _START, _END, _BOUNDARY = bpmn("startEvent"), bpmn("endEvent"), bpmn("boundaryEv
 
 
 class DiagramSteps:
-    """A BPMN file as a list of steps; each change is made in memory, `written` returns the file with all of them.
+    """An in-memory editor that treats a BPMN file as a list of steps. Call `written` to get the edited file.
 
-    A change that cannot be made raises `ChangeRefused` and leaves the file as it was; its `why` is one of
-    `unknown` (no such step or way), `start` (nothing leads to it, and it stays where it is), `end` (nothing follows
-    it), `several` (more than one way leads on), `apart` (not in the same sub-process), `itself`, and `twice`
-    (connected already), `event` (nothing can happen meanwhile, as it takes no time), `join` (it waits for its ways).
+    An impossible edit leaves the file unchanged and raises `ChangeRefused`, whose `why` is one of these codes:
+
+    - `unknown`: The step or sequence flow does not exist.
+    - `start`: The step is a starting point, so it cannot be moved or have an incoming flow.
+    - `end`: Nothing can follow the step.
+    - `several`: The step has more than one outgoing flow.
+    - `apart`: The steps are not in the same sub-process.
+    - `itself`: The step would follow itself.
+    - `twice`: The steps are already connected.
+    - `event`: The step is not an activity, so it cannot have a boundary event.
+    - `join`: The step is a gateway that waits for several incoming flows.
     """
 
     def __init__(self, data: bytes, file: str = "", limits: Limits = _DEFAULT_LIMITS) -> None:
         self._document = Document(data, file, limits)
 
     def written(self) -> bytes:
-        """Return the file as it is now."""
+        """Return the BPMN file with all edits applied."""
         return self._document.written()
 
     def steps(self) -> tuple[Step, ...]:
-        """Return the steps in the order in which they come."""
+        """Return the steps in the order of the process flow."""
         return steps_in(self._document.root)
 
     def processes(self) -> dict[str, str]:
-        """Return the names of the processes by their ids; those that have none are left out."""
+        """Return the process names by ID, omitting unnamed processes."""
         found = self._document.root.iterchildren(PROCESS)
         return {str(xml.get("id")): str(xml.get("name")) for xml in found if xml.get("name")}
 
     def lanes(self) -> dict[str, str]:
-        """Return the names of the lanes by their ids; those that have none are left out."""
+        """Return the lane names by ID, omitting unnamed lanes."""
         found = self._document.root.iter(LANE)
         return {str(xml.get("id")): str(xml.get("name")) for xml in found if xml.get("id") and xml.get("name")}
 
     def inner_lanes(self) -> list[str]:
-        """Return the lanes in which steps can stand, as `Step.lane` calls them."""
+        """Return the lanes that can contain steps directly, named as in `Step.lane`."""
         lanes = (lane for process in self._document.root.iterchildren(PROCESS) for lane in inner_lanes(process))
         return list(dict.fromkeys(lane.get("name") or str(lane.get("id")) for lane in lanes))
 
     def put_into_lanes(self, lanes: Mapping[str, str]) -> None:
-        """Put steps into the lanes of these names, which are made where they are missing, and draw all anew.
+        """Move steps into lanes and recompute the layout. `lanes` maps step IDs to lane names.
 
-        A step that is in no lane goes with the one before it; a lane that is left empty is taken out.
+        Missing lanes are created and empty lanes are removed. A step without a lane joins the lane of its predecessor.
         """
         steps = [step for step in self.steps() if not step.depth]
         if not all(lanes.values()) or lanes.keys() - {step.id for step in steps if not step.attached_to}:
@@ -94,15 +101,13 @@ class DiagramSteps:
             self.lay_out()
 
     def insert(self, piece: bytes, place: str, *, name: str = "") -> str:
-        """Put a piece on a way between two steps, or behind a step by a new way.
+        """Insert a process fragment into a sequence flow or after a step, and return the ID of its first step.
 
         Args:
-            piece: A BPMN file as `engine.bpmn.steps.piece` describes it.
-            place: The id of that way or step.
-            name: For the step with which the piece begins.
-
-        Returns:
-            The id of the step with which it begins.
+            piece: A BPMN file with one process and one start event. Its end event with the ID `next` marks where the
+                surrounding process continues.
+            place: The ID of the sequence flow or step.
+            name: A name for the fragment's first step.
         """
         source, flow = self._place(place)
         new = read_piece(piece, self._document)
@@ -125,7 +130,7 @@ class DiagramSteps:
         return new.block.entry
 
     def insert_before(self, piece: bytes, step: str, *, name: str = "") -> str:
-        """Put a piece before a step, as `insert` does: all ways that lead there go through it, but for ways back."""
+        """Insert a fragment before a step, like `insert`. All incoming flows except loops back pass through it."""
         joins, ways = self._step(step).tag in _JOINS, forward_ways_to(step, self.steps())
         if not ways or (joins and len(ways) > 1):
             _refuse("join" if ways else "start")
@@ -134,13 +139,13 @@ class DiagramSteps:
         return entry
 
     def redirect(self, ways: Collection[str], target: str) -> None:
-        """Let ways lead to another step; each keeps its name, and when it is taken."""
+        """Point the sequence flows `ways` at another step, keeping their names and conditions."""
         for way in ways:
             self._check_new_way(reference(self._way(way).get("sourceRef")), target)
         self._lead(ways, target)
 
     def move(self, step: str, place: str) -> None:
-        """Put a step with what hangs at it on another way, or behind another step; the ways before it lead past it."""
+        """Move a step and its boundary events into another flow or after another step, and close the gap."""
         xml = self._step(step)
         source, flow = self._place(place)
         coming, going = self._ways(step)
@@ -171,7 +176,7 @@ class DiagramSteps:
         self._draw(drawn, fits=fits)
 
     def remove(self, step: str) -> None:
-        """Take a step out with what hangs at it; what came before it leads on to what came after it."""
+        """Remove a step and its boundary events, and connect its predecessors to its successor."""
         xml = self._step(step)
         parent = xml.getparent()
         if xml.tag == _START and parent is not None and len(list(parent.iterchildren(_START))) == 1:
@@ -184,7 +189,7 @@ class DiagramSteps:
         self._draw(drawn, fits=fits)
 
     def connect(self, source: str, target: str) -> str:
-        """Let a step lead to another one, and return the id of that way."""
+        """Add a sequence flow between two steps and return its ID."""
         self._check_new_way(source, target)
         drawn = Drawn.around(self._document.root, source)
         way = self._document.join(self._step(source), target)
@@ -192,16 +197,13 @@ class DiagramSteps:
         return way
 
     def attach(self, step: str, event: EventKind, *, interrupts: bool, target: str = "") -> str:
-        """Let something happen while a step is under way, and lead from there to another step, else to an end.
+        """Attach a boundary event to an activity and return the event's ID.
 
         Args:
-            step: The id of an activity.
-            event: What it waits for; a timer for seven days, until `assign` says another time.
-            interrupts: End the step when it happens.
-            target: The id of a step in the same sub-process.
-
-        Returns:
-            The id of the event.
+            step: The ID of the activity.
+            event: The kind of event. A timer is set to seven days; use `assign` to change that.
+            interrupts: Whether the event cancels the activity.
+            target: The step in the same sub-process that follows the event. The default is an end event.
         """
         host, parent = self._step(step), self._step(step).getparent()
         if NODE_KINDS[str(host.tag)] not in ACTIVITIES or parent is None:
@@ -227,12 +229,12 @@ class DiagramSteps:
         return name
 
     def disconnect(self, way: str) -> None:
-        """Take a way away."""
+        """Remove the sequence flow with the ID `way`."""
         self._way(way)
         self._document.purge({way})
 
     def rename(self, element: str, name: str) -> None:
-        """Give a step, a lane or a way another name, or none."""
+        """Rename a step, lane or sequence flow. An empty name removes the name."""
         lanes = (xml for xml in self._document.root.iter(LANE) if xml.get("id") == element)
         step = next(lanes, self._document.node(element))
         xml = self._way(element) if step is None else step
@@ -242,7 +244,7 @@ class DiagramSteps:
             del xml.attrib["name"]
 
     def assign(self, step: str, setting: str, value: str) -> None:
-        """Say who does a step, with which form, until when: a setting by its name in `Step`; empty takes it out."""
+        """Set one of a step's `Step.settings`, such as `role`, `form` or `due`. An empty value removes it."""
         xml = self._step(step)
         if setting in _OF_MESSAGE:
             said = {**dict.fromkeys(_OF_MESSAGE, ""), **message_settings(xml), setting: value}
@@ -251,11 +253,11 @@ class DiagramSteps:
             write_setting(xml, setting, value)
 
     def bring(self, step: str, result: str, *, before: str = "") -> None:
-        """Let the steps behind one know a result that it gives from now on, or under another name than before."""
+        """Make a step's result variable available to later steps. If it was renamed, `before` is its old name."""
         list_result(self._step(step), result, before)
 
     def decide(self, way: str, condition: str, *, otherwise: bool = False) -> None:
-        """Say when a way is taken: always, where a condition holds, or where that of no other way does."""
+        """Set a sequence flow's condition (empty for none), or make it the default flow with `otherwise`."""
         flow = self._way(way)
         for old in list(flow.iterchildren(CONDITION_EXPRESSION)):
             take(old)
@@ -268,7 +270,7 @@ class DiagramSteps:
             del source.attrib["default"]
 
     def lay_out(self) -> None:
-        """Draw everything anew, in the order in which it comes."""
+        """Recompute the layout of the whole diagram."""
         self._document.lay_out()
 
     def _step(self, step: str) -> etree._Element:

@@ -27,7 +27,7 @@ from engine.bpmn.walks import walk_from
 
 @dataclass(frozen=True, slots=True)
 class Way:
-    """A way on from a step; `condition` is as the file has it, `otherwise` marks the one for when no other holds."""
+    """An outgoing sequence flow of a `Step`. `condition` is the text in the file; `otherwise` marks a default flow."""
 
     id: str
     target: str
@@ -38,7 +38,10 @@ class Way:
 
 @dataclass(frozen=True, slots=True)
 class Step:
-    """One flow node: `scope` is the (sub-)process around it, `depth` how many sub-processes that are."""
+    """An activity, event or gateway as `DiagramSteps` lists it.
+
+    `scope` is the enclosing process or sub-process, and `depth` is the number of enclosing sub-processes.
+    """
 
     id: str
     kind: ElementKind
@@ -46,11 +49,12 @@ class Step:
     name: str
     scope: str
     depth: int = 0
-    attached_to: str = ""  # boundary events
-    settings: Mapping[str, str] = field(default_factory=dict)  # role, form, due, work, process, …
+    attached_to: str = ""  #: For a boundary event, the ID of its activity.
+    settings: Mapping[str, str] = field(default_factory=dict)
+    """Editable settings, such as `role`, `form`, `due`, `work` and `process`."""
     ways: tuple[Way, ...] = ()
-    asks: tuple[str, ...] = ()  # settings that are conditions: `condition`, `until`, `again`
-    lane: str = ""  # the innermost, by its name, else by its id
+    asks: tuple[str, ...] = ()  #: The names of the settings that hold conditions: `condition`, `until` or `again`.
+    lane: str = ""  #: The name of the innermost lane, or its ID if it has no name.
 
 
 def steps_in(root: etree._Element) -> tuple[Step, ...]:

@@ -15,9 +15,9 @@ from engine.feel.values import Value
 
 LIBRARY: Final = Library()
 ADD: Final = "working days: add"
-"""What the host lends for `add working days`: called with a date, a number and the unit. No name of FEEL is like it."""
+"""The key in a `functions` mapping for the function `(date, count, unit)` that implements `add working days`."""
 BETWEEN: Final = "working days: between"
-"""What the host lends for `working days between`: called with two dates and the unit."""
+"""The key in a `functions` mapping for the function `(start, end, unit)` that implements `working days between`."""
 
 _LONGEST: Final = 36_525  # days: a hundred years
 _COST: Final = 20  # steps

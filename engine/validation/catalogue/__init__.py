@@ -19,4 +19,4 @@ GATE_RULES: Final = {
     for rule in rules
     if isinstance(rule, Rule)
 }
-"""Rule by code: for hosts that translate, and for the documentation."""
+"""Every validation `Rule`, by code. Applications can use this to translate or list the rules."""
