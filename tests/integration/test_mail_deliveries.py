@@ -84,7 +84,7 @@ def test_a_morning_is_one_letter(sending: Sending, mail: PostOffice) -> None:
     (message,) = mail.messages()
     plain = message.get_body(("plain",))
     assert plain is not None
-    assert message["Subject"] == "This morning: 3 to know (24 November 2026)"
+    assert message["Subject"] == "Morning summary for 24 November 2026 (3 new)"
     assert plain.get_content().count("•") == 3
 
 

@@ -185,7 +185,7 @@ def test_a_row_that_a_whole_table_does_not_have_is_named(criteria: TaskForm) -> 
 
     (calendar,) = (control for control in filled.walk() if control.filled)
     assert calendar.filled is not None
-    assert calendar.filled.left == (f"No line for “{CALENDAR[0].name}”: what stood there stays.",)
+    assert calendar.filled.left == (f"No line for “{CALENDAR[0].name}”: its value is unchanged.",)
 
 
 def test_criteria_that_come_back_hold_what_was_typed(criteria: TaskForm) -> None:

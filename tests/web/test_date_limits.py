@@ -88,7 +88,7 @@ def test_a_day_off_is_pointed_out_once_and_taken() -> None:
 
     assert asked.errors[0].asked
     assert "is after today" in asked.errors[0].message
-    assert "is a day off (Sunday)" in asked.errors[0].message
+    assert "is a holiday (Sunday)" in asked.errors[0].message
     assert sure.values["meeting"] == dt.date(2026, 11, 29)
     assert not sent(own, "2026-11-29", sure_before=sure.confirmed).errors, "on the page that shows what follows"
     assert sent(own, "2026-12-06", sure_before=sure.confirmed).errors

@@ -103,7 +103,7 @@ def test_a_title_above_the_headings_is_left_out_and_told(title: str) -> None:
     came = minutes({"attendance:pasted": f"{title}การมาประชุม\nไม่มา\nมา\nผู้แทน"})
 
     assert table(bound, "opinions") == [["business", "หอการค้า", "", "ขอฝาย"]]
-    assert f"“{title.split(maxsplit=1)[0]}” stands above the headings and was left out." in remarks(bound)
+    assert f"“{title.split(maxsplit=1)[0]}” appears above the headings and was left out." in remarks(bound)
     assert table(came, "attendance") == [["absent"], ["attended"], ["represented"]]
 
 
@@ -132,10 +132,10 @@ def test_what_is_pasted_twice_is_there_once_and_told() -> None:
         return table(bound, "opinions")[3:], next(one.filled.message for one in bound.controls if one.filled)
 
     assert len(table(once, "opinions")) == 3, "two people may say the same"
-    assert then(lines) == ([], "3 pasted lines stand in the list already, and were not added again.")
+    assert then(lines) == ([], "3 pasted lines appear in the list already, and were not added again.")
     added, told = then(f"{lines}เอกชน\t\tน้ำ\tขอฝาย\nประชาชน\t\tถนน\tขอถนน")
     assert added == [["business", "", "น้ำ", "ขอฝาย"], ["citizen", "", "ถนน", "ขอถนน"]]
-    assert told.startswith("2 lines were put into their rows. Please look them over. 3 pasted lines stand")
+    assert told.startswith("2 lines were put into their rows. Please check them. 3 pasted lines appear")
     column = {"opinions:pasted-at": "v:opinions:n0:text"}
     assert then("ขอฝาย\nขอถนน", **column)[0] == []
     assert [row[-1] for row in then("ขอฝาย\nขอไฟ", **column)[0]] == ["ขอฝาย", "ขอไฟ"], "a column keeps its order"

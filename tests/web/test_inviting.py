@@ -81,8 +81,10 @@ def test_a_province_is_invited_by_mail_and_the_rest_on_paper(staffed: Staffed) -
     admin.post("/preferences/language", {"language": "en"})
     slips = admin.post(LAMPANG, {"area": "TH-52", "who": "all", "way": "paper"}).text
     admin.post("/preferences/language", {"language": "th"})
-    assert "Slips for handing over" in slips
-    assert [slips.count(words) for words in ("Once, until", "Afterwards you sign in as", "Open by phone")] == [1, 1, 1]
+    assert "Sign-in slips" in slips
+    assert [
+        slips.count(words) for words in ("Valid once, until", "Afterwards you sign in as", "Scan with your phone")
+    ] == [1, 1, 1]
     assert len(re.findall(r'slip-until">[^<a-z]+ที่ \d+ [^<a-z]+ 25\d\d', slips)) == 2
     codes = re.findall(r'slip-code" translate="no">([A-Z0-9]{4}(?:-[A-Z0-9]{4}){3})<', slips)
     logins = re.findall(r'slip-code" translate="no">(\d{3} \d{3})<', slips)

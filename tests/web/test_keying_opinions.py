@@ -35,7 +35,7 @@ def test_a_keyed_opinion_counts_once_and_keeps_its_receipt_through_a_correction(
         assert refused.get_element_by_id("text").text.strip() == "ขอฝ่าย"
     following = desk.send(form, "/key", **typed)
     assert following.get_element_by_id("way").value == "line"
-    assert "keyed by an official" in following.text_content()
+    assert "entered by an official" in following.text_content()
     (code,) = desk.send(form, "/key", **typed, slip="1").xpath("//*[@data-code]/text()")
     ((keyed, about),) = kept(product, Opinion.id, Opinion.about)
     assert about == uid_of(product, WEIR)
@@ -62,7 +62,7 @@ def test_the_blank_list_is_filled_in_shown_and_taken_once(product):
     rows = [("1/10/2569", "Civil society", WEIR, "ขอฝาย จากมานะ ใจดี", None, "มานะ ใจดี"), ("1/10/2569", "Citizens")]
     form = desk.open("/import")
     refused = desk.send(form, "/import", 422, file=FileStorage(io.BytesIO(b"%PDF-1.7"), "a.pdf"))
-    assert "is no table" in refused.text_content()
+    assert "is not a spreadsheet" in refused.text_content()
     shown = desk.send(
         form, "/import", file=FileStorage(io.BytesIO(workbook((*heads, "Name"), *rows)), "a.xlsx"), way="meeting"
     )

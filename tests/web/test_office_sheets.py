@@ -37,7 +37,7 @@ MINUTES = """รายงานการประชุม
 TICKED = f"1|{FARM}|✓||\n2|{HEALTH}||/|\n3|{TRADE}|-|-|✓\n4|{TOWN}|||"
 SHEETS = {
     "sign-in": (SIGN_IN + SIGNED, "rca_", f"No line was found for “{TOWN}”"),
-    "titles": (f"ใบลงชื่อผู้เข้าร่วมประชุม||\nณ {TOWN}\n\n{SIGN_IN}{SIGNED}", "rca_", "stands above the headings"),
+    "titles": (f"ใบลงชื่อผู้เข้าร่วมประชุม||\nณ {TOWN}\n\n{SIGN_IN}{SIGNED}", "rca_", "appears above the headings"),
     "no headings": (SIGNED, "rca_", ""),
     "headings on each page": (SIGN_IN + SIGNED.replace("\n", f"\n{SIGN_IN}", 1), "rca_", ""),
     "not signed": (f"{SIGN_IN}1|นายดี||{FARM}|||\n2|นางมี||{HEALTH}|-||\n3|นายมา||{TRADE}|มา||", "__c_", "no signature"),
@@ -77,8 +77,8 @@ SHEETS = {
     "a title in other words": (f"บัญชีการลา\nที่|หน่วยงาน\n1|{FARM}", "_ccc", "The heading above"),
     "one office for another": (f"1. นายดี มี {TRADE} แทน {TOWN}", "____", "fits several rows"),
     "noughts and boxes": (f"{FARM}|0\n{TOWN} ☐ มา", "_cc_", "“0” is not understood"),
-    "a column of ticks": ("✓\n✓\n\n✓", "cc_c", "by order"),
-    "too few in order": ("ไม่มา\nมา\nมา", "cccc", "3 lines that name no row were pasted for 4 rows"),
+    "a column of ticks": ("✓\n✓\n\n✓", "cc_c", "filled in order"),
+    "too few in order": ("ไม่มา\nมา\nมา", "cccc", "3 lines without names were pasted for 4 rows"),
 }  # fmt: skip
 
 
@@ -115,10 +115,10 @@ ANSWERS = "ลำดับ|ผลการพิจารณา|เหตุผ�
 @pytest.mark.parametrize(
     ("sheet", "at", "expected", "said"),
     [
-        (f"{ANSWERS}1|รับ|\n2|ไม่รับ|แพง", 0, "_ _ _", "2 lines that name no row were pasted for 3 rows. Paste them"),
-        (f"{ANSWERS}1|รับ|\n2|ไม่รับ|แพง", 1, "_ y nแพง", "by order, beginning at row 2, “ขอเพิ่มเที่ยวบิน”"),
-        (f"{ANSWERS}๓|เห็นด้วย|\n๑|ไม่เห็นด้วย|แพง\n๒|บางส่วน|ปีหน้า", 2, "nแพง pปีหน้า y", "by order"),
-        (f"{ANSWERS}1|รับ|\n2|รับ|\n4|รับ|", 0, "_ _ _", "the numbers of the lines are not those of the rows"),
+        (f"{ANSWERS}1|รับ|\n2|ไม่รับ|แพง", 0, "_ _ _", "2 lines without names were pasted for 3 rows. Paste them"),
+        (f"{ANSWERS}1|รับ|\n2|ไม่รับ|แพง", 1, "_ y nแพง", "in order, starting at row 2, “ขอเพิ่มเที่ยวบิน”"),
+        (f"{ANSWERS}๓|เห็นด้วย|\n๑|ไม่เห็นด้วย|แพง\n๒|บางส่วน|ปีหน้า", 2, "nแพง pปีหน้า y", "filled in order"),
+        (f"{ANSWERS}1|รับ|\n2|รับ|\n4|รับ|", 0, "_ _ _", "the line numbers do not match the row numbers"),
         (f"{ANSWERS}1|รับไว้พิจารณา|รองบ\n2||ดูก่อน\n3|รับทราบ|", 0, "_รองบ _ดูก่อน _",
          "“รับไว้พิจารณา” is not understood as “ผลการพิจารณา”. Understood are: รับ, รับบางส่วน, ไม่รับ."),
         ("รับ\nรอก่อน|รองบ\nไม่รับ เนื่องจากแพง", 0, "y _รองบ nเนื่องจากแพง", "“รอก่อน” is not understood"),

@@ -38,7 +38,7 @@ def test_somebody_who_came_uninvited_gets_a_row_as_such() -> None:
     assert table(bound, "attendance") == [["attended"], ["absent"], ["absent"]]
     assert table(bound, "uninvited") == [["นายจร มาเอง", ""]]
     assert remarks(bound) == [
-        "Not found in this list, and so in “ผู้มาประชุมที่ไม่ได้รับเชิญ”: “นายจร มาเอง”. Take out whoever has a row here.",
+        "Not found in this list, so added to “ผู้มาประชุมที่ไม่ได้รับเชิญ”: “นายจร มาเอง”. Remove anyone who already has a row here.",
         "“รวม 4 คน” is a total and was left out.",
     ]
 
@@ -138,10 +138,10 @@ def test_invitees_are_not_repeated_without_a_word() -> None:
 
     assert [name for _sector, name in table(bound, "invitations")] == [HEALTH, LOCAL, "นางอารี · สสจ.ลำพูน", CIVIL]
     assert remarks(bound) == [
-        f"“{HEALTH}” stands in row 1 already, and was not added again.",
-        "“อบจ.ลำพูน” stands in row 2 already, and was not added again.",
-        "Row 3: “นางอารี · สสจ.ลำพูน” may repeat row 1. Take one out if so.",
-        f"“{CIVIL}” stands in row 4 already, and was not added again.",
+        f"“{HEALTH}” appears in row 1 already, and was not added again.",
+        "“อบจ.ลำพูน” appears in row 2 already, and was not added again.",
+        "Row 3: “นางอารี · สสจ.ลำพูน” may repeat row 1. Remove one if so.",
+        f"“{CIVIL}” appears in row 4 already, and was not added again.",
     ]
 
 
@@ -152,7 +152,7 @@ def test_a_column_of_an_unknown_heading_goes_into_no_field_in_silence() -> None:
 
     bound = minutes("opinions", "ภาคส่วน\tหน่วยงาน\tเรื่อง\tสิ่งที่ขอ\nประชาชน\tนายจร\tถนน\tขอถนน")
     assert table(bound, "opinions") == [["citizen", "นายจร", "ถนน", "ขอถนน"]]
-    assert remarks(bound) == ["Column “สิ่งที่ขอ” was taken to mean “ความเห็น”. If it does not, take the paste back."]
+    assert remarks(bound) == ["Column “สิ่งที่ขอ” was taken to mean “ความเห็น”. If it does not, undo the paste."]
 
 
 def test_two_signers_of_one_office_are_told_of_and_a_municipality_has_its_sector() -> None:

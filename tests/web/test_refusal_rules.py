@@ -58,4 +58,4 @@ def test_each_code_has_its_rule_or_is_named_here_with_why_it_needs_none() -> Non
     assert all(told[code].is_outdated for code in SOMEBODY_WAS_FASTER)
     assert set(RULES) <= set(found)
     assert told["role_name_taken"].words == "Another role has this name. Give another one."
-    assert told["task_already_claimed"].words.startswith("Somebody else has taken this task.")
+    assert told["task_already_claimed"].words.startswith("Someone else has claimed this task.")

@@ -223,7 +223,7 @@ def test_the_planner_prints_the_invitation_that_a_deputy_has_signed(product: Pro
     assert words(planner.get(link.replace("round=1", "round=2")).text, "//*[@data-letter]") == []
     planner.post("/preferences/language", {"language": "en"})
     english = planner.get(link).text
-    assert words(english, "//h1") == ["The letter of invitation"]
+    assert words(english, "//h1") == ["Invitation letter"]
     assert words(english, "//*[@data-letter]") == words(printed, "//*[@data-letter]")
     hers.post("/preferences/language", {"language": "en"})
     signers = hers.get(f"/tasks/{task}").text

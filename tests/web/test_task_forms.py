@@ -217,7 +217,7 @@ COMMENT = {"type": "textarea", "key": "comment", "label": "Reason"}
 def test_an_outcome_is_needed_and_its_reason_where_the_form_says() -> None:
     decide = form(COMMENT, OUTCOME)
 
-    assert [error.message for error in decide.submit({}, {}).errors] == ["Choose what you decide."]
+    assert [error.message for error in decide.submit({}, {}).errors] == ["Choose a decision."]
     assert [error.message for error in decide.submit({}, typed(outcome="return")).errors] == ["Enter Reason."]
     approved = decide.submit({}, typed(outcome="approve"))
     assert approved.values == {"comment": None, "outcome": "approve"}

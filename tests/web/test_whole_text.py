@@ -67,7 +67,7 @@ def test_too_many_rows_are_called_that_and_shown_again(monkeypatch: pytest.Monke
     ("refused", "at", "told"),
     [
         (NoticeTooShort(days=3, first=dt.date(2026, 11, 27)), "field-1-day", "invite is Friday 27 November"),
-        (ReasonRequired(), "field-2", "needs its reason"),
+        (ReasonRequired(), "field-2", "requires a reason"),
         (CalendarRefused(), "field-3", "Every step needs its date"),
         (InputTooLate(), "field-5-1", "The cluster has signed"),
     ],

@@ -51,7 +51,7 @@ def test_pages_that_do_not_run_are_found(healthy: Installation) -> None:
         status, told = checks(healthy)["website"]
 
     assert status == "failing"
-    assert f"http://127.0.0.1:{closed}. On the server, “systemctl start saanphaen-web” starts them" in told
+    assert f"http://127.0.0.1:{closed}. On the server, “systemctl start saanphaen-web” starts the web server" in told
 
 
 @pytest.mark.repeats_sql
@@ -89,7 +89,7 @@ def test_a_machine_for_workers_alone_needs_neither_pages_nor_backups(
 @pytest.mark.repeats_sql
 def test_it_speaks_both_languages(healthy: Installation) -> None:
     assert "ฐานข้อมูลตอบสนองปกติ" in healthy("doctor", "--language", "th").stdout
-    assert "The database answers." in healthy("doctor", "--language", "en").stdout
+    assert "The database is responding." in healthy("doctor", "--language", "en").stdout
     healthy.environment["LC_ALL"] = "th_TH.UTF-8"
     assert "ฐานข้อมูลตอบสนองปกติ" in healthy("doctor").stdout
 
@@ -148,9 +148,9 @@ def test_messages_that_did_not_arrive_are_found(healthy: Installation) -> None:
     healthy.forge("UPDATE note_delivery SET state = 'dead', due_at = NULL")
     dead = checks(healthy)["messages"]
 
-    assert late == ("warning", "The oldest message has been on its way for 60 minutes.")
+    assert late == ("warning", "The oldest message has been queued for 60 minutes.")
     assert dead[0] == "warning"
-    assert "did not reach their persons: 1." in dead[1]
+    assert "Undelivered messages: 1." in dead[1]
 
 
 def test_a_database_of_another_revision_or_none_is_found(healthy: Installation, tmp_path: Path) -> None:

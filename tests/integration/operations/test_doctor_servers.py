@@ -78,7 +78,7 @@ def test_a_virus_scanner_is_tried_just_below_and_above_its_limit(healthy: Instal
 
     with clamd_at(tmp_path / "clamd") as clamd:
         clamd.max_file_size = clamd.stream_max_length = limit
-        assert checks(healthy)["virus_scanner"] == ("good", "The virus scanner looks through files of up to 0.3 MB.")
+        assert checks(healthy)["virus_scanner"] == ("good", "The virus scanner scans files of up to 0.3 MB.")
         clamd.has_lists = False
         status, told = checks(healthy)["virus_scanner"]
         assert (status, "freshclam" in told, "MaxFileSize" in told) == ("failing", True, False)
@@ -129,7 +129,7 @@ def test_a_key_of_web_push_that_cannot_be_used_is_found_and_none_is_made(
     )
     assert checks(healthy)["push"] == (
         "good",
-        "Web push is ready; push services are told https://plans.lampang.go.th as contact.",
+        "Web push is ready. The contact given to push services is https://plans.lampang.go.th.",
     )
     healthy.environment["SAANPHAEN_SITE_URL"] = "http://plans"
     assert checks(healthy)["push"][0] == "warning"

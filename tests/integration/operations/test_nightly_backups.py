@@ -89,7 +89,7 @@ def test_backups_that_are_on_the_disk_of_the_data_alone_are_told(installation: I
     os.utime(tmp_path / "copied-elsewhere", (two_days_ago, two_days_ago))
     long_ago = told()
 
-    assert (never[0], "nothing tells of a copy elsewhere" in never[1]) == ("warning", True)
+    assert (never[0], "no off-site copy is recorded" in never[1]) == ("warning", True)
     assert lately[0] == "good"
     assert (long_ago[0], "last copied elsewhere 48 hours ago" in long_ago[1]) == ("warning", True)
 

@@ -54,7 +54,7 @@ def test_cron_that_was_stopped_and_jobs_that_were_taken_away_are_found(machine: 
     (machine / "CRON_ITSELF").touch()
     status, told = look(machine)
     assert status == "warning"
-    assert told.startswith("cron does not run")
+    assert told.startswith("cron is not running")
     assert told.endswith("As root: `service cron start`")
 
     shutil.copy("/bin/sleep", machine / "cron-of-a-test")
@@ -62,7 +62,7 @@ def test_cron_that_was_stopped_and_jobs_that_were_taken_away_are_found(machine: 
         found = nightly(Settings(backup_dir=machine))
         assert found.status == "good"
         assert (next_night(found).hour, next_night(found).minute) == (2, 15)
-        for job, missed in (("doctor", "the morning's look"), ("backup", "no backup tonight")):
+        for job, missed in (("doctor", "the morning health check"), ("backup", "no backup tonight")):
             lines = [line for line in jobs.read_text().splitlines() if f" {job}" not in line or line[0] == "#"]
             jobs.write_text("\n".join(lines) + "\n")
             status, told = look(machine)

@@ -30,17 +30,20 @@ def test_the_address_that_people_type_is_asked(
 
     assert found("http://127.0.0.1:8104") == (
         "warning",
-        "Links lead to …, which opens on this machine alone: see SAANPHAEN_SITE_URL.",
+        "Links lead to …, which works only on this machine: see SAANPHAEN_SITE_URL.",
     )
     status, words = found("https://plans.example.go.th")
-    assert (status, "does not reach" in words) == ("warning", True)
-    assert found("http://plans.example.go.th", running_pages) == ("good", "Links lead to …, where the pages answer.")
+    assert (status, "cannot reach" in words) == ("warning", True)
+    assert found("http://plans.example.go.th", running_pages) == (
+        "good",
+        "Links lead to …, where the web server is responding.",
+    )
     with pages("502 Bad Gateway") as port:
         assert found("http://plans.example.go.th", port)[0] == "failing"
     with nobody() as closed:
         assert found("https://plans.example.go.th", closed) == (
             "failing",
-            "Nothing answers at …, so that nobody gets in: see whether nginx runs.",
+            "Nothing is responding at …, so nobody can use the site: check that nginx is running.",
         )
 
 
@@ -61,7 +64,7 @@ def test_a_certificate_that_nobody_signed_is_no_silence(
         status, words = checks(healthy)["site_url"]
 
     assert status == "warning"
-    assert words.startswith("Browsers warn of the certificate at https://plans.example.go.th")
+    assert words.startswith("Browsers will warn about the certificate at https://plans.example.go.th")
 
 
 def test_administrators_whom_no_letter_reaches_are_told_while_all_is_well(healthy: Installation) -> None:
@@ -71,11 +74,11 @@ def test_administrators_whom_no_letter_reaches_are_told_while_all_is_well(health
     with mail_clerk() as clerk:
         healthy.environment |= {"SAANPHAEN_SMTP_URL": clerk.url, "SAANPHAEN_MAIL_FROM": "a@b.go.th"}
         status, words = checks(healthy)["told"]
-        assert (status, words[:42]) == ("warning", "No administrator has an e-mail address, so")
+        assert (status, words[:42]) == ("warning", "No administrator has an email address, so")
         assert "No letter has left. No administrator" in healthy("doctor", "--letter").stderr
         healthy.forge("UPDATE org_person SET email = 'it@example.go.th' WHERE name = 'นายสมมติ ใจดี'")
 
-        assert checks(healthy)["told"] == ("good", "Administrators who are told by mail what is wrong: 1.")
+        assert checks(healthy)["told"] == ("good", "Administrators who receive problem reports by email: 1.")
         assert "A letter has left for it@example.go.th." in healthy("doctor", "--letter").stderr
 
         (letter,) = clerk.letters

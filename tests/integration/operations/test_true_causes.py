@@ -51,7 +51,10 @@ def doorkeeper(says: str) -> Iterator[str]:
 
 @pytest.mark.parametrize(
     ("says", "cause", "told"),
-    [(REJECTED, "password", "rejects name or password"), ("too many clients", "refused", "in: too many clients")],
+    [
+        (REJECTED, "password", "rejects the user name or password"),
+        ("too many clients", "refused", "in: too many clients"),
+    ],
 )
 def test_a_server_that_lets_nobody_in_is_not_to_be_started(says: str, cause: str, told: str) -> None:
     with doorkeeper(says) as url:
@@ -101,7 +104,9 @@ def test_pages_without_their_database_are_said_to_run() -> None:
         found = website(Settings(port=int(port)))
 
     assert found.status == "failing"
-    assert str(found.message).startswith(f"The pages run at http://127.0.0.1:{port}, but cannot use the database")
+    assert str(found.message).startswith(
+        f"The web server is running at http://127.0.0.1:{port} but cannot use the database"
+    )
 
 
 def test_the_log_of_an_outage_begins_with_its_cause(sqlite_url: str, monkeypatch: pytest.MonkeyPatch) -> None:

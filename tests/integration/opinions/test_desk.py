@@ -37,7 +37,7 @@ def test_the_desk_leads_from_unsorted_opinions_to_the_task(hearing):
         desk = me.send(single, f"/{alone}", topic=WEIR, disposition="noted", reason="ยินดี")
     assert words(desk, "//h1") == "2 topics left to answer"
     page = me.open(desk.xpath("//*[@data-next]/@href")[0].removeprefix(DESK))
-    assert "ขอฝาย the same words, sent 2 times" in words(page, "//*[@id='wordings']//li[1]")
+    assert "ขอฝาย identical text, sent 2 times" in words(page, "//*[@id='wordings']//li[1]")
     page = me.send(page, "/topics/1", **NO)
     desk = me.send(page, "/topics/2", disposition="accepted", reason="จะซ่อมปีหน้า")
 
@@ -49,7 +49,7 @@ def test_the_desk_leads_from_unsorted_opinions_to_the_task(hearing):
     me.send(me.open(), "/by-object")
     assert standing(hearing)[-1] == (WEIR, None), "it got an answer that was written without it"
     said(hearing, "ซื้อหวย", state="held")
-    assert words(me.open(), "//h1") == "1 held opinion to look at"
+    assert words(me.open(), "//h1") == "1 held opinion to review"
 
 
 def test_filters_find_and_only_what_was_shown_is_moved(hearing):
@@ -91,7 +91,7 @@ def test_what_happened_meanwhile_is_shown_beside_what_was_typed(hearing):
     page = me.send(page, at, 409, **NO)
 
     assert all(one in words(page, "//*[@data-overtaken]") for one in ("have joined: 1.", "คำตอบของเพื่อน"))
-    assert words(page, "//*[@id='wordings']//li[1]//p[1]") == "has just joined ไม่เอาฝาย"
+    assert words(page, "//*[@id='wordings']//li[1]//p[1]") == "just added ไม่เอาฝาย"
     out = page.xpath("//button[@name='same']")[0]
     me.send(me.send(page, at, action=out.get("formaction"), same=out.get("value")), at)
     assert standing(hearing) == [("ฝาย", "declined"), (None, None)]
@@ -105,7 +105,7 @@ def test_templates_begin_a_reason_and_are_none(hearing):
     page = me.open(at)
     assert page.xpath("//*[@name='template']/@value") == [own, *SHIPPED]
     for reason in (own, f"{own} ... ครับ", "".join(SHIPPED)):
-        assert "is no reason yet" in words(me.send(page, at, 422, disposition="noted", reason=reason))
+        assert "is not enough. Give the reason" in words(me.send(page, at, 422, disposition="noted", reason=reason))
 
     page = me.send(page, at, template=own, **NO)
 

@@ -66,7 +66,7 @@ def test_a_new_topic_is_proposed_at_once_and_sorting_is_undone_exactly(hearing):
     assert saved.xpath("//*[@data-line-key=1]/input/@value") == [str(water), str(light)]
 
     overtaken = desk.send(page, "/sort", **{f"topic-{lines[1]}": "อีกเรื่อง"})
-    assert "sorted or changed them meanwhile: 2." in overtaken.text_content()
+    assert "sorted or changed them in the meantime: 2." in overtaken.text_content()
     desk.send(saved, "/undo")
     assert kept(hearing, "group_id", earlier + ids) == [light, None, None, None, None]
     with at_work(hearing) as (uow, round_):

@@ -27,7 +27,7 @@ def problems(new: str) -> list[str]:
 )  # fmt: skip
 def test_rows_and_repetitions_are_refused(new: str) -> None:
     (told,) = problems(new)
-    assert "a row or a repetition" in told
+    assert "a sequence or repetition" in told
 
 
 @pytest.mark.parametrize("new", ["กานดา มาทำงานเช้า", "Kanda-at-work-2569"])

@@ -51,7 +51,7 @@ def table(*rows: tuple[str, str], policy: str = "FIRST", otherwise: str = "") ->
     ],
 )
 def test_values_that_never_come_and_rules_that_are_never_reached(grid: Grid, expected: list[tuple[str, str]]) -> None:
-    assert [(one.rule, one.column) for one in remarks_on(grid, KNOWN) if "rule fits" not in one.message] == expected
+    assert [(one.rule, one.column) for one in remarks_on(grid, KNOWN) if "rule matches" not in one.message] == expected
 
 
 def amounts(*cells: str, label: str = "วงเงิน", kind: str = "number", otherwise: str = "") -> Grid:
@@ -80,7 +80,7 @@ def amounts(*cells: str, label: str = "วงเงิน", kind: str = "number"
     ],
 )
 def test_what_no_rule_fits_is_told(grid: Grid, gaps: list[str]) -> None:
-    assert [one.message.removeprefix("No rule fits this case: ") for one in remarks_on(grid, KNOWN)] == gaps
+    assert [one.message.removeprefix("No rule matches this case: ") for one in remarks_on(grid, KNOWN)] == gaps
 
 
 def test_the_result_when_no_rule_fits() -> None:

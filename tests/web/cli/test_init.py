@@ -195,7 +195,7 @@ def _give_back(folder: Path) -> None:
 
     assert answer.exit_code == 0, answer.output
     assert {path.owner() for path in [*places_of_it, alone.data / "files"]} == {"nobody"}
-    assert f"Given to the account nobody: {alone.data}" in answer.stdout
+    assert f"Owner changed to nobody: {alone.data}" in answer.stdout
 
     shutil.chown(alone.data, "root")
     (alone.data / "payroll").write_text("theirs")
@@ -293,13 +293,13 @@ def test_an_address_for_this_machine_alone_is_told_and_how_it_is_corrected(
         )
     assert f"Colleagues cannot open {address}: " in begun.stdout, begun.output
     assert f"Nobody else can open {address}" in alone("users", "invite", "--area", "TH", "--links", "csv").stderr
-    assert "changes nothing" not in alone.begin("--site-url", address).stdout
+    assert "has no effect" not in alone.begin("--site-url", address).stdout
     before = alone.settings.read_bytes()
 
     again = alone.begin("--site-url", "https://plans.example.go.th")
 
     line = read_file(alone.settings).settings["SAANPHAEN_SITE_URL"].line
-    assert f"--site-url changes nothing, for the settings are there. Write into {alone.settings}" in again.stdout
+    assert f"--site-url has no effect because the settings already exist. Add this to {alone.settings}" in again.stdout
     assert f"  SAANPHAEN_SITE_URL=https://plans.example.go.th  (line {line})\n" in again.stdout
     assert "  SAANPHAEN_COOKIE_SECURE=1  (a new line)\n" in again.stdout
     assert alone.settings.read_bytes() == before
