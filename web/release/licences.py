@@ -18,22 +18,24 @@ from packaging.utils import canonicalize_name
 from web.release.parts import ROOT, Part, front_end_parts, python_parts
 
 PAGE: Final = ROOT / "docs" / "licences.md"
+_PERMISSIVE: Final = "Permissive terms allow use and redistribution"
+_TOOL: Final = "These cover tools that check the source code and are not shipped"
 SHIPPED: Final[Mapping[str, str]] = {
-    **dict.fromkeys(("MIT", "MIT-0", "BSD-2-Clause", "BSD-3-Clause", "ISC", "0BSD", "PSF-2.0", "Zlib"), "permissive"),
-    "Apache-2.0": "our own",
-    "ZPL-2.1": "permissive",
-    "OFL-1.1": "fonts: may be bundled, not sold by themselves",
-    "CC-BY-4.0": "data, such as the outlines of provinces; their source is named beside them",
-    "LGPL-3.0-only": "a library, used unchanged and replaceable",
-    "LGPL-3.0-or-later": "a library, used unchanged and replaceable",
-    "MPL-2.0": "binds the package's own files only, which are used unchanged",
-    "LicenseRef-bpmn-io": "permissive; the mark of bpmn.io stays visible in every diagram",
+    **dict.fromkeys(("MIT", "MIT-0", "BSD-2-Clause", "BSD-3-Clause", "ISC", "0BSD", "PSF-2.0", "Zlib"), _PERMISSIVE),
+    "Apache-2.0": "This is Saanphaen's own licence",
+    "ZPL-2.1": _PERMISSIVE,
+    "OFL-1.1": "The fonts may be bundled with software, but not sold on their own",
+    "CC-BY-4.0": "This covers data such as province outlines, whose source is credited next to them",
+    "LGPL-3.0-only": "The libraries are used unmodified, and users can replace them",
+    "LGPL-3.0-or-later": "The libraries are used unmodified, and users can replace them",
+    "MPL-2.0": "The licence applies only to the package's own files, which are used unmodified",
+    "LicenseRef-bpmn-io": "The licence is permissive if the bpmn.io logo stays visible in diagrams, which it does",
 }
 DEVELOPMENT: Final[Mapping[str, str]] = {
     **SHIPPED,
-    "GPL-2.0-only": "a program that looks at our files; no part of what is shipped",
-    "GPL-3.0-or-later": "a program that looks at our files; no part of what is shipped",
-    "CNRI-Python": "permissive",
+    "GPL-2.0-only": _TOOL,
+    "GPL-3.0-or-later": _TOOL,
+    "CNRI-Python": _PERMISSIVE,
 }
 # Packages whose metadata name no licence of the SPDX list exactly; each was read in the text that the package brings.
 READ_IN_THE_TEXT: Final[Mapping[str, str]] = {
@@ -56,9 +58,9 @@ READ_IN_THE_TEXT: Final[Mapping[str, str]] = {
     "waitress": "ZPL-2.1",
 }
 COPIED: Final[Mapping[str, str]] = {
-    "CC-BY-4.0": "seats of districts, from [GeoNames](https://www.geonames.org), rounded",
-    "CC0-1.0": "Thai words, from `words_th.txt` of PyThaiNLP 5.4.1, without long compounds",
-    "OFL-1.1": "Sarabun, for printed forms",
+    "CC-BY-4.0": "Rounded coordinates of district seats, from [GeoNames](https://www.geonames.org).",
+    "CC0-1.0": "A Thai word list, from `words_th.txt` in PyThaiNLP 5.4.1, with long compound words removed.",
+    "OFL-1.1": "The Sarabun font, used in printed forms.",
 }
 """What stands in our own files and in no lock, by its licence."""
 _CLASSIFIERS: Final[Mapping[str, str]] = {
@@ -129,18 +131,22 @@ def page(python: Sequence[Licensed], front_end: Sequence[Licensed]) -> str:
 
 def _page(python: Sequence[Licensed], front_end: Sequence[Licensed]) -> Iterator[str]:
     yield from (
-        "# Licences of all parts",
+        "# Licences",
         "",
-        "Written by `make licences` from the two locks, which have the versions (`constraints.txt`,",
-        "`web/frontend/package-lock.json`); `make sbom` lists what is shipped with version and licence.",
-        "Saanphaen itself: Apache-2.0. The texts of what is bundled for the browser are served with it",
-        "(`third-party-licences.txt`); Python packages bring theirs when they are installed.",
+        "Saanphaen is licensed under Apache-2.0. This page lists its dependencies by licence.",
+        "",
+        "`make licences` generates this page from the lock files `constraints.txt` and",
+        "`web/frontend/package-lock.json`, which give the exact versions. `make sbom` writes a software bill of",
+        "materials with the version and licence of each shipped package.",
+        "",
+        "The application serves the licence texts of its browser libraries as `third-party-licences.txt`. Python",
+        "packages install their own licence texts.",
     )
     for heading, found, shipped in (
-        ("Python, needed by an installation", python, True),
-        ("In the browser", front_end, True),
-        ("Python, for development only", python, False),
-        ("Front end, for building and testing only", front_end, False),
+        ("Python packages used at run time", python, True),
+        ("Packages bundled for the browser", front_end, True),
+        ("Python packages used only in development", python, False),
+        ("Front-end packages used only for building and testing", front_end, False),
     ):
         parts: dict[str, list[str]] = {}
         for one in found:
@@ -148,13 +154,13 @@ def _page(python: Sequence[Licensed], front_end: Sequence[Licensed]) -> Iterator
                 parts.setdefault(one.licence or "none stated", []).append(one.part.name)
         yield from ("", f"## {heading}", "")
         yield from (f"- **{licence}**: {', '.join(parts[licence])}" for licence in sorted(parts))
-    yield from ("", "## Copied into the product", "")
+    yield from ("", "## Third-party data and fonts in the repository", "")
     yield from (f"- **{licence}**: {what}" for licence, what in COPIED.items())
     reasons: dict[str, list[str]] = {}
     for licence, reason in DEVELOPMENT.items():
         reasons.setdefault(reason if licence in SHIPPED else f"{reason} (development only)", []).append(licence)
-    yield from ("", "## Why these licences fit", "")
-    yield from (f"- {', '.join(names)}: {reason}" for reason, names in reasons.items())
+    yield from ("", "## Why these licences are acceptable", "")
+    yield from (f"- {', '.join(names)}: {reason}." for reason, names in reasons.items())
 
 
 def _as_expression(name: str, stated: str) -> str:
