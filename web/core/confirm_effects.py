@@ -21,6 +21,7 @@ from engine import UnitOfWork
 from web.core.composition import Reading, directory, reading, transact, trying
 from web.core.sent_forms import SENT_FROM
 from web.text.formatting import clock_time, short_date
+from web.text.names import translated
 from web.text.template_texts import language
 from workflows.effects import Effect, Effects, Fate, Further, Owed, due_before, effects_of, run_on
 from workflows.organization.titles import unit_name
@@ -271,7 +272,7 @@ def _lines(read: Reading, found: Sequence[Effect]) -> Iterator[Line]:
         position = titles.get(one.groups[0], "") if one.groups else _named(units.get(one.unit))
         person = names.get(one.person or "", "")
         everybody = str(_("all units without a date of their own")) if one.fate is Fate.DATE else "–"
-        yield Line(" · ".join(filter(None, [position, person])) or everybody, one.name, _becomes(one))
+        yield Line(" · ".join(filter(None, [position, person])) or everybody, translated(one.name), _becomes(one))
 
 
 def _named(unit: UnitNames | None) -> str:

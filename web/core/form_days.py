@@ -14,6 +14,7 @@ from engine import Task
 from web.core.composition import Reading
 from web.task_forms.date_limits import Days, KnownDay
 from web.text.formatting import bangkok_date, weekday_date
+from web.text.names import translated
 from workflows.calendar import read_calendar
 from workflows.organization.geography import NATION, areas_or_nation
 from workflows.organization.roles import unit_of
@@ -38,7 +39,10 @@ _PLAN_DAYS: Final[dict[PlanDay, LazyString]] = {
 def day_names() -> dict[str, str]:
     """Return in words the days that limits can name."""
     path = {f"{PLAN_DAY}{day}": str(words) for day, words in _PLAN_DAYS.items()}
-    due = {f"{CYCLE_DUE}{code}": _("the due date of “%(step)s”", step=name) for code, name in CALENDAR_NAMES.items()}
+    due = {
+        f"{CYCLE_DUE}{code}": _("the due date of “%(step)s”", step=translated(name))
+        for code, name in CALENDAR_NAMES.items()
+    }
     return path | due
 
 
@@ -81,7 +85,7 @@ def days_off(read: Reading, unit: str = NATION) -> Callable[[dt.date], str]:
 
     def name(day: dt.date) -> str:
         found = read_calendar(read.session, areas_or_nation(unit)).days_off.find(day)
-        return found.name if found is not None else ""
+        return translated(found.name) if found is not None else ""
 
     return name
 

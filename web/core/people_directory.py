@@ -17,6 +17,7 @@ from web.core.former_names import NamesThen
 from web.core.identity import Capacity
 from web.core.people import Colleague, DayCounter, DemoPerson, DemoUnit, Directory, FoundPeople
 from web.text.formatting import long_date
+from web.text.names import translated
 from web.text.template_texts import language
 from workflows.calendar import DaysOff, WorkingDaysBetween, day_of, read_calendar
 from workflows.organization import capacities, people_search
@@ -67,7 +68,8 @@ class OrganizationDirectory(Directory):
 
     @override
     def group_titles(self, session: Session, groups: Collection[str]) -> dict[str, str]:
-        return position_titles(session, groups, language=language())
+        titles = position_titles(session, groups, language=language())
+        return {group: translated(title) for group, title in titles.items()}  # an office may have no English name
 
     @override
     def capacity_title(self, session: Session, capacity: str) -> str:

@@ -26,6 +26,7 @@ from web.task_forms.records import LONGEST, said
 from web.task_forms.values import clean_text
 from web.text.areas import area_name
 from web.text.formatting import long_date
+from web.text.names import translated
 from workflows.organization.authority import Authority
 from workflows.organization.capacities import Directory
 from workflows.organization.geography import NATION, clusters, province_of, provinces
@@ -158,7 +159,7 @@ class Offices:
 
 
 def _office(unit: Unit) -> Option:
-    return Option(unit.name_th, unit.code, explain=area_name(unit.code))
+    return Option(translated(unit.name_th), unit.code, explain=area_name(unit.code))
 
 
 def _only_by_rule() -> str:

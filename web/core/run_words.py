@@ -14,6 +14,7 @@ from flask_babel import lazy_gettext as _l
 from engine import Incident, Instance, Process
 from web.core.composition import Reading
 from web.text import labels
+from web.text.names import translated
 from web.text.steps import Placed, placed_names
 
 KINDS: Final[dict[str, LazyString]] = {
@@ -134,7 +135,7 @@ def picked_names(process: Process) -> dict[str, str]:
 def _placed(process: Process) -> dict[str, Placed]:
     return {
         element.id: Placed(
-            name=element.name or "",
+            name=translated(element.name),
             kind=str(ELEMENTS.get(element.kind, _STEP)),
             host=element.attached_to or "",
             scope=element.scope,
@@ -159,4 +160,4 @@ def run_title(read: Reading, run: Instance) -> str:
     """Name a run that is no plan and no matter, so that it can be told from others of its process."""
     definition = read.deployments.get(run.definition_id)
     which = run.business_key or _("matter number %(number)s", number=run.id)
-    return f"{definition.name or definition.key} · {which}"
+    return f"{translated(definition.name) or definition.key} · {which}"

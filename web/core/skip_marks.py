@@ -7,6 +7,7 @@ from collections.abc import Collection
 from flask_babel import gettext as _
 
 from web.core.composition import Reading, directory
+from web.text.names import translated
 from workflows.plans.queries.gone_without import standing_skips
 
 
@@ -19,6 +20,6 @@ def skip_marks(read: Reading, plan_keys: Collection[str]) -> dict[str, str]:
     marks = {}
     for key, own in skips.items():
         called = {who: names.at(who, one.at) or who for one in own for who in one.people}
-        steps = ", ".join(dict.fromkeys(one.name for one in own))
+        steps = ", ".join(dict.fromkeys(translated(one.name) for one in own))
         marks[key] = f"{steps}: {_('Skipped by %(names)s', names=', '.join(called.values()))}"
     return marks

@@ -25,6 +25,7 @@ from web.task_forms import TaskForm
 from web.task_forms.date_limits import TODAY
 from web.task_forms.schema import FormSchema
 from web.text import labels
+from web.text.names import translated
 from workflows.organization.geography import NATION
 from workflows.organization.scope import served
 from workflows.plans.cycles import CABINET_VERBS, ENDING_BODIES
@@ -197,5 +198,5 @@ def _first_step(unit: str) -> Mapping[str, object]:
         "description": _(
             "The calendar asks for no dates of earlier steps. Leave this empty to start at the beginning."
         ),
-        "values": choices([(one.code, one.name) for one in steps]),
+        "values": choices([(one.code, translated(one.name)) for one in steps]),
     }

@@ -27,6 +27,7 @@ from web.task_forms import BoundForm
 from web.tasks.holders import NAMED, whom, with_the_rest
 from web.text import labels
 from web.text.formatting import fiscal_year
+from web.text.names import translated
 from workflows.install import units_for_cycle
 from workflows.organization.capacities import filled
 from workflows.organization.geography import NATION
@@ -120,7 +121,7 @@ def _opened(code: str, wanted: NewCycle) -> str:
     with reading() as read:
         following = TaskFilter(business_key=code)
         named = [
-            _("%(step)s (with %(whom)s)", step=task.name, whom=whom(read, task.candidate_groups))
+            _("%(step)s (with %(whom)s)", step=translated(task.name), whom=whom(read, task.candidate_groups))
             for task in read.tasks.find(following, limit=NAMED)
             if task.candidate_groups
         ]
@@ -223,7 +224,7 @@ def _described(session: Session, bound: BoundForm, chosen: Sequence[str]) -> dic
                 "fiscal_year",
                 _(
                     "There is already a cycle of this kind for this fiscal year: %(name)s (%(code)s).",
-                    name=exists.name,
+                    name=translated(exists.name),
                     code=exists.code,
                 ),
             )

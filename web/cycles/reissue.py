@@ -20,6 +20,7 @@ from web.cycles.forms import EVERYONE, reissue_form
 from web.cycles.views import blueprint, may_manage
 from web.task_forms import BoundForm
 from web.text.formatting import long_date, short_date
+from web.text.names import translated
 from workflows.effects import of_reissue
 from workflows.plans import commands
 from workflows.plans.cycles import get_cycle
@@ -107,10 +108,16 @@ def _choices(page: CyclePage) -> dict[str, object]:
     general = [due for due in page.calendar if not due.unit]
     return {
         "steps": choices(
-            [(due.step, _("%(step)s, now %(date)s", step=due.name, date=short_date(due.due))) for due in general]
+            [
+                (due.step, _("%(step)s, now %(date)s", step=translated(due.name), date=short_date(due.due)))
+                for due in general
+            ]
         ),
         "units": choices(
-            [(EVERYONE, _("all units without a date of their own")), *((unit.unit, unit.title) for unit in page.units)]
+            [
+                (EVERYONE, _("all units without a date of their own")),
+                *((unit.unit, translated(unit.title)) for unit in page.units),
+            ]
         ),
     }
 
@@ -144,7 +151,7 @@ def _page(
         wanted=wanted,
         seen=wanted.preview if wanted is not None else None,
         shown=effects,
-        titles={unit.unit: unit.title for unit in page.units},
+        titles={unit.unit: translated(unit.title) for unit in page.units},
     )
 
 
@@ -153,7 +160,7 @@ def _done(told: Preview, moved: int) -> str:
         (
             _(
                 "%(step)s: the date is now %(new)s instead of %(old)s.",
-                step=told.name,
+                step=translated(told.name),
                 new=long_date(told.new_due),
                 old=long_date(told.old_due),
             ),

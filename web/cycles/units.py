@@ -18,6 +18,7 @@ from web.cycles.unit_picker import UNITS_ID, Country, none_chosen, read_country
 from web.cycles.vacancies import vacant_by_cluster, without_offices
 from web.cycles.views import blueprint, may_manage
 from web.task_forms import BoundForm
+from web.text.names import translated
 from workflows.install import units_for_cycle
 from workflows.plans.cycles import get_cycle, units_of
 from workflows.plans.errors import CalendarRefused, CycleOutdated, CycleRefused
@@ -100,7 +101,7 @@ def _foreseen(read: Reading, found: Joinable, chosen: Sequence[str]) -> dict[str
     begun = units_of(read.session, found.cycle) if found.variables["calendar"] else ()
     return {
         "joining": units_for_cycle(read.session, chosen, read.now),
-        "ahead": [unit.name for unit in begun if unit.cluster in chosen],
+        "ahead": [translated(unit.name) for unit in begun if unit.cluster in chosen],
         "vacant": vacant_by_cluster(read, found.country, chosen),
         "unasked": without_offices(read, found.country, chosen),
         "staffs": heads_country(read),

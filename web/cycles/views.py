@@ -19,6 +19,7 @@ from web.cycles.board import Wish, arrange, by_cluster, standings_shown
 from web.cycles.words import CHIPS, STANDING_ICONS, CellWords, present_words, set_back_lines
 from web.tasks.holders import whom
 from web.text.areas import cluster_name, region_name
+from web.text.names import translated
 from workflows.organization.authority import may
 from workflows.organization.scope import served_units
 from workflows.plans import commands
@@ -116,7 +117,7 @@ def show(code: str) -> str:
             plan_url=lambda row: url_for("plans.plan", cycle=code, unit=row.unit) if row.plan_key else "",
             province=Level.PROVINCE,
             no_stage=_("The unit has no such step."),
-            stage_names={stage.code: stage.name for stage in found.stages},
+            stage_names={stage.code: translated(stage.name) for stage in found.stages},
         )
 
 
@@ -157,7 +158,7 @@ def calendar(code: str) -> str:
             dues=_alike_together(dues),
             reissues=sum(len(due.reissues) for due in dues),
             may_reissue=may_manage(read, code) and page.summary.state == CycleState.ISSUED,
-            titles={unit.unit: unit.title for unit in page.units},
+            titles={unit.unit: translated(unit.title) for unit in page.units},
             names=directory().names_then(read.session, actors),
             capacity_title=cache(lambda capacity: directory().capacity_title(read.session, capacity)),
             until=directory().day_counter(read.session, read.now),

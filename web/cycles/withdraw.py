@@ -18,6 +18,7 @@ from web.cycles.reissue import open_cycle
 from web.cycles.views import blueprint
 from web.task_forms import BoundForm
 from web.text.formatting import date_time, short_date
+from web.text.names import translated
 from workflows.effects import of_reissue
 from workflows.plans.models import Cycle, CycleDue, CycleReissue
 from workflows.plans.queries import CyclePage
@@ -65,7 +66,7 @@ def withdraw_submit(code: str) -> str | tuple[str, int] | Response:
 
 def _followed(read: Reading, followed: Followed) -> str:
     who = directory().names_of(read.session, [followed.by or ""]).get(followed.by or "", "")
-    facts = {"name": followed.name, "who": who, "when": date_time(followed.at)}
+    facts = {"name": translated(followed.name), "who": who, "when": date_time(followed.at)}
     if followed.what is Came.ANOTHER_DATE:
         return str(_("This can no longer be taken back: the date was given anew on %(when)s. %(who)s", **facts).strip())
     if followed.what is Came.DONE:
@@ -74,7 +75,7 @@ def _followed(read: Reading, followed: Followed) -> str:
 
 
 def _choices(read: Reading, row: Cycle, page: CyclePage) -> dict[str, object]:
-    titles = {unit.unit: unit.title for unit in page.units}
+    titles = {unit.unit: translated(unit.title) for unit in page.units}
     found = latest_reissues(read.session, row)
     return {"reissues": choices([(str(one.id), _told(one, date, titles.get(date.unit, ""))) for one, date in found])}
 
@@ -82,7 +83,7 @@ def _choices(read: Reading, row: Cycle, page: CyclePage) -> dict[str, object]:
 def _told(reissue: CycleReissue, date: CycleDue, unit: str) -> str:
     """Return a re-issue in words: of which step, for whom, from when to when."""
     days = _("from %(old)s to %(new)s", old=short_date(reissue.old_due), new=short_date(reissue.new_due))
-    return " · ".join(filter(None, (CALENDAR_NAMES.get(date.step, date.step), unit, str(days))))
+    return " · ".join(filter(None, (translated(CALENDAR_NAMES.get(date.step, date.step)), unit, str(days))))
 
 
 def _page(page: CyclePage, bound: BoundForm, effects: Shown | None = None) -> str:

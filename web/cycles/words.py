@@ -16,6 +16,7 @@ from web.core.signers import skipped_by
 from web.notifications.new_task_texts import say_reason
 from web.text import labels
 from web.text.formatting import came_late_done_words, came_late_words, short_date
+from web.text.names import translated
 from workflows.plans.queries import BoardCell, BoardRow, CellState, Standing
 from workflows.plans.standing import DEFERRED, REFUSED, REVIEW, SET_BACK
 from workflows.plans.states import DocumentState, Outcome
@@ -97,7 +98,7 @@ def present_words(row: BoardRow) -> str:
     if not row.pending or row.plan_state not in (DocumentState.DRAFTING, DocumentState.SUBMITTED):
         return labels.label(labels.PLAN_STANDINGS, row.plan_state)
     first = next((one for one in row.pending if one.stage == REVIEW), row.pending[0])
-    step = labels.pending_words(first) if first.step else STAGE_NAMES.get(first.stage, first.name)
+    step = labels.pending_words(first) if first.step else translated(STAGE_NAMES.get(first.stage, first.name))
     return str(_("Waiting for: %(step)s", step=step))
 
 
@@ -108,8 +109,13 @@ def set_back_lines(rows: Sequence[BoardRow]) -> list[str]:
         REFUSED: _("the unit's answer to what was not approved"),
         DEFERRED: _("the next meeting, for what was postponed"),
     }
-    waits = [(awaited[standing], [row.name for row in rows if row.plan_state == standing]) for standing in SET_BACK]
-    waits.insert(-1, (_("the unit's answer to what was postponed"), [row.name for row in rows if _owes_answer(row)]))
+    waits = [
+        (awaited[standing], [translated(row.name) for row in rows if row.plan_state == standing])
+        for standing in SET_BACK
+    ]
+    waits.insert(
+        -1, (_("the unit's answer to what was postponed"), [translated(row.name) for row in rows if _owes_answer(row)])
+    )
     lines = []
     for step, names in waits:
         if names:
@@ -121,7 +127,10 @@ def set_back_lines(rows: Sequence[BoardRow]) -> list[str]:
 
 
 def _rejection_line(row: BoardRow, cell: BoardCell) -> str:
-    said = [row.name, f"{labels.label(labels.BODIES, cell.body)}: {labels.word_of(cell.body, Outcome.REJECT, '')}"]
+    said = [
+        translated(row.name),
+        f"{labels.label(labels.BODIES, cell.body)}: {labels.word_of(cell.body, Outcome.REJECT, '')}",
+    ]
     return " · ".join(filter(None, [*said, say_reason({"reason": cell.reason})]))
 
 

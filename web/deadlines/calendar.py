@@ -16,6 +16,7 @@ from web.core.route_guards import signed_in
 from web.deadlines.filters import Asked, days_off_of, own_extent
 from web.deadlines.views import blueprint, choices
 from web.text.formatting import bangkok_date
+from web.text.names import translated
 from workflows.calendar import DaysOff, day_of
 from workflows.clocks.states import ClockState
 from workflows.deadlines import DueDay, DueStep, due_days, month_after, steps_due
@@ -140,7 +141,7 @@ def _grid(
             date=date,
             is_inside=inside,
             is_today=date == today,
-            day_off=found.name if found is not None and found != _WEEKENDS.find(date) else "",
+            day_off=translated(found.name) if found is not None and found != _WEEKENDS.find(date) else "",
             is_weekend=date.isoweekday() > _FRIDAY,
             due=days.get(date) if inside else None,
             steps=tuple(sorted(by_day.get(date, ()), key=lambda step: not step.is_open)),

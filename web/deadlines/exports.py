@@ -18,6 +18,7 @@ from web.deadlines.list_rows import lines_of
 from web.deadlines.views import blueprint, place_title
 from web.text import labels
 from web.text.formatting import bangkok_date, came_late_words, month_name
+from web.text.names import translated
 from workflows.calendar import came_late
 from workflows.deadlines import (
     Extent,
@@ -59,8 +60,8 @@ def _late(read: Reading, extent: Extent, asked: Asked) -> Sheet:
     )  # fmt: skip
     rows = [
         (
-            line.item.name, line.subject, line.unit, line.owner, line.office, bangkok_date(line.item.started_at),
-            bangkok_date(line.item.due), _days_late(line.item), line.cause,
+            translated(line.item.name), line.subject, line.unit, line.owner, line.office,
+            bangkok_date(line.item.started_at), bangkok_date(line.item.due), _days_late(line.item), line.cause,
             line.item.cause_note, bangkok_date(line.item.reminded_at) if line.item.reminded_at else None,
             *_forecast(line.outlook), _days_since_it_came(line.item),
         )
@@ -93,7 +94,7 @@ def _calendar(read: Reading, extent: Extent, _asked: Asked) -> Sheet:
     subjects = composition().panels.subjects(read, sorted({step.business_key for step in found if step.business_key}))
     rows = [
         (
-            bangkok_date(step.due), step.name, _title(subjects, step.business_key),
+            bangkok_date(step.due), translated(step.name), _title(subjects, step.business_key),
             labels.label(labels.CLOCK_STATES, step.state.value),
             came_late_words(0) if step.came_late else _("late") if step.is_late else "",
         )

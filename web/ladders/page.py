@@ -18,6 +18,7 @@ from web.core.done_by_two import who_did
 from web.core.page_forms import choices
 from web.task_forms import BoundForm
 from web.text.ladders import SaidRung, role_words, say_rungs
+from web.text.names import translated
 from workflows.clocks import read_ladders
 from workflows.clocks.ladder import Ladder, read_rungs
 from workflows.clocks.ladders import Book, Use
@@ -84,7 +85,7 @@ def _versions(session: Session, name: str) -> list[Version]:
     names = who_did(session, ["reminders"], ((revision.actor, revision.at) for _version, revision in rows))
     return [
         Version(
-            version.version, version.title, say_rungs(read_rungs(version.rungs)), revision.at,
+            version.version, translated(version.title), say_rungs(read_rungs(version.rungs)), revision.at,
             names[revision.actor, revision.at], revision.reason,
         )
         for version, revision in rows
@@ -99,7 +100,7 @@ def _uses(read: Reading, book: Book) -> list[ShownUse]:
             known.get(use.process_id, use.process_id),
             known.get(f"{use.process_id}/{use.element_id}", use.element_id) if use.element_id else "",
             role_words(use.role) if use.role else "",
-            book.ladders[name].title if name in book.ladders else name,
+            translated(book.ladders[name].title) if name in book.ladders else name,
         )
         for use, name in sorted(
             book.uses.items(), key=lambda pair: (pair[0].process_id, pair[0].element_id, pair[0].role)
@@ -109,7 +110,7 @@ def _uses(read: Reading, book: Book) -> list[ShownUse]:
 
 def use_choices(read: Reading) -> Mapping[str, object]:
     """Return the ladders and the steps among which the form of uses chooses."""
-    ladders = [(ladder.name, ladder.title) for ladder in read_ladders(read.session).ladders.values()]
+    ladders = [(ladder.name, translated(ladder.title)) for ladder in read_ladders(read.session).ladders.values()]
     return {
         "ladders": choices([*ladders, (NEW, str(_("none of its own any more")))]),
         "steps": choices(list(_steps(read).items())),
@@ -120,9 +121,9 @@ def _steps(read: Reading) -> dict[str, str]:
     """Return the processes and their steps that people do, in words."""
     found: dict[str, str] = {}
     for definition in read.deployments.find(latest_only=True, limit=MOST_VERSIONS):
-        name = definition.name or definition.key
+        name = translated(definition.name) or definition.key
         found[definition.key] = name
         steps = steps_of(read.deployments.xml(definition.id), definition.key)
         for step in (step for step in steps if step.kind == "userTask"):
-            found[f"{definition.key}/{step.element_id}"] = f"{name} · {step.name}"
+            found[f"{definition.key}/{step.element_id}"] = f"{name} · {translated(step.name)}"
     return found

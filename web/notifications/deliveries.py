@@ -23,6 +23,7 @@ from web.core.route_guards import requires_role
 from web.notifications.sentences import CHANNELS
 from web.task_forms import BoundForm, Hits
 from web.task_forms.schema import FormSchema
+from web.text.names import translated
 from web.text.notifications import DELIVERY_STATES, MESSAGE_KINDS, trouble_in_words
 from workflows.notifications import OF_ACCOUNTS, Channel, MessageKind
 from workflows.notifications.channels import OUTWARD
@@ -194,7 +195,7 @@ def _page(read: Reading, wanted: Wanted, day: BoundForm, *, people: Hits | None 
                 row=row,
                 person=names.get(row.person_id, "–"),
                 kind=MESSAGE_KINDS.get(MessageKind(row.kind), row.kind),
-                task=str(facts[row.notification_id].get("name") or ""),
+                task=translated(str(facts[row.notification_id].get("name") or "")),
                 channel=CHANNELS[Channel(row.channel)],
                 state=DELIVERY_STATES[DeliveryState(row.state)],
                 trouble=trouble_in_words(row.trouble),

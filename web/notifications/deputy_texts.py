@@ -17,8 +17,9 @@ from web.core.partners import veil_for
 from web.core.provenance import staff_provenance
 from web.core.skipped_tasks import skipped_words
 from web.text.formatting import date_time, long_date, period
+from web.text.names import translated
 from web.text.template_texts import language
-from workflows.notifications import Message, MessageKind
+from workflows.notifications import OF_PROCESSES, Message, MessageKind
 from workflows.notifications.kinds import WayIn
 from workflows.organization.acting import ActingKind, signing_kind
 from workflows.organization.capacities import split_capacity
@@ -43,12 +44,18 @@ _WAYS: Final[Mapping[str, LazyString]] = {
     WayIn.DISMISSED: _l("%(who)s has ended your position as %(position)s."),
     WayIn.NAME: _l("%(who)s has changed your name in the register. What you did before keeps the name of that time."),
 }
+_NAME_FACTS: Final = ("step", "word", "check", "signed", "basis", "title", "office")
+_TYPED_NAMES: Final = frozenset({
+    *IN_ONES_NAME, *OF_PROCESSES, MessageKind.DRAFT_COMMENT, MessageKind.PLAN_PART, MessageKind.PLAN_OFFER,
+    MessageKind.PLAN_CUT, MessageKind.PLAN_COMMENT,
+})  # fmt: skip
+"""Kinds of message whose `name` a user typed, such as the name of a project or a draft."""
 
 
 def with_names(read: Reading, messages: Sequence[Message]) -> list[Message]:
     """Return messages with the names that their sentences need; only ids are kept, so that a name can be taken out."""
     messages = _after_skips(read, [_with_skip(read, _with_substitute(read, one)) for one in messages])
-    messages = [_as_read(read, _with_provenance(read, one)) for one in messages]
+    messages = [_with_translations(_as_read(read, _with_provenance(read, one))) for one in messages]
     facts = [one.facts for one in messages if one.kind in IN_ONES_NAME]
     if not facts:
         return list(messages)
@@ -60,6 +67,14 @@ def with_names(read: Reading, messages: Sequence[Message]) -> list[Message]:
         return {**told, **people, "title": titles.get(str(told.get("group")), "")}
 
     return [replace(one, facts=named(one.facts)) if one.kind in IN_ONES_NAME else one for one in messages]
+
+
+def _with_translations(message: Message) -> Message:
+    """Return a message with the names of steps, outcomes and positions in the reader's language."""
+    is_typed = message.kind in _TYPED_NAMES and "confirmation" not in message.facts
+    keys = _NAME_FACTS if is_typed else ("name", *_NAME_FACTS)
+    names = {key: translated(value) for key in keys if isinstance(value := message.facts.get(key), str)}
+    return replace(message, facts={**message.facts, **names})
 
 
 def _as_read(read: Reading, message: Message) -> Message:
@@ -115,7 +130,7 @@ def _after_skips(read: Reading, messages: Sequence[Message]) -> list[Message]:
         own = [one for one in skips if (one.people[-1], one.reason) == cause and one.at <= message.created_at]
         if not own or message not in caused:
             return message
-        skipped = f"{own[-1].name}: {skipped_words(read, own[-1].people, own[-1].at)}"
+        skipped = f"{translated(own[-1].name)}: {skipped_words(read, own[-1].people, own[-1].at)}"
         return replace(message, facts={**message.facts, "after_skip": skipped})
 
     return [told(one) for one in messages]

@@ -17,6 +17,8 @@ from engine import SYSTEM, Actor, Task, TaskFilter, UnitOfWork
 from web.core.composition import Reading, reading, transact
 from web.core.route_guards import public
 from web.text.formatting import bangkok_date, clock_time, weekday_date
+from web.text.names import load_translations, translated
+from web.text.template_texts import language
 from workflows.calendar import end_of
 from workflows.clocks.revisions import Revision, revisions_of
 from workflows.notifications.models import Address
@@ -77,11 +79,14 @@ def calendar_of(read: Reading, person: str) -> Calendar:
     calendar.add("refresh-interval", dt.timedelta(hours=1), parameters={"VALUE": "DURATION"})
     calendar.add("x-published-ttl", "PT1H")
     tasks = list(_due_tasks(read, person))
+    load_translations(read.session, language())
     revisions = revisions_of(read.session, [task.id for task in tasks])
     names = subjects(read.session, sorted({task.business_key for task in tasks if task.business_key}))
     for task in tasks:
         about = names.get(task.business_key or "")
-        calendar.add_component(_event(task, about.title if about is not None else "", revisions.get(task.id)))
+        calendar.add_component(
+            _event(task, translated(about.title) if about is not None else "", revisions.get(task.id))
+        )
     return calendar
 
 
@@ -107,7 +112,7 @@ def _event(task: Task, about: str, revision: Revision | None) -> Event:
     event.add("sequence", revision.number if revision is not None else 0)
     event.add("dtstart", day)
     event.add("dtend", day + dt.timedelta(days=1))
-    event.add("summary", _("Due: %(task)s", task=task.name or task.element_id))
+    event.add("summary", _("Due: %(task)s", task=translated(task.name) or task.element_id))
     until = "" if task.due_at >= end_of(day) else _("Due on %(date)s, until %(time)s.", **_words(task.due_at))
     if about or until:
         event.add("description", "\n".join(filter(None, (about, until))))

@@ -22,6 +22,7 @@ from web.notifications.new_task_texts import name_new_tasks, reason_of
 from web.notifications.sentences import OWNER, WITH_A_REASON, act_of, due_of, say
 from web.notifications.template_language import DIGEST, MESSAGE, NEW_TASKS, Part, Text, fill, parts_of, text_of
 from web.text.formatting import bangkok_date, long_date
+from web.text.names import load_translations
 from workflows.matters import read_key
 from workflows.notifications import OF_PROCESSES, Arrival, Message, MessageKind
 from workflows.notifications.dispatch import Parcel
@@ -73,6 +74,7 @@ def write_letter(read: Reading, parcel: Parcel) -> Letter:
 
 def fill_in(read: Reading, parcel: Parcel, text: Text) -> Letter:
     """Return a parcel in the words of a text, as the signed-in person would read it."""
+    load_translations(read.session, parcel.language)
     keys = sorted({key for message in parcel.messages if isinstance(key := message.facts.get("business_key"), str)})
     subjects = composition().panels.subjects(read, keys)
     today = bangkok_date(read.now)
@@ -183,7 +185,7 @@ def _values(read: Reading, parcel: Parcel, items: Sequence[Item], subjects: Mapp
     return {
         "person": current_user.name,
         "sentence": items[0].said.text,
-        "task": str(first.facts.get("name") or ""),
+        "task": str(items[0].message.facts.get("name") or ""),
         "about": items[0].said.about,
         "unit": subject.unit if subject is not None else "",
         "due": due_of(first.facts),

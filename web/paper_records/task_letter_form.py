@@ -18,6 +18,7 @@ from web.core.page_forms import schema
 from web.core.panels import Panel
 from web.paper_records.letter_fields import letter_fields, letter_in, long_text, plan_url, scan_field
 from web.task_forms import TaskForm, told
+from web.task_forms.translation import translated_form
 from web.text.formatting import bangkok_date
 from workflows.paper_records.errors import PaperIncomplete
 from workflows.paper_records.recording import DATE, NUMBER
@@ -78,7 +79,7 @@ def _task_form(read: Reading, task: Task, kind: type[TaskLetter]) -> TaskForm:
         own = rows(json.loads(read.deployments.form(task.definition_id, task.form_id)).get("components"))
     asked = set(_keys(own))
     return TaskForm(
-        schema("letter", *(field for field in letter_fields() if field["key"] not in asked), *own),
+        translated_form(schema("letter", *(field for field in letter_fields() if field["key"] not in asked), *own)),
         evaluate=evaluate,
         today=bangkok_date(read.now),
         references=lambda reference: composition().panels.references(read, task, reference),

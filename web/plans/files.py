@@ -40,6 +40,7 @@ from web.plans.uploads import (
     sent_files,
     told_refusal,
 )
+from web.text.names import translated
 from workflows.approvals.models import ApprovalFile
 from workflows.content import sealing
 from workflows.content.errors import SealBroken
@@ -306,7 +307,7 @@ def _accepted(key: str, uploaded: Sequence[Uploaded], replaced: str) -> AnyRespo
         answer = make_response(_part(key, told=told, still_open=still_open))
         labels = dict(edition_choices(read.session, key))
     if edition is not None:
-        added = {"kind": "edition", "value": str(edition), "label": labels.get(edition, str(edition))}
+        added = {"kind": "edition", "value": str(edition), "label": translated(labels.get(edition, str(edition)))}
         answer.headers["HX-Trigger"] = json.dumps({"reference-added": added})
     return answer
 

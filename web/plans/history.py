@@ -10,6 +10,7 @@ from flask_babel import gettext as _
 
 from web.text import labels
 from web.text.formatting import long_date, short_date
+from web.text.names import translated
 from workflows.plans.enclosures import SIGNINGS
 from workflows.plans.queries import DueView, HandedIn, LeftOutView, PlanPage
 from workflows.plans.queries.answers import ANSWERS
@@ -131,14 +132,16 @@ def _inputs(page: PlanPage) -> Iterator[Happening]:
     if page.inputs_closed_at is not None and not is_earlier:
         members = [row for row in page.inputs if not row.joined_after_closing]
         came = {row.province for row in members if row.received_at and not row.after_closing}
-        without = dict.fromkeys(_("Province %(name)s", name=row.name) for row in members if row.province not in came)
+        without = dict.fromkeys(
+            _("Province %(name)s", name=translated(row.name)) for row in members if row.province not in came
+        )
         text = _("The intake was closed with the input of all provinces")
         if without:
             text = _("The intake was closed without the input of %(names)s", names=", ".join(without))
         yield Happening(at=page.inputs_closed_at, icon="check-lg", text=str(text), weighty=True)
     for row in page.inputs:
         if row.received_at is not None:
-            text = _("The input of the province %(name)s has come", name=row.name)
+            text = _("The input of the province %(name)s has come", name=translated(row.name))
             late = f" · {_('after the cut-off date')}" if row.late else ""
             if row.in_time_but_closed:
                 late = f" · {labels.IN_TIME_BUT_CLOSED}"
@@ -153,8 +156,8 @@ def _left_out(page: PlanPage) -> Iterator[Happening]:
     for one in page.left_out:
         if one not in told:
             yield Happening(
-                at=one.at, icon="exclamation-triangle", text=one.name, outcome=Outcome.SKIPPED, comment=one.reason,
-                left_out=one, weighty=True,
+                at=one.at, icon="exclamation-triangle", text=translated(one.name), outcome=Outcome.SKIPPED,
+                comment=one.reason, left_out=one, weighty=True,
             )  # fmt: skip
 
 
@@ -171,7 +174,7 @@ def _steps(page: PlanPage, answers: Mapping[str, tuple[str, str]], checks: Seque
         done = Happening(
             at=step.done_at,
             icon="check-lg" if sending is None else "send",
-            text=step.name,
+            text=translated(step.name),
             actor=step.actor or "",
             capacity=step.capacity or "",
             outcome=""
@@ -244,7 +247,7 @@ def _moved_dates(calendar: Iterable[DueView]) -> Iterator[Happening]:
         for moved in due.reissues:
             text = _(
                 "“%(step)s” is due on %(new)s instead of %(old)s",
-                step=due.name, new=long_date(moved.new_due), old=long_date(moved.old_due),
+                step=translated(due.name), new=long_date(moved.new_due), old=long_date(moved.old_due),
             )  # fmt: skip
             yield Happening(
                 at=moved.at,

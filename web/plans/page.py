@@ -31,6 +31,7 @@ from web.plans.uploads import UploadProblem, Wanted
 from web.plans.usual_kind import usual_kind
 from web.plans.vacant import vacant_in
 from web.tasks.holders import waited_for, whom
+from web.text.names import translated
 from workflows.calendar import read_calendar
 from workflows.deadlines import Outlook, forecast_plan
 from workflows.organization.authority import is_head_of
@@ -362,7 +363,7 @@ def _lies_with(read: Reading, tasks: Iterable[Task]) -> LiesWith | None:
         return None
     groups = task.candidate_groups
     asked = waited_for(read, groups[0], [task]) if len(groups) == 1 else whom(read, groups)
-    return LiesWith(edition, task.name, _holders(read, [task]).get(task.id) or asked)
+    return LiesWith(edition, translated(task.name), _holders(read, [task]).get(task.id) or asked)
 
 
 def _holders(read: Reading, tasks: Iterable[Task]) -> dict[str, str]:

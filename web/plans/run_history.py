@@ -11,6 +11,7 @@ from web.core.history_lines import read_lines
 from web.plans.history import Happening
 from web.plans.kept_changes import kept_changes
 from web.plans.taken_back import DONE, REOPENED, taken_back
+from web.text.names import translated
 from workflows.plans.enclosures import OPINING
 from workflows.plans.models import Document, Withholding
 from workflows.plans.papers import KEPT_CHANGED
@@ -29,7 +30,7 @@ def told_by_runs(read: Reading, document: Document, page: PlanPage, reader: Read
     changes = kept_changes(lines, reader, withheld) if page.files or reader is Reader.OWN else []
     if reader not in KNOWS_SPEAKERS:  # they would name who gave an opinion
         lines = [line for line in lines if line.element_id != OPINING[1]]
-    back = taken_back(lines, {step.task_id: step.name for step in page.steps})
+    back = taken_back(lines, {step.task_id: translated(step.name) for step in page.steps})
     return [*(_withholdings(acts, page) if reader in KNOWS_SPEAKERS else ()), *changes, *back]
 
 

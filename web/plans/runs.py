@@ -11,6 +11,7 @@ from engine import Instance, InstanceState, TaskFilter
 from web.core.composition import Reading
 from web.core.diagrams import Step, standing_of, steps_of
 from web.core.route_guards import opens
+from web.text.names import translated
 from workflows.plans.models import Document
 from workflows.plans.paper_source import RECORD_LETTER
 
@@ -52,7 +53,7 @@ def _run(read: Reading, instance: Instance) -> Run:
     definition = read.deployments.get(instance.definition_id)
     return Run(
         id=instance.id,
-        name=definition.name or definition.key,
+        name=translated(definition.name) or definition.key,
         definition_id=instance.definition_id,
         is_running=instance.state is InstanceState.ACTIVE,
         is_stuck=instance.has_incident,

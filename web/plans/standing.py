@@ -12,6 +12,7 @@ from flask_babel import ngettext
 from web.core.signers import decision_skipped_by, skipped_by
 from web.text import labels
 from web.text.formatting import bangkok_date, came_late_words, clock_time, long_date, weekday_date
+from web.text.names import translated
 from workflows.calendar import came_late, how_pressing
 from workflows.plans.queries import PlanPage, StepView
 from workflows.plans.queries.registers import last_word
@@ -119,7 +120,8 @@ def _sentence_at_rest(page: PlanPage) -> str:
     state, handed_in = page.summary.state, long_date(page.sent_at)
     last = {DocumentState.ANNOUNCED: "announce", DocumentState.UNCHANGED: "sign_unchanged"}.get(DocumentState(state))
     if skipped := next((one for one in page.left_out if one.element_id == last), None):
-        return f"{labels.label(labels.PLAN_STANDINGS, page.summary.standing)} · {skipped.name}: {skipped_by(skipped)}"
+        standing = labels.label(labels.PLAN_STANDINGS, page.summary.standing)
+        return f"{standing} · {translated(skipped.name)}: {skipped_by(skipped)}"
     if page.summary.has_skipped_review and page.announced_on:
         return str(_("Published on %(date)s, although a review step was skipped.", date=long_date(page.announced_on)))
     ends: dict[str, str] = {
@@ -181,7 +183,7 @@ def _wait(same: Sequence[StepView], onlooker: Onlooker) -> Wait:
     doable = [step.task_id for step in same if step.task_id in onlooker.doable]
     return Wait(
         stage=first.stage,
-        name=first.name,
+        name=translated(first.name),
         groups=groups,
         whom=tuple(onlooker.title_of(group) for group in groups),
         holder=onlooker.holders.get(first.task_id, "") if len(same) == 1 else "",

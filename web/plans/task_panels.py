@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Mapping, Sequence
+from dataclasses import replace
 from functools import partial
 from typing import Final
 
@@ -28,6 +29,8 @@ from web.plans.workspace import place_of
 from web.task_forms import Option
 from web.task_forms.checks import QUESTIONS, question
 from web.task_forms.said_twice import ON_RECORD, on_record
+from web.task_forms.translation import translated_option
+from web.text.names import translated
 from workflows.opinions.rounds import find_round_of_run
 from workflows.plans.added_checks import is_sent_back
 from workflows.plans.answering import remarks_to_answer
@@ -58,7 +61,9 @@ _MOST_WRITTEN: Final = 1000  # twice the rows that an office's form takes
 def register(panels: Panels) -> None:
     """Register all of it."""
     panels.add_subjects(name_subjects)
-    panels.add_reference("edition", lambda read, task: _options(edition_choices, read, task))
+    panels.add_reference(
+        "edition", lambda read, task: [translated_option(one) for one in _options(edition_choices, read, task)]
+    )
     panels.add_reference("file", _files_to_choose)
     panels.add_proposal("edition", propose_edition)
     panels.add_news(REVIEW, "close_intake", _intake_now)
@@ -186,7 +191,10 @@ def _signed_now(read: Reading, task: Task) -> Mapping[str, object]:
 
 def name_subjects(read: Reading, keys: Sequence[str], /, *, linked: bool) -> Mapping[str, Subject]:
     """Name plans and cycles; the link leads to the page of those that the person sees."""
-    found = subjects(read.session, keys)
+    found = {
+        key: replace(name, title=translated(name.title), unit=translated(name.unit))
+        for key, name in subjects(read.session, keys).items()
+    }
     if not linked:
         return {key: Subject(name.title, name.unit) for key, name in found.items()}
     seen = seen_plans(read.session, sight(), [key for key, name in found.items() if name.plan_key])

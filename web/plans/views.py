@@ -10,8 +10,7 @@ from web.core.route_guards import signed_in
 from web.plans.list_page import STATES, Wish, read_list
 from web.plans.page import ALL, build_view, render_page, visible_document
 from web.plans.runs import chosen_run, runs_of
-from web.text.ladders import present_names
-from workflows.organization.lanes import with_present_names
+from web.text.ladders import diagram_for_reader
 from workflows.plans.cycles import plan_key
 from workflows.plans.errors import PlanNotFound
 
@@ -51,6 +50,6 @@ def diagram(cycle: str, unit: str) -> Response:
         chosen = chosen_run(runs_of(read, document), request.args.get("run", ""))
         if chosen is None:
             raise PlanNotFound(f"Expected a running process of {document.plan_key}, but there is none.")
-        answer = make_response(with_present_names(read.deployments.drawing(chosen.definition_id), present_names()))
+        answer = make_response(diagram_for_reader(read.deployments.drawing(chosen.definition_id)))
     answer.mimetype = "application/xml"
     return answer

@@ -24,6 +24,7 @@ import web.processes.repairs.views
 import web.processes.roles
 import web.processes.runs.optional_work
 import web.processes.runs.views
+import web.processes.translations
 import web.processes.trials.scenarios
 import web.processes.trials.system
 import web.processes.trials.views

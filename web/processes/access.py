@@ -79,6 +79,8 @@ ROUTES: Final = under(
     Route("GET", "processes.roles", _l("Names of roles"), page_lines(ADMINISTRATORS)),
     Route("GET", "processes.role", _l("What uses a role, and its name"), managed_lines()),
     Route("POST", "processes.name_role", _l("Rename the role"), managed_lines()),
+    Route("GET", "processes.translations", _l("Translations"), page_lines(ADMINISTRATORS)),
+    Route("POST", "processes.save_translations", _l("Save translations"), page_lines(ADMINISTRATORS)),
     Route("GET", "processes.draft_comments", _l("Comments at steps"), managed_lines()),
     Route("POST", "processes.comment_on_draft", _l("Pin a comment to a step, or answer one"), managed_lines()),
     Route("POST", "processes.tell_drawn", _l("What a change of a diagram does"), managed_lines()),

@@ -19,6 +19,7 @@ from web.processes.blueprint import blueprint
 from web.processes.text.choices import MOST_CHOICES
 from web.task_forms import BoundForm, TaskForm
 from web.text.ladders import lane_words, present_names, role_words
+from web.text.names import translated
 from workflows.clocks.ladder import ROLE
 from workflows.clocks.ladders import read_ladders
 from workflows.organization.lanes import role_named
@@ -110,7 +111,7 @@ def _page(read: Reading, code: str, form: BoundForm) -> str:
     renamings = renamings_of(read.session, code, limit=MOST_SHOWN)
     drafts = read.drafts.find(states=(DraftState.EDITING, DraftState.PROPOSED), limit=MOST_SHOWN + 1)
     in_force = [
-        Use(one.name or one.key, url_for("processes.version", definition_id=one.id), parts)
+        Use(translated(one.name) or one.key, url_for("processes.version", definition_id=one.id), parts)
         for one in read.deployments.find(latest_only=True, limit=MOST_CHOICES)
         if (parts := list(_parts(read.deployments.process(one.id), code)))
     ]
@@ -145,7 +146,7 @@ def _parts(process: Process, code: str) -> Iterator[str]:
         groups = element.user_task.candidate_groups if element.user_task is not None else None
         said = [one.text for one in (groups, *(mapping.source for mapping in element.inputs)) if one is not None]
         if any(re.search(rf"(?<!\w){code}@", text) for text in said):
-            yield element.name or element.id
+            yield translated(element.name) or element.id
 
 
 def _ladders(read: Reading, code: str) -> Iterator[Use]:
@@ -155,7 +156,7 @@ def _ladders(read: Reading, code: str) -> Iterator[Use]:
         if ladder.name in own or any(
             ROLE + code in (*rung.tells, *(act.value for act in rung.acts)) for rung in ladder.rungs
         ):
-            yield Use(ladder.title, url_for("ladders.show", name=ladder.name))
+            yield Use(translated(ladder.title), url_for("ladders.show", name=ladder.name))
 
 
 def _acting(read: Reading, code: str) -> Iterator[Use]:

@@ -21,6 +21,7 @@ from web.core.scope import served_choices
 from web.processes.blueprint import blueprint
 from web.processes.text.choices import MOST_CHOICES
 from web.task_forms import BoundForm, TaskForm
+from web.text.names import translated
 from workflows.matters import LONGEST_SUBJECT, Matter, areas_for, offices_for, read_key, start_matter
 
 
@@ -95,7 +96,7 @@ def startable(read: Reading, definition: ProcessDefinition) -> Startable | None:
 
 def name_matters(_read: Reading, keys: Sequence[str], /, *, linked: bool) -> Mapping[str, Subject]:  # noqa: ARG001
     """Name matters by their subjects (web.panels.SubjectFinder)."""
-    return {key: Subject(*found) for key in keys if (found := read_key(key))}
+    return {key: Subject(found[0], translated(found[1])) for key in keys if (found := read_key(key))}
 
 
 def _all(read: Reading) -> list[Startable]:
@@ -119,7 +120,7 @@ def _form(read: Reading, found: Startable, area: str) -> tuple[TaskForm, dict[st
     offices = offices_for(read.session, found.process, current_user.actor.groups, area)
     if offices is not None:
         fields.append(choice_field("office", _("The office whose matter it is"), valuesKey="offices"))
-        known["offices"] = choices([(one.code, one.name_th) for one in offices])
+        known["offices"] = choices([(one.code, translated(one.name_th)) for one in offices])
         known["office"] = offices[0].code if len(offices) == 1 else None
     return page_form(read, schema("matter", *fields)), known
 

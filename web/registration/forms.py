@@ -16,6 +16,7 @@ from web.core.page_forms import UNTIL_TODAY, choice_field, choices, date_field, 
 from web.plans.uploads import told_refusal
 from web.registration.words import error_words, list_label
 from web.task_forms import TaskForm
+from web.text.names import translated
 from workflows.approvals.commands import Attachment
 from workflows.content.codec import clean
 from workflows.content.imports.lines import ListKind
@@ -114,7 +115,7 @@ def _fields(read: Reading) -> TaskForm:
     codes = units_for(read, current_user.actor)
     units = sorted((get_unit(read.session, code) for code in codes), key=lambda unit: unit.name_order)
     fields = [
-        choice_field("unit", _("Plan of"), values=choices([(unit.code, unit.name_th) for unit in units])),
+        choice_field("unit", _("Plan of"), values=choices([(unit.code, translated(unit.name_th)) for unit in units])),
         text_field("period", _("Plan period"), hint=_("Years of the Buddhist era, such as 2566-2570."), longest=40),
         date_field("approved_on", _("Approval date"), within=UNTIL_TODAY),
         text_field("letter", _("Number of the approval letter"), longest=LONGEST_LETTER),

@@ -16,7 +16,7 @@ from web.task_forms.bound import BoundForm, Control, FormError
 from web.task_forms.checks import Doubt, confirmed, to_confirm
 from web.task_forms.date_limits import Days
 from web.task_forms.decisions import asked_by, is_said_beside, needed_for, needs_reason
-from web.task_forms.filled_texts import filled_text, spoken
+from web.task_forms.filled_texts import filled_text
 from web.task_forms.for_all import set_for_all
 from web.task_forms.pasting import Filled, fill_in
 from web.task_forms.read_by_partners import naming_people
@@ -25,8 +25,10 @@ from web.task_forms.records import Lookup, Records, look_up
 from web.task_forms.said_twice import said_twice
 from web.task_forms.schema import Field, FieldType, FormSchema, Option
 from web.task_forms.several import answer_several
+from web.task_forms.translation import translated_option
 from web.task_forms.tree import MAX_ROWS, Evaluate, Node, Tree
 from web.task_forms.values import Raw, Wrong, read_value
+from workflows.translations.sources import option_texts
 
 References = Callable[[str], Sequence[Option]]
 """Answers the choices of a kind of record, e.g. the editions of the plan that the task is about."""
@@ -322,7 +324,8 @@ class TaskForm:
         elif entry.options_expression:
             found = self._evaluate(entry.options_expression.removeprefix("="), variables)
         if isinstance(found, (list, tuple)):
-            return tuple(read_option(value) for value in found)
+            fixed = option_texts(entry.options_expression) if entry.original else []
+            return tuple(translated_option(one) if one.label in fixed else one for one in map(read_option, found))
         return entry.options
 
     def _controls(self, reading: _Reading, wrong: Mapping[str, str]) -> tuple[Control, ...]:
@@ -350,11 +353,12 @@ class TaskForm:
             children=tuple(self._control(child, reading, wrong, known) for child in node.children),
         )
         if entry.shown and not entry.scope:
-            control.text = _label_of(control, reading.tree.first_value(entry, reading.variables))
+            control.text = control.describe(reading.tree.first_value(entry, reading.variables))
         if node.row:
             for child in control.children:
                 if child.field.shown:
-                    child.text = _label_of(child, node.base.get(child.field.key))
+                    value = node.base.get(child.field.key)
+                    child.text, child.source_text = child.describe(value), child.describe(value, source=True)
         elif entry.type is FieldType.LIST and not entry.fixed_rows:
             blank = Node(entry, tuple(Node(child.in_row(entry, BLANK)) for child in entry.children), row=BLANK)
             control.blank = self._control(blank, reading, {}, known)
@@ -364,15 +368,6 @@ class TaskForm:
         """Return a search in which nothing has been typed, as in a row that the browser copies."""
         records = self._records.get(entry.search) if entry.type is FieldType.SEARCH else None
         return Lookup(records) if records else None
-
-
-def _label_of(control: Control, value: object) -> str:
-    """Return a value that a list only shows: in the words of its options where it has them."""
-    for option in control.options:
-        if option.value == value:
-            return option.label
-    said = spoken(value)
-    return f"{control.field.prefix} {said}".strip() if said else ""
 
 
 def _too_many_rows(entry: Field, count: int) -> str:

@@ -10,11 +10,13 @@ from dataclasses import dataclass
 from flask_babel import gettext as _
 
 from web.task_forms.decisions import DECISION, OBSERVATIONS, decides_many, is_decision
+from web.task_forms.filled_texts import spoken
 from web.task_forms.paste_report import Remark, read_carried
 from web.task_forms.pasting import Filled
 from web.task_forms.records import Lookup
 from web.task_forms.schema import CHOSEN, Field, FieldType, FormSchema, Option
 from web.task_forms.several import TICKED, common_fields
+from web.text.names import translated
 from workflows.plans.states import ASKS_FOR
 
 
@@ -48,6 +50,7 @@ class Control:
     options: tuple[Option, ...] = ()
     shown: Mapping[str, Sequence[str]] = dataclasses.field(default_factory=dict)
     text: str = ""  # of a text, or of what a list shows without asking
+    source_text: str = ""  # a cell's text before translation
     hidden: bool = False
     error: str = ""
     row: str = ""
@@ -68,6 +71,15 @@ class Control:
         name = f"{self.field.name}:{part}" if part else self.field.name
         values = self.shown.get(name, ())
         return values[0] if values else ""
+
+    def describe(self, value: object, *, source: bool = False) -> str:
+        """Return a read-only value as text, using its option's label if it has one; with `source`, untranslated."""
+        for option in self.options:
+            if option.value == value:
+                return option.source_label if source else option.label
+        entry = self.field.untranslated if source else self.field
+        text = translated(spoken(value)) if entry.holds_name else spoken(value)
+        return f"{entry.prefix} {text}".strip() if text else ""
 
     def has(self, option: Option) -> bool:
         """Tell whether an option is chosen."""
@@ -217,7 +229,7 @@ class BoundForm:
     def words(self) -> dict[str, str]:
         """What the outcomes that are chosen are called here, by their codes."""
         deciding = (one for one in self.walk() if one.field.outcome or is_decision(one.field))
-        return {chosen.code: chosen.label for one in deciding if (chosen := one.chosen) is not None}
+        return {chosen.code: chosen.source_label for one in deciding if (chosen := one.chosen) is not None}
 
     @property
     def hidden_boxes(self) -> list[str]:

@@ -37,7 +37,11 @@ _BETWEEN: Final = re.compile(r"[/,()*:.\-–]|และ|หรือ")
 def is_heading(cell: str, fields: Sequence[Field]) -> bool:
     """Tell whether a cell is nothing but what a column is called; a sentence that begins so is not."""
     parts = set(_parts(cell))
-    return _counts(cell) or bool(parts and parts <= _KNOWN) or any(parts == set(_parts(one.label)) for one in fields)
+    return (
+        _counts(cell)
+        or bool(parts and parts <= _KNOWN)
+        or any(parts in (set(_parts(one.label)), set(_parts(one.untranslated.label))) for one in fields)
+    )
 
 
 def is_recognised(cell: str, fields: Sequence[Field]) -> bool:
@@ -59,11 +63,13 @@ def columns_of(cells: Sequence[str], asked: Sequence[Field]) -> list[Field | Non
 def field_headed(cell: str, asked: Sequence[Field]) -> Field | None:
     """Return the field that a heading is for, by its label or by what else such a column is called."""
     parts = _parts(cell)
-    same = next((entry for entry in asked if _parts(entry.label) == parts), None)
+    same = next((entry for entry in asked if parts in (_parts(entry.label), _parts(entry.untranslated.label))), None)
     if same is not None or not parts:
         return same
     alike = _alike(parts[0])
-    return next((entry for entry in asked if alike and _alike("".join(_parts(entry.label)[:1])) == alike), None)
+    return next(
+        (entry for entry in asked if alike and _alike("".join(_parts(entry.untranslated.label)[:1])) == alike), None
+    )
 
 
 def _alike(words: str) -> frozenset[str]:

@@ -97,9 +97,9 @@ def known_beside(asked: Sequence[Field], lists: Sequence[Node]) -> list[Known]:
         if not other.field.fixed_rows or not shown:
             continue
         *facts, naming = shown
-        by = field_headed(naming.label, asked)
+        by = field_headed(naming.untranslated.label, asked)
         for fact in facts:
-            entry = next((one for one in asked if one.label == fact.label), None)
+            entry = next((one for one in asked if one.untranslated.label == fact.untranslated.label), None)
             if entry is not None and by is not None and by is not entry:
                 bases = (row.base for row in other.children)
                 rows = [(parts_of(str(base.get(naming.key) or "")), str(base.get(fact.key) or "")) for base in bases]

@@ -165,7 +165,10 @@ def _new_rows(
     A line that repeats the labels is none.
     """
     labels = [canonical(child.label) for child in parent.children]
-    lines = [line for line in lines if line.text and [cell for cell in line.cells if cell] != labels]
+    source_labels = [canonical(child.untranslated.label) for child in parent.children]
+    lines = [
+        line for line in lines if line.text and [cell for cell in line.cells if cell] not in (labels, source_labels)
+    ]
     known = list(now.get(f"{parent.name}:row", ()))
     first = 1 + max((int(row[1:]) for row in known if row.startswith("n") and row[1:].isdecimal()), default=-1)
     names = [f"n{first + number}" for number in range(min(len(lines), MAX_ROWS - len(known)))]
@@ -202,8 +205,8 @@ def _written(field: Field, cell: str, options: OptionsOf, *, month_first: bool) 
     if field.type in _CHOICES:
         said = canonical(cell)
         words = {said, _PARTICLES.sub("", said).strip() or said}
-        same = [one for one in options(field) if said in map(canonical, (one.label, one.code))][:1]
-        same = same or [one for one in options(field) if words & {*map(canonical, (one.label, *one.also))}]
+        same = [one for one in options(field) if said in map(canonical, (one.label, one.source_label, one.code))][:1]
+        same = same or [one for one in options(field) if words & {*map(canonical, (one.source_label, *one.also))}]
         return {field.name: [same[0].code]} if len(same) == 1 else {}  # a word of two choices decides nothing
     if field.type is FieldType.NUMBER and not any(char.isdecimal() for char in plain_digits(cell)):
         return {}

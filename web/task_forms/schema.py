@@ -53,6 +53,12 @@ class Option:
     reason_required: bool = False
     quiet: bool = False  # for an outcome: not the usual way, shown less loudly
     also: tuple[str, ...] = ()  # other words for it in what is pasted
+    original: Option | None = None  # set on a translated option
+
+    @property
+    def source_label(self) -> str:
+        """The untranslated label, which records store and pasted lists use."""
+        return (self.original or self).label
 
     @property
     def code(self) -> str:
@@ -109,6 +115,13 @@ class Field:
     one_of: bool = False  # one of some fields is needed: none of them is optional by itself
     children: tuple[Field, ...] = ()
     scope: str = ""  # of a field in a list: its list and row, as part of the name
+    original: Field | None = None  # set on a translated field
+    holds_name: bool = False  # it shows a name from the system, which is translated too
+
+    @property
+    def untranslated(self) -> Field:
+        """The field with its original texts. Rules that read a label must use these."""
+        return self.original or self
 
     @property
     def name(self) -> str:

@@ -122,7 +122,7 @@ def _number(ask: Ask) -> Decimal | None:
     typed = _one(ask.raw, ask.field.name).strip()
     if not typed:
         return None
-    unit = field.unit or unit_in(field.label)
+    unit = field.unit or unit_in(field.untranslated.label)
     text = plain_figures(typed, unit)
     if _asks_for_year(field):
         return _year(field, text)
@@ -187,7 +187,7 @@ def _asks_for_year(field: Field) -> bool:
     limits = [limit for limit in (field.minimum, field.maximum) if limit is not None]
     if not all(EARLIEST <= limit <= LATEST for limit in limits):
         return False
-    words = f"{field.label} {field.prefix}"
+    words = f"{field.untranslated.label} {field.untranslated.prefix}"
     if field.unit not in {"", "พ.ศ."}:
         return False
     return len(limits) > 1 or (_NAMES_YEAR if limits else _ENDS_AS_YEAR).search(words) is not None

@@ -15,6 +15,7 @@ from web.core.composition import Reading, directory, present_user
 from web.tasks.following import about_to_begin
 from web.tasks.holders import NAMED, holders_of, with_the_rest
 from web.text import labels
+from web.text.names import translated
 from workflows.plans.agendas import going_on_from
 from workflows.plans.documents import find_document
 from workflows.plans.models import Document
@@ -41,7 +42,7 @@ def confirmation(
         decided: The editions on which it has decided.
         outcome: The word that was chosen; None where the form was sent before, maybe with another.
     """
-    name = task.name
+    name = translated(task.name)
     if len(decided) == 1:
         name = f"{name} {_('(edition %(number)s)', number=decided[0].edition)}"
     has_left = bool(decided) or task.element_id == ANSWERS_POSTPONEMENT
@@ -94,7 +95,7 @@ def _next_tasks(read: Reading, task: Task, ended_at: dt.datetime) -> str:
         if not following:
             return about_to_begin(read, task)
     holders = holders_of(read, following[:NAMED], reader=present_user())
-    named = [f"{other.name} ({holders[other.id]})" for other in following[:NAMED]]
+    named = [f"{translated(other.name)} ({holders[other.id]})" for other in following[:NAMED]]
     if len(following) == LOOKED_AT:
         return with_the_rest(read, named, TaskFilter(instance_id=task.instance_id))
     more = len(following) - NAMED
@@ -113,7 +114,7 @@ def _back_in_units(read: Reading, task: Task, decided: Sequence[Shown]) -> list[
     waits = pending_of(read.session, plans, read.now).values()
     mending = [one for of_plan in waits for one in of_plan if one.task_id and one.stage in {_MENDING, REVIEW}]
     titles = directory().group_titles(read.session, {group for one in mending[:NAMED] for group in one.groups})
-    named = [f"{one.name} ({', '.join(titles[group] for group in one.groups)})" for one in mending[:NAMED]]
+    named = [f"{translated(one.name)} ({', '.join(titles[group] for group in one.groups)})" for one in mending[:NAMED]]
     more = len(mending) - NAMED
     return [*named, ngettext("and %(num)d more", "and %(num)d more", more)] if more > 0 else named
 
@@ -126,4 +127,4 @@ def _next_body(read: Reading, task: Task) -> str:
     if review is None:
         return ""
     whom = ", ".join(directory().group_titles(read.session, review.groups).values())
-    return f"{review.name or CALENDAR_NAMES[review.step]} ({whom})"
+    return f"{translated(review.name or CALENDAR_NAMES[review.step])} ({whom})"

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from typing import Final
 
 from flask import flash, redirect, render_template, request, url_for
+from flask_babel import force_locale
 from flask_babel import gettext as _
 from flask_login import current_user
 from werkzeug.wrappers import Response
@@ -35,6 +36,7 @@ from web.task_forms.schema import set_apart
 from web.tasks.page import read_form
 from web.tasks.views import blueprint
 from web.text import labels
+from web.text.names import translated
 from workflows.organization.authority import CORRECTS
 from workflows.plans.corrections import correct, goes_the_same_way
 from workflows.plans.errors import NotCorrectable, ObservationRequired, ReasonRequired
@@ -125,13 +127,14 @@ def _find(read: Reading, task: Task) -> Correction | None:
     decision, view = found.standing, decision_views(found.versions)[-1]
     offered, asked = _offered(read, task, decision)
     words = {code: word for code, word in offered.items() if goes_the_same_way(decision.outcome, code)}
-    words[decision.outcome] = labels.decision_word(view)
+    with force_locale("th"):  # the word is stored
+        words[decision.outcome] = labels.decision_word(view)
     is_open = found.is_open and named == str(decision.id)
     why = reason_field(_("Why it is taken back"), hint=_("The unit and the other bodies read this."))
     fields = _fields(words, asked, are_many=len(recorded) > 1, decision=decision)
     plans = [one.document.plan_key for one in recorded if one.document]
     return Correction(
-        title=found.document.title if found.document else task.name,
+        title=translated(found.document.title if found.document else task.name),
         standing=view,
         is_open=is_open,
         words=words,
@@ -147,7 +150,7 @@ def _offered(read: Reading, task: Task, decision: Decision) -> tuple[dict[str, s
     ends = decision.body == read.session.get_one(Cycle, decision.cycle_id).ending_body
     controls = list(form.open({**task.variables, "ends": ends, "plans": [{}]}).walk()) if form else []
     deciding = (control for control in controls if control.field.outcome or is_decision(control.field))
-    words = {option.code: option.label for control in deciding for option in control.options}
+    words = {option.code: option.source_label for control in deciding for option in control.options}
     return words, {control.field.key: control.field for control in controls}
 
 
@@ -167,7 +170,9 @@ def _fields(
         within = {"earliest": years_away(-5), "latest": years_away(1)}
         own["fix_by"] = date_field("fix_by", _("Remarks are to be answered by"), required=False, within=within)
     return [
-        choice_field("decision", _("Outcome decided"), values=choices(list(words.items()))),
+        choice_field(
+            "decision", _("Outcome decided"), values=choices([(code, translated(word)) for code, word in words.items()])
+        ),
         *(field for key, field in own.items() if key in asked),
         text_field("comment", _("Reason or opinion"), longest=5_000, required=False) | area,
         reason_field(_("Why it is corrected"), hint=_("The unit and the other bodies read this.")),

@@ -96,5 +96,5 @@ def _place(row: Control) -> str:
 
 
 def _mark(row: Control) -> str:
-    shown = [row.field.name, *(cell.text for cell in row.children if cell.field.shown)]
+    shown = [row.field.name, *(cell.source_text for cell in row.children if cell.field.shown)]
     return hashlib.sha256(repr(shown).encode()).hexdigest()[:16]

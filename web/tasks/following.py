@@ -6,6 +6,7 @@ from typing import Final
 
 from engine import ElementKind, InstanceState, Task
 from web.core.composition import Reading
+from web.text.names import translated
 from workflows.plans.enclosures import MEETING
 
 _ENTERED: Final = "element_entered"
@@ -33,4 +34,4 @@ def about_to_begin(read: Reading, task: Task) -> str:
         if len(element.outgoing) != 1 or element.multi_instance or element.standard_loop:
             return ""
         element, leaves = process.elements[process.flows[element.outgoing[0]].target], False
-    return " ".join((element.name or "").split()) if element is not None and element.kind in _NAMED else ""
+    return " ".join((translated(element.name)).split()) if element is not None and element.kind in _NAMED else ""

@@ -20,6 +20,7 @@ from web.core.provenance import staff_provenance
 from web.core.skipped_tasks import skipped_lines, skipped_outcome
 from web.tasks.holders import NAMED, told_positions
 from web.text import labels
+from web.text.names import translated
 from workflows.organization.capacities import split_capacity
 from workflows.plans.agendas import UNITED, WHY_UNITED
 from workflows.plans.concerning import editions_before
@@ -82,7 +83,9 @@ def read_history(read: Reading, own: Task, names: Mapping[str, str], *, is_partn
     found = read.tasks.named(asked).values()
     hidden = {task.id for task in found if is_partner and is_anothers_opinion(task)}
     offered = {task.id: task.candidate_groups for task in found if task.id not in hidden}
-    of_plans = {task.id: task.name for task in found if task.process_id == REVIEW}  # one run is about many plans
+    of_plans = {
+        task.id: translated(task.name) for task in found if task.process_id == REVIEW
+    }  # one run is about many plans
     together = [list(group) for _same, group in groupby(shown, key=lambda entry: _alike(entry, of_plans))]
     titles = directory().group_titles(read.session, {group for groups in offered.values() for group in groups})
     capacities = {one: directory().capacity_title(read.session, one) for one in {entry.capacity for entry in shown}}
@@ -172,7 +175,7 @@ def _senders(read: Reading, entries: Sequence[HistoryEntry]) -> dict[str, str]:
     """Return by their keys the titles of the plans that messages to the national review are about."""
     keys = sorted({_key_of(entry) for entry in entries} - {""})
     found = read.session.execute(select(Document.plan_key, Document.title).where(Document.plan_key.in_(keys)))
-    return {plan.plan_key: plan.title for plan in found}
+    return {plan.plan_key: translated(plan.title) for plan in found}
 
 
 def _later_versions(read: Reading, instance_id: str, since: dt.datetime) -> list[HistoryLine]:
@@ -206,7 +209,7 @@ def _message(read: Reading, entry: HistoryEntry) -> tuple[str, str]:
         if number := text(review, "circular"):
             said.append(_("made known by circular %(number)s", number=number))
         return " · ".join(said), text(review, "comment")
-    return (_("The input of the province %(name)s has come", name=text(sent, "name")) if sent else ""), ""
+    return (_("The input of the province %(name)s has come", name=translated(text(sent, "name"))) if sent else ""), ""
 
 
 def _is_by_a_body(entry: HistoryEntry) -> bool:

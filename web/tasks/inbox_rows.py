@@ -13,6 +13,7 @@ from flask_babel import gettext as _
 from engine import TaskList
 from web.tasks.inbox import Row
 from web.text.formatting import DueChip, ago, due_chip, waited
+from web.text.names import translated
 from web.text.template_texts import language
 
 _ANY: Final = "any-task"  # stands for an id in an address
@@ -47,7 +48,13 @@ def row_writer(which: TaskList, open_id: str, now: dt.datetime) -> Callable[[Row
         address = page.replace(_ANY, task.id, 1)
         if which is TaskList.DONE:
             shown = ShownRow(
-                task.id, address, task.name, about, task.id == open_id, ago(task.ended_at, now), decided=row.decided
+                task.id,
+                address,
+                translated(task.name),
+                about,
+                task.id == open_id,
+                ago(task.ended_at, now),
+                decided=row.decided,
             )
             return _written(spoken, shown)
         return _written(
@@ -55,7 +62,7 @@ def row_writer(which: TaskList, open_id: str, now: dt.datetime) -> Callable[[Row
             ShownRow(
                 task.id,
                 address,
-                task.name,
+                translated(task.name),
                 about,
                 task.id == open_id,
                 waited(row.came, now),

@@ -10,6 +10,7 @@ from typing import Final, NamedTuple
 from sqlalchemy.orm import Session
 
 from engine import Named, in_parts, sought_words
+from web.text.names import translated
 from workflows.definitions import stages
 from workflows.organization.abbreviations import in_full
 from workflows.organization.named import named_by
@@ -48,7 +49,11 @@ def otherwise(session: Session, typed: Meant) -> Iterator[Meant]:
 def _stages_called(word: str) -> dict[str, str]:
     """Return the codes of the stages that have a word, by their names."""
     known = (stage for path in STAGES.values() for stage in path) if len(word) >= _SHORTEST else ()
-    return {stage.name: stage.code for stage in known if any(word in part for part in sought_words(stage.name))}
+    return {
+        translated(stage.name): stage.code
+        for stage in known
+        if any(word in part for part in sought_words(f"{stage.name} {translated(stage.name)}"))
+    }
 
 
 def _with_steps(named: Named, meant: dict[str, str]) -> Named:

@@ -11,6 +11,7 @@ from engine import TaskList
 from web.core.composition import Reading
 from web.core.identity import SignedIn
 from web.tasks.inbox import Inbox
+from web.text.names import translated
 from workflows.plans.documents import drafts_for
 from workflows.plans.inputs import missing_of
 from workflows.plans.models import Cycle, Document
@@ -36,7 +37,7 @@ def owed_inputs(read: Reading, user: SignedIn) -> list[OwedInput]:
     taking = (Document.state == DocumentState.DRAFTING, Document.inputs_closed_at.is_(None))
     plans = select(Document, Cycle).join(Cycle, Cycle.id == Document.cycle_id).order_by(Document.id).limit(_MOST_PLANS)
     return [
-        OwedInput(member.name, plan.title, cycle.code, plan.unit)
+        OwedInput(translated(member.name), translated(plan.title), cycle.code, plan.unit)
         for plan, cycle in read.session.execute(plans.where(Document.unit == user.capacity.unit, *taking)).all()
         for member in missing_of(read.session, cycle, plan)
     ]

@@ -25,6 +25,7 @@ from web.core.partners import an_invited_office, is_anothers_opinion, veil_for
 from web.core.sent_forms import brought_back
 from web.task_forms import BoundForm, FormSchemaError, TaskForm, parse_form, told
 from web.task_forms.records import Lookup
+from web.task_forms.translation import translated_form
 from web.tasks.answers import Answers, answers_of
 from web.tasks.draft_rows import Earlier, brought_along, earlier_draft, left_behind
 from web.tasks.drafts import Draft, find_draft
@@ -42,6 +43,7 @@ from web.tasks.panels import without_answers_beside, without_words_of_others
 from web.tasks.recorded import RecordedInTask, recorded_of
 from web.tasks.withdrawn import after_a_skip, why_withdrawn
 from web.text.formatting import bangkok_date
+from web.text.names import translated
 from workflows.calendar import late_from
 from workflows.clocks import is_paused
 from workflows.clocks.queries import when_they_came
@@ -137,7 +139,7 @@ def read_form(read: Reading, task: Task) -> TaskForm | None:
     schema = schema_of(task.form_id, read.deployments.form(task.definition_id, task.form_id))
     panels = composition().panels
     return TaskForm(
-        schema,
+        translated_form(schema),
         evaluate=evaluate,
         today=bangkok_date(read.now),
         references=lambda kind: panels.references(read, task, kind),
@@ -369,7 +371,7 @@ def _own_panels(read: Reading, task: Task, *, is_partner: bool) -> list[Panel]:
     is_open = task.state in {TaskState.CREATED, TaskState.ASSIGNED}
     late = is_open and task.due_at is not None and task.due_at < read.now
     standing = standing_of(read, task.instance_id, late={task.element_id} if late else (), first=task.element_id)
-    names = {step.element_id: step.name for step in steps}
+    names = {step.element_id: translated(step.name) for step in steps}
     return [
         Panel(
             "history",

@@ -14,6 +14,7 @@ from web.core.former_names import NamesThen
 from web.core.identity import SignedIn
 from web.text import labels
 from web.text.formatting import short_date
+from web.text.names import translated
 from workflows.organization.authority import CORRECTS
 from workflows.plans.queries.meetings import decided_in_tasks
 from workflows.plans.queries.registers import DecisionView, decision_views
@@ -44,7 +45,9 @@ def recorded_of(read: Reading, user: SignedIn, task: Task) -> RecordedInTask | N
         return None
     may = read.tasks.refusal(CORRECTS, task, user.actor) is None
     lines = [
-        RecordedLine(one.document.title if one.document else "", decision_views(one.versions), may and one.is_open)
+        RecordedLine(
+            translated(one.document.title) if one.document else "", decision_views(one.versions), may and one.is_open
+        )
         for one in found
     ]
     people = sorted({version.actor for one in found for version in one.versions})

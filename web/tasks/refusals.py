@@ -17,6 +17,7 @@ from web.tasks.enclosures import edition_choice, told_missing, told_reason, told
 from web.tasks.newer_drafts import NewerDraftUntold
 from web.text import labels
 from web.text.formatting import date_time
+from web.text.names import translated
 from workflows.content import sealing
 from workflows.errors import DomainError
 from workflows.files.errors import FileRefused
@@ -92,7 +93,7 @@ def _told_differences(change: Difference) -> list[str]:
     lines = [] if change.same_edition else [_told_edition(change)]
     by_kind = ((labels.label(labels.FILE_ROLES, kind), at) for kind, at in change.unread)
     for name, at in (*change.added, *by_kind):
-        facts = {"plan": change.title, "name": name, "since": date_time(at)}
+        facts = {"plan": translated(change.title), "name": name, "since": date_time(at)}
         lines.append(_("%(plan)s: “%(name)s” was added to the plan as a whole on %(since)s.", **facts))
     if change.removed:
         lines.append(
@@ -100,7 +101,7 @@ def _told_differences(change: Difference) -> list[str]:
                 "%(plan)s: %(num)d file that was with the plan as a whole has been taken out.",
                 "%(plan)s: %(num)d files that were with the plan as a whole have been taken out.",
                 change.removed,
-                plan=change.title,
+                plan=translated(change.title),
             )
         )
     return lines
@@ -108,7 +109,7 @@ def _told_differences(change: Difference) -> list[str]:
 
 def _told_edition(change: Difference) -> str:
     files = (str(labels.FILE_ROLES["content"]) if name == sealing.NAME else name for name in change.files)
-    facts = {"plan": change.title, "was": change.was, "now": change.now, "files": ", ".join(files)}
+    facts = {"plan": translated(change.title), "was": change.was, "now": change.now, "files": ", ".join(files)}
     facts["since"] = date_time(change.since) if change.since is not None else ""
     if change.now is None:
         told = _("%(plan)s: edition %(was)s no longer waits for this decision.", **facts)

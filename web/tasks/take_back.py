@@ -19,6 +19,7 @@ from web.tasks.drafts import drafted
 from web.tasks.views import blueprint
 from web.text import labels
 from web.text.formatting import date_time
+from web.text.names import translated
 from web.text.typed_text import whole
 from workflows.effects import Effects, Fate, own_ended
 from workflows.plans.enclosures import MINUTES
@@ -64,7 +65,7 @@ def take_back(task_id: str) -> str | tuple[str, int] | Response:
     except TaskFollowed:
         with reading() as read:
             return _page(read, task, return_of(read, task)), 409
-    flash(_("Taken back: “%(name)s” is open again, with what you had typed.", name=task.name), "done")
+    flash(_("Taken back: “%(name)s” is open again, with what you had typed.", name=translated(task.name)), "done")
     return redirect(url_for("tasks.show", task_id=task_id), code=303)
 
 
@@ -110,12 +111,12 @@ def _followed(read: Reading, task: Task, followed: TaskFollowed) -> str:
             _(
                 "“%(name)s” cannot be taken back, because its result has gone on to the next step. Only a step that "
                 "ends open work of others, like closing a collection, can be, and only until somebody goes on from it.",
-                name=task.name,
+                name=translated(task.name),
             )
         )
     process = read.deployments.process(task.definition_id)
     element = process.elements.get(str(facts.get("element_id") or ""))
-    step = (element.name or "") if element is not None else ""
+    step = (translated(element.name)) if element is not None else ""
     who = directory().names_of(read.session, [by]).get(by, "")
     what = ": ".join(filter(None, [labels.history_words(kind, by), step]))
     told = " · ".join(filter(None, [what, who, date_time(at)]))

@@ -36,10 +36,9 @@ from web.tasks.page import (
 from web.tasks.plans_above import plans_above
 from web.tasks.way_back import back_asked, to_task
 from web.text.formatting import Urgency
-from web.text.ladders import present_names
+from web.text.ladders import diagram_for_reader
 from workflows.approvals.queries import to_confirm
 from workflows.organization.authority import administers
-from workflows.organization.lanes import with_present_names
 from workflows.plans.queries import any_cycle
 
 blueprint = Blueprint("tasks", __name__)
@@ -164,7 +163,7 @@ def diagram(task_id: str) -> Response:
     """Answer the diagram of the task's process version."""
     with reading() as read:
         task = readable_task(read, current_user, task_id)
-        answer = make_response(with_present_names(read.deployments.drawing(task.definition_id), present_names()))
+        answer = make_response(diagram_for_reader(read.deployments.drawing(task.definition_id)))
     answer.mimetype = "application/xml"
     return answer
 

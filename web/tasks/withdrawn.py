@@ -12,6 +12,7 @@ from web.core.composition import Reading, directory
 from web.core.history_lines import read_lines
 from web.core.partners import an_invited_office, is_hidden
 from web.tasks.holders import NAMED, whom
+from web.text.names import translated
 from workflows.plans.concerning import editions_before
 from workflows.plans.queries.left_out import left_out_under
 
@@ -114,13 +115,13 @@ def _all_in(read: Reading, task: Task, before: HistoryEntry | None, after: Histo
             continue
         if end.scope == own.scope and any(event.kind is EventKind.TERMINATE for event in end.events):
             steps = [process.elements[process.flows[flow].source] for flow in end.incoming]
-            return " ".join((end.name or "").split()) if all(step.multi_instance for step in steps) else ""
+            return " ".join((translated(end.name)).split()) if all(step.multi_instance for step in steps) else ""
     return ""
 
 
 def _step(read: Reading, task: Task, line: HistoryEntry) -> str:
     element = read.deployments.process(task.definition_id).elements.get(line.element_id or "")
-    return " ".join((element.name or "").split()) if element is not None else ""
+    return " ".join((translated(element.name)).split()) if element is not None else ""
 
 
 def _who(read: Reading, line: HistoryEntry) -> str:

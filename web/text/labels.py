@@ -11,6 +11,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from engine import SYSTEM
+from web.text.names import translated
 from web.text.template_texts import language
 from workflows.calendar import Unit
 from workflows.plans.agendas import UNITED, WHY_UNITED
@@ -336,12 +337,12 @@ def decision_words(decision: DecisionView) -> str:
 
 def word_of(body: str, outcome: str, word: str) -> str:
     """Return the same of what a body has said on a plan."""
-    return word or label(CABINET_OUTCOMES if body == "cabinet" else OUTCOMES, outcome)
+    return translated(word) or label(CABINET_OUTCOMES if body == "cabinet" else OUTCOMES, outcome)
 
 
 def pending_words(pending: Pending) -> str:
     """Return what a plan waits for; a step of others is called as in the calendar of the cycle."""
-    return pending.name or CALENDAR_NAMES.get(pending.step, pending.step)
+    return translated(pending.name or CALENDAR_NAMES.get(pending.step, pending.step))
 
 
 def history_words(kind: str, actor: str, kinds: dict[str, LazyString] = HISTORY_KINDS, *, reason: object = "") -> str:
@@ -373,7 +374,7 @@ def outcome_word(details: Mapping[str, object], step: str = "") -> str:
 
 def cycle_date_words(date: CycleDate) -> str:
     """Return a date of a cycle's calendar in words: the name of the step, or how many days before or after it."""
-    step, distance = CALENDAR_NAMES.get(date.step, date.step), date.distance
+    step, distance = translated(CALENDAR_NAMES.get(date.step, date.step)), date.distance
     if distance is None or not distance.number:
         return step
     number = abs(distance.number)

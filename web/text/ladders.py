@@ -12,10 +12,12 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import Session
 
+from web.text.names import translated
 from web.text.template_texts import language
 from workflows.clocks.ladder import POSITION, ROLE, Act, Audience, Deed, Rung, Until
-from workflows.organization.lanes import present_name
+from workflows.organization.lanes import present_name, with_present_names
 from workflows.organization.role_names import SHIPPED, RoleNames, role_names
+from workflows.translations.sources import translate_diagram
 
 AUDIENCES: Final[dict[str, LazyString]] = {
     Audience.OWNER: _l("who has the task, else all who may take it"),
@@ -85,7 +87,13 @@ def present_names() -> RoleNames:
 
 def lane_words(name: str) -> str:
     """Return what a lane is called, now that its role may have another name."""
-    return present_name(name, present_names())
+    return translated(present_name(name, present_names()))
+
+
+def diagram_for_reader(xml: bytes) -> bytes:
+    """Return a diagram for the viewer, with the current role names and in the reader's language."""
+    current = with_present_names(xml, present_names())
+    return current if language() == "th" else translate_diagram(current, translated)
 
 
 def role_words(code: str) -> str:

@@ -72,9 +72,14 @@ def _names() -> dict[str, str]:
 
 @cache
 def _patterns() -> list[tuple[re.Pattern[str], str]]:
+    titles = {
+        role.title_th.replace("{unit}", "{name}"): role.title_en.replace("{unit}", "{name}")
+        for role in ROLES.values()
+        if has_thai(role.title_th)
+    }
     return [
         (re.compile(_PLACEHOLDER.sub(lambda found: f"(?P<{found[1]}>{_MATCHES[found[2]]})", re.escape(thai))), english)
-        for thai, english in _read("patterns").items()
+        for thai, english in (_read("patterns") | titles).items()
     ]
 
 

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from typing import Final
 
 from flask import flash, redirect, render_template, request, url_for
+from flask_babel import force_locale
 from flask_babel import gettext as _
 from sqlalchemy import select, update
 from werkzeug.wrappers import Response
@@ -116,7 +117,8 @@ def comment_on_draft(draft_id: int) -> Response | str | tuple[str, int]:
 
 
 def _pin(uow: UnitOfWork, draft_id: int, step: str, text: str) -> None:
-    rows, steps = _rows(uow, draft_id), steps_by_file(uow.drafts.files(draft_id))
+    with force_locale("th"):  # the step's name is stored
+        rows, steps = _rows(uow, draft_id), steps_by_file(uow.drafts.files(draft_id))
     if step not in steps:
         raise _Refused(_("Choose the step that it is about."))
     if any((row.element_id, row.text, row.asked_by, row.answer) == (step, text, uow.actor.id, "") for row in rows):

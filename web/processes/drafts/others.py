@@ -9,6 +9,7 @@ from flask_babel import gettext as _
 
 from engine import Draft, DraftState, ProcessDefinition
 from web.core.composition import Reading, directory
+from web.text.names import translated
 
 _OPEN: Final = (DraftState.EDITING, DraftState.PROPOSED, DraftState.APPROVED)
 _MOST_TOLD: Final = 3
@@ -17,7 +18,7 @@ _MOST_TOLD: Final = 3
 def own_title(read: Reading, version: ProcessDefinition) -> str:
     """Return a name for a draft of a version that none of the latest drafts of its process has."""
     taken = {draft.title for draft in read.drafts.find(process_id=version.key)}
-    said = {"name": (version.name or version.key)[:150], "number": version.version}
+    said = {"name": (translated(version.name) or version.key)[:150], "number": version.version}
     first = str(_("%(name)s (draft from version %(number)s)", **said))
     further = (str(_("%(name)s (draft from version %(number)s, set %(nth)s)", nth=nth, **said)) for nth in count(2))
     return next(title for title in further if title not in taken) if first in taken else first

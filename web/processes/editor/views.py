@@ -45,10 +45,14 @@ from web.processes.text.known_values import ToldValues, known_in
 from web.processes.text.lanes import Lanes, lanes_of
 from web.processes.versions.exports import answer_file
 from web.text.formatting import date_time
-from web.text.ladders import present_names
+from web.text.ladders import diagram_for_reader, present_names
+from web.text.names import translated
+from web.text.template_texts import language
+from workflows.definitions import ready_piece
 from workflows.organization.doers import PLANNING
 from workflows.organization.lanes import with_present_names
 from workflows.organization.roles import ADMINISTRATOR, IN_PROVINCES, ROLES
+from workflows.translations.sources import source_texts
 from workflows.trials.scenarios import copy_scenarios
 
 _BESIDE: Final = ("form", "forms", "decision", "decisions")
@@ -78,6 +82,7 @@ def edit_draft(draft_id: int) -> str:
             "levels": {code: str(role.level) for code, role in ROLES.items()},
             "known": known_in(read, draft_id).told(),
             "pieces": drawn_pieces(),
+            "translations": _translations(files[file]),
             "step": request.args.get("step", ""),  # from whose form or table somebody comes back
             "finding": request.args.get("finding", ""),  # which somebody wants to mend
             "pages": {name: url_for(f"processes.draft_{name}", draft_id=draft_id) for name in _BESIDE},
@@ -164,7 +169,7 @@ def draft_diagram(draft_id: int) -> Response:
         drawn = files[name]
         with suppress(DeploymentRejected):  # the check says so
             drawn = in_utf_8(with_layout(drawn, name), name)
-        return answer_file(with_present_names(drawn, present_names()), name)
+        return answer_file(diagram_for_reader(drawn), name)
 
 
 @blueprint.get("/processes/drafts/<int:draft_id>/draft.zip")
@@ -181,6 +186,14 @@ def chosen_diagram(files: Iterable[str], wanted: str = "") -> str:
     if not diagrams or (wanted and wanted not in diagrams):
         abort(404)
     return wanted or diagrams[0]
+
+
+def _translations(diagram: bytes) -> dict[str, str]:
+    """Return the English for the texts of a diagram and of the pieces that can be added to it."""
+    if language() == "th":
+        return {}
+    bundles = [{"diagram.bpmn": with_present_names(diagram, present_names())}, *map(ready_piece, READY)]
+    return {text: english for files in bundles for text in source_texts(files) if (english := translated(text)) != text}
 
 
 def _lanes(read: Reading, draft_id: int, files: Mapping[str, bytes]) -> Lanes:

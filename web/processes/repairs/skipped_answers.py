@@ -17,6 +17,7 @@ from web.task_forms import BoundForm, Control, Field, FieldType, FormSchemaError
 from web.task_forms.binding import References
 from web.task_forms.date_limits import TODAY
 from web.task_forms.schema import FormSchema
+from web.task_forms.translation import translated_form
 from web.text.formatting import bangkok_date
 
 Typed = Mapping[str, Sequence[str]]
@@ -114,7 +115,7 @@ def _fields(read: Reading, task: Task | None) -> list[Field]:
     if task is None or not task.form_id:
         return []
     try:
-        form = parse_form(read.deployments.form(task.definition_id, task.form_id))
+        form = translated_form(parse_form(read.deployments.form(task.definition_id, task.form_id)))
     except FormSchemaError:  # whoever has the task is told so
         return []
     return [field for field in form.walk() if field.has_value and not field.fixed_rows]

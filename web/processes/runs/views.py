@@ -44,6 +44,7 @@ from web.processes.runs.history import RunHistory, run_history
 from web.processes.text.run_data import ToldData, told_data, words_in
 from web.processes.text.run_lines import RunLine, run_lines
 from web.tasks.holders import holders_of
+from web.text.names import translated
 from workflows.calendar import late_from
 from workflows.clocks.queries import when_they_came
 from workflows.organization.roles import ADMINISTRATOR, unit_of
@@ -194,7 +195,7 @@ def build_page(read: Reading, instance_id: str, *, after: int, every_line: bool)
     return RunPage(
         instance=found,
         subject=composition().panels.subjects(read, [key]).get(key) if key else None,
-        process_name=definition.name or definition.key,
+        process_name=translated(definition.name) or definition.key,
         started_by=directory().names_of(read.session, [found.started_by]).get(found.started_by, ""),
         parent=read.instances.get(found.parent_id) if found.parent_id else None,
         children=_parts(read, instance_id),
@@ -219,7 +220,7 @@ def build_page(read: Reading, instance_id: str, *, after: int, every_line: bool)
 def _parts(read: Reading, instance_id: str) -> list[tuple[RunLine, str]]:
     parts = run_lines(read, read.instances.find(parent_id=instance_id, limit=MOST_SHOWN))
     found = {part.instance.definition_id for part in parts}
-    names = {version: read.deployments.get(version).name for version in found}
+    names = {version: translated(read.deployments.get(version).name) for version in found}
     return [(part, names[part.instance.definition_id] or part.instance.process_id) for part in parts]
 
 

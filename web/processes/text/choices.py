@@ -16,6 +16,7 @@ from web.processes.text.named_offices import note_offices
 from web.text.areas import area_choices
 from web.text.labels import PROCESS_MESSAGES, label
 from web.text.ladders import role_words
+from web.text.names import translated
 from workflows.clocks.ladders import read_ladders
 from workflows.clocks.listener import BASIS
 from workflows.definitions import legal_bases, messages
@@ -97,10 +98,12 @@ def choices_of(read: Reading, files: Mapping[str, bytes]) -> Choices:
         "offices": [_choice(code, name) for code, name in note_offices(read, files).items()],
         "forms": _forms(files),
         "work": [_choice(kind, str(WORK.get(kind, kind))) for kind in known_work()],
-        "steps": [_choice(step.code, step.name) for step in CALENDAR],
-        "processes": [_choice(found.key, found.name or found.key) for found in deployed],
+        "steps": [_choice(step.code, translated(step.name)) for step in CALENDAR],
+        "processes": [_choice(found.key, translated(found.name) or found.key) for found in deployed],
         "decisions": _decisions(files),
-        "ladders": [_choice(ladder.name, ladder.title) for ladder in read_ladders(read.session).ladders.values()],
+        "ladders": [
+            _choice(ladder.name, translated(ladder.title)) for ladder in read_ladders(read.session).ladders.values()
+        ],
         "laws": _laws(read, deployed, files),
         "messages": [_choice(name, label(PROCESS_MESSAGES, name)) for name in sorted(messages())],
         "keys": [_choice(key, str(words)) for key, words in KEYS.items()],
@@ -133,7 +136,7 @@ def _laws(read: Reading, deployed: Sequence[ProcessDefinition], files: Mapping[s
     """Return the laws on which steps rest: of the shipped processes, of the newest versions, and of this draft."""
     elements = (element for one in deployed for element in read.deployments.process(one.id).elements.values())
     found = {element.properties.get(BASIS, "") for element in elements}.union(legal_bases(), used_at(files, "law"))
-    return [_choice(law, law) for law in sorted(found - {""})]
+    return [_choice(law, translated(law)) for law in sorted(found - {""})]
 
 
 def _decisions(files: Mapping[str, bytes]) -> list[Choice]:

@@ -7,6 +7,7 @@ from collections.abc import Mapping, Sequence
 from engine import ElementKind, Step, Way, walk_from
 from web.processes.text.conditions import read_condition
 from web.processes.text.known_values import KnownValue
+from web.text.names import translated
 
 
 def first_answer(value: KnownValue, way: Way | None, steps: Sequence[Step]) -> str:
@@ -18,7 +19,7 @@ def first_answer(value: KnownValue, way: Way | None, steps: Sequence[Step]) -> s
         return likely[0]
     if _leads_back(source, way, {step.id: step for step in steps}):
         likely = [*(["false"] if is_yes_no else value.against), *likely]
-    likely = [*(code for code, words in value.choices if words == way.name.strip()), *likely]
+    likely = [*(code for code, words in value.choices if words == translated(way.name.strip())), *likely]
     beside = filter(None, (read_condition(other.condition) for other in source.ways if other != way))
     asked = (clause for condition in beside for clause in condition.clauses)
     taken = {clause.value for clause in asked if (clause.variable, clause.comparison) == (value.name, "=")}

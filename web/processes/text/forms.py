@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterable, Sequence
 
 from web.task_forms import Field, FieldType, FormSchemaError, parse_form
+from web.text.names import translated
 
 _OF_PROGRAMS = re.compile(r"[\w.:-]*", re.ASCII)
 _SILENT = frozenset({FieldType.TEXT, FieldType.GROUP})
@@ -18,12 +19,12 @@ def form_title(form_id: str, steps: Iterable[str]) -> str:
 
 def labels_in(content: bytes) -> dict[str, str]:
     """Return the labels of a form's fields by the names of their answers."""
-    return {field.key: field.label or field.key for field in asked_in(content)}
+    return {field.key: translated(field.label) or field.key for field in asked_in(content)}
 
 
 def form_fields(content: bytes) -> list[str]:
     """Return what a form asks, in its own words; nothing where it cannot be read."""
-    return [field.label for field in asked_in(content) if field.label]
+    return [translated(field.label) for field in asked_in(content) if field.label]
 
 
 def asked_in(content: bytes) -> Sequence[Field]:

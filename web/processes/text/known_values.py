@@ -22,6 +22,7 @@ from web.task_forms import parse_form
 from web.task_forms.numbers import unit_in
 from web.task_forms.schema import Field, FieldType, FormSchemaError
 from web.text.labels import OUTCOMES
+from web.text.names import translated
 from workflows.deploy_rules.outcomes import Stance, stance_of
 from workflows.plans.states import CycleKind, Level
 
@@ -144,7 +145,7 @@ class KnownValues:
 
     def filled_in(self, form_id: str) -> list[str]:
         """Return what a form asks for, by the labels of its fields; nothing where it cannot be read."""
-        return [field.label for field in self._fields(form_id) if field.has_value and field.label]
+        return [translated(field.label) for field in self._fields(form_id) if field.has_value and field.label]
 
     def before_decision(self, decision_id: str) -> tuple[KnownValue, ...]:
         """Return what is known when a run comes to the steps that make a decision; all where none does."""
@@ -209,7 +210,7 @@ class KnownValues:
                 yield from _renamed(results.get(source), mapping.target, element)
 
     def _results(self, element: Element) -> Iterator[KnownValue]:
-        step = element.name or ""
+        step = translated(element.name)
         form_id = element.user_task.form_id if element.user_task is not None else None
         if form_id in self._forms:
             yield from self._of_fields(self._fields(form_id), step)
@@ -230,12 +231,16 @@ class KnownValues:
         for field in fields:
             kind = _kind_of(field) or (_MORE_KINDS.get(field.type, ANY) if self._all_asked else "")
             if kind and (field.has_value or (self._all_asked and field.shown)):
-                choices = tuple((option.code, option.label) for option in field.options) if kind in _CHOSEN else ()
+                choices = (
+                    tuple((option.code, translated(option.label)) for option in field.options)
+                    if kind in _CHOSEN
+                    else ()
+                )
                 columns = tuple(self._of_fields(field.children, "")) if kind == "rows" else ()
                 unit = (field.unit or unit_in(field.label)) if kind == "number" else ""
                 yield KnownValue(
                     field.key,
-                    field.label or field.key,
+                    translated(field.label) or field.key,
                     kind,
                     choices,
                     step,
@@ -351,9 +356,9 @@ def _renamed(value: KnownValue | None, name: str, element: Element) -> Iterator[
     told = {known: said for known, said in RESULTS.items() if known == name or known.startswith(f"{name}.")}
     for known, (label, kind) in told.items():
         choices = tuple((code, str(words)) for code, words in OUTCOMES.items()) if kind == "choice" else ()
-        yield KnownValue(known, str(label), kind, choices, element.name or "")
+        yield KnownValue(known, str(label), kind, choices, translated(element.name))
     if not told and (element.work is None or element.work.type.text not in WORK):
-        yield KnownValue(name, name, step=element.name or "")
+        yield KnownValue(name, name, step=translated(element.name))
 
 
 def _told(value: KnownValue) -> ToldValue:

@@ -13,6 +13,7 @@ from web.processes.blueprint import blueprint
 from web.processes.text.choices import Choice, Choices
 from web.processes.text.diagram_values import read_who, usual_unit, write_who
 from web.text.ladders import lane_words, present_names, role_words
+from web.text.names import translated
 from workflows.organization.lanes import role_named
 from workflows.organization.roles import ROLES
 
@@ -106,5 +107,5 @@ def _owner(lane: str, doers: list[tuple[str, str]]) -> Owner | None:
 
 
 def _told(element: Element, lane: str, role: str) -> str:
-    facts = {"step": element.name or _("Task"), "lane": lane_words(lane), "role": role_words(role)}
+    facts = {"step": translated(element.name) or _("Task"), "lane": lane_words(lane), "role": role_words(role)}
     return str(_("“%(step)s” stands in the lane “%(lane)s”, but is done by %(role)s.", **facts))

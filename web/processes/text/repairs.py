@@ -15,6 +15,7 @@ from web.core.refusal_rules import RULES
 from web.text.areas import area_name
 from web.text.formatting import short_date
 from web.text.labels import label
+from web.text.names import translated
 from workflows.opinions.errors import EffectsMissing, OpinionsUnanswered, WindowOpen
 from workflows.organization.geography import clusters, provinces, regions
 
@@ -136,7 +137,7 @@ def plan_words(plan: RepairPlan, places: Mapping[str, Sequence[str]], names: Nam
             step.to,
             say(step.variables) if step.variables else "",
             names,
-            basis=step.basis,
+            basis=translated(step.basis),
         )
         for step in plan.steps
     ]

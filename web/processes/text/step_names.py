@@ -9,6 +9,7 @@ from flask_babel import gettext as _
 
 from engine import ElementKind, EventKind, Step
 from web.processes.text.editor import TEXTS
+from web.text.names import translated
 from web.text.steps import Placed, placed_names
 
 _EVENTS: Final = {
@@ -42,7 +43,7 @@ KINDS: Final = {
 
 def name_of(step: Step) -> str:
     """Return what people call a step."""
-    return step.name or kind_of(step)
+    return translated(step.name) or kind_of(step)
 
 
 def kind_of(step: Step) -> str:
@@ -70,7 +71,7 @@ def names_of(steps: Sequence[Step]) -> dict[str, str]:
     names = placed_names(
         {
             step.id: Placed(
-                name=step.name,
+                name=translated(step.name),
                 kind=kind_of(step),
                 host=step.attached_to,
                 scope=step.scope,
@@ -81,7 +82,9 @@ def names_of(steps: Sequence[Step]) -> dict[str, str]:
         }
     )
     ways = {
-        way.id: _way(way.name, names[step.id], names.get(way.target, way.target)) for step in steps for way in step.ways
+        way.id: _way(translated(way.name), names[step.id], names.get(way.target, way.target))
+        for step in steps
+        for way in step.ways
     }
     return ways | names
 

@@ -26,6 +26,7 @@ from web.processes.text.step_order import steps_before
 from web.text.areas import area_name
 from web.text.labels import PROCESS_MESSAGES, cycle_date_words
 from web.text.ladders import role_words
+from web.text.names import translated
 from workflows.organization.doers import OFFICE
 from workflows.organization.roles import ROLES, UnitKind
 from workflows.plans.cycle_dates import CYCLE_DUE, read_cycle_date
@@ -198,8 +199,8 @@ class VersionWords:
             return next((one.name for one in decisions_in(self._files) if one.id == text), "")
         if fact == "call.process_id":
             called = self._read.deployments.find(process_id=text, limit=1)
-            return (called[0].name or "") if called else ""
-        return str(CALENDAR_NAMES.get(text, "")) if fact == "properties.saanphaen:stage" else ""
+            return (translated(called[0].name)) if called else ""
+        return str(translated(CALENDAR_NAMES.get(text, ""))) if fact == "properties.saanphaen:stage" else ""
 
 
 def fact_words(path: str) -> str:

@@ -21,8 +21,10 @@ from web.task_forms.binding import BLANK
 from web.task_forms.checks import SURE
 from web.task_forms.date_limits import TODAY
 from web.task_forms.schema import FormSchema
+from web.task_forms.translation import translated_form
 from web.task_forms.values import show_value
 from web.text.formatting import bangkok_date
+from web.text.names import translated
 from workflows.calendar import BANGKOK
 from workflows.plans.queries.cycle import cycles
 from workflows.trials.beginnings import planning_data
@@ -61,7 +63,7 @@ def beginning_of(read: Reading, bound: BoundForm) -> tuple[dt.date, dict[str, ob
 
 
 def _offered(read: Reading) -> dict[str, object]:
-    known = [(cycle.code, cycle.name) for cycle in cycles(read.session)]
+    known = [(cycle.code, translated(cycle.name)) for cycle in cycles(read.session)]
     return {"units": choices(served_choices(clusters_too=True)), "cycles": choices(known)}
 
 
@@ -162,7 +164,7 @@ def task_form(trial: Trial, task: Task) -> TaskForm:
     """Return the form of a task as whoever does it sees it; records of a plan are there as one example each."""
     content = trial.form(task)
     try:
-        found = parse_form(content or b'{"id": "", "components": []}')
+        found = translated_form(parse_form(content or b'{"id": "", "components": []}'))
     except FormSchemaError:
         found = parse_form('{"id": "", "components": []}')
     example = Option(str(_("Example")), 1)

@@ -22,6 +22,7 @@ from web.processes.drafts.whole_versions import hand_in
 from web.processes.text.findings import ToldProblem, told_all
 from web.processes.versions.page import author_of
 from web.task_forms import BoundForm
+from web.text.names import translated
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.trials.scenarios import take_over_scenarios
 
@@ -65,7 +66,7 @@ def deploy_submit() -> tuple[str, int] | Response:
             return _page(read, upload, form, told_all(rejected.problems, upload.files)), 422
     with reading() as read:
         for other, by in _meanwhile(read, draft, upload):
-            facts = {"name": other.name or other.key, "version": other.version, "by": by}
+            facts = {"name": translated(other.name) or other.key, "version": other.version, "by": by}
             flash(
                 _("While you were at it, %(by)s deployed “%(name)s” version %(version)s. Compare the two.", **facts),
                 "due",

@@ -10,8 +10,7 @@ from web.core.composition import reading
 from web.core.route_guards import oversees
 from web.processes.blueprint import blueprint
 from web.processes.drafts.archives import packed
-from web.text.ladders import present_names
-from workflows.organization.lanes import with_present_names
+from web.text.ladders import diagram_for_reader
 
 
 @blueprint.get("/processes/<int:definition_id>/diagram.bpmn")
@@ -19,7 +18,7 @@ from workflows.organization.lanes import with_present_names
 def diagram(definition_id: int) -> Response:
     """Answer the diagram of a version to be looked at: laid out, where its file brings no layout."""
     with reading() as read:
-        drawing = with_present_names(read.deployments.drawing(definition_id), present_names())
+        drawing = diagram_for_reader(read.deployments.drawing(definition_id))
         return answer_file(drawing, read.deployments.get(definition_id).file)
 
 

@@ -27,6 +27,7 @@ from web.processes.text.findings import ToldProblem, told_all
 from web.processes.text.forms import form_fields
 from web.processes.text.run_lines import RUNS_OF_PAGE, RunLine, run_lines
 from web.processes.versions.standing import StandingPlans, standing_plans
+from web.text.names import translated
 from workflows.trials.scenarios import scenarios_of
 
 VERSIONS_SHOWN = 5
@@ -224,7 +225,7 @@ def _form_lines(read: Reading, definition: ProcessDefinition, process: Process) 
     used: dict[str, list[str]] = {}
     for element in process.elements.values():
         if element.user_task is not None and element.user_task.form_id:
-            used.setdefault(element.user_task.form_id, []).append(element.name or element.id)
+            used.setdefault(element.user_task.form_id, []).append(translated(element.name) or element.id)
     for form_id in sorted(used):
         yield FormLine(form_id, used[form_id], form_fields(read.deployments.form(definition.id, form_id)))
 

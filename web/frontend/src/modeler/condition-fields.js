@@ -1,5 +1,6 @@
 // The fields of a condition: value, comparison and what it is compared with, for as many as go together.
 import { getBusinessObject, is } from "bpmn-js/lib/util/ModelUtil";
+import { translated } from "../viewer/names.js";
 import { guessed, readCondition, writeCondition } from "./conditions.js";
 import { readNumber } from "./numbers.js";
 import { NOTHING, inWords, withPresent } from "./pickers.js";
@@ -44,7 +45,7 @@ export function likelyValue(values, way) {
 export function firstClause({ value: variable, kind, choices, against = [] }, way) {
   const answers = kind === "yes-no" ? [{ value: "true" }, { value: "false" }] : kind === "choice" ? choices : [];
   const taken = askedBeside(way).filter((clause) => clause.variable === variable && clause.comparison === "=").map(({ value }) => value);
-  const named = answers.filter(({ label }) => label && label === way?.businessObject.name?.trim()).map(({ value }) => value);
+  const named = answers.filter(({ label }) => label && label === translated(way?.businessObject.name?.trim())).map(({ value }) => value);
   const likely = [...named, ...(way?.source && leadsBack(way) ? (kind === "yes-no" ? ["false"] : against) : []), ...answers.map(({ value }) => value)];
   if (answers.length) return { variable, comparison: "=", value: likely.find((one) => !taken.includes(one)) ?? likely[0], kind };
   const value = { number: "0", date: new Date().toISOString().slice(0, 10) }[kind];

@@ -3,6 +3,7 @@ import { jsx, jsxs } from "@bpmn-io/properties-panel/preact/jsx-runtime";
 import { FeelTextAreaEntry, SelectEntry, TextAreaEntry, TextFieldEntry } from "@bpmn-io/properties-panel";
 import { useService } from "bpmn-js-properties-panel";
 import { useState } from "@bpmn-io/properties-panel/preact/hooks";
+import { translationOf } from "../viewer/names.js";
 import { Listed } from "./listed-field.js";
 import { Figure, wrongAt } from "./number-field.js";
 import { plainDigits } from "./numbers.js";
@@ -16,11 +17,12 @@ function Field({ id, element, field }) {
   const translate = useService("translate");
   const services = { modeling: useService("modeling"), bpmnFactory: useService("bpmnFactory"), replace: useService("bpmnReplace") };
   const { kind, label, said, description, get, set, options, ...more } = field;
+  const english = ["name", "documentation"].includes(id) ? translationOf(get(element)) : undefined; // the input holds the saved text
   const shown = {
     element,
     id,
     label: said ?? translate(label),
-    description: description ? translate(description) : undefined,
+    description: description ? translate(description) : english,
     getValue: () => get(element),
     setValue: (value) => set(services, element, value),
     getOptions: options ? () => options(element).map(({ value, label: words, children }) => ({ value, label: words, children })) : undefined,

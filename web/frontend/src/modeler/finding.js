@@ -1,6 +1,7 @@
 // Finding steps by a part of their name: with the button, or with Ctrl+F wherever on the page one is.
 import { getLabel, isLabel } from "bpmn-js/lib/util/LabelUtil";
 import { is } from "bpmn-js/lib/util/ModelUtil";
+import { translated } from "../viewer/names.js";
 import { laneOf } from "./lanes.js";
 import { besidePalette } from "./view.js";
 
@@ -13,10 +14,10 @@ export function findSteps(modeler) {
   pad.registerProvider({
     find(typed) {
       const words = plain(typed).split(/\s+/).filter(Boolean);
-      const found = shapes.filter((shape) => named(shape) && words.every((word) => plain(getLabel(shape)).replace(/\s/g, "").includes(word)));
+      const found = shapes.filter((shape) => named(shape) && words.every((word) => plain(`${getLabel(shape)}|${translated(getLabel(shape))}`).replace(/\s/g, "").includes(word)));
       found.sort((one, other) => is(other, "bpmn:Activity") - is(one, "bpmn:Activity"));
       none.hidden = found.length > 0;
-      return found.map((element) => ({ element, primaryTokens: [{ value: getLabel(element) }], secondaryTokens: [{ value: laneOf(element)?.name || " " }] }));
+      return found.map((element) => ({ element, primaryTokens: [{ value: translated(getLabel(element)) }], secondaryTokens: [{ value: translated(laneOf(element)?.name) || " " }] }));
     },
   });
   const box = modeler.get("canvas").getContainer().querySelector(".djs-search-container");

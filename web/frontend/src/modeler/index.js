@@ -4,6 +4,7 @@ import { BpmnPropertiesPanelModule, BpmnPropertiesProviderModule, ZeebePropertie
 import ZeebeBehaviors from "camunda-bpmn-js-behaviors/lib/camunda-cloud";
 import minimap from "diagram-js-minimap";
 import zeebe from "zeebe-bpmn-moddle/resources/zeebe.json";
+import { addTranslations } from "../viewer/names.js";
 import { thaiLabels } from "../viewer/thai-labels.js";
 import { betweenModule } from "./between.js";
 import { startComments } from "./comments.js";
@@ -26,6 +27,7 @@ const place = document.querySelector("[data-editor]");
 const settings = JSON.parse(place.dataset.settings);
 
 async function start() {
+  addTranslations(settings.translations);
   await Promise.all([document.fonts.load("13px Sarabun", "ก"), document.fonts.load("13px Sarabun", "A")]);
   translateRest(place.querySelector("[data-panel]"), settings.words);
   const modeler = new Modeler({

@@ -1,5 +1,6 @@
 // Lanes show who does the steps: the server says whose a lane is and who stands elsewhere; a step that comes into one is offered its role.
 import { getBusinessObject, is } from "bpmn-js/lib/util/ModelUtil";
+import { translated } from "../viewer/names.js";
 import { showShape } from "./view.js";
 import { whoText, writeGroups } from "./who-fields.js";
 import { readWho } from "./who.js";
@@ -40,8 +41,8 @@ export function startLanes({ modeler, place, roles, editable }) {
     offer.hidden = !(editable && trigger === "execute" && steps.length);
     if (offer.hidden) return;
     offered = [steps, ownerOf(come[0][1])];
-    const step = steps.map((shape) => getBusinessObject(shape).name || translate("User task")).join("”, “");
-    offer.querySelector("span").textContent = translate("“{step}” stands in the lane “{lane}” now. Shall {role} do it?", { step, lane: come[0][1].name, role: nameOf(offered[1].role) });
+    const step = steps.map((shape) => translated(getBusinessObject(shape).name) || translate("User task")).join("”, “");
+    offer.querySelector("span").textContent = translate("“{step}” stands in the lane “{lane}” now. Shall {role} do it?", { step, lane: translated(come[0][1].name), role: nameOf(offered[1].role) });
   });
   offer.querySelector("[data-yes]").addEventListener("click", () => give(...offered));
   offer.querySelector("[data-no]").addEventListener("click", () => void (offer.hidden = true));
@@ -76,7 +77,7 @@ export function laneField(roles) {
     id: "lane-role",
     label: "Whose lane it is",
     kind: "select",
-    get: (lane) => roles.find(({ label }) => label === getBusinessObject(lane).name)?.value ?? "",
+    get: (lane) => roles.find(({ label }) => label === translated(getBusinessObject(lane).name))?.value ?? "",
     set: ({ modeling }, lane, role) => role && modeling.updateProperties(lane, { name: roles.find(({ value }) => value === role).label }),
     options: () => [{ value: "", label: "–" }, ...roles],
   };

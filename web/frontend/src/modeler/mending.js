@@ -1,5 +1,6 @@
 // What the button beside a finding does: it opens the field, or mends what was found; every change is one step of undo.
 import { getBusinessObject, is } from "bpmn-js/lib/util/ModelUtil";
+import { translated } from "../viewer/names.js";
 import { extensionOf, writeExtension } from "./extensions.js";
 import { redrawer } from "./redrawing.js";
 import { besidePalette } from "./view.js";
@@ -161,7 +162,7 @@ export function mender(modeler, again) {
     return shape?.parent && (button.then?.length ? acts.field(shape, button.then) : show(shape));
   }
 
-  const nameOf = (shape) => getBusinessObject(shape).get("name")?.replace(/\s+/g, " ") || get("translate")(is(shape, "bpmn:EndEvent") ? "End event" : is(shape, "bpmn:StartEvent") ? "Start event" : "Step without a name");
+  const nameOf = (shape) => translated(getBusinessObject(shape).get("name"))?.replace(/\s+/g, " ") || get("translate")(is(shape, "bpmn:EndEvent") ? "End event" : is(shape, "bpmn:StartEvent") ? "Start event" : "Step without a name");
   mend.partners = ({ at, of: [way] }) => (shapeOf(at).parent ? partners(shapeOf(at), way) : []).map((shape) => ({ value: shape.id, label: nameOf(shape) }));
   return mend;
 }

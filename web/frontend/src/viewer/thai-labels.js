@@ -3,6 +3,7 @@
 import TextRenderer from "bpmn-js/lib/draw/TextRenderer";
 import { TEXT_ANNOTATION_PADDING } from "bpmn-js/lib/util/AnnotationUtil";
 import { DEFAULT_LABEL_SIZE } from "bpmn-js/lib/util/LabelUtil";
+import { translated } from "./names.js";
 
 const THAI = /[\u0E00-\u0E7F]/;
 const [BESIDE_ICON, SMALLEST] = [12, 10];
@@ -62,8 +63,9 @@ function ThaiTextRenderer(config) {
     }
   }
 
-  const isOurs = (text, { box } = {}) => box?.height && THAI.test(text);
-  this.createText = (text, options) => {
+  const isOurs = (text, { box } = {}) => box?.height && (THAI.test(text) || document.documentElement.lang === "en"); // a translation must fit a shape drawn for Thai
+  this.createText = (source, options) => {
+    const text = translated(source);
     if (!isOurs(text, options)) return createText(text, options);
     const made = fitted(text, options, this.getDefaultStyle());
     const drawn = createText(made.text, made.options);

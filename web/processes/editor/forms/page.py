@@ -35,6 +35,7 @@ from web.task_forms import (
     told,
 )
 from web.task_forms.schema import set_apart
+from web.task_forms.translation import translated_form
 from web.text.formatting import bangkok_date
 
 Typed = Mapping[str, Sequence[str]]
@@ -147,7 +148,7 @@ class FormPage:
         """Return the form as people get it, None where it cannot be shown."""
         content = self.document.written()
         try:
-            schema = set_apart(parse_form(content))
+            schema = set_apart(translated_form(parse_form(content)))
         except FormSchemaError:
             return None
         form = TaskForm(schema, evaluate=evaluate, today=bangkok_date(self.read.now), references=_example)

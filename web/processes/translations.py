@@ -1,0 +1,122 @@
+"""The page on which administrators translate the texts of their processes into English."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Mapping
+from dataclasses import dataclass, replace
+from typing import Any, Final
+
+from flask import flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from werkzeug.wrappers import Response
+
+from web.core.composition import Reading, directory, reading, transact
+from web.core.refusal_rules import RULES
+from web.core.route_guards import requires_role
+from web.processes.blueprint import blueprint
+from web.processes.text.choices import MOST_CHOICES
+from web.task_forms.bound import FormError
+from web.text.names import translated
+from workflows.clocks.ladders import read_ladders
+from workflows.errors import DomainError
+from workflows.organization.roles import ADMINISTRATOR
+from workflows.translations import custom
+from workflows.translations.catalogue import has_thai, source_key
+from workflows.translations.sources import source_texts
+
+PAGE_SIZE: Final = 50
+
+
+@dataclass(frozen=True, slots=True)
+class Row:
+    """A Thai text and its input field."""
+
+    field: str
+    source: str
+    english: str
+    before: str  # what the page first showed, so that an untouched field never overwrites a colleague's change
+
+
+@blueprint.get("/processes/translations")
+@requires_role(ADMINISTRATOR)
+def translations() -> str:
+    """List the texts of a draft, of a version or of all processes. Without a search, only untranslated ones."""
+    with reading() as read:
+        title, rows = _rows(read)
+        search = request.args.get("q", "").strip().casefold()
+        found = [row for row in rows if search in f"{row.source} {row.english}".casefold()]
+        if not search and not request.args.get("all"):
+            found = [row for row in found if not row.english]
+        start = max(request.args.get("start", 0, type=int), 0)
+        end = start + PAGE_SIZE
+        return _page(read, title, found[start:end], {}, next_start=end if end < len(found) else 0)
+
+
+@blueprint.post("/processes/translations")
+@requires_role(ADMINISTRATOR)
+def save_translations() -> Response | tuple[str, int]:
+    """Save the translations that were changed on the page."""
+    with reading() as read:
+        title, rows = _rows(read)
+        sent = [
+            replace(row, english=_typed(row.field), before=_typed(f"{row.field}-before"))
+            for row in rows
+            if row.field in request.form
+        ]
+        changed = [row for row in sent if row.english != row.before]
+        if errors := {row.field: error for row in changed if (error := _error(row))}:
+            return _page(read, title, sent, errors), 422
+    texts = {row.source: row.english for row in changed}
+    transact(lambda uow: custom.save_translations(uow.session, texts, actor=uow.actor, now=uow.now))
+    flash(_("Translations saved: %(count)s.", count=len(texts)), "done")
+    return redirect(_url(), code=303)
+
+
+def _typed(field: str) -> str:
+    return request.form.get(field, "").replace("\r\n", "\n").strip()
+
+
+def _error(row: Row) -> str:
+    try:
+        custom.check_translation(row.source, row.english)
+    except DomainError as error:
+        return str(RULES[error.code])
+    return ""
+
+
+def _url(**changes: object) -> str:
+    query: dict[str, Any] = {name: request.args.get(name) for name in ("draft", "definition", "q", "all", "start")}
+    return url_for("processes.translations", **(query | changes))
+
+
+def _rows(read: Reading) -> tuple[str, list[Row]]:
+    if draft_id := request.args.get("draft", type=int):
+        title, texts = read.drafts.get(draft_id).title, source_texts(read.drafts.files(draft_id))
+    elif version_id := request.args.get("definition", type=int):
+        version = read.deployments.get(version_id)
+        title, texts = translated(version.name) or version.key, source_texts(read.deployments.files(version_id))
+    else:
+        title, texts = "", [one.title for one in read_ladders(read.session).ladders.values() if has_thai(one.title)]
+        for version in read.deployments.find(latest_only=True, limit=MOST_CHOICES):
+            texts += source_texts(read.deployments.files(version.id))
+    catalogue, rows = custom.current_catalogue(read.session), []
+    for key, text in {source_key(text): text for text in texts}.items():
+        english = catalogue.find(text) or ""
+        rows.append(Row(f"text-{hashlib.sha256(key.encode()).hexdigest()[:16]}", text, english, english))
+    return title, rows
+
+
+def _page(read: Reading, title: str, rows: list[Row], errors: Mapping[str, str], *, next_start: int = 0) -> str:
+    changes = custom.latest_changes(read.session, limit=PAGE_SIZE)
+    return render_template(
+        "processes/translations.html",
+        title=title,
+        rows=rows,
+        errors=errors,
+        summary=[FormError(field, message) for field, message in errors.items()],
+        page_url=_url,
+        next_start=next_start,
+        changes=changes,
+        people=directory().names_then(read.session, {change.saved_by for change in changes}),
+    )

@@ -1,0 +1,49 @@
+"""Translates the texts of a process's form for display. Keys, values and conditions do not change."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import Final
+
+from web.task_forms.schema import Field, FormSchema, Option
+from web.text.names import translated
+from web.text.template_texts import language
+
+_NAME_COLUMNS: Final = frozenset({
+    ("calendar", "label"), ("proposed_calendar", "label"), ("waiting", "name"), ("waiting", "status"),
+    ("outcomes", "name"), ("attendance", "sector_name"),
+})  # fmt: skip
+"""The lists and columns of shipped forms that the system fills with names. Other cells may hold typed text."""
+
+
+def translated_form(schema: FormSchema) -> FormSchema:
+    """Return a form in the reader's language."""
+    if language() == "th":
+        return schema
+    return replace(
+        schema,
+        fields=tuple(_field(field, "") for field in schema.fields),
+        submit_label=translated(schema.submit_label),
+        confirm=translated(schema.confirm),
+    )
+
+
+def translated_option(option: Option) -> Option:
+    """Return an option in the reader's language."""
+    return replace(option, label=translated(option.label), explain=translated(option.explain), original=option)
+
+
+def _field(field: Field, parent: str) -> Field:
+    return replace(
+        field,
+        original=field,
+        holds_name=(parent, field.key) in _NAME_COLUMNS,
+        label=translated(field.label),
+        hint=translated(field.hint),
+        prefix=translated(field.prefix),
+        pattern_message=translated(field.pattern_message),
+        options=tuple(map(translated_option, field.options)),
+        checks=tuple(replace(check, say=translated(check.say)) for check in field.checks),
+        limits=tuple(replace(limit, say=translated(limit.say)) for limit in field.limits),
+        children=tuple(_field(child, field.key) for child in field.children),
+    )
