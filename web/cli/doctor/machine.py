@@ -131,7 +131,7 @@ def _alone(settings: Settings, folder: Path) -> Finding | None:
     if not mark.exists():
         words = _l(
             "The backups in %(folder)s would be lost with this disk: no off-site copy is recorded. "
-            "docs/operations.md, “Elsewhere”, has the cron entry that makes one each morning.",
+            "docs/operating/backups.md has the cron entry that makes one each morning.",
             **told,
         )
         return warning("backups", words)
