@@ -5,19 +5,18 @@ from __future__ import annotations
 import datetime as dt
 from pathlib import Path
 
-from engine import Clock, SystemClock
+from engine import SystemClock
 
 
 class DemoClock:
     """A running clock that can jump forward. The offset survives a restart."""
 
-    def __init__(self, folder: Path, base: Clock | None = None) -> None:
+    def __init__(self, folder: Path) -> None:
         self._file = folder / "clock-offset"
-        self._base = base or SystemClock()
 
     def now(self) -> dt.datetime:
         """Return the current demo time."""
-        return self._base.now() + self._offset()
+        return SystemClock().now() + self._offset()
 
     def advance(self, by: dt.timedelta) -> None:
         """Jump forward. The file is replaced atomically, because other processes read it at any time."""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+import json
 import re
 from dataclasses import dataclass
 from email import message_from_bytes, policy
@@ -12,6 +13,7 @@ from typing import Final
 from sqlalchemy import select
 
 from web.core.composition import Reading, composition, directory
+from web.core.identity import Capacity
 from web.core.preferences import own_page
 from workflows.notifications import MessageKind
 from workflows.notifications.models import Notification
@@ -42,7 +44,7 @@ class Email:
     sent_at: dt.datetime
     address: str
     person: str
-    position: str
+    position: Capacity | None
     body: list[Span]
     is_escalation: bool
 
@@ -53,16 +55,18 @@ def read_email(read: Reading, file: Path) -> Email:
     plain, address = message.get_body(("plain",)), str(message["To"])
     body = _split_links(plain.get_content().strip() if plain is not None else "")
     ids = [int(found[1]) for span in body if (found := _NOTIFICATION.match(span.path))]
-    kinds = set(read.session.scalars(select(Notification.kind).where(Notification.id.in_(ids))))
+    notifications = read.session.scalars(select(Notification).where(Notification.id.in_(ids))).all()
+    groups = {json.loads(each.facts).get("group") for each in notifications}
     person = read.session.scalar(select(Person.id).where(Person.email == address).limit(1)) or ""
+    positions = directory().capacities_of(read.session, person, read.now)
     return Email(
         subject=str(message["Subject"]),
         sent_at=message["Date"].datetime,
         address=address,
         person=person,
-        position=next((held.title for held in directory().capacities_of(read.session, person, read.now)), ""),
+        position=max(positions, key=lambda held: not groups.isdisjoint(held.groups), default=None),
         body=body,
-        is_escalation=MessageKind.OVERDUE_BELOW in kinds,
+        is_escalation=any(each.kind == MessageKind.OVERDUE_BELOW for each in notifications),
     )
 
 

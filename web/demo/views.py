@@ -91,10 +91,12 @@ def _toolbar() -> dict[str, object] | None:
 
 def _uses() -> list[dict[str, object]]:
     """Return the three uses of the start page, each with its texts in every language."""
-    starts = ((PLANNER, "tasks.inbox"), (ADMINISTRATOR, "processes.index"), (PLANNER, "demo.mailbox"))
+    with reading() as read:
+        diagram = url_for("processes.version", definition_id=read.deployments.latest("consultation").id)
+    starts = ((PLANNER, url_for("tasks.inbox")), (ADMINISTRATOR, diagram), (PLANNER, url_for("demo.mailbox")))
     texts = {language: _use_texts(language) for language in LANGUAGES}
     return [
-        {"person": person, "next": url_for(page), "texts": {code: each[index] for code, each in texts.items()}}
+        {"person": person, "next": page, "texts": {code: each[index] for code, each in texts.items()}}
         for index, (person, page) in enumerate(starts)
     ]
 

@@ -143,10 +143,16 @@ def filled(installed: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
         interrupted.ends()
     assert not (folder / "demo.db").exists()
 
+    old_clock = folder / "demo-state" / "clock-offset"  # left by an earlier demo database
+    old_clock.parent.mkdir()
+    old_clock.write_text("86400")
     program = [installed] if IN_FULL else [installed.with_name("python"), "-c", WITHOUT_LAST_YEAR]
     with running(folder, program=program) as demo:
         port = demo.port()
+        assert re.findall(r"Loading demo data: (\d+) %", demo.output) == [str(n) for n in range(0, 101, 10)]
+        assert not old_clock.exists()
         page = sign_in_page(port)
+        assert "Watch a deadline escalate" in page
         assert "ผู้ว่าราชการจังหวัดลำปาง" in page
         assert "สำนักงานจังหวัด" in page
         wait_for(lambda: workers(folder) == 1)

@@ -1,0 +1,84 @@
+"""The three uses of docs/demo.md, in English."""
+
+from __future__ import annotations
+
+import pytest
+from playwright.sync_api import expect
+
+from tests.support.browser import flaws, look, served
+from tests.support.demo import demo_app
+
+pytestmark = pytest.mark.browser
+
+
+def click(page, name, role="button"):
+    page.get_by_role(role, name=name).first.click()
+
+
+def switch_to(page, person):
+    page.locator(".demo-toolbar").get_by_role("button", name=person).click()
+    expect(page.locator(".demo-toolbar [aria-current]")).to_have_text(person)
+    expect(page.locator("html")).to_have_attribute("lang", "en")
+
+
+def complete_first_task(page):
+    page.locator("[data-row-link]").first.click()
+    page.locator("[data-claim] button").click()
+    page.locator(".outcome .btn-primary").click()
+    expect(page.locator("#messages .notice-done")).to_be_visible()
+    expect(page.locator(".outcome")).to_have_count(0)
+
+
+def work_an_inbox(page, engine):
+    click(page, "Work an inbox")
+    complete_first_task(page)
+    switch_to(page, "Governor")
+    complete_first_task(page)
+    assert engine.tasks(business_key="FY2571-NEW/TH-52", element_id="hold_meeting")
+
+
+def change_a_diagram(page, engine):
+    click(page, "Change a diagram")
+    click(page, "Change this process")
+    page.wait_for_selector("[data-editor][data-state=ready]")
+    page.locator("[data-canvas] .djs-shape[data-element-id=plan_meeting]").first.click()
+    page.locator("[data-entry-id=due-days] input").fill("9")
+    look(page, "demo-editor")
+    page.locator("[data-editor] a.btn-primary").click()
+    page.locator("[name='v:note']").fill("More time to plan the meeting")
+    page.locator("form[action$=propose] button[type=submit]").click()
+    expect(page.locator("form[action$=propose]")).to_have_count(0)
+    switch_to(page, "Admin 2")
+    look(page, "demo-approval")
+    page.locator("form[action$=approve] button[type=submit]").click()
+    expect(page.locator("form[action$=approve]")).to_have_count(0)
+    with engine.reading() as read:
+        assert (
+            b"working-days:9" in read.deployments.files(read.deployments.latest("consultation").id)["consultation.bpmn"]
+        )
+
+
+def watch_a_deadline_escalate(page):
+    click(page, "Watch a deadline escalate")
+    click(page, "Advance to the next escalation")
+    email = page.locator(".demo-email[open]")
+    expect(email).to_contain_text("Escalated to a superior")
+    expect(email).to_contain_text("Upper Northern Cluster 1")
+    look(page, "demo-mailbox")
+    email.get_by_role("button").first.click()
+    expect(page.locator(".capacity")).to_contain_text("Upper Northern Cluster 1")
+    assert "/NU1" in page.url
+
+
+def test_a_visitor_sees_the_three_uses_in_english(desk, tmp_path_factory):
+    with demo_app(tmp_path_factory) as app, served(app) as address:
+        engine = app.extensions["saanphaen"].engine
+        desk.goto(address)
+        expect(desk.locator("main button:visible")).to_have_count(6)
+        assert flaws(desk) == []
+        work_an_inbox(desk, engine)
+        click(desk, "Demo start", "link")
+        change_a_diagram(desk, engine)
+        click(desk, "Demo start", "link")
+        desk.set_viewport_size({"width": 360, "height": 740})
+        watch_a_deadline_escalate(desk)

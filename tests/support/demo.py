@@ -1,0 +1,47 @@
+"""The demo as `saanphaen serve` runs it, started on a Saturday night."""
+
+from __future__ import annotations
+
+import datetime as dt
+from contextlib import closing, contextmanager
+from unittest.mock import patch
+
+from tests.support.made_once import copy_of_what_is_made_once
+from web.accounts.demo import create_demo_accounts
+from web.cli.serve.application import make_application
+from web.core.config.settings import Settings
+from web.core.demo_clock import DemoClock
+from web.demo.people import add_email_addresses
+from workflows import demo
+from workflows.files.store import DirectoryStore
+from workflows.install import open_engine
+from workflows.papers import manuscripts
+
+START = dt.datetime.fromisoformat("2026-10-03T22:00+07:00")  # last year's cycle has not ended, so it is not loaded
+
+
+def _settings(folder):
+    url = f"sqlite:///{folder / 'demo.db'}"
+    return Settings(database_url=url, data_dir=folder, secret_key="k" * 40, demo=True).with_demo_mailbox()
+
+
+def _load(folder):
+    settings = _settings(folder)
+    clock = DemoClock(settings.demo_dir)
+    clock.advance(START - clock.now())
+    with patch.object(manuscripts, "printed", return_value=b"paper"):
+        demo.load(settings.database_url, now=START, store=DirectoryStore(folder / "files"))
+    with closing(open_engine(settings.database_url, clock=clock)) as engine:
+        create_demo_accounts(engine)
+        with engine.unit_of_work() as uow:
+            add_email_addresses(uow)
+
+
+@contextmanager
+def demo_app(tmp_path_factory):
+    """Yield the application on its own copy of the demo data."""
+    folder = tmp_path_factory.mktemp("demo")
+    copy_of_what_is_made_once(tmp_path_factory.getbasetemp() / "loaded-demo", _load, to=folder)
+    app = make_application(_settings(folder))
+    with closing(app.extensions["saanphaen"].engine):
+        yield app
