@@ -15,7 +15,7 @@ NOT_DMN = Rule(
 )
 DECISION_SYNTAX = Rule(
     "decision_syntax",
-    "Expected FEEL in {place}, but `{text}` is none: {reason}.",
+    "Expected FEEL in {place}, but `{text}` is not valid: {reason}.",
     "Correct the expression.",
 )
 DECISION_LANGUAGE = Rule(
@@ -51,8 +51,8 @@ DECISION_REFERENCE = Rule(
 )
 DECISION_CYCLE = Rule(
     "decision_cycle",
-    "Expected requirements without a ring, but these need each other: {elements}.",
-    "Take one requirement out of the ring.",
+    "Expected requirements without a cycle, but these need each other: {elements}.",
+    "Remove one requirement from the cycle.",
 )
 DECISION_NAME = Rule(
     "decision_name",
@@ -61,7 +61,7 @@ DECISION_NAME = Rule(
 )
 DUPLICATE_DECISION = Rule(
     "duplicate_decision",
-    "Expected every name and id once in a decision model, but `{name}` stands more than once.",
+    "Expected every name and id once in a decision model, but `{name}` appears more than once.",
     "Give one of them another name.",
 )
 DECISION_HIT_POLICY = Rule(

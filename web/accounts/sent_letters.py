@@ -27,8 +27,8 @@ _REMEDIES: Final[dict[DeliveryState, LazyString]] = {
         "The mail server accepted it. If the person cannot find it, check the address and ask them to look in their "
         "spam folder. Then send a new link or print a slip."
     ),
-    DeliveryState.DEAD: _l("Correct the address on the person's page, then send a new link, or make a slip."),
-    DeliveryState.DROPPED: _l("Send a new link, or make a slip."),
+    DeliveryState.DEAD: _l("Correct the address on the person's page, then send a new link, or print a slip."),
+    DeliveryState.DROPPED: _l("Send a new link, or print a slip."),
 }
 
 

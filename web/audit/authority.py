@@ -38,7 +38,7 @@ _OTHER_ACTS: Final = ("dismiss", "substitutes", "lower_rule")
 _KINDS: Final[Mapping[str, LazyString]] = {
     "appoint": _l("Appointment to a position"),
     "acting_order": _l("Order to act for another"),
-    "absence": _l("Away from the office"),
+    "absence": _l("Out of office"),
     "change": _l("Later change, end or cancellation of a term"),
     "scope": _l("Unit that this installation serves"),
     **{act: ACTS[act] for act in _OTHER_ACTS},

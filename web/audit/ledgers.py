@@ -27,7 +27,7 @@ from workflows.plans.models import Document, FileRead
 from workflows.plans.read_log import ReadingWay, editions_holding
 
 _WAYS: Final[Mapping[str, LazyString]] = {
-    ReadingWay.SHOWN: _l("looked at"),
+    ReadingWay.SHOWN: _l("viewed"),
     ReadingWay.SAVED: _l("downloaded"),
     ReadingWay.COMPARED: _l("read in a comparison"),
 }
@@ -143,7 +143,7 @@ def as_maker(kind: str, who: str) -> str:
 
 READINGS: Final = Register(
     endpoint="audit.files",
-    title=_l("Who has read the files"),
+    title=_l("File access log"),
     of_plans=True,
     acts=lambda: [(str(way), str(words)) for way, words in _WAYS.items()],
     find=_readings,

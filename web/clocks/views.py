@@ -160,7 +160,7 @@ def _order(_locale: str) -> FormSchema:
         text_field("number", _("Number of the order"), hint=_("For example: ที่ นร 1100/ว 9")),
         date_field("dated", _("Date of the order"), within=ON_A_PAPER),
         text_field("authority", _("Who decided it"), hint=_("For example: ก.น.บ., the governor")),
-        reason_field(_("Reason"), hint=_("It is kept for good and shown with the date.")),
+        reason_field(_("Reason"), hint=_("It is kept permanently and shown with the date.")),
     )
 
 

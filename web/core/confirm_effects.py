@@ -39,46 +39,40 @@ _OWN_FIELDS: Final = frozenset({"csrf_token", SENT_FROM, MARK, "effects_sought",
 
 _BECOMES: Final[Mapping[Fate, LazyString]] = {
     Fate.OVER: _l("ends in this cycle; the plan in force stays"),
-    Fate.CARRIED: _l("is left to the next edition"),
+    Fate.CARRIED: _l("is carried over to the next edition"),
     Fate.ENDS: _l("ends unfinished"),
-    Fate.CLOSED: _l("is not waited for any more"),
+    Fate.CLOSED: _l("is no longer awaited"),
     Fate.UNANSWERED: _l("has no answer yet"),
-    Fate.LATER: _l("goes into a further bundle"),
-    Fate.LEAVES: _l("holds the position no longer"),
-    Fate.ALONE: _l("has nobody who does it"),
-    Fate.RESTS: _l("stands still"),
+    Fate.LATER: _l("moves to a later batch"),
+    Fate.LEAVES: _l("no longer holds the position"),
+    Fate.ALONE: _l("has no assignee"),
+    Fate.RESTS: _l("is paused"),
     Fate.AGAIN: _l("is open again"),
 }
 _OWED: Final[Mapping[Owed, LazyString]] = {
     Owed.SENDING: _l("%(what)s; it is not sent yet"),
     Owed.CORRECTION: _l("%(what)s; it was returned to be corrected"),
-    Owed.SCREENING: _l("%(what)s; it is sent, and waits for the screening"),
+    Owed.SCREENING: _l("%(what)s; it is sent, and is waiting for the screening"),
 }
 _SUMS: Final[Mapping[Fate, Callable[[int], object]]] = {
     Fate.OVER: lambda _n: _(
-        "The plan ends for good in this cycle. The unit, its offices and the national desk are told."
+        "The plan ends permanently in this cycle. The unit, its offices and the national desk are notified."
     ),
     Fate.CARRIED: lambda n: ngettext(
-        "%(num)d remark or input is left to the next edition.",
-        "%(num)d remarks or inputs are left to the next edition.",
+        "%(num)d remark or input is carried over to the next edition.",
+        "%(num)d remarks or inputs are carried over to the next edition.",
         n,
     ),
     Fate.ENDS: lambda n: ngettext("%(num)d open task ends unfinished.", "%(num)d open tasks end unfinished.", n),
-    Fate.CLOSED: lambda n: ngettext(
-        "%(num)d input is not waited for any more.", "%(num)d inputs are not waited for any more.", n
-    ),
+    Fate.CLOSED: lambda n: ngettext("%(num)d input is no longer awaited.", "%(num)d inputs are no longer awaited.", n),
     Fate.UNANSWERED: lambda n: _("Offers without an answer: %(count)s. They can still be answered.", count=n),
-    Fate.LATER: lambda n: ngettext(
-        "%(num)d plan goes into a further bundle.", "%(num)d plans go into a further bundle.", n
-    ),
+    Fate.LATER: lambda n: ngettext("%(num)d plan moves to a later batch.", "%(num)d plans move to a later batch.", n),
     Fate.LEAVES: lambda n: ngettext("%(num)d person loses a position.", "%(num)d people lose a position.", n),
-    Fate.ALONE: lambda n: ngettext(
-        "%(num)d open task has nobody who does it.", "%(num)d open tasks have nobody who does them.", n
-    ),
-    Fate.RESTS: lambda n: ngettext("%(num)d open task stands still.", "%(num)d open tasks stand still.", n),
-    Fate.DATE: lambda n: ngettext("%(num)d date of the calendar moves.", "%(num)d dates of the calendar move.", n),
+    Fate.ALONE: lambda n: ngettext("%(num)d open task has no assignee.", "%(num)d open tasks have no assignee.", n),
+    Fate.RESTS: lambda n: ngettext("%(num)d open task is paused.", "%(num)d open tasks are paused.", n),
+    Fate.DATE: lambda n: ngettext("%(num)d scheduled date changes.", "%(num)d scheduled dates change.", n),
     Fate.MOVES: lambda n: ngettext(
-        "%(num)d open task is due at another time.", "%(num)d open tasks are due at another time.", n
+        "%(num)d open task gets a new due date.", "%(num)d open tasks get a new due date.", n
     ),
     Fate.AGAIN: lambda n: ngettext("%(num)d task is open again.", "%(num)d tasks are open again.", n),
 }

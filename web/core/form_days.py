@@ -23,7 +23,7 @@ from workflows.plans.known_days import PLAN_DAY, PlanDay, TaskDays
 from workflows.plans.steps import CALENDAR_NAMES
 
 _PLAN_DAYS: Final[dict[PlanDay, LazyString]] = {
-    PlanDay.CIRCULAR: _l("the date of the circular that began the cycle"),
+    PlanDay.CIRCULAR: _l("the date of the circular that started the cycle"),
     PlanDay.NOTICE: _l("the first day for which a consultative meeting can be called"),
     PlanDay.INVITED: _l("the day on which the invitation was signed here"),
     PlanDay.EDITION: _l("the day on which the files of this edition were uploaded"),
@@ -93,11 +93,13 @@ def days_off(read: Reading, unit: str = NATION) -> Callable[[dt.date], str]:
 def told_notice(days: int, first: dt.date) -> str:
     """Say how long before a consultative meeting it is called, and for which day it can be."""
     if not days:
-        return str(_("This day is past. The first day for which you can invite is %(day)s.", day=weekday_date(first)))
+        return str(
+            _("This date is in the past. The earliest possible meeting date is %(day)s.", day=weekday_date(first))
+        )
     return str(
         ngettext(
-            "A notice of %(num)d day is needed. The first day for which you can invite is %(day)s.",
-            "A notice of %(num)d days is needed. The first day for which you can invite is %(day)s.",
+            "Notice of %(num)d day is required. The earliest possible meeting date is %(day)s.",
+            "Notice of %(num)d days is required. The earliest possible meeting date is %(day)s.",
             days,
             day=weekday_date(first),
         )

@@ -34,4 +34,4 @@ class NamesThen:
         asker, approver = (self.shown(one, moment) for one in (asked_by, approved_by))
         if asked_by == approved_by:
             return f"{asker} · {_('Done alone, without a second person')}"
-        return f"{_('Asked for by')}: {asker} · {_('Approved by')}: {approver}"
+        return f"{_('Requested by')}: {asker} · {_('Approved by')}: {approver}"

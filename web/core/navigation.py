@@ -57,10 +57,10 @@ PLACES: Final = (
         "deadlines.index", _l("Deadlines"), "calendar-check", "KeyT", _l("What is late, why, and what may become late")
     ),
     Place("opinions.index", _l("Hearings"), "megaphone", "KeyY", _l("Opinions on drafts, and their answers")),
-    Place("project_search.index", _l("Projects"), "geo-alt", "KeyC", _l("Find projects by name, place and money")),
+    Place("project_search.index", _l("Projects"), "geo-alt", "KeyC", _l("Find projects by name, location and budget")),
     Place(
         "holidays.index",
-        _l("Days off"),
+        _l("Holidays"),
         "calendar-event",
         "KeyH",
         _l("Manage the holidays used to calculate due dates"),
@@ -89,7 +89,7 @@ PLACES: Final = (
     Place("operations.health", _l("Health"), "activity", "KeyV", _l("Worker status and queues"), SYSTEM),
     Place(
         "ladders.index",
-        _l("Reminders"),
+        _l("Escalation policy"),
         "megaphone",
         "KeyE",
         _l("Who is notified before and after a due date"),
@@ -111,7 +111,9 @@ PLACES: Final = (
         _l("Who may be named in acting orders and for absences"),
         PEOPLE,
     ),
-    Place("processes.roles", _l("Names of roles"), "pencil", "KeyN", _l("What uses a role, and its name"), PEOPLE),
+    Place(
+        "processes.roles", _l("Role names"), "pencil", "KeyN", _l("Rename roles and see where they are used"), PEOPLE
+    ),
     Place(
         "users.index", _l("Accounts"), "people", "KeyU", _l("Accounts, sessions and two-factor authentication"), PEOPLE
     ),

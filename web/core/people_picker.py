@@ -56,7 +56,7 @@ class People:
     @property
     def sought(self) -> str:
         """By what people are found, in words."""
-        return str(_("Name, position, office or e-mail"))
+        return str(_("Name, position, office or email"))
 
     def find(self, text: str) -> Hits:
         """Return who can be chosen and has what was typed; asked once for a page, however many fields it has."""
@@ -164,15 +164,15 @@ def _office(unit: Unit) -> Option:
 
 def _only_by_rule() -> str:
     words = _(
-        "Nobody of those who may act here was found. Only people whom the rule of who may act for whom allows are "
-        "listed: empty the search to see them."
+        "No eligible person was found. Only people allowed by “Who may act for whom” are listed. Clear the search to "
+        "see them."
     )
     return str(words)
 
 
 def _held_already(positions: str) -> str:
     words = _(
-        "Is in this position already: %(positions)s. Where only the title of the job changes, correct it there.",
+        "Already holds this position: %(positions)s. To change only the job title, edit it there.",
         positions=positions,
     )
     return str(words)

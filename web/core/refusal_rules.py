@@ -35,12 +35,12 @@ RULES: Final[Mapping[str, LazyString]] = {
     "groups_unanswered": _l(
         "Some topics of your office have no answer yet. Answer them, or tick that they go back and say why."
     ),
-    "opinion_refused": _l("An opinion needs its text, of at most 5,000 characters. Correct it, and send again."),
+    "opinion_refused": _l("Enter the opinion, using at most 5,000 characters, and submit again."),
     "keying_refused": _l(
         "Choose a channel and a sector, and enter a date within the last two years, such as 14/11/2569."
     ),
     "withholding_refused": _l("To withhold, choose a ground and write a reason of at most 1,000 characters."),
-    "opinion_changed": _l("Somebody has changed this opinion in the meantime. Look at it, and save again."),
+    "opinion_changed": _l("Somebody has changed this opinion in the meantime. Review it and save again."),
     "round_not_open": _l(
         "This round no longer accepts opinions: its answers are closed. Keep them for the next round."
     ),
@@ -65,12 +65,12 @@ RULES: Final[Mapping[str, LazyString]] = {
         "A template can have at most 500 characters, and a unit at most 30 templates. Shorten it or remove one."
     ),
     "opinions_not_chosen": _l("Choose the opinions, and choose or name the topic that they go into."),
-    "group_changed": _l("Somebody has changed this topic or its opinions in the meantime. Look at it, and save again."),
+    "group_changed": _l("Somebody has changed this topic or its opinions in the meantime. Review it and save again."),
     "opinions_unanswered": _l("Some opinions are held or have no answer yet. Resolve them in the register first."),
     "nothing_sent": _l(
         "No edition has been submitted for a decision. Return the plan so that its writers can submit one."
     ),
-    "reason_required": _l("This outcome needs its reason."),
+    "reason_required": _l("This outcome requires a reason."),
     "note_required": _l("This change requires a reason. Enter one and submit again."),
     "calendar_refused": _l("Every step needs its date. Fill in those that are missing."),
     "proof_required": _l("Say where and how the remark is answered."),
@@ -115,12 +115,12 @@ RULES: Final[Mapping[str, LazyString]] = {
     ),
     "nothing_offered": _l("Tick the projects that are to be offered."),
     "gain_untold": _l("Describe the shared benefit of these projects to the provinces."),
-    "no_answer_chosen": _l("Choose what you decide."),
+    "no_answer_chosen": _l("Choose a decision."),
     "offer_nameless": _l("A project without a name cannot be offered. Name it first."),
     "too_many_offers": _l("The province has made as many offers to this plan as it can. Offer fewer projects."),
     "offer_changed": _l("This offer was answered, withdrawn or sent again in the meantime. Check the current status."),
     "offer_not_admitted": _l(
-        "This offer came after the closing. It can go into the plan once its addendum is taken in."
+        "This offer arrived after the cut-off. It can be added to the plan once its addendum is accepted."
     ),
     "offer_in_the_plan": _l("The project created from this offer is still in the plan. Remove it first."),
     "nothing_to_merge_into": _l("Choose the project of this plan into which it is merged."),
@@ -133,7 +133,7 @@ RULES: Final[Mapping[str, LazyString]] = {
     "too_many_comments": _l("This plan has too many open comments. Resolve some first."),
     "comment_settled": _l("Somebody has resolved this comment in the meantime. To add to it, write a new one."),
     "part_handed_in": _l("Your office has handed this part in. It can only be read now."),
-    "finding_gone": _l("This finding was fixed, changed or answered in the meantime. Look at the list as it is now."),
+    "finding_gone": _l("This finding was fixed, changed or answered in the meantime. Check the current list."),
     "node_refused": _l("This target cannot be chosen for the plan. Choose one from the list."),
     "tree_refused": _l("This file is not a valid code hierarchy. Correct it, and import it again."),
     "nothing_to_pin": _l("Remarks are pinned only while a national body decides on a plan with content."),

@@ -115,10 +115,10 @@ def _of_a_command(error: Exception, status: int) -> Refusal:
     if words:
         return Refusal(words, fields, is_outdated)
     if is_outdated:
-        anew = _("Look at what stands there now, and decide again.")
+        anew = _("Check the current status and decide again.")
         return Refusal(f"{TEXTS[HTTPStatus.CONFLICT].happened} {anew}", is_outdated=True)
     if status == HTTPStatus.FORBIDDEN:
         return Refusal(f"{TEXTS[status].happened} {_('Ask the head of your unit, or an administrator.')}")
     if status == HTTPStatus.REQUEST_ENTITY_TOO_LARGE:
-        return Refusal(_("All answers together are too much text for one step. Shorten the longest, and send again."))
+        return Refusal(_("The answers are too long in total. Shorten the longest and submit again."))
     return Refusal(_("This cannot be done with these entries. Check them, or tell the administrator."), fields)

@@ -19,15 +19,15 @@ from web.text.steps import Placed, placed_names
 
 KINDS: Final[dict[str, LazyString]] = {
     **labels.HISTORY_KINDS,
-    "element_entered": _l("Step begun"),
-    "element_cancelled": _l("Step left undone"),
+    "element_entered": _l("Step started"),
+    "element_cancelled": _l("Step cancelled"),
     "variables_changed": _l("Data changed"),
     "variables_set": _l("Data repaired by an administrator"),
     "elements_chosen": _l("Optional work chosen"),
-    "optional_work_done": _l("Optional work declared done"),
-    "values_erased": _l("A name was taken out, on request"),
-    "edition_sent": _l("Papers that were sent on"),
-    "edition_decided": _l("Papers that were decided on"),
+    "optional_work_done": _l("Optional work marked as done"),
+    "values_erased": _l("A name was removed, on request"),
+    "edition_sent": _l("Documents submitted"),
+    "edition_decided": _l("Documents decided on"),
     "kept_files_changed": _l("Files kept with the plan changed after a decision"),
     "answers_published": _l("The answers are published."),
     "plan_registered": _l("A plan was registered from its approval letter"),
@@ -41,13 +41,13 @@ KINDS: Final[dict[str, LazyString]] = {
     "signal_thrown": _l("Announcement sent"),
     "signal_received": _l("Announcement arrived"),
     "job_failed": _l("An attempt failed"),
-    "job_finished": _l("Work of another system arrived"),
+    "job_finished": _l("External task result received"),
     "job_threw_error": _l("Another system reported an error"),
     "child_completed": _l("Sub-plan finished"),
     "child_failed": _l("Sub-plan ended with an error"),
     "child_escalated": _l("Sub-plan reported"),
-    "error_uncaught": _l("An error that no step takes up"),
-    "escalation_uncaught": _l("A report that no step takes up"),
+    "error_uncaught": _l("Unhandled error"),
+    "escalation_uncaught": _l("Unhandled escalation"),
 }
 TOLD_KINDS: Final = (
     *labels.HISTORY_KINDS,
@@ -60,59 +60,59 @@ TOLD_KINDS: Final = (
 )
 """What people did and what happened to the whole; the rest is the machine's own book-keeping."""
 JOB_KINDS: Final[dict[str, LazyString]] = {
-    "timer": _l("wait until its time"),
-    "external": _l("work of another system"),
-    "continue": _l("go on with the next step"),
+    "timer": _l("wait for a timer"),
+    "external": _l("external task"),
+    "continue": _l("continue with the next step"),
     "message": _l("deliver a message"),
     "signal": _l("deliver an announcement"),
     "start_child": _l("start a sub-plan"),
-    "child_done": _l("take up the result of a sub-plan"),
+    "child_done": _l("process the result of a sub-plan"),
     "cancel_child": _l("end a sub-plan"),
 }
 JOB_STATES: Final[dict[str, LazyString]] = {
     "waiting": _l("waiting"),
-    "locked": _l("in work"),
+    "locked": _l("being processed"),
     "done": _l("done"),
-    "failed": _l("given up"),
+    "failed": _l("no retries left"),
     "cancelled": _l("no longer needed"),
 }
 ELEMENTS: Final[dict[str, LazyString]] = {
-    "startEvent": _l("Beginning"),
+    "startEvent": _l("Start point"),
     "endEvent": _l("End"),
     "intermediateCatchEvent": _l("Waiting point"),
     "intermediateThrowEvent": _l("Sending point"),
-    "boundaryEvent": _l("Side exit"),
-    "exclusiveGateway": _l("Fork"),
-    "inclusiveGateway": _l("Fork"),
-    "parallelGateway": _l("Parallel ways"),
+    "boundaryEvent": _l("Boundary exit"),
+    "exclusiveGateway": _l("Branch"),
+    "inclusiveGateway": _l("Branch"),
+    "parallelGateway": _l("Parallel paths"),
     "eventBasedGateway": _l("Waiting for the first of several"),
 }
 TROUBLES: Final[dict[str, LazyString]] = {
-    "expression_error": _l("A formula in the diagram cannot be worked out with the present data."),
-    "mapping_error": _l("Data cannot be handed over to or from a step as the diagram says."),
-    "timer_error": _l("A time limit in the diagram cannot be worked out with the present data."),
-    "due_date_error": _l("The due date of a step cannot be worked out with the present data."),
-    "no_flow": _l("No way leads on from here: no condition of the diagram holds."),
-    "no_start": _l("The diagram has no place to begin."),
-    "dead_join": _l("A step waits for ways that can no longer come together."),
-    "handler_error": _l("A step that the system does by itself has failed."),
-    "handler_unfit": _l("The program that does this step gives no answer that can be used. Its makers must mend it."),
-    "no_worker": _l("No program has taken the work of this step. Try again, or have the program for it started."),
-    "job_failed": _l("The work of another system has failed, as often as it was tried."),
-    "lease_lapsed": _l("A program has taken the work of this step several times, and never answered."),
-    "item_limit": _l("A step should be done more often than is allowed."),
-    "step_limit": _l("The process turns in a circle without waiting for anybody."),
+    "expression_error": _l("A formula in the diagram cannot be evaluated with the current data."),
+    "mapping_error": _l("A step's input or output mapping failed."),
+    "timer_error": _l("A time limit in the diagram cannot be evaluated with the current data."),
+    "due_date_error": _l("The due date of a step cannot be evaluated with the current data."),
+    "no_flow": _l("No outgoing path can be taken because no condition is met."),
+    "no_start": _l("The diagram has no start event."),
+    "dead_join": _l("A step is waiting for paths that can no longer join."),
+    "handler_error": _l("An automatic step has failed."),
+    "handler_unfit": _l("The program for this step returned an invalid result. Its developers need to fix it."),
+    "no_worker": _l("No program has picked up this step. Try again, or have its program started."),
+    "job_failed": _l("An external task failed on every attempt."),
+    "lease_lapsed": _l("A program picked up this step several times but never responded."),
+    "item_limit": _l("A step has exceeded its repetition limit."),
+    "step_limit": _l("The process is in an endless loop."),
     "call_depth": _l("Sub-plans call each other too deeply."),
-    "decision_not_found": _l("The decision that should be made is not deployed."),
-    "decision_error": _l("A decision cannot be made from the data there are."),
+    "decision_not_found": _l("The required decision is not deployed."),
+    "decision_error": _l("A decision cannot be made from the data available."),
     "process_not_found": _l("The process that should be called is not deployed."),
-    "unhandled_error": _l("A step reported an error that the diagram does not take up."),
-    "error_uncaught": _l("The plan reported an error that the diagram does not take up."),
+    "unhandled_error": _l("A step reported an error that the diagram does not handle."),
+    "error_uncaught": _l("The plan reported an error that the diagram does not handle."),
     "invalid_variables": _l("Data cannot be stored: it is too large or of an unknown kind."),
     "internal_error": _l("Something went wrong inside the system."),
 }
 _STEP: Final = _l("Step")
-_TROUBLE: Final = _l("The plan cannot go on by itself.")
+_TROUBLE: Final = _l("The plan cannot continue by itself.")
 
 
 def element_names(process: Process) -> dict[str, str]:
@@ -159,5 +159,5 @@ def stuck_elements(incidents: Sequence[Incident]) -> frozenset[str]:
 def run_title(read: Reading, run: Instance) -> str:
     """Name a run that is no plan and no matter, so that it can be told from others of its process."""
     definition = read.deployments.get(run.definition_id)
-    which = run.business_key or _("matter number %(number)s", number=run.id)
+    which = run.business_key or _("case number %(number)s", number=run.id)
     return f"{translated(definition.name) or definition.key} · {which}"

@@ -32,7 +32,7 @@ Result = TypeVar("Result")
 ACTS: Final[Mapping[str, LazyString]] = {
     "repair": _l("Repeat, skip, move or end a step"),
     "set_variables": _l("Correct data"),
-    "retry_incident": _l("Try failed work again"),
+    "retry_incident": _l("Retry failed work"),
     "cancel": _l("End a plan permanently"),
     "appoint": _l("Appoint or extend a term, outside your own office or as an administrator"),
     "dismiss": _l(

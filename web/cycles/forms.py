@@ -67,7 +67,7 @@ def _opening(_locale: str, unit: str) -> FormSchema:
         {
             "type": "radio",
             "key": "kind",
-            "label": _("What the cycle makes"),
+            "label": _("Cycle type"),
             "values": choices([(kind.value, str(labels.CYCLE_KINDS[kind])) for kind in CycleKind]),
             "validate": {"required": True},
         },
@@ -84,16 +84,16 @@ def _opening(_locale: str, unit: str) -> FormSchema:
                 [
                     (
                         ANNOUNCED,
-                        _("They are announced: they are recorded from the circular, and the plans begin at once"),
+                        _("Already announced: record them from the circular and start the plans immediately"),
                     ),
-                    (DRAFTED, _("They are drafted here and go to the policy committee and cabinet")),
+                    (DRAFTED, _("Not yet announced: draft them here for the policy committee and cabinet")),
                 ]
             ),
         },
         {
             "type": "select",
             "key": "cabinet_verb",
-            "label": _("Usual resolution of cabinet"),
+            "label": _("Default cabinet resolution"),
             "description": _("Proposed when cabinet's resolution is recorded; it can be changed there for each plan."),
             "saanphaen": {"folded": "always"},
             "values": choices([(verb.value, str(labels.CABINET_OUTCOMES[verb])) for verb in CABINET_VERBS]),
@@ -110,7 +110,7 @@ def _opening(_locale: str, unit: str) -> FormSchema:
         {
             "type": "number",
             "key": "notice_days",
-            "label": _("Notice of the consultative meeting, at least"),
+            "label": _("Minimum notice for the consultative meeting"),
             "saanphaen": {"folded": "always"},
             "validate": {"required": True, "min": 0, "max": LONGEST_NOTICE},
             "decimalDigits": 0,
@@ -144,8 +144,8 @@ def _joining(_locale: str) -> FormSchema:
 def _withdrawal(_locale: str) -> FormSchema:
     return schema(
         "cycle-withdrawal",
-        choice_field("reissue", _("Re-issue"), valuesKey="reissues"),
-        reason_field(_("Reason"), hint=_("It is kept for good and shown with the date.")),
+        choice_field("reissue", _("Reschedule"), valuesKey="reissues"),
+        reason_field(_("Reason"), hint=_("It is kept permanently and shown with the date.")),
     )
 
 
@@ -154,12 +154,18 @@ def _reissue(_locale: str) -> FormSchema:
     return schema(
         "cycle-reissue",
         {"type": "select", "key": "step", "label": _("Step"), "valuesKey": "steps", "validate": {"required": True}},
-        {"type": "select", "key": "unit", "label": _("For whom"), "valuesKey": "units", "validate": {"required": True}},
+        {
+            "type": "select",
+            "key": "unit",
+            "label": _("Applies to"),
+            "valuesKey": "units",
+            "validate": {"required": True},
+        },
         date_field("due", _("New date"), within=A_DUE_DATE),
         {
             "type": "textfield",
             "key": "order_ref",
-            "label": _("Order or resolution behind it"),
+            "label": _("Authorising order or resolution"),
             "description": _("For example: cabinet resolution of 19 August 2568, or the number of a circular."),
             "validate": {"required": True, "maxLength": 300},
         },
@@ -167,7 +173,7 @@ def _reissue(_locale: str) -> FormSchema:
             "type": "textarea",
             "key": "reason",
             "label": _("Reason"),
-            "description": _("It is kept for good and shown with the date."),
+            "description": _("It is kept permanently and shown with the date."),
             "validate": {"required": True, "maxLength": 2000},
         },
     )
@@ -194,7 +200,7 @@ def _first_step(unit: str) -> Mapping[str, object]:
     return {
         "type": "select",
         "key": "first_step",
-        "label": _("Next step, if the work has already begun"),
+        "label": _("Next step, if the work has already started"),
         "description": _(
             "The calendar asks for no dates of earlier steps. Leave this empty to start at the beginning."
         ),

@@ -131,7 +131,9 @@ def _wanted(read: Reading, row: Cycle, bound: BoundForm) -> Wanted | None:
         read.session, row, step=str(values["step"]), due=as_day(values["due"]), now=read.now, unit=_unit(values)
     )
     if found.new_due == found.old_due:
-        add_error(bound, "due", _("The new date is the present one: %(date)s.", date=long_date(found.old_due)))
+        add_error(
+            bound, "due", _("The new date is the same as the current one: %(date)s.", date=long_date(found.old_due))
+        )
         return None
     return Wanted(values, found)
 

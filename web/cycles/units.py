@@ -71,7 +71,7 @@ def join(code: str) -> str | tuple[str, int] | Response:
     try:
         transact(lambda uow: join_cycle(uow, code, units, bound.values.get("calendar")))
     except (CycleRefused, CycleOutdated, CalendarRefused):
-        flash(_("The cycle has changed meanwhile, and no unit was added. Look at it and send it again."), "due")
+        flash(_("The cycle has changed in the meantime, and no unit was added. Review it and submit again."), "due")
         with reading() as read:
             return _page(_joinable(read, code), bound, chosen), 409
     flash(ngettext("%(num)d unit has joined the cycle.", "%(num)d units have joined the cycle.", len(units)), "done")
@@ -90,8 +90,8 @@ def _joinable(read: Reading, code: str) -> Joinable:
         refusal = _("This cycle is closed or paused. Units can join only a cycle that is under way.")
     except CycleOutdated:
         refusal = _(
-            "This cycle runs on earlier versions of the processes, which take no units in. "
-            "Ask the administrator to move the cycle and its national review to the present versions."
+            "This cycle runs on earlier versions of the processes, which do not support adding units. Ask the "
+            "administrator to migrate the cycle and its national review to the current versions."
         )
     return Joinable(cycle, country, {"calendar": proposed_dates(read.session, cycle, read.now)}, refusal)
 

@@ -60,7 +60,7 @@ def withdraw_submit(code: str) -> str | tuple[str, int] | Response:
         with reading() as read:
             add_error(bound, "reissue", _followed(read, refused.followed))
             return _page(page, bound), 422
-    flash(_("The re-issue is taken back: the date before holds again."), "done")
+    flash(_("The change has been undone and the previous date restored."), "done")
     return redirect(url_for("cycles.calendar", code=code), code=303)
 
 
@@ -68,10 +68,10 @@ def _followed(read: Reading, followed: Followed) -> str:
     who = directory().names_of(read.session, [followed.by or ""]).get(followed.by or "", "")
     facts = {"name": translated(followed.name), "who": who, "when": date_time(followed.at)}
     if followed.what is Came.ANOTHER_DATE:
-        return str(_("This can no longer be taken back: the date was given anew on %(when)s. %(who)s", **facts).strip())
+        return str(_("This can no longer be undone: the date was rescheduled on %(when)s. %(who)s", **facts).strip())
     if followed.what is Came.DONE:
-        return str(_("This can no longer be taken back: “%(name)s” was finished on %(when)s. %(who)s", **facts).strip())
-    return str(_("This can no longer be taken back: the inputs of “%(name)s” were closed on %(when)s.", **facts))
+        return str(_("This can no longer be undone: “%(name)s” was finished on %(when)s. %(who)s", **facts).strip())
+    return str(_("This can no longer be undone: the inputs of “%(name)s” were closed on %(when)s.", **facts))
 
 
 def _choices(read: Reading, row: Cycle, page: CyclePage) -> dict[str, object]:

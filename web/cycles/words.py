@@ -175,7 +175,7 @@ def _say(cell: BoardCell) -> tuple[str, str]:
 
 def _late(days: int) -> str:
     if days == 0:
-        return str(_("not yet a working day"))
+        return str(_("less than one working day"))
     return str(ngettext("%(num)d working day", "%(num)d working days", days))
 
 

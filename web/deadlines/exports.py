@@ -53,10 +53,10 @@ def _late(read: Reading, extent: Extent, asked: Asked) -> Sheet:
         read.session, extent, wish, now=read.now, days_off_of=days_off_of(read.session), size=MOST_EXPORTED
     )
     headings = (
-        _("Step"), _("Plan"), _("Unit"), _("With whom"), _("Office"), _("Waiting since"), _("Due"),
+        _("Step"), _("Plan"), _("Unit"), _("Responsible"), _("Office"), _("Waiting since"), _("Due"),
         _("Working days late"), _("Cause"), _("Note"), _("Last reminded"),
-        _("Likely done by"), _("In four of five cases by"), _("Past cases"),
-        _("Working days since it came overdue"),
+        _("Likely done by"), _("Four in five cases done by"), _("Past cases"),
+        _("Working days since it opened overdue"),
     )  # fmt: skip
     rows = [
         (
@@ -116,7 +116,7 @@ def _map(read: Reading, extent: Extent, _asked: Asked) -> Sheet:
         if row.place.kind is UnitKind.PROVINCE
     ]
     headings = (_("Province"), _("Working days late"), _("Late steps"), _("Open steps"), came_late_words(0))
-    return Sheet(_("Lateness by province"), headings, rows)
+    return Sheet(_("Delays by province"), headings, rows)
 
 
 def _rates(read: Reading, extent: Extent, _asked: Asked) -> Sheet:

@@ -100,7 +100,7 @@ def file_submit() -> str | tuple[str, int] | Response:
         if request.form.get("act") != "confirm" or not sheet.chosen or any(line.is_unseen for line in sheet.lines):
             return _page(sheet, look(read, change) if sheet.chosen else None)
     try:
-        revision = carry_out(change, note=sheet.note or _("Days off from a file"))
+        revision = carry_out(change, note=sheet.note or _("Import holidays"))
     except HolidayRefused:  # somebody else was faster
         revision = None
     if revision is None:

@@ -149,7 +149,7 @@ def _deeds() -> list[Mapping[str, object]]:
 def _use(_locale: str) -> FormSchema:
     return schema(
         "ladder-use",
-        choice_field("ladder", _("Ladder"), valuesKey="ladders"),
+        choice_field("ladder", _("Escalation policy"), valuesKey="ladders"),
         choice_field("step", _("Process or step"), required=False, valuesKey="steps"),
         choice_field("role", _("Role"), required=False, values=choices([(code, role_words(code)) for code in ROLES])),
         reason_field(_("Reason for the change")),

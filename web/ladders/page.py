@@ -112,7 +112,7 @@ def use_choices(read: Reading) -> Mapping[str, object]:
     """Return the ladders and the steps among which the form of uses chooses."""
     ladders = [(ladder.name, translated(ladder.title)) for ladder in read_ladders(read.session).ladders.values()]
     return {
-        "ladders": choices([*ladders, (NEW, str(_("none of its own any more")))]),
+        "ladders": choices([*ladders, (NEW, str(_("no specific policy")))]),
         "steps": choices(list(_steps(read).items())),
     }
 

@@ -92,7 +92,7 @@ def save(name: str) -> str | tuple[str, int] | Response:
         gone = gone_from(ladder, replace(ladder, rungs=tuple(rungs))) if ladder else []
         transact_for_two(
             "reminders",
-            [str(_("Reminders to be removed from “%(title)s”:", title=str(values["title"]))), *gone, str(values["reason"])],
+            [str(_("Reminders to remove from “%(title)s”:", title=str(values["title"]))), *gone, str(values["reason"])],
             lambda uow: save_ladder(
                 uow.session, key, str(values["title"]), rungs,
                 actor=current_user.actor, reason=str(values["reason"]), now=uow.now,

@@ -119,9 +119,9 @@ def again() -> Response:
 
     count = transact(act)
     if count:
-        flash(ngettext("%(num)d message leaves once more.", "%(num)d messages leave once more.", count), "done")
+        flash(ngettext("Resending %(num)d message.", "Resending %(num)d messages.", count), "done")
     else:
-        flash(_("Nothing was sent: tick messages that are no longer on their way."), "due")
+        flash(_("Nothing was sent. Select messages that are not already queued."), "due")
     return redirect(url_for("deliveries.index", **_listed().kept), code=303)
 
 

@@ -32,17 +32,19 @@ from workflows.thai import canonical
 IN_ONES_NAME: Final = frozenset({MessageKind.ACTED_FOR, MessageKind.WAY_IN})
 _PEOPLE: Final = ("person", "by", "approved_by", "away")
 _WAYS: Final[Mapping[str, LazyString]] = {
-    WayIn.SLIP: _l("%(who)s has made a slip with a link into your account."),
+    WayIn.SLIP: _l("%(who)s has created a sign-in slip for your account."),
     WayIn.PASSWORD: _l("%(who)s has set a new password for your account."),
-    WayIn.SECOND_STEP: _l("%(who)s has reset the second step of your account."),
-    WayIn.ADDRESS: _l("%(who)s has changed the e-mail address to which links for your account go."),
-    WayIn.OFFICE_ACCOUNT: _l("%(who)s has taken your office account off your account."),
+    WayIn.SECOND_STEP: _l("%(who)s has reset your two-factor authentication."),
+    WayIn.ADDRESS: _l("%(who)s has changed the email address to which links for your account go."),
+    WayIn.OFFICE_ACCOUNT: _l("%(who)s has unlinked your work account."),
     WayIn.CLOSED: _l("%(who)s has closed your account."),
     WayIn.OPENED: _l("%(who)s has opened your account again."),
-    WayIn.LEFT: _l("%(who)s has recorded that you leave the service."),
-    WayIn.STAYS: _l("%(who)s has taken back that you leave the service."),
+    WayIn.LEFT: _l("%(who)s has recorded that you are leaving the service."),
+    WayIn.STAYS: _l("%(who)s has cancelled the record that you are leaving the service."),
     WayIn.DISMISSED: _l("%(who)s has ended your position as %(position)s."),
-    WayIn.NAME: _l("%(who)s has changed your name in the register. What you did before keeps the name of that time."),
+    WayIn.NAME: _l(
+        "%(who)s has changed your name in the register. Your earlier actions still show your previous name."
+    ),
 }
 _NAME_FACTS: Final = ("step", "word", "check", "signed", "basis", "title", "office")
 _TYPED_NAMES: Final = frozenset({
@@ -145,19 +147,25 @@ def say_acted_for(facts: Mapping[str, object], _unit: str) -> str:
             return gap_words(str(facts.get("away_name") or "–"), who, end)
         if facts["lost"]:
             return uncovered_words(who, end)
-        return str(_("%(who)s does your work again as you had entered it: %(time)s.", who=who, time=period(start, end)))
+        return str(
+            _(
+                "%(who)s is your substitute again, as you originally entered: %(time)s.",
+                who=who,
+                time=period(start, end),
+            )
+        )
     title = str(facts.get("title") or facts.get("away_name") or "")
     kind = signing_kind(str(facts.get("how") or ActingKind.AWAY), str(facts.get("group") or ""))
     how = acting_title(kind, title, language=language())
     time = "–" if start is None else _("never in force") if start == end else period(start, end)
     said = [_("%(who)s: %(how)s, %(time)s.", who=facts.get("person_name") or "–", how=how, time=time)]
     if facts.get("own"):
-        said = [_("You stand in: %(how)s, %(time)s.", how=how, time=time)]
+        said = [_("You are a substitute: %(how)s, %(time)s.", how=how, time=time)]
     if facts.get("ended") and end is not None:
-        ended = _("You stand in no longer from %(when)s on: %(how)s.", when=date_time(end), how=how)
-        said = [_("It is called off that you stand in: %(how)s.", how=how) if start == end else ended]
+        ended = _("You are no longer a substitute from %(when)s: %(how)s.", when=date_time(end), how=how)
+        said = [_("Your assignment as a substitute was cancelled: %(how)s.", how=how) if start == end else ended]
     if "lost" in facts:
-        said.insert(0, _("The end of an order has changed with the term of the person who acts by it."))
+        said.insert(0, _("An acting order's end date has changed to match the acting person's term."))
     if facts.get("name"):
         said.append(_("By order %(number)s.", number=canonical(str(facts["name"]))))
     if facts.get("by_name"):
@@ -176,4 +184,4 @@ def say_way_in(facts: Mapping[str, object], _unit: str) -> str:
         said.append(_("The reason given: “%(reason)s”", reason=facts["reason"]))
     if facts.get("approved_by") != facts.get("by"):
         said.append(_("%(who)s has approved it.", who=facts.get("approved_by_name")))
-    return " ".join([*said, _("If you did not ask for this, tell your superior or an auditor at once.")])
+    return " ".join([*said, _("If you did not ask for this, tell your superior or an auditor immediately.")])

@@ -54,7 +54,7 @@ def say_unread(facts: Mapping[str, object], _unit: str) -> str:
         return str(_("Opinions that may be threats: %(count)s. Read them now.", count=f"{threats:,}"))
     count, day = f"{number(facts, 'count') or 0:,}", facts.get("read_by")
     due = weekday_date(as_day(day)) if day else "–"
-    return str(_("Opinions that wait to be read: %(count)s. The oldest is due on %(day)s.", count=count, day=due))
+    return str(_("Opinions waiting to be read: %(count)s. The oldest is due on %(day)s.", count=count, day=due))
 
 
 def say_comment(facts: Mapping[str, object], _unit: str) -> str:

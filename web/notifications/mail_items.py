@@ -48,7 +48,7 @@ def lines_of(items: Sequence[Item]) -> list[Line]:
         for first, count in ((group[0], len(group)) for group in groups[:LONGEST_LIST])
     ]
     if left := sum(len(group) for group in groups[LONGEST_LIST:]):
-        lines.append(Line(ngettext("and %(num)d more thing", "and %(num)d more things", left), count=left))
+        lines.append(Line(ngettext("and %(num)d more item", "and %(num)d more items", left), count=left))
     return lines
 
 

@@ -113,7 +113,7 @@ def fill_in(read: Reading, parcel: Parcel, text: Text) -> Letter:
         lines=lines,
         version=text.version,
         and_more=_("and {count} more; open to see all"),
-        read_on=_("Open to read all of it"),
+        read_on=_("Open to read more"),
     )
 
 
@@ -165,7 +165,7 @@ def reader_of(read: Reading, parcel: Parcel) -> SignedIn:
 def _item(message: Message, subject: Subject | None, today: dt.date) -> Item:
     said = say(message, subject, today=today)
     name = None if message.kind in IN_ONES_NAME or "confirmation" in message.facts else message.facts.get("name")
-    label = _("Message of the office") if "part" in message.facts else _("Reason")
+    label = _("Message from the office") if "part" in message.facts else _("Reason")
     pairs = (
         (_("Process") if message.kind in OF_PROCESSES else _("Task"), str(name or "")),
         (_("About") if read_key(str(message.facts.get("business_key"))) else _("Plan"), said.about),
@@ -199,41 +199,47 @@ def _why(read: Reading, message: Message) -> str:
     """Say why this person is told, so that nobody wonders."""
     by_kind = {
         MessageKind.PROPOSAL_WAITS: _(
-            "You are told because a second administrator has to approve changes of processes."
+            "You are receiving this because a second administrator has to approve changes of processes."
         ),
-        MessageKind.PROPOSAL_DECIDED: _("You are told because you have proposed this change."),
-        MessageKind.DRAFT_COMMENT: _("You are told because you have worked on this draft, or commented on it."),
-        MessageKind.NOBODYS_TASK: _("You are told because you can appoint people to this position."),
-        MessageKind.STUCK: _("You are told because administrators mend what is stuck."),
-        MessageKind.PLAN_RESULT: _("You are told because your office takes part in this plan."),
-        MessageKind.OPINION_ANSWERED: _("You are told because your office has given opinions on this draft."),
-        MessageKind.PLAN_PART: _("You are told because your office writes this plan, or a part of it."),
-        MessageKind.PLAN_OFFER: _("You are told because your office writes this plan, or a part of it."),
-        MessageKind.OPINIONS_WAIT: _("You are told because your office writes this plan, or a part of it."),
-        MessageKind.PLAN_CUT: _("You are told because your office writes this plan, or a part of it."),
-        MessageKind.PLAN_COMMENT: _("You are told because you have written this comment, or are to see to it."),
-        MessageKind.OWN_MATTER: _("You are told because you have started this matter."),
-        MessageKind.TAKEN_BACK: _("You are told because this task was yours."),
-        **dict.fromkeys(IN_ONES_NAME, _("You are told because this lets somebody else act in your name.")),
+        MessageKind.PROPOSAL_DECIDED: _("You are receiving this because you have proposed this change."),
+        MessageKind.DRAFT_COMMENT: _(
+            "You are receiving this because you have worked on this draft, or commented on it."
+        ),
+        MessageKind.NOBODYS_TASK: _("You are receiving this because you can appoint people to this position."),
+        MessageKind.STUCK: _("You are receiving this because administrators resolve incidents."),
+        MessageKind.PLAN_RESULT: _("You are receiving this because your office takes part in this plan."),
+        MessageKind.OPINION_ANSWERED: _("You are receiving this because your office has given opinions on this draft."),
+        MessageKind.PLAN_PART: _("You are receiving this because your office writes this plan, or a part of it."),
+        MessageKind.PLAN_OFFER: _("You are receiving this because your office writes this plan, or a part of it."),
+        MessageKind.OPINIONS_WAIT: _("You are receiving this because your office writes this plan, or a part of it."),
+        MessageKind.PLAN_CUT: _("You are receiving this because your office writes this plan, or a part of it."),
+        MessageKind.PLAN_COMMENT: _("You are receiving this because you wrote this comment or it is assigned to you."),
+        MessageKind.OWN_MATTER: _("You are receiving this because you have started this case."),
+        MessageKind.TAKEN_BACK: _("You are receiving this because this task was yours."),
+        **dict.fromkeys(IN_ONES_NAME, _("You are receiving this because this lets somebody else act in your name.")),
     }
     if "confirmation" in message.facts:
-        by_kind[message.kind] = _("You get this because a record from paper needs two people of its office.")
+        by_kind[message.kind] = _(
+            "You are receiving this because a paper record must be confirmed by a second person in its office."
+        )
     if message.facts.get("unsignable") or message.facts.get("away"):
-        by_kind[message.kind] = _("You are told because you can see to it that somebody does this work.")
+        by_kind[message.kind] = _("You are receiving this because you can arrange for someone to do this work.")
     if message.kind is MessageKind.ACTED_FOR and message.facts.get("own"):
-        return str(_("You are told because this lets you act for somebody else."))
+        return str(_("You are receiving this because this lets you act for somebody else."))
     if message.kind in by_kind:
         return str(by_kind[message.kind])
     by = str(message.facts.get("by") or "")
     if message.facts.get("how") == Arrival.HANDED_OVER and (name := directory().names_of(read.session, [by]).get(by)):
-        return str(_("You are told because %(name)s has handed this task over to you.", name=name))
+        return str(_("You are receiving this because %(name)s has reassigned this task to you.", name=name))
     group = message.facts.get("group")
     title = directory().group_title(read.session, group) if isinstance(group, str) and group else ""
     if message.facts.get("as", OWNER) != OWNER:
-        return str(_("You are told as %(title)s, because this is work of an office below yours.", title=title))
+        return str(
+            _("You are receiving this as %(title)s, because this work belongs to an office you supervise.", title=title)
+        )
     if title:
-        return str(_("You are told because the task belongs to your position: %(title)s.", title=title))
-    return str(_("You are told because you have this task."))
+        return str(_("You are receiving this because the task belongs to your position: %(title)s.", title=title))
+    return str(_("You are receiving this because this task is assigned to you."))
 
 
 def _address(endpoint: str, **values: Any) -> str:
@@ -243,7 +249,7 @@ def _address(endpoint: str, **values: Any) -> str:
 
 
 def _plain(parts: Sequence[Part], items: Sequence[Item], lines: Sequence[Line], url: str, settings_url: str) -> str:
-    open_words, settings_words = _("Open"), _("How you are told")
+    open_words, settings_words = _("Open"), _("Your notification settings")
     blocks = {
         "facts": "\n".join(f"{name}: {value}" for name, value in items[0].facts),
         "messages": "\n\n".join(write_plain(lines or lines_of(items))),

@@ -55,7 +55,7 @@ def say_reason(facts: Mapping[str, object]) -> str:
     reason = in_short(reason_of(facts))
     said = _("Reason: %(reason)s", reason=reason) if reason else ""
     if reason and "part" in facts:  # handing a part in needs no reason
-        said = ": ".join((_("Message of the office"), reason))
+        said = ": ".join((_("Message from the office"), reason))
     return " · ".join(filter(None, (str(facts.get("after_skip") or ""), said)))
 
 

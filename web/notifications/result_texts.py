@@ -28,7 +28,7 @@ _WITHOUT_A_BODY: dict[str, LazyString] = {
 _NEXT: dict[str, LazyString] = {
     Next.REVISE: _l("The unit starts the revised edition."),
     Next.SIGN_UNCHANGED: _l("The letter stating this needs to be signed."),
-    Next.SIGN: _l("The plan is to be signed and handed in."),
+    Next.SIGN: _l("The plan now needs to be signed and handed in."),
     Next.CORRECT: _l("The unit has to correct the plan and send it again."),
     Next.ANSWER_REJECTION: _l("The unit has to say whether it revises the plan, objects, or lets it end."),
     Next.NEXT_MEETING: _l("The plan comes to the next meeting; it need not be sent again."),
@@ -49,7 +49,7 @@ _NEXT: dict[str, LazyString] = {
 }
 _BESIDE: dict[str, LazyString] = {
     Beside.CHECK_SHARED: _l("Please check with that unit whether projects that your plans share are affected."),
-    Beside.GO_ON: _l("Your own plan continues as before; you need not do anything."),
+    Beside.GO_ON: _l("Your own plan continues as before. No action is needed."),
 }
 _OF_SEVERAL: dict[str, LazyString] = {
     **_BESIDE,
@@ -178,7 +178,7 @@ def _owed(facts: Mapping[str, object]) -> Iterator[str]:
     count, last = number(facts, "remarks"), day(facts, "fix_by")
     is_postponed = text(facts, "next") == Next.NEXT_MEETING
     if last and not is_postponed:
-        yield _("It is to be handed in again by %(date)s.", date=weekday_date(last))
+        yield _("It must be handed in again by %(date)s.", date=weekday_date(last))
     if count:
         yield ngettext("There is %(num)d remark to answer.", "There are %(num)d remarks to answer.", count)
         yield _quoted(facts, count)

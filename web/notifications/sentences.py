@@ -214,8 +214,8 @@ def _due_moved(facts: Mapping[str, object], _unit: str) -> str:
     if count > 1:
         return str(
             ngettext(
-                "%(num)d due date of yours has moved: %(reason)s. The first is “%(task)s”, now due on %(date)s.",
-                "%(num)d due dates of yours have moved: %(reason)s. The first is “%(task)s”, now due on %(date)s.",
+                "%(num)d of your due dates has changed: %(reason)s. The first is “%(task)s”, now due on %(date)s.",
+                "%(num)d of your due dates have changed: %(reason)s. The first is “%(task)s”, now due on %(date)s.",
                 count,
                 reason=_text(facts, "reason"),
                 task=_text(facts, "name"),

@@ -29,7 +29,7 @@ ROUTES: Final = (
         "administration",
         Route("GET", "operations.health", _l("Workers and their queues"), page_lines(ADMINISTRATORS)),
         Route("GET", "operations.watch", _l("Worker status"), page_lines(ADMINISTRATORS)),
-        Route("GET", "operations.index", _l("What is stuck"), page_lines(ADMINISTRATORS)),
+        Route("GET", "operations.index", _l("List incidents"), page_lines(ADMINISTRATORS)),
         Route("GET", "operations.show", _l("View an incident"), managed_lines()),
         Route("GET", "operations.asked_acts", _l("List pending approvals"), page_lines(OVERSEERS)),
         Route("POST", "operations.found_acts", _l("Search approval requests"), page_lines(OVERSEERS)),

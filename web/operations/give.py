@@ -64,7 +64,7 @@ def give(instance_id: str) -> tuple[str, int] | Response:
             if not position:
                 return render_template("operations/give.html", page=page), 422
     if (task := page.task) is None:
-        flash(_("No task waits for that any more: nothing was changed."), "due")
+        flash(_("No task needs this any more. Nothing was changed."), "due")
     else:
         transact(lambda uow: _give(uow, task.task_id, position, page))
         flash(_("“%(task)s” has been assigned.", task=task.name), "done")

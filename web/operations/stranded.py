@@ -110,7 +110,7 @@ def _of_unsignable(read: Reading, task: Task) -> StrandedLine:
         url_for("processes.instance", instance_id=run.id),
         url_for("staffing.show", position=position, order=1),
     )
-    remedy = _("Let somebody act by order")
+    remedy = _("Record an acting order")
     return StrandedLine(title_of(read, run), page, task.created_at, reason, remedy, where, posts=False)
 
 
@@ -124,7 +124,7 @@ def _of_persons(read: Reading, task: Unattended) -> StrandedLine:
     )
     run, where = read.instances.get(task.instance_id), _give_url(task.instance_id, task.task_id)
     page = url_for("processes.instance", instance_id=run.id)
-    return StrandedLine(title_of(read, run), page, task.since, reason, _("Give it to somebody"), where, posts=False)
+    return StrandedLine(title_of(read, run), page, task.since, reason, _("Assign"), where, posts=False)
 
 
 def _why(task: Unattended) -> tuple[str, ...]:

@@ -134,5 +134,5 @@ def steps_left(read: Reading, opened: Opened, counted: Tally | None) -> list[Ste
             steps.append(Step(left, _("Record the effects"), opened.url("effects")))
     if counted and round_.consultation.window_opens_at and (n := counted.unreleased):
         left = ngettext("%(n)s text is not published yet", "%(n)s texts are not published yet", n, n=f"{n:,}")
-        steps.append(Step(left, _("Release texts"), opened.url("release")))
+        steps.append(Step(left, _("Publish texts"), opened.url("release")))
     return steps

@@ -23,7 +23,7 @@ TOPIC_ACTS: Final = {
     "taken_back": _l("recalled it from an office"),
     "effect_named": _l("Record the effects"),
     "effect_dropped": _l("Remove this effect"),
-    "struck": _l("Strike personal data"),
+    "struck": _l("Redact personal data"),
     "replied": _l("recorded the office's reply"),
 }
 """What was done to a topic beside answering it."""
@@ -34,7 +34,7 @@ READING_ACTS: Final = {
     "not_shown": _l("Do not show it"),
 }
 QUEUES: Final = {
-    "held": _l("Held opinions"),
+    "held": _l("Held for review"),
     "withheld": _l("Withheld opinions"),
     "in": _l("Admitted opinions"),
     "threats": _l("Threats kept as evidence"),

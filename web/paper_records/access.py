@@ -33,7 +33,7 @@ def _lines(own: frozenset[str], answer: Answer = Answer.YES, *, anywhere: frozen
 _NO_SUCH_TASK: Final = _lines(PROVINCE, Answer.UNKNOWN, anywhere=OVERSEERS)
 ROUTES: Final = under(
     "plans",
-    Route("GET", "paper_records.index", _l("Records from paper"), _lines(PROVINCE, anywhere=OVERSEERS)),
+    Route("GET", "paper_records.index", _l("Paper records"), _lines(PROVINCE, anywhere=OVERSEERS)),
     Route(
         "POST",
         "paper_records.allow_signatures",

@@ -43,7 +43,7 @@ from workflows.plans.reach import Reader, reader_of
 
 NAMES: Final[Mapping[LetterKind, LazyString]] = {
     LetterKind.DATA_REQUEST: _l("Data request letter"),
-    LetterKind.INVITATION: _l("The letter of invitation"),
+    LetterKind.INVITATION: _l("Invitation letter"),
     LetterKind.INVITED: _l("List of those invited"),
     LetterKind.AGENDA: _l("Agenda of the consultative meeting"),
     LetterKind.MINUTES: _l("Minutes of the consultative meeting"),

@@ -59,7 +59,7 @@ ROUTES: Final = (
             Thing.OWN_PLAN, Thing.NEIGHBOURS_PLAN, Thing.FAR_PLAN,
         )),
         Route("GET", "plans.invitation", _l("The signed invitation to a plan's consultation"), seen_lines(*PLANS)),
-        Route("GET", "plans.spoken", _l("Opinions of the invited and of the meeting"), seen_lines(*PLANS)),
+        Route("GET", "plans.spoken", _l("Opinions from invitees and the meeting"), seen_lines(*PLANS)),
         Route("GET", "plans.files.download", _l("A file of a plan"), READ_LINES,
               trace=_l("File access is logged.")),
         Route("GET", "plans.content.show", _l("The content of an edition, to read"), READ_LINES,

@@ -147,7 +147,7 @@ def _own(body: Body) -> Iterator[_Fact]:
         case Project():
             yield from _of_project(body)
     if isinstance(body, Project | Activity):
-        yield _("Place of the project"), _places(body.places)
+        yield _("Project location"), _places(body.places)
         yield _("Office in charge"), _offices(one for one in body.parties if one.part is Part.LEADS)
         yield _("Participating offices"), _offices(one for one in body.parties if one.part is not Part.LEADS)
 

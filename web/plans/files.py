@@ -62,8 +62,8 @@ from workflows.plans.states import WITHHOLDABLE, WRITTEN, FileRole
 
 log = structlog.get_logger("web.plans")
 _DAMAGED = ErrorText(
-    _l("This file is missing from the store, or is no longer the one that was added"),
-    _l("So it is not handed out. The other data of the plan stay as they are."),
+    _l("This file is missing from storage or has been altered"),
+    _l("It cannot be downloaded. The plan's other data is not affected."),
     _l("Ask the operator to restore the file from a backup."),
 )
 files = Blueprint("files", __name__)
@@ -121,10 +121,10 @@ def upload(cycle: str, unit: str) -> AnyResponse:
         try:
             uploaded, replaced = transact(attach)
         except PlanClosed:
-            told = _("This plan is finished and takes no more files.")
+            told = _("This plan is finished and no longer accepts files.")
             return _refused(key, wanted, [UploadProblem("upload-file", told)])
         except PlanNotFound:
-            told = _("The file that was to be replaced is no longer there. Choose again.")
+            told = _("The file that was to be replaced no longer exists. Choose again.")
             return _refused(key, wanted, [UploadProblem("upload-replaces", told)])
         except FileRefused as refused:
             return _refused(key, wanted, [UploadProblem("upload-file", told_refusal(refused, ""))])
@@ -142,11 +142,11 @@ def begin(cycle: str, unit: str) -> AnyResponse:
     try:
         number = transact(lambda uow: commands.begin_edition(uow, key))
     except PlanClosed:
-        flash(_("This plan is finished and takes no more files."), "due")
+        flash(_("This plan is finished and no longer accepts files."), "due")
     except PlanNotFound:
-        flash(_("There is no edition yet; the first file begins one."), "due")
+        flash(_("There is no edition yet; the first file starts one."), "due")
     else:
-        flash(_("Edition %(number)s is begun. Exchange the files that change.", number=number), "done")
+        flash(_("Edition %(number)s has been started. Replace the files that need to change.", number=number), "done")
         return redirect(_back(key, number), code=303)
     return redirect(_back(key), code=303)
 
@@ -236,10 +236,10 @@ def remove(cycle: str, unit: str, file_id: int) -> AnyResponse:
     try:
         name, of_the_plan = transact(detach)
     except EditionFrozen:
-        flash(_("Meanwhile this edition was handed in or decided on; its files stay as they are."), "due")
+        flash(_("In the meantime this edition was handed in or decided on; its files stay as they are."), "due")
     else:
-        of_draft = _("“%(name)s” was taken out of the draft.", name=name)
-        flash(_("“%(name)s” was taken out of the plan.", name=name) if of_the_plan else of_draft, "done")
+        of_draft = _("“%(name)s” was removed from the draft.", name=name)
+        flash(_("“%(name)s” was removed from the plan.", name=name) if of_the_plan else of_draft, "done")
     return redirect(_back(key), code=303)
 
 
@@ -278,15 +278,15 @@ def _accepted(key: str, uploaded: Sequence[Uploaded], replaced: str) -> AnyRespo
     edition = uploaded[-1].edition
     names = ", ".join(one.name for one in uploaded)
     if edition is None and replaced:
-        told = _("“%(new)s” has replaced “%(old)s” with the plan as a whole.", new=names, old=replaced)
+        told = _("“%(new)s” has replaced “%(old)s” in the plan's general files.", new=names, old=replaced)
     elif edition is None:
-        told = ngettext("%(num)d file is with the plan now.", "%(num)d files are with the plan now.", len(uploaded))
+        told = ngettext("%(num)d file added to the plan.", "%(num)d files added to the plan.", len(uploaded))
     elif replaced:
         told = _("“%(new)s” has replaced “%(old)s” in edition %(edition)s.", new=names, old=replaced, edition=edition)
     else:
         told = ngettext(
-            "%(num)d file is in edition %(edition)s now.",
-            "%(num)d files are in edition %(edition)s now.",
+            "%(num)d file added to edition %(edition)s.",
+            "%(num)d files added to edition %(edition)s.",
             len(uploaded),
             edition=edition,
         )
@@ -315,7 +315,7 @@ def _accepted(key: str, uploaded: Sequence[Uploaded], replaced: str) -> AnyRespo
 def _told_namesake(file: Uploaded) -> str:
     if file.replaced:
         return str(_("“%(name)s” has replaced the file of the same name.", name=file.name))
-    told = _("Another “%(name)s” stays beside it: it is of another kind, or was sent on already.", name=file.name)
+    told = _("Another “%(name)s” stays beside it: it is of another kind, or was submitted already.", name=file.name)
     return str(told)
 
 

@@ -120,7 +120,7 @@ def _circulars(page: PlanPage, circulars: Iterable[Circular]) -> Iterator[Happen
     if any(stage.paper for stage in page.stages if stage.code == "review"):
         return  # the decisions cite the letter
     for one in circulars:
-        text = _("Cabinet's resolution was made known by circular %(number)s", number=one.number)
+        text = _("Cabinet's resolution was announced by circular %(number)s", number=one.number)
         if one.outcome == Outcome.SKIPPED:
             text = _("Circular %(number)s was sent without a resolution of cabinet", number=one.number)
         yield Happening(at=one.at, icon="send", text=str(text), actor=one.actor, capacity=one.capacity, weighty=True)
@@ -141,7 +141,7 @@ def _inputs(page: PlanPage) -> Iterator[Happening]:
         yield Happening(at=page.inputs_closed_at, icon="check-lg", text=str(text), weighty=True)
     for row in page.inputs:
         if row.received_at is not None:
-            text = _("The input of the province %(name)s has come", name=translated(row.name))
+            text = _("Input received from %(name)s province", name=translated(row.name))
             late = f" · {_('after the cut-off date')}" if row.late else ""
             if row.in_time_but_closed:
                 late = f" · {labels.IN_TIME_BUT_CLOSED}"
@@ -224,7 +224,7 @@ def _editions(page: PlanPage) -> Iterator[Happening]:
         yield Happening(
             at=edition.created_at,
             icon="file-earmark-text",
-            text=str(_("Edition %(number)s begun", number=edition.number)),
+            text=str(_("Edition %(number)s started", number=edition.number)),
             actor=edition.created_by,
             capacity=edition.capacity,
             comment=edition.note,

@@ -107,7 +107,7 @@ def letter_panel(read: Reading, task: Task) -> Panel | None:
         "sectors": {sector: [name for name, its in invited.items() if its == sector] for sector in Sector},
         "note": text(planned, "comment"),
     }
-    return Panel("letter", str(_("The letter of invitation")), "plans/_panel_letter.html", context, first=True)
+    return Panel("letter", str(_("Invitation letter")), "plans/_panel_letter.html", context, first=True)
 
 
 def posting_panel(read: Reading, task: Task) -> Panel | None:
@@ -118,7 +118,7 @@ def posting_panel(read: Reading, task: Task) -> Panel | None:
         return None
     cycle, _slash, unit = document.plan_key.partition("/")
     context = {"address": url_for("plans.invitation", cycle=cycle, unit=unit)}
-    return Panel("posting", str(_("The letter of invitation")), "plans/_panel_posting.html", context, first=True)
+    return Panel("posting", str(_("Invitation letter")), "plans/_panel_posting.html", context, first=True)
 
 
 def _signature(read: Reading, task: Task) -> Signature:

@@ -125,7 +125,7 @@ def _sentence_at_rest(page: PlanPage) -> str:
     if page.summary.has_skipped_review and page.announced_on:
         return str(_("Published on %(date)s, although a review step was skipped.", date=long_date(page.announced_on)))
     ends: dict[str, str] = {
-        DocumentState.PLANNED: _("Not begun yet."),
+        DocumentState.PLANNED: _("Not started yet."),
         DocumentState.SUBMITTED: _("Handed in on %(date)s; waiting for the national review.", date=handed_in),
         DocumentState.ANNOUNCED: _("In force: published on %(date)s.", date=long_date(page.announced_on)),
         DocumentState.UNCHANGED: _(

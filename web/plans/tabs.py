@@ -37,7 +37,7 @@ def tabs_of(page: PlanPage) -> list[Tab]:
         Tab("history", _l("History")),
         Tab("observations", _l("Remarks"), remarks),
         Tab("consultations", _l("Consultation"), opinions),
-        Tab("data", _l("Input of the provinces") if is_cluster else _l("Data requests"), sent),
+        Tab("data", _l("Provincial input") if is_cluster else _l("Data requests"), sent),
         Tab("diagram", _l("Diagram")),
         Tab("dates", _l("Due dates")),
     ]

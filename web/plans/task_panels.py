@@ -115,7 +115,7 @@ def _sent_online(read: Reading, task: Task) -> Mapping[str, object]:
 def _unamended_now(read: Reading, task: Task) -> Mapping[str, object]:
     """Return the question about each edition in which the accepted opinions have changed nothing."""
     say = _(
-        "Opinions were accepted, but the draft in this edition is unchanged. Is it to go to the committee as it is?"
+        "Opinions were accepted, but the draft in this edition is unchanged. Should it go to the committee as it is?"
     )
     document = find_document(read.session, task.business_key or "")
     numbers = [
@@ -133,7 +133,7 @@ def _newer_now(read: Reading, task: Task) -> Mapping[str, object]:
     if document is None or not has_newer_draft(read.session, document, number):
         return {}
     say = _(
-        "The newer draft, edition %(newer)s, would stay behind. Is the meeting to be on edition %(number)s?",
+        "The newer draft, edition %(newer)s, would not be used. Should the meeting consider edition %(number)s?",
         newer=newest_draft(read.session, document),
         number=number,
     )
@@ -156,12 +156,10 @@ def _missing_now(read: Reading, task: Task) -> Mapping[str, object]:
     names = {row.province: row.name for row in rows if row.received_at is None}
     for row in rows:
         if row.state == InputState.ADDENDUM:
-            names[row.province] = _(
-                "%(name)s (not before the closing; what came since is to be settled)", name=row.name
-            )
+            names[row.province] = _("%(name)s (missed the cut-off; later input awaits a decision)", name=row.name)
         elif row.state == InputState.CARRIED_OVER:
             names[row.province] = _(
-                "%(name)s (not before the closing; what came since is kept for later)", name=row.name
+                "%(name)s (missed the cut-off; later input is kept for another edition)", name=row.name
             )
     return {"missing": [{"unit": unit, "name": name} for unit, name in names.items() if unit not in listed]}
 
@@ -171,8 +169,8 @@ def _answering_now(read: Reading, task: Task) -> Mapping[str, object]:
     document = find_document(read.session, task.business_key or "")
     names = ", ".join(left_in_draft(read.session, document)) if document is not None else ""
     say = _(
-        "The body will not see %(names)s: a draft edition is not sent with your answer. "
-        "Add what it is to read again, as another attachment.",
+        "The body will not see %(names)s: a draft edition is not sent with your answer. Add the files it should read "
+        "as other attachments.",
         names=names,
     )
     if task.element_id == ANSWERS_REJECTION:
@@ -233,7 +231,7 @@ def returned_panel(read: Reading, task: Task) -> Panel | None:
     view = _view(read, task)
     if view is None or not view.may_draft or view.page.returned is None or task.element_id == ANSWERS_REJECTION:
         return None
-    return Panel("returned", str(_("Why the plan is back")), "plans/_panel_returned.html", {"view": view}, first=True)
+    return Panel("returned", str(_("Reason for return")), "plans/_panel_returned.html", {"view": view}, first=True)
 
 
 def invitation_panel(_read: Reading, task: Task) -> Panel | None:
@@ -241,7 +239,7 @@ def invitation_panel(_read: Reading, task: Task) -> Panel | None:
     said = mapping(task.variables.get("invitation"))
     if SendingStep(task.process_id, task.element_id) != MEETING or said.get("outcome") != Outcome.RETURN:
         return None
-    title = str(_("Whoever signs the invitation has returned it"))
+    title = str(_("The signer returned the invitation"))
     return Panel("invitation", title, "plans/_panel_invitation.html", {"reason": text(said, "comment")}, first=True)
 
 
@@ -258,7 +256,7 @@ def accepted_panel(read: Reading, task: Task) -> Panel | None:
         taken = (Opinion.consultation_id == rounds[-1].id, Opinion.disposition.in_(TAKEN))
         first = select(func.min(Opinion.id)).where(*taken).group_by(Opinion.group_id).correlate(None)
         opinions = spoken_in(read.session, rounds[-1].id, {}, Opinion.id.in_(first))
-    title = str(_("Accepted opinions that are to be worked in (%(count)s)", count=count))
+    title = str(_("Accepted opinions to incorporate (%(count)s)", count=count))
     context = {"view": view, "opinions": opinions, "is_sample": len(opinions) < count}
     return Panel("accepted", title, "plans/_panel_answered.html", context, first=True)
 
@@ -322,7 +320,7 @@ def standing_panel(read: Reading, task: Task) -> Panel | None:
     view = _view(read, task)
     if view is None:
         return None
-    return Panel("standing", str(_("Where the plan stands")), "plans/_panel_standing.html", {"view": view})
+    return Panel("standing", str(_("Plan status")), "plans/_panel_standing.html", {"view": view})
 
 
 def inputs_panel(read: Reading, task: Task) -> Panel | None:
@@ -335,7 +333,7 @@ def inputs_panel(read: Reading, task: Task) -> Panel | None:
         inputs, kept = tuple(row for row in inputs if row.province == sender_of(task)), ()
     first = task.element_id in {"settle_addendum", "close_gathering", "consolidate", "decide_review"}
     context = {"inputs": inputs, "kept": kept}
-    return Panel("inputs", str(_("Input of the provinces")), "plans/_panel_inputs.html", context, first=first)
+    return Panel("inputs", str(_("Provincial input")), "plans/_panel_inputs.html", context, first=first)
 
 
 def documents_panel(read: Reading, task: Task) -> Panel | None:

@@ -80,9 +80,12 @@ def name_role(role: str) -> Response | tuple[str, int]:
                 lambda uow: rename_role(uow.session, role, names, seen=seen, reason=why, actor=uow.actor, now=uow.now)
             )
         except RoleNameTaken as taken:
-            add_error(bound, str(taken.facts["field"]), _("Another role is called so. Write another name."))
+            add_error(bound, str(taken.facts["field"]), _("Another role already has this name. Enter a different one."))
         except RoleRenamed:
-            flash(_("Somebody has changed this meanwhile: see below. What you have chosen still stands here."), "late")
+            flash(
+                _("Somebody has changed this in the meantime: see below. What you have chosen still appears here."),
+                "late",
+            )
             status = 409
         else:
             flash(_("Renamed. Everything that uses the role shows the new name."), "done")
@@ -99,10 +102,10 @@ def _form(read: Reading, code: str) -> TaskForm:
         text_field("name_en", _("Name in English"), longest=120),
     ]
     if names_its_unit(ROLES[code]):
-        hint = _("What stands before the name of the province or cluster. Left empty, a new name stands there itself.")
+        hint = _("The title shown before the province or cluster name. If empty, the new role name is used.")
         fields += [
-            text_field("title_th", _("Its holder, in Thai"), hint=hint, longest=120, required=False),
-            text_field("title_en", _("Its holder, in English"), longest=120, required=False),
+            text_field("title_th", _("Holder's title in Thai"), hint=hint, longest=120, required=False),
+            text_field("title_en", _("Holder's title in English"), longest=120, required=False),
         ]
     return page_form(read, schema(f"role-{code}", *fields, reason_field(_("Reason"))))
 
@@ -127,8 +130,8 @@ def _page(read: Reading, code: str, form: BoundForm) -> str:
         form=form,
         uses={
             _("Processes"): in_force,
-            _("Drafts of processes"): drafted,
-            _("Reminders"): list(_ladders(read, code)),
+            _("Process drafts"): drafted,
+            _("Escalation policy"): list(_ladders(read, code)),
             _("Who may act for whom"): list(_acting(read, code)),
         },
         more_drafts=len(drafts) > MOST_SHOWN,

@@ -78,7 +78,7 @@ def start() -> Response | tuple[str, int]:
     run = transact(begin)
     with reading() as read:
         own = read.tasks.find(TaskFilter(instance_id=run, actor=current_user.actor), limit=1)
-    number = _("matter %(id)s", id=run)
+    number = _("case %(id)s", id=run)
     if own:
         flash(f"{_('Started. Its first task is yours.')} ({number})", "done")
         return redirect(url_for("tasks.show", task_id=own[0].id), code=303)
@@ -114,12 +114,12 @@ def _chosen(every: Sequence[Startable], sent: Mapping[str, str]) -> tuple[Starta
 
 
 def _form(read: Reading, found: Startable, area: str) -> tuple[TaskForm, dict[str, object]]:
-    hint = _("Every task of this matter shows it.")
-    fields = [text_field("subject", _("Subject of the matter"), hint=hint, longest=LONGEST_SUBJECT)]
+    hint = _("Every task of this case shows it.")
+    fields = [text_field("subject", _("Subject of the case"), hint=hint, longest=LONGEST_SUBJECT)]
     known: dict[str, object] = {}
     offices = offices_for(read.session, found.process, current_user.actor.groups, area)
     if offices is not None:
-        fields.append(choice_field("office", _("The office whose matter it is"), valuesKey="offices"))
+        fields.append(choice_field("office", _("Office that owns the case"), valuesKey="offices"))
         known["offices"] = choices([(one.code, translated(one.name_th)) for one in offices])
         known["office"] = offices[0].code if len(offices) == 1 else None
     return page_form(read, schema("matter", *fields)), known

@@ -155,7 +155,7 @@ def _paired(own: Mapping[str, str], its: Mapping[str, str]) -> list[tuple[str, s
 def _of_line(line: Summary | SealedProject) -> dict[str, str]:
     return {
         _("Name of the project"): line.name,
-        _("Place of the project"): line.places,
+        _("Project location"): line.places,
         _("Office in charge"): line.leads,
         _("Ministry funding"): line.ministries,
         _("Total (baht)"): baht(line.satang),
@@ -169,7 +169,7 @@ def _facts(content: Content, uid: str, offer: Offer | None = None) -> dict[str, 
         **_of_line(line),
         _("Provinces that it serves"): province_words((*line.areas, *(offer.provinces.split() if offer else ()))),
         _("Amounts that could not be read"): str(unread_amounts(content, uid) or ""),
-        _("Money by year"): "\n".join(f"{year_words(year)}: {baht(satang)}" for year, satang in money.items()),
+        _("Budget by year"): "\n".join(f"{year_words(year)}: {baht(satang)}" for year, satang in money.items()),
         _("Main activity"): "\n".join(map(name_of, content.parts(uid, Activity))),
     }
     for title, text in told(content, project, with_parts=False).facts:

@@ -82,7 +82,7 @@ WORDS: Final = {"states": STATES, "looks": LOOKS, "near": NEAR}
 
 def offers_title(level: str) -> str:
     """Return what the page of offers is called in a plan of this level."""
-    return str(_("Offers of the provinces") if level == Level.CLUSTER else _("Offers to the cluster"))
+    return str(_("Offers from provinces") if level == Level.CLUSTER else _("Offers to the cluster"))
 
 
 def sent(read: Reading, space: Workspace) -> dict[str, Any]:

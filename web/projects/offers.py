@@ -79,7 +79,7 @@ def send_offers(cycle: str, unit: str) -> Response:
     elif count := len(late):
         flash(_("Projects that were sealed and offered to the cluster: %(count)s", count=count), "done")
     else:
-        flash(_("The cluster has these projects already, as they stand."), "due")
+        flash(_("The cluster already has the current versions of these projects."), "due")
     return redirect(url_for("projects.offers", cycle=cycle, unit=unit), code=303)
 
 

@@ -264,7 +264,7 @@ def _absence(_locale: str, *, signs: bool) -> FormSchema:
         date_field("end", _("Last day"), within=last),
         person_field(
             "substitute",
-            _("Who acts in your place") if signs else _("Who does your work"),
+            _("Who acts in your place") if signs else _("Substitute"),
             hint=_(
                 "Listed by rank. You can choose the next rank if nobody in the first is available, or all of them "
                 "have worked on a plan."

@@ -29,7 +29,7 @@ REASONS: Final[Mapping[Reason, LazyString]] = {
     Reason.ACTING: _l("Somebody acts in this position. Enter the order with its number and date at the position."),
     Reason.ALONE: _l("One person at a time holds this position, and row %(line)s was chosen."),
     Reason.CLOSED: _l("This office is closed."),
-    Reason.ELSEWHERE: _l("This office lies in another province. Import it there."),
+    Reason.ELSEWHERE: _l("This office is in another province. Import it there."),
     Reason.HELD: _l("Somebody else held this position at that time."),
     Reason.LEFT_OUT: _l("It was left out."),
     Reason.NO_NAME: _l("The row names nobody."),

@@ -112,7 +112,7 @@ def change(role: str) -> Response | tuple[str, int]:
     try:
         begins = transact_for_two("substitutes", [str(line) for line in lines], act)
     except SubstitutesChanged:
-        said = _("Somebody has changed this meanwhile: see below. What you have chosen still stands here.")
+        said = _("Somebody has changed this in the meantime: see below. What you have chosen still appears here.")
         flash(meanwhile(said), "late")
         with reading() as read:
             return _page(read, role, bound), 409

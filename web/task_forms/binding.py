@@ -372,14 +372,14 @@ class TaskForm:
 
 def _too_many_rows(entry: Field, count: int) -> str:
     facts = {"label": entry.label, "count": f"{count:,}", "limit": f"{MAX_ROWS:,}"}
-    return str(_("“%(label)s” has %(count)s rows, and %(limit)s are possible. Take some out, or join them.", **facts))
+    return str(_("“%(label)s” has %(count)s rows, but the limit is %(limit)s. Remove or combine some.", **facts))
 
 
 def _missing_message(entry: Field) -> str:
     if entry.outcome:
-        return str(_("Choose what you decide."))
+        return str(_("Choose a decision."))
     if entry.type is FieldType.CHECKBOX:
-        return str(_("Tick “%(label)s” to go on.", label=entry.label))
+        return str(_("Tick “%(label)s” to continue.", label=entry.label))
     if entry.type in {FieldType.RADIO, FieldType.SELECT, FieldType.CHECKLIST, FieldType.REFERENCE, FieldType.SEARCH}:
         return str(_("Choose %(label)s.", label=entry.label))
     return str(_("Enter %(label)s.", label=entry.label))

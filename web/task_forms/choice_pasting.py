@@ -156,7 +156,7 @@ def _without_row(
     if rows:
         names = "”, “".join(short(question.rows.names[row]) for row in rows[:3])
         facts = {"number": line.number, "text": line.text, "names": names}
-        put.remarks.append(_("Line %(number)s: “%(text)s” fits several rows, such as “%(names)s”.", **facts))
+        put.remarks.append(_("Line %(number)s: “%(text)s” matches several rows, such as “%(names)s”.", **facts))
         put.unread += 1
         return
     put.strangers.append(line)

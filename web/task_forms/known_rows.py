@@ -60,7 +60,9 @@ class Names:
         number = self._rows.get(parts) if (parts := tuple(parts_of(name))) else None
         if number is None:
             return None
-        return str(_("“%(name)s” stands in row %(number)s already, and was not added again.", name=name, number=number))
+        return str(
+            _("“%(name)s” appears in row %(number)s already, and was not added again.", name=name, number=number)
+        )
 
     def add(self, cells: Sequence[str], columns: Sequence[Field | None], number: int) -> list[str]:
         """Remember a new row, and say where its office has one of its own."""
@@ -70,7 +72,7 @@ class Names:
         self._rows[tuple(parts)] = number
         facts = {"name": name, "number": number}
         return [
-            str(_("Row %(number)s: “%(name)s” may repeat row %(other)s. Take one out if so.", other=other, **facts))
+            str(_("Row %(number)s: “%(name)s” may repeat row %(other)s. Remove one if so.", other=other, **facts))
             for other in others[:1]
         ]
 

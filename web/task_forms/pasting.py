@@ -65,7 +65,7 @@ def fill_in(tree: Tree, typed: Raw, options: OptionsOf) -> tuple[Raw, dict[str, 
         text = "".join(now.pop(f"{name}:{PASTED}", ()))
         lists = [name, *([others.field.name] if (others := others_of(node.field, tree)) else [])]
         if go_back(lists, "".join(now.pop(f"{name}:{UNPASTE}", ())), now):
-            filled[node.id] = Filled(_("The paste is taken back."), ())
+            filled[node.id] = Filled(_("The paste has been undone."), ())
         elif text.strip():
             before = dict(now)
             filled[node.id] = replace(
@@ -126,7 +126,7 @@ def _fill(node: Node, lines: Sequence[Line], now: dict[str, Sequence[str]], opti
         _restore(node.field, before, now)
     told = _told(left)
     if len(passed_over) <= count:  # else only some rows were meant
-        told += tuple(str(_("No line for “%(name)s”: what stood there stays.", name=name)) for name in passed_over)
+        told += tuple(str(_("No line for “%(name)s”: its value is unchanged.", name=name)) for name in passed_over)
     return Filled(_message(count, len(left), len(again)), told)
 
 
@@ -222,8 +222,8 @@ def _message(count: int, left: int, repeated: int, *, is_emptied: bool = False) 
     if not (count or repeated or is_emptied):
         return str(_("None of the pasted lines could be read. What was there stays."))
     told = ngettext(
-        "%(num)d line was put into its row. Please look it over.",
-        "%(num)d lines were put into their rows. Please look them over.",
+        "%(num)d line was put into its row. Please check it.",
+        "%(num)d lines were put into their rows. Please check them.",
         count,
     )
     more = ngettext("%(num)d line could not be read.", "%(num)d lines could not be read.", left) if left else ""

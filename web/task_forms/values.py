@@ -107,13 +107,11 @@ def _text(ask: Ask) -> str | None:
     if field.min_length and len(text) < field.min_length:
         raise Wrong(_("%(label)s must have at least %(limit)s characters.", label=field.label, limit=field.min_length))
     if field.text_kind == "email" and not _EMAIL.fullmatch(text):
-        raise Wrong(_("Enter an e-mail address like name@example.go.th."))
+        raise Wrong(_("Enter an email address like name@example.go.th."))
     if field.text_kind == "phone" and not _PHONE.fullmatch(plain_digits(text)):
         raise Wrong(_("Enter a telephone number, like 054 265 014."))
     if field.pattern and not field.pattern.matches(text):
-        raise Wrong(
-            field.pattern_message or _("%(label)s does not have the form that is asked for.", label=field.label)
-        )
+        raise Wrong(field.pattern_message or _("%(label)s is not in the required format.", label=field.label))
     return text
 
 
@@ -128,7 +126,7 @@ def _number(ask: Ask) -> Decimal | None:
         return _year(field, text)
     if not _NUMBER.fullmatch(text) and (other := other_unit(typed, unit)):
         said = {"label": field.label, "unit": unit, "other": other}
-        raise Wrong(_("%(label)s counts %(unit)s, not %(other)s. Write the number of %(unit)s.", **said))
+        raise Wrong(_("%(label)s is measured in %(unit)s, not %(other)s. Write the number of %(unit)s.", **said))
     if not _NUMBER.fullmatch(text) or len(text) > MAX_DIGITS:
         raise Wrong(_("%(label)s must be a number, like %(example)s.", label=field.label, example=_example(field)))
     number = Decimal(text)

@@ -59,8 +59,8 @@ def confirmation(
         )
         return f"{told} {_('Next: %(steps)s.', steps=steps)}" if steps else str(told)
     if not steps:
-        return str(_("“%(name)s” is finished. Reference %(id)s.", name=name, id=task.id))
-    return str(_("“%(name)s” is finished. Reference %(id)s. Next: %(steps)s.", name=name, id=task.id, steps=steps))
+        return str(_("“%(name)s” is completed. Reference %(id)s.", name=name, id=task.id))
+    return str(_("“%(name)s” is completed. Reference %(id)s. Next: %(steps)s.", name=name, id=task.id, steps=steps))
 
 
 def _recorded_outcome(read: Reading, task: Task) -> str:

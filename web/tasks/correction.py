@@ -91,7 +91,7 @@ def make_correction(task_id: str) -> tuple[str, int] | Response:
     except ObservationRequired:
         add_error(bound, OBSERVATIONS, _("Write at least one observation, or choose another outcome."))
     except ReasonRequired:
-        add_error(bound, "comment", _("This outcome needs its reason."))
+        add_error(bound, "comment", _("This outcome requires a reason."))
     except (NotCorrectable, RepairRefused):
         return _page(task, None, kept=told(bound)), 409
     if not found.is_open:
@@ -111,7 +111,7 @@ def _correct(task: Task, found: Correction, bound: BoundForm) -> Response:
 def _recall(task: Task, found: Correction, bound: BoundForm) -> Response:
     with unit_of_work() as uow:
         recall(uow, task, found.standing.id, why=text(bound.values, "reason"))
-    flash(_("Taken back. The task to decide again is among those that you can take."), "done")
+    flash(_("Withdrawn. You can now claim the task to decide again."), "done")
     return redirect(url_for("tasks.inbox", tab=TaskList.TAKEABLE.value), code=303)
 
 
@@ -130,7 +130,7 @@ def _find(read: Reading, task: Task) -> Correction | None:
     with force_locale("th"):  # the word is stored
         words[decision.outcome] = labels.decision_word(view)
     is_open = found.is_open and named == str(decision.id)
-    why = reason_field(_("Why it is taken back"), hint=_("The unit and the other bodies read this."))
+    why = reason_field(_("Reason for withdrawal"), hint=_("The unit and the other bodies read this."))
     fields = _fields(words, asked, are_many=len(recorded) > 1, decision=decision)
     plans = [one.document.plan_key for one in recorded if one.document]
     return Correction(
@@ -158,13 +158,15 @@ def _fields(
     words: Mapping[str, str], asked: Mapping[str, Field], *, are_many: bool, decision: Decision
 ) -> list[dict[str, object]]:
     for_all = (
-        _("Another number or date holds for all plans of this meeting that can still be corrected.") if are_many else ""
+        _("Another number or date applies to all plans of this meeting that can still be corrected.")
+        if are_many
+        else ""
     )
     area = {"type": "textarea"}
     own = {
         "meeting_no": _meeting_number(asked.get("meeting_no"), hint=for_all),
         "meeting_date": date_field("meeting_date", _("Day of the resolution"), within=_limits(decision.body)),
-        OBSERVATIONS: text_field(OBSERVATIONS, _("Observations, one a line"), longest=20_000, required=False) | area,
+        OBSERVATIONS: text_field(OBSERVATIONS, _("Observations (one per line)"), longest=20_000, required=False) | area,
     }
     if decision.outcome == Outcome.DEFER:
         within = {"earliest": years_away(-5), "latest": years_away(1)}
@@ -175,7 +177,7 @@ def _fields(
         ),
         *(field for key, field in own.items() if key in asked),
         text_field("comment", _("Reason or opinion"), longest=5_000, required=False) | area,
-        reason_field(_("Why it is corrected"), hint=_("The unit and the other bodies read this.")),
+        reason_field(_("Reason for correction"), hint=_("The unit and the other bodies read this.")),
     ]
 
 

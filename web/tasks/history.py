@@ -207,9 +207,9 @@ def _message(read: Reading, entry: HistoryEntry) -> tuple[str, str]:
         skipped = skipped_outcome(read, entry)
         said = [labels.label(labels.BODIES, body), skipped or labels.word_of(body, text(review, "outcome"), "")]
         if number := text(review, "circular"):
-            said.append(_("made known by circular %(number)s", number=number))
+            said.append(_("announced by circular %(number)s", number=number))
         return " · ".join(said), text(review, "comment")
-    return (_("The input of the province %(name)s has come", name=translated(text(sent, "name"))) if sent else ""), ""
+    return (_("Input received from %(name)s province", name=translated(text(sent, "name"))) if sent else ""), ""
 
 
 def _is_by_a_body(entry: HistoryEntry) -> bool:

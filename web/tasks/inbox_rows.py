@@ -44,7 +44,7 @@ def row_writer(which: TaskList, open_id: str, now: dt.datetime) -> Callable[[Row
     def write(row: Row) -> str:
         task, subject = row.task, row.subject
         about = " · ".join(filter(None, (subject.title, subject.unit))) if subject else task.business_key or ""
-        about = f"{about} · {_('matter %(id)s', id=row.matter)}" if row.matter else about
+        about = f"{about} · {_('case %(id)s', id=row.matter)}" if row.matter else about
         address = page.replace(_ANY, task.id, 1)
         if which is TaskList.DONE:
             shown = ShownRow(

@@ -63,6 +63,6 @@ def told_end(read: Reading, task: Task, person_id: str) -> str:
     if task.completed_by is None:
         return str(_("This task was closed before you sent it."))
     if task.completed_by == person_id:
-        return str(_("You have already finished this task in another window."))
+        return str(_("You have already completed this task in another window."))
     name = directory().names_of(read.session, [task.completed_by]).get(task.completed_by, "")
-    return str(_("%(name)s has already finished this task.", name=name))
+    return str(_("%(name)s has already completed this task.", name=name))

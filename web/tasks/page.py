@@ -310,11 +310,11 @@ def _refusal(read: Reading, task: Task, refused: EngineError, seat: Capacity | N
     if isinstance(refused, TaskAlreadyClaimed):
         return ""  # who has it stands above
     if isinstance(refused, OwnWork):
-        own = _("You have written what is signed here; nobody signs their own work.")
+        own = _("You wrote this, so you cannot sign it.")
         return f"{own} {who_else_signs(read, task)}"
     if seat is not None:
-        return str(_("You have this task as %(position)s. Switch to that position to go on.", position=seat.title))
-    return str(_("You may do this task no longer. It goes back to those who may."))
+        return str(_("You have this task as %(position)s. Switch to that position to continue.", position=seat.title))
+    return str(_("You no longer have permission to do this task. It returns to those who do."))
 
 
 def _other_seat(user: SignedIn, task: Task, refused: EngineError | None) -> Capacity | None:
@@ -375,14 +375,14 @@ def _own_panels(read: Reading, task: Task, *, is_partner: bool) -> list[Panel]:
     return [
         Panel(
             "history",
-            str(_("What has happened")),
+            str(_("Activity")),
             "tasks/_panel_history.html",
             {"history": read_history(read, task, names, is_partner=is_partner)},
             open=True,
         ),
         Panel(
             "diagram",
-            str(_("Where it stands in the process")),
+            str(_("Position in the process")),
             "tasks/_panel_diagram.html",
             {
                 "url": url_for("tasks.diagram", task_id=task.id),

@@ -34,10 +34,10 @@ def mark_refusal(refused: DomainError | EngineError, form: BoundForm | None) -> 
     """Say a refusal at the field where it is mended; returns the lines of one that is about no field."""
     if not isinstance(refused, DomainError):
         if isinstance(refused, LimitExceeded):
-            return [_("All answers together are too much text for one step. Shorten the longest, and send again.")]
+            return [_("The answers are too long in total. Shorten the longest and submit again.")]
         return [own_words(refused)]
     if isinstance(refused, NewerDraftUntold):
-        again = _("It was begun after this page was opened. Decide again: on this edition as it is, or send it back.")
+        again = _("It was started after this page was opened. Decide again: on this edition as it is, or send it back.")
         return [refused.draft.words if refused.draft.is_chosen else f"{refused.draft.words} {again}"]
     lines = _told(refused, form)
     control = _field_of(refused, form) if form is not None and not isinstance(refused, ShownChanged) else None
@@ -66,10 +66,10 @@ def _told(refused: DomainError, form: BoundForm | None) -> list[str]:
         return [told_missing(refused.missing, form, refused.level)]
     if isinstance(refused, ShownChanged):
         lines = [line for change in refused.changes for line in _told_differences(change)]
-        sending = _("Look at the files that stand there now, and send again.")
+        sending = _("Review the current files and submit again.")
         if all(change.only_content for change in refused.changes):
-            sending = _("Look at the content as it is now, and send again.")
-        return [*lines, sending if edition_choice(form) else _("Look at what stands there now, and decide again.")]
+            sending = _("Review the current content and submit again.")
+        return [*lines, sending if edition_choice(form) else _("Check the current status and decide again.")]
     facts = refused.facts
     if refused.code == "file_refused" and "edition" in facts:
         return [_("Edition %(number)s has no files yet. Add them, then send again.", number=facts["edition"])]
@@ -84,7 +84,7 @@ def _told_plainly(refused: DomainError) -> list[str]:
     if words := own_words(refused):
         return [words]
     if status_of(refused) != HTTPStatus.CONFLICT:
-        return [_("The process cannot go on with these answers. Look them over, or tell the administrator.")]
+        return [_("The process cannot continue with these answers. Check them, or tell the administrator.")]
     text = TEXTS[status_of(refused)]
     return [str(text.happened), str(text.todo)]
 
@@ -98,8 +98,8 @@ def _told_differences(change: Difference) -> list[str]:
     if change.removed:
         lines.append(
             ngettext(
-                "%(plan)s: %(num)d file that was with the plan as a whole has been taken out.",
-                "%(plan)s: %(num)d files that were with the plan as a whole have been taken out.",
+                "%(plan)s: %(num)d file that was with the plan as a whole has been removed.",
+                "%(plan)s: %(num)d files that were with the plan as a whole have been removed.",
                 change.removed,
                 plan=translated(change.title),
             )
@@ -112,7 +112,7 @@ def _told_edition(change: Difference) -> str:
     facts = {"plan": translated(change.title), "was": change.was, "now": change.now, "files": ", ".join(files)}
     facts["since"] = date_time(change.since) if change.since is not None else ""
     if change.now is None:
-        told = _("%(plan)s: edition %(was)s no longer waits for this decision.", **facts)
+        told = _("%(plan)s: edition %(was)s is no longer waiting for this decision.", **facts)
     elif change.was is None:
         told = _("%(plan)s: this page did not say which edition it showed.", **facts)
     elif change.only_content:
@@ -122,5 +122,5 @@ def _told_edition(change: Difference) -> str:
     elif change.was == change.now:
         told = _("%(plan)s: the files of edition %(now)s changed on %(since)s. Now there are: %(files)s", **facts)
     else:
-        told = _("%(plan)s: since %(since)s edition %(now)s stands there instead of edition %(was)s.", **facts)
+        told = _("%(plan)s: since %(since)s, edition %(now)s has replaced edition %(was)s.", **facts)
     return str(told)

@@ -65,7 +65,7 @@ def take_back(task_id: str) -> str | tuple[str, int] | Response:
     except TaskFollowed:
         with reading() as read:
             return _page(read, task, return_of(read, task)), 409
-    flash(_("Taken back: “%(name)s” is open again, with what you had typed.", name=translated(task.name)), "done")
+    flash(_("“%(name)s” has been reopened with your input.", name=translated(task.name)), "done")
     return redirect(url_for("tasks.show", task_id=task_id), code=303)
 
 
@@ -80,24 +80,24 @@ def return_of(read: Reading, task: Task) -> Return:
     if task.state is TaskState.CANCELLED:
         return Return(str(_("This task has ended without anybody finishing it.")), instead=_instead())
     if task.state is not TaskState.COMPLETED:
-        return Return(str(_("This task is still open, so there is nothing to take back. Go on with it on its page.")))
+        return Return(str(_("This task is still open. You can continue on its page.")))
     if task.completed_by != current_user.person_id:
         name = directory().names_of(read.session, [task.completed_by or ""]).get(task.completed_by or "", "")
-        return Return(str(_("Only who has finished a task can take it back. Ask %(name)s.", name=name)))
+        return Return(str(_("Only the person who completed a task can reopen it. Ask %(name)s.", name=name)))
     refused = read.reopenings.refusal(task.id, current_user.actor)
     if refused is None:
         return Return()
     if isinstance(refused, TaskFollowed):
         return Return(_followed(read, task, refused), instead=_instead())
-    told = _("In your present position you may not do this task. Switch to the one in which you finished it.")
+    told = _("In your current position you may not do this task. Switch to the one in which you finished it.")
     return Return(str(told), instead=_instead())
 
 
 def _instead() -> str:
     return str(
         _(
-            "If something must be changed, ask whoever has the next step to return the work to you. "
-            "Where that cannot be, ask the administrator to put the step right."
+            "If something must be changed, ask whoever has the next step to return the work to you. If that is not "
+            "possible, ask the administrator to repair the step."
         )
     )
 
@@ -109,8 +109,9 @@ def _followed(read: Reading, task: Task, followed: TaskFollowed) -> str:
     if not kind or not isinstance(at, dt.datetime):
         return str(
             _(
-                "“%(name)s” cannot be taken back, because its result has gone on to the next step. Only a step that "
-                "ends open work of others, like closing a collection, can be, and only until somebody goes on from it.",
+                "“%(name)s” cannot be reopened because its result has moved to the next step. Only steps that close "
+                "other people's work, such as closing a collection, can be reopened, and only until someone acts on "
+                "the result.",
                 name=translated(task.name),
             )
         )
@@ -120,7 +121,7 @@ def _followed(read: Reading, task: Task, followed: TaskFollowed) -> str:
     who = directory().names_of(read.session, [by]).get(by, "")
     what = ": ".join(filter(None, [labels.history_words(kind, by), step]))
     told = " · ".join(filter(None, [what, who, date_time(at)]))
-    return str(_("This can no longer be taken back, because something has come of it: %(what)s.", what=told))
+    return str(_("This can no longer be undone, because it has been acted on: %(what)s.", what=told))
 
 
 def _page(read: Reading, task: Task, found: Return) -> str:

@@ -44,7 +44,7 @@ from workflows.plans.queries import any_cycle
 blueprint = Blueprint("tasks", __name__)
 TABS = (
     (TaskList.MINE, _l("Mine")),
-    (TaskList.TAKEABLE, _l("Can take")),
+    (TaskList.TAKEABLE, _l("Available")),
     (TaskList.WAITING, _l("Waiting for others")),
     (TaskList.DONE, _l("Done")),
 )
@@ -137,7 +137,7 @@ def claim(task_id: str) -> AnyResponse:
     with unit_of_work() as uow:
         visible_task(uow, current_user, task_id)
         uow.tasks.claim(task_id)
-    flash(_("The task is yours now."), "done")
+    flash(_("You have claimed the task."), "done")
     return to_task(task_id, tab=TaskList.MINE)
 
 
@@ -153,7 +153,7 @@ def release(task_id: str) -> AnyResponse:
     except StateConflict:
         if not was_done(run, "task_released", task=task_id):
             raise
-    flash(_("The task is given back, and others may take it; your draft stays with it."), "done")
+    flash(_("The task has been released for others to claim. Your draft stays with it."), "done")
     return redirect(url_for("tasks.inbox"), code=303)
 
 

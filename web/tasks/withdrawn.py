@@ -47,10 +47,10 @@ def why_withdrawn(read: Reading, task: Task) -> str:
     if after is not None and after.kind == _RUN_ENDED and after.at == task.ended_at:
         told = _ended(read, task)
     elif all_in := _all_in(read, task, before, after):
-        told = _("What it waited for has come: “%(step)s”.", step=all_in)
+        told = _("The event it was waiting for occurred: “%(step)s”.", step=all_in)
     else:
         told = _caused(read, task, before) if before is not None and before.at == task.ended_at else ""
-    return told or _("The process has gone on without it.")
+    return told or _("The process has continued without it.")
 
 
 def after_a_skip(read: Reading, task: Task) -> list[str]:
@@ -65,8 +65,8 @@ def after_a_skip(read: Reading, task: Task) -> list[str]:
     people = ", ".join(names.shown(one, read.now) for one in skip.people)
     said = [
         _(
-            "Administrators have skipped this step. If it should not have been, tell %(names)s at once: by "
-            "“Do a step again” they can bring the plan back here, and the task comes anew. The skip stays on record.",
+            "Administrators have skipped this step. If that was a mistake, tell %(names)s immediately. They can use "
+            "“Repeat a step” to bring the plan back here and recreate the task. The skip stays on record.",
             names=people,
         )
     ]
@@ -81,7 +81,7 @@ def _withdrawn_by(read: Reading, line: HistoryEntry | None) -> str:
 
 
 def _taken_back(read: Reading, task: Task, line: HistoryEntry) -> str:
-    return str(_("%(name)s has taken “%(step)s” back.", name=_who(read, line), step=_step(read, task, line)))
+    return str(_("%(name)s has reopened “%(step)s”.", name=_who(read, line), step=_step(read, task, line)))
 
 
 def _taken_back_elsewhere(read: Reading, task: Task, reason: object) -> str:
@@ -137,8 +137,8 @@ def _caused(read: Reading, task: Task, before: HistoryEntry) -> str:
     if before.kind == "task_completed":
         return str(_("%(name)s has finished “%(step)s”.", name=_who(read, before), step=step))
     if before.kind == "timer_fired":
-        return str(_("The time of “%(step)s” has come.", step=step))
-    return str(_("The process was told: “%(step)s”.", step=step))
+        return str(_("The timer “%(step)s” has expired.", step=step))
+    return str(_("The process received: “%(step)s”.", step=step))
 
 
 def _around(read: Reading, task: Task) -> tuple[HistoryEntry | None, HistoryEntry | None, HistoryEntry | None]:

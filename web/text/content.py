@@ -35,7 +35,7 @@ KINDS: Final[Mapping[str, LazyString]] = {
     Kind.ISSUE: _l("Development issue"),
     Kind.GUIDELINE: _l("Development guideline"),
     Kind.PROGRAMME: _l("Programme of work"),
-    Kind.PROJECT_SET: _l("Set of projects"),
+    Kind.PROJECT_SET: _l("Project set"),
     Kind.PROJECT: _l("Project"),
     Kind.ACTIVITY: _l("Main activity"),
 }
@@ -73,8 +73,8 @@ _DOUBTS: Final[Mapping[Doubt, LazyString]] = {
     Doubt.REMOVED: _l("%(other)s has removed “%(new)s” from the plan, so it is not added again."),
     Doubt.GONE: _l("“%(new)s” is not in this plan under its code. To add it as new, empty the last two cells."),
     Doubt.NOT_YOURS: _l(
-        "%(field)s: “%(new)s” lies outside of what your office was given, so it is not imported. Add it on the page "
-        "of your part, or send it to the plan's writers."
+        "%(field)s: “%(new)s” is outside what your office was given, so it is not imported. Add it on the page of "
+        "your part, or send it to the plan's writers."
     ),
     Doubt.OTHER_SET: _l("Your office was not given the set “%(new)s”. The project is imported, but not put into it."),
     Doubt.NO_REMOVAL: _l(
@@ -119,8 +119,8 @@ GAPS: Final[Mapping[Gap, LazyString]] = {
     Gap.NO_MONEY: _l("This project has no budget in any year."),
     Gap.SMALL_AMOUNT: _l("The amount is below 1,000 baht. If millions are meant, type ล้าน after it."),
     Gap.SUM_MISMATCH: _l("The total is not the sum of the years."),
-    Gap.YEAR_OUTSIDE: _l("The year lies outside the plan."),
-    Gap.PERIOD_REVERSED: _l("The last year lies before the first."),
+    Gap.YEAR_OUTSIDE: _l("The year is outside the plan period."),
+    Gap.PERIOD_REVERSED: _l("The last year is before the first."),
     Gap.DUPLICATE: _l("The project seems to repeat another."),
     Gap.ALIKE: _l("Another project nearby or with a similar name includes the same works."),
     Gap.LEFT_OF_OFFER: _l("It came from an offer whose answer has since changed, but it still counts in the plan."),

@@ -34,7 +34,7 @@ _REFUSALS: Final[Mapping[object, tuple[LazyString, LazyString]]] = {
         _l("Save its chapters as files of their own, without pictures, and send those."),
     ),
     "pdf": (_l("“%(file)s” is a PDF, whose text cannot be read reliably."), _ORIGINAL),
-    "scan": (_l("“%(file)s” holds only pictures, and no text."), _ORIGINAL),
+    "scan": (_l("“%(file)s” contains only pictures, and no text."), _ORIGINAL),
     "spreadsheet": (
         _l("“%(file)s” is a workbook, not a document."),
         _l("Import it as a list of projects or indicators."),

@@ -266,7 +266,7 @@ def waited(value: dt.datetime, now: dt.datetime) -> str:
 
 @lru_cache(maxsize=10_000)
 def _days_waited(days: int, _language: str) -> str:
-    return str(ngettext("has waited %(num)d day", "has waited %(num)d days", days))
+    return str(ngettext("waiting for %(num)d day", "waiting for %(num)d days", days))
 
 
 def web_address(text: str) -> str:

@@ -20,20 +20,20 @@ from workflows.organization.role_names import SHIPPED, RoleNames, role_names
 from workflows.translations.sources import translate_diagram
 
 AUDIENCES: Final[dict[str, LazyString]] = {
-    Audience.OWNER: _l("who has the task, else all who may take it"),
-    Audience.GROUP: _l("all who may take the task"),
-    Audience.SUPERIOR: _l("the position above"),
-    Audience.SECOND_SUPERIOR: _l("the position above that"),
+    Audience.OWNER: _l("the assignee, or everyone who can claim the task"),
+    Audience.GROUP: _l("everyone who can claim the task"),
+    Audience.SUPERIOR: _l("the supervising position"),
+    Audience.SECOND_SUPERIOR: _l("the next supervising position"),
 }
 CHANNELS: Final[dict[str, LazyString]] = {
-    "email": _l("e-mail"),
+    "email": _l("email"),
     "line": _l("LINE"),
     "push": _l("push message"),
     "webhook": _l("webhook"),
 }
 UNTIL: Final[dict[str, LazyString]] = {
     Until.DONE: _l("until the task is done"),
-    Until.TAKEN: _l("until somebody has taken the task"),
+    Until.TAKEN: _l("until someone claims the task"),
 }
 
 
@@ -62,7 +62,7 @@ def when_words(days: int) -> str:
         return str(ngettext("%(num)d working day before", "%(num)d working days before", -days))
     if days > 0:
         return str(ngettext("%(num)d working day after", "%(num)d working days after", days))
-    return str(_("on the due day"))
+    return str(_("on the due date"))
 
 
 def audience_words(code: str) -> str:
@@ -109,9 +109,9 @@ def act_words(act: Act) -> str:
     if act.deed is Deed.PRIORITY:
         return str(_("raises the priority to %(value)s", value=act.value))
     if act.deed is Deed.RELEASE:
-        return str(_("gives the task back to its group"))
+        return str(_("releases the task to its group"))
     if act.deed is Deed.OFFER:
-        return str(_("lets others take the task too: %(whom)s", whom=audience_words(act.value)))
+        return str(_("lets others claim the task too: %(whom)s", whom=audience_words(act.value)))
     return str(_("escalates into the process: %(code)s", code=act.value))
 
 

@@ -76,7 +76,7 @@ FIELDS: Final[Mapping[str, LazyString]] = {
 }
 """The columns of a list of staff."""
 FIELDS_OF_PLANS: Final[Mapping[str, LazyString]] = {
-    "set": _l("Set of projects"),
+    "set": _l("Project set"),
     "programme": _l("Programme of work"),
     "guideline": _l("Development guideline"),
     "reason": _l("Rationale"),
@@ -87,7 +87,7 @@ FIELDS_OF_PLANS: Final[Mapping[str, LazyString]] = {
     "issue": _l("Development issue"),
     "indicator": _l("Indicator"),
     "measure": _l("Indicator"),
-    "place": _l("Place of the project"),
+    "place": _l("Project location"),
     "point": _l("Coordinates"),
     "area": _l("Area code"),
     "year": _l("Year"),
@@ -127,10 +127,10 @@ _FINDINGS: Final[Mapping[Code, LazyString]] = {
     Code.MISSING: _l("“%(field)s” is missing."),
     Code.NO_MONEY: _l("This project has no budget in any year."),
     Code.OTHER_PROVINCE: _l(
-        "Most places of this list lie in %(text)s, outside this plan's area. Check that it is the right file."
+        "Most locations in this list are in %(text)s, outside this plan's area. Check that it is the right file."
     ),
-    Code.PERIOD_REVERSED: _l("The last day lies before the first."),
-    Code.PERSONAL_DATA: _l("Column %(column)s holds %(numbers)s; it was left out."),
+    Code.PERIOD_REVERSED: _l("The last day is before the first."),
+    Code.PERSONAL_DATA: _l("Column %(column)s contains %(numbers)s; it was left out."),
     Code.REPEATED_SHEET: _l("All rows on this sheet also appear on other sheets, so it was skipped."),
     Code.ROW_UNUSED: _l("This row was not taken as a line of the list: %(text)s"),
     Code.SHARED_EMAIL: _l("This person and the one in %(other)s have the same email address."),
@@ -167,7 +167,7 @@ _IN_TITLE: Final = _l(
     "The title of this list names %(text)s, which is outside this plan's area. Check that it is the right file."
 )
 _OF_OPINION: Final[Mapping[Code, LazyString]] = {
-    Code.PERSONAL_DATA: _l("The text seems to hold %(numbers)s; a person looks at it before it is published."),
+    Code.PERSONAL_DATA: _l("The text seems to contain %(numbers)s; it will be reviewed before it is published."),
     Code.JOINED: _l("This row was read as the rest of the opinion in %(other)s."),
 }
 _IN_TEXT: Final = _l("“%(field)s” contained %(numbers)s; they were left out.")

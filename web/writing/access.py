@@ -46,7 +46,7 @@ ROUTES: Final = under(
     Route("GET", "writing.members", _l("Projects of the provinces"), WORKING_COPY_LINES),
     Route("GET", "writing.comments", _l("Comments on the content"), WORKING_COPY_LINES),
     Route("POST", "writing.comment", _l("Write a comment"), _OF_READERS),
-    Route("POST", "writing.settle", _l("Settle this comment"), _OF_READERS),
+    Route("POST", "writing.settle", _l("Resolve this comment"), _OF_READERS),
     Route("POST", "writing.present", _l("Who is writing where in a plan"), WORKING_COPY_LINES),
     Route("GET", "writing.changes", _l("Your own changes to the content of a plan"), _written()),
     Route("POST", "writing.undo", _l("Undo my changes"), _written()),

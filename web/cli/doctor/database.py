@@ -220,7 +220,7 @@ def _stuck(read: UnitOfWork, settings: Settings) -> Finding:
             "Every plan can continue. Tasks that have no assignee: %(count)s. See the page “Incidents”.", count=tasks
         )
         return warning("stuck", words, **facts)
-    return good("stuck", _l("Nothing is stuck."), **facts)
+    return good("stuck", _l("There are no incidents."), **facts)
 
 
 def _second_person(session: Session, now: dt.datetime, settings: Settings) -> Finding:

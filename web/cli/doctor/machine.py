@@ -181,8 +181,8 @@ def push(settings: Settings) -> Finding:
         return failing("push", words, configured=True)
     except PushNotReady:
         words = _l(
-            "%(file)s holds no key for web push. Make one: `openssl ecparam -name prime256v1 -genkey -noout -out"
-            " %(file)s`.",
+            "%(file)s contains no key for web push. Make one: `openssl ecparam -name prime256v1 -genkey -noout -out "
+            "%(file)s`.",
             file=settings.push_key,
         )
         return failing("push", words, configured=True)

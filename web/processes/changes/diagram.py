@@ -16,7 +16,7 @@ from web.processes.text.versions import VersionWords, fact_words, value_words
 _WORDS: Final = {
     (ChangeKind.ADDED, False): _l("New step “%(step)s”"),
     (ChangeKind.ADDED, True): _l("New path from “%(step)s” to “%(to)s”"),
-    (ChangeKind.REMOVED, False): _l("“%(step)s” is left out"),
+    (ChangeKind.REMOVED, False): _l("“%(step)s” is removed"),
     (ChangeKind.REMOVED, True): _l("Path from “%(step)s” to “%(to)s” removed"),
     (ChangeKind.CHANGED, False): _l("“%(step)s”: %(what)s was %(before)s, is now %(after)s"),
     (ChangeKind.CHANGED, True): _l("From “%(step)s” to “%(to)s”: %(what)s was %(before)s, is now %(after)s"),

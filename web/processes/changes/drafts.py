@@ -90,7 +90,7 @@ def _written(touched: Sequence[Touch]) -> Iterator[Sentence]:
         elif one.before is None and one.after:
             yield Sentence(ChangeKind.ADDED, one.id, _("“%(name)s” was added", name=one.after))
         elif one.after is None and one.before:
-            yield Sentence(ChangeKind.REMOVED, one.id, _("“%(step)s” is left out", step=one.before))
+            yield Sentence(ChangeKind.REMOVED, one.id, _("“%(step)s” is removed", step=one.before))
 
 
 def _form_name(file: str, files: Files) -> str:

@@ -104,7 +104,7 @@ def comment_on_draft(draft_id: int) -> Response | str | tuple[str, int]:
             _pin(uow, draft_id, step, text)
         uow.session.flush()  # a new row waits for whoever is approving the draft
         if uow.drafts.get(draft_id).state not in _OPEN:
-            raise _Refused(_("This draft is decided: it takes no more comments."))
+            raise _Refused(_("This draft has been decided and is closed to comments."))
 
     try:
         transact(write)
@@ -112,7 +112,7 @@ def comment_on_draft(draft_id: int) -> Response | str | tuple[str, int]:
         return _shown(draft_id, request.form, str(refused)), 422
     if by_itself():
         return _shown(draft_id, {"step": step})
-    flash(_("Kept."), "done")
+    flash(_("Saved."), "done")
     return redirect(url_for("processes.draft", draft_id=draft_id, _anchor="comments"), code=303)
 
 
@@ -124,7 +124,7 @@ def _pin(uow: UnitOfWork, draft_id: int, step: str, text: str) -> None:
     if any((row.element_id, row.text, row.asked_by, row.answer) == (step, text, uow.actor.id, "") for row in rows):
         return  # the same form came twice
     if len(rows) >= MOST_COMMENTS:
-        raise _Refused(_("This draft has %(number)s comments, and takes no more.", number=MOST_COMMENTS))
+        raise _Refused(_("This draft has reached the limit of %(number)s comments.", number=MOST_COMMENTS))
     said = {"element_id": step, "step": steps[step][1], "text": text, "answer": ""}
     comment = DraftComment(draft_id=draft_id, **said, asked_by=uow.actor.id, asked_at=uow.now)
     uow.session.add(comment)
@@ -138,7 +138,9 @@ def _answer(uow: UnitOfWork, draft_id: int, comment: str, text: str) -> None:
         return
     waiting = update(DraftComment).filter_by(id=row.id if row else 0, answered_at=None).returning(DraftComment.id)
     if not row or not uow.session.scalar(waiting.values(answer=text, answered_by=uow.actor.id, answered_at=uow.now)):
-        raise _Refused(_("Somebody has answered this comment meanwhile. Your words stand below as a new comment."))
+        raise _Refused(
+            _("Somebody has answered this comment in the meantime. Your words appear below as a new comment.")
+        )
     about = _about(row)
     settle_proposal(
         uow.session, approvers(uow.session, uow.now), about=about, now=uow.now, kind=MessageKind.DRAFT_COMMENT

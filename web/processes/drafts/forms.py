@@ -58,7 +58,7 @@ def _schema(_locale: str, *, grounds: bool) -> FormSchema:
     law = {
         "type": "textarea",
         "key": "grounds",
-        "label": _("The change of the law that allows this"),
+        "label": _("Legal change that allows this"),
         "description": _("Cite the law or order, its section and its effective date. The approver confirms it."),
         "validate": {"required": True, "maxLength": 1000},
     }

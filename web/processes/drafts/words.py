@@ -33,7 +33,7 @@ STATES: Final[dict[DraftState, LazyString]] = {
     DraftState.DISCARDED: _l("draft set aside"),
 }
 EVENTS: Final[dict[str, LazyString]] = {
-    "created": _l("Begun"),
+    "created": _l("Created"),
     "proposed": _l("Proposed"),
     "withdrawn": _l("Withdrawn for editing"),
     "returned": _l("Returned to its author"),
@@ -87,9 +87,7 @@ def refusal_words(refused: Exception) -> str:
     if isinstance(refused, ScenariosChanged):
         return str(_("A scenario gives a different result: fix the draft, or accept what has changed."))
     if isinstance(refused, NotAuthorized):
-        return str(
-            _("Another administrator has to approve it: nobody approves what they proposed or edited themselves.")
-        )
+        return str(_("Another administrator has to approve it: you cannot approve what you proposed or edited."))
     return str(_MISSING[_lacking(refused)])
 
 

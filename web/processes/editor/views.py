@@ -129,10 +129,10 @@ def save_draft(draft_id: int) -> tuple[Response, int]:
             standing = _standing(read, read.drafts.get(draft_id))
         if isinstance(refused, SameSteps):
             steps = ", ".join(f"“{name}”" for name in refused.names) or _("the same part of the diagram")
-            standing["same"] = _("Both of you have changed %(steps)s. All else is put together.", steps=steps)
+            standing["same"] = _("Both of you have changed %(steps)s. Everything else has been merged.", steps=steps)
         return jsonify(standing), 409
     except (InvalidArgument, LimitExceeded):
-        return jsonify(message=_("This cannot be kept: the file is too large or holds no diagram.")), 422
+        return jsonify(message=_("This cannot be saved: the file is too large or contains no diagram.")), 422
     merged = present[file].decode() if file in files and present[file] != files[file] else None
     told = with_remedies(told_all(problems, present))
     return jsonify(revision=draft.revision, problems=told, known=known, lanes=lanes, merged=merged), 200
@@ -216,7 +216,7 @@ def _standing(read: Reading, draft: Draft) -> dict[str, object]:
 def changed_by(read: Reading, draft: Draft) -> str:
     """Return who has changed a draft last: a name, or that whoever asks did so themselves in another window."""
     if _is_own(draft):
-        return str(_("You yourself, in another window,"))
+        return str(_("You, in another window,"))
     return directory().names_of(read.session, {draft.changed_by}).get(draft.changed_by, draft.changed_by)
 
 

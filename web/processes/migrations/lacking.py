@@ -24,7 +24,7 @@ class Lacking:
         self._gives = given.outwards
         labels = {value.name: value.label for value in words_in(read.deployments.bundle(target)).everywhere()}
         self._labels = {name: labels.get(name, name) for name in given.everywhere}
-        self._labels[OFFICE] = _("The office whose matter it is")
+        self._labels[OFFICE] = _("Office that owns the case")
         self._names = element_names(self._process)
         flows = self._process.flows
         self._needs = [

@@ -105,7 +105,7 @@ def move_back(definition_id: int) -> Response:
         transact(lambda uow: uow.migration_batches.undo(batch))
         flash(_("All plans that have not moved on since go back to the previous version."), "done")
     except (NotFound, StateConflict):
-        flash(_("There is nothing to take back: nothing was changed."), "due")
+        flash(_("There is nothing to undo. Nothing was changed."), "due")
     return redirect(url_for("processes.moved", definition_id=definition_id), code=303)
 
 

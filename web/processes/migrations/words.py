@@ -39,7 +39,7 @@ OBSTACLES: Final[Mapping[ObstacleCode, LazyString]] = {
     ),
     ObstacleCode.CALL_CHANGED: _l("Below “%(step)s” another process, or another version of it, would run."),
     ObstacleCode.CHOICES_CHANGED: _l("What may be chosen in “%(step)s” is not the same."),
-    ObstacleCode.COMPLEX_GATEWAY: _l("It waits at “%(step)s” for several paths."),
+    ObstacleCode.COMPLEX_GATEWAY: _l("It is waiting at “%(step)s” for several paths to join."),
     ObstacleCode.UNDOING: _l("At “%(step)s” something is being undone."),
     ObstacleCode.UNDO_CHANGED: _l("“%(step)s” is done, and would be undone differently."),
     ObstacleCode.EXPRESSION_FAILED: _l("For “%(step)s” the new version needs data that this plan does not have."),

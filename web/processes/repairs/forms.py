@@ -83,7 +83,7 @@ class TypedRun(TypedRepair):
         if self.act in ENDS_SOMETHING and not self.tokens:
             self.refuse("token", _("Choose the plan's current step."))
         if self.act in GOES_SOMEWHERE and not self.to:
-            self.refuse("to", _("Choose the step where it goes on."))
+            self.refuse("to", _("Choose the step where it continues."))
         if self.act is RepairAct.SKIP and self.name:
             self.check_entry()
         if self.leaves_out and not has_words(self.basis):

@@ -76,7 +76,7 @@ class RepairPage:
 @blueprint.app_template_global()
 def putting_right(run: Instance) -> str:
     """Return what a repair of a run is called: a matter is no plan."""
-    return str(_("Repair the case") if is_matter(run.process_id, run.business_key) else _("Put it right"))
+    return str(_("Repair the case") if is_matter(run.process_id, run.business_key) else _("Repair the plan"))
 
 
 def title_of(read: Reading, found: Instance) -> str:

@@ -167,7 +167,7 @@ def _ways(
     if len(possible) < 2:  # noqa: PLR2004 - with one way there is nothing to choose
         return [], {}
     options = tuple(Option(_leads(process, flow, names), flow) for flow in gateway.outgoing if flow in possible)
-    label = gateway.name or str(_("The way on after this step"))
+    label = gateway.name or str(_("Path to take after this step"))
     return [Field(index=0, type=FieldType.SELECT, key=_WAY, label=label, options=options)], possible
 
 

@@ -177,7 +177,7 @@ def _office(read: Reading, process: Process, run: Instance) -> Iterator[KnownVal
     offices = offices_for(read.session, process, [ADMIN], str(run.variables.get(UNIT)))
     if offices is not None:
         choices = tuple((one.code, one.name_th) for one in offices)
-        yield KnownValue(OFFICE, _("The office whose matter it is"), "choice" if choices else "text", choices)
+        yield KnownValue(OFFICE, _("Office that owns the case"), "choice" if choices else "text", choices)
 
 
 def _options(kind: str, choices: Iterable[tuple[str, str]]) -> tuple[Option, ...]:

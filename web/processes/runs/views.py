@@ -107,18 +107,18 @@ ACTS: Final[dict[str, Act]] = {
     "suspend": Act(
         lambda uow, run, reason: uow.instances.suspend(run, reason=reason),
         "instance_suspended",
-        _l("Paused: nobody can finish a step, and no time limit takes effect, until you let it go on."),
+        _l("Paused: nobody can finish a step, and no time limit takes effect, until you resume it."),
     ),
     "resume": Act(
         lambda uow, run, _reason: uow.instances.resume(run),
         "instance_resumed",
-        _l("It goes on; what fell due meanwhile happens now."),
+        _l("Resumed. Anything that fell due during the pause is processed now."),
         needs_reason=False,
     ),
     "cancel": Act(
         lambda uow, run, reason: uow.instances.cancel(run, reason=reason),
         "instance_cancelled",
-        _l("Ended for good. What was done is kept in the history."),
+        _l("Ended permanently. What was done is kept in the history."),
     ),
 }
 
@@ -166,7 +166,7 @@ def _question(act: str, instance_id: str) -> Question:
     """Return what is asked before others lose their work, or cannot finish it."""
     back = url_for("processes.instance", instance_id=instance_id)
     if act == "cancel":
-        return Question(str(_("End this run for good?")), str(_("End for good")), back)
+        return Question(str(_("End this run permanently?")), str(_("End permanently")), back)
     return Question(str(_("Pause this run?")), str(_("Pause")), back)
 
 

@@ -31,41 +31,41 @@ WORK: Final[dict[str, LazyString]] = {
     "cycle.set_calendar": _l("Set the calendar of the cycle"),
     "cycle.record_decision": _l("Record the criteria that were decided"),
     "cycle.issue": _l("Issue the circular and open the plans"),
-    "cycle.apply_reissue": _l("Apply dates that were issued anew"),
+    "cycle.apply_reissue": _l("Apply rescheduled dates"),
     "cycle.close": _l("Close the cycle"),
     "plan.open": _l("Open the file of the plan"),
     "plan.ask_agencies": _l("Ask the offices of the province for data"),
-    "plan.keep_return": _l("Keep the data that an agency sent"),
+    "plan.keep_return": _l("Store the data that an agency sent"),
     "plan.record_decision": _l("Record a resolution on the plan"),
     "plan.submit": _l("Hand the plan in"),
     "plan.keep_unchanged": _l("Keep the plan unchanged"),
     "plan.note_outcome": _l("Note the outcome of the review"),
-    "plan.end": _l("Let a plan end that was not approved"),
+    "plan.end": _l("End a plan that was not approved"),
     "plan.announce": _l("Announce and publish the plan"),
     "cluster.submit_input": _l("Send the province's input to the cluster"),
     "cluster.read_cut_off": _l("Read the cut-off date of the cluster"),
     "cluster.close_inputs": _l("Close the inputs to the cluster"),
-    "cluster.settle_addendum": _l("Settle an input that came late"),
+    "cluster.settle_addendum": _l("Decide on late input"),
     "consultation.open": _l("Open a consultation"),
     "consultation.invite": _l("Invite the participants"),
-    "consultation.keep_opinions": _l("Keep the opinions"),
-    "consultation.keep_minutes": _l("Keep the minutes"),
-    "consultation.keep_answers": _l("Keep the answers to opinions"),
+    "consultation.keep_opinions": _l("Store the opinions"),
+    "consultation.keep_minutes": _l("Store the minutes"),
+    "consultation.keep_answers": _l("Store the answers to opinions"),
     "consultation.count_opinions": _l("Count the opinions in the register"),
-    "consultation.close_answers": _l("See that every opinion is answered"),
+    "consultation.close_answers": _l("Check that every opinion is answered"),
     "consultation.publish": _l("Publish the report of a consultation"),
     "consultation.close": _l("Close a consultation"),
-    "review.open_bundle": _l("Open the bundle for the review"),
+    "review.open_bundle": _l("Open the batch for the review"),
     "review.log_arrival": _l("Log a plan that arrived"),
     "review.record_letter": _l("Store the decisions of a letter"),
     "review.record_screening": _l("Record the screening"),
-    "review.place": _l("Put a screened plan into a bundle"),
-    "review.form_bundle": _l("Close the intake and form the bundle"),
-    "review.agenda": _l("Put the plans of a bundle on the agenda"),
-    "review.make_bundle": _l("Bundle the plans of a region"),
+    "review.place": _l("Put a screened plan into a batch"),
+    "review.form_bundle": _l("Close the intake and form the batch"),
+    "review.agenda": _l("Put the plans of a batch on the agenda"),
+    "review.make_bundle": _l("Batch the plans of a region"),
     "review.national_item": _l("Prepare the item of the national committee"),
     "review.record": _l("Record the outcome for each plan"),
-    "review.count_rest": _l("Count the plans that are still out"),
+    "review.count_rest": _l("Count the plans that are still outstanding"),
 }
 """What the product does by itself, in words, by the type that diagrams use."""
 
@@ -122,7 +122,7 @@ def _units() -> Choices:
     found = {
         f"unit-{kind}": [_choice(code, name) for code, name in areas if code in codes] for kind, codes in kinds.items()
     }
-    found |= {f"unit-{kind}": [_choice(OFFICE, _("The office whose matter it is"))] for kind in IN_PROVINCES}
+    found |= {f"unit-{kind}": [_choice(OFFICE, _("Office that owns the case"))] for kind in IN_PROVINCES}
     return {f"unit-{UnitKind.NATION}": [_choice(*areas[0])], **found}
 
 

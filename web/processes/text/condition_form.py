@@ -114,13 +114,11 @@ class ConditionForm:
             fields.append(self._group(number, clause))
         if len(self._clicked.clauses) > 1:
             self._known["joint"] = self._clicked.joint
-            joints = {AND: _("All of these hold"), OR: _("One of these holds")}
-            fields.append(choice_field("joint", _("How they go together"), values=_options(joints)))
+            joints = {AND: _("All conditions are met"), OR: _("Any condition is met")}
+            fields.append(choice_field("joint", _("Combine conditions"), values=_options(joints)))
         known = {name: value.label for name, value in self._values.items()}
         hint = _("Choose a value and save, then set what to compare it with.")
-        fields.append(
-            choice_field("more", _("Add a condition about"), hint=hint, required=False, values=_options(known))
-        )
+        fields.append(choice_field("more", _("Add a condition on"), hint=hint, required=False, values=_options(known)))
         self._known["expression"] = self._text
         expression = text_field("expression", _("Expression"), required=False, longest=1000)
         fields.append({"type": "group", "label": _("Advanced"), "components": [expression]})

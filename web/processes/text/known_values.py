@@ -302,10 +302,8 @@ def _beginning() -> Iterator[KnownValue]:
     """Yield what every process of planning is given when it begins."""
     kinds = {CycleKind.NEW_PLAN: _("a new five-year plan"), CycleKind.REVISION: _("a revised edition")}
     levels = {Level.PROVINCE: _("a province"), Level.CLUSTER: _("a province cluster")}
-    yield KnownValue(
-        "kind", _("What the cycle makes"), "choice", tuple((str(key), word) for key, word in kinds.items())
-    )
-    yield KnownValue("level", _("Whose plan it is"), "choice", tuple((str(key), word) for key, word in levels.items()))
+    yield KnownValue("kind", _("Cycle type"), "choice", tuple((str(key), word) for key, word in kinds.items()))
+    yield KnownValue("level", _("Plan level"), "choice", tuple((str(key), word) for key, word in levels.items()))
     yield KnownValue("fiscal_year", _("Fiscal year of the cycle"), "number")
     yield KnownValue("cluster_key", _("The plan of the province's cluster"))
 

@@ -68,9 +68,7 @@ def lane_choices(lanes: Sequence[str], choices: Choices) -> dict[str, list[Choic
     new: list[Choice] = [
         {"value": one["label"], "label": one["label"]} for one in choices["roles"] if one["value"] not in have
     ]
-    return {
-        words: found for words, found in ((str(_("Lanes that there are")), there), (str(_("Add a lane")), new)) if found
-    }
+    return {words: found for words, found in ((str(_("Existing lanes")), there), (str(_("Add a lane")), new)) if found}
 
 
 def lanes_by_role(steps: Sequence[Step], lanes: Sequence[str]) -> dict[str, str]:
@@ -108,4 +106,4 @@ def _owner(lane: str, doers: list[tuple[str, str]]) -> Owner | None:
 
 def _told(element: Element, lane: str, role: str) -> str:
     facts = {"step": translated(element.name) or _("Task"), "lane": lane_words(lane), "role": role_words(role)}
-    return str(_("“%(step)s” stands in the lane “%(lane)s”, but is done by %(role)s.", **facts))
+    return str(_("“%(step)s” is in the lane “%(lane)s”, but is done by %(role)s.", **facts))

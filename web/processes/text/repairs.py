@@ -20,68 +20,72 @@ from workflows.opinions.errors import EffectsMissing, OpinionsUnanswered, Window
 from workflows.organization.geography import clusters, provinces, regions
 
 ACTS: Final[Mapping[RepairAct, tuple[LazyString, LazyString]]] = {
-    RepairAct.REPEAT: (_l("Do a step again"), _l("The plan goes back to a step where it has been before.")),
-    RepairAct.SKIP: (_l("Skip a step"), _l("The plan goes on behind it, and shows who has skipped the step.")),
-    RepairAct.MOVE: (_l("Move it to another step"), _l("The plan goes on at a step that you choose.")),
-    RepairAct.DROP: (_l("End one step"), _l("The step ends and nothing follows it; what goes on beside it stays.")),
-    RepairAct.SET: (_l("Correct data"), _l("One entry gets another value; whatever is stuck tries again.")),
-    RepairAct.RETRY: (_l("Try failed work again"), _l("What has failed is done once more.")),
-    RepairAct.END: (_l("End the whole plan"), _l("All open tasks disappear. It cannot be begun again.")),
+    RepairAct.REPEAT: (_l("Repeat a step"), _l("The plan goes back to a step where it has been before.")),
+    RepairAct.SKIP: (_l("Skip a step"), _l("The plan continues after it, and shows who has skipped the step.")),
+    RepairAct.MOVE: (_l("Move it to another step"), _l("The plan continues at a step that you choose.")),
+    RepairAct.DROP: (_l("End one step"), _l("The step ends and nothing follows it. Parallel steps continue.")),
+    RepairAct.SET: (_l("Correct data"), _l("Changes one value and retries any blocked steps.")),
+    RepairAct.RETRY: (_l("Retry failed work"), _l("Runs the failed work again.")),
+    RepairAct.END: (_l("End the whole plan"), _l("All open tasks disappear. It cannot be started again.")),
 }
 """What can be done, each with what comes of it, as people choose among them."""
 
 OBSTACLES: Final[Mapping[ObstacleCode, LazyString]] = {
-    ObstacleCode.UNKNOWN_ELEMENT: _l("Choose the step where it goes on."),
+    ObstacleCode.UNKNOWN_ELEMENT: _l("Choose the step where it continues."),
     ObstacleCode.NOT_RUNNING: _l("The plan has ended."),
-    ObstacleCode.SUSPENDED: _l("The matter is paused: let it go on first."),
-    ObstacleCode.MOVED_ON: _l("The plan has moved on since: it no longer stands where you saw it."),
+    ObstacleCode.SUSPENDED: _l("The case is paused: resume it first."),
+    ObstacleCode.MOVED_ON: _l("The plan has moved to another step since you viewed it."),
     ObstacleCode.NO_SUCH_STATE: _l(
-        "No plan could stand like that: at “%(step)s” a way would wait for ever, or a step would be done twice. Take "
-        "all steps along that are open side by side, or choose another one."
+        "This state is invalid: at “%(step)s”, a path would wait forever or a step would run twice. Include all "
+        "parallel open steps, or choose another step."
     ),
-    ObstacleCode.CANNOT_TELL: _l("It could not be found out whether a plan can stand at “%(step)s”."),
-    ObstacleCode.DEAD_JOIN: _l("At “%(step)s” the plan would wait for ever for ways that no longer come."),
-    ObstacleCode.COMPLEX_GATEWAY: _l("It waits at “%(step)s” for several ways, and cannot be moved from there."),
+    ObstacleCode.CANNOT_TELL: _l("The system could not determine whether the plan can be placed at “%(step)s”."),
+    ObstacleCode.DEAD_JOIN: _l("At “%(step)s” the plan would wait for ever for paths that will never arrive."),
+    ObstacleCode.COMPLEX_GATEWAY: _l(
+        "It is waiting at “%(step)s” for several paths to join, and cannot be moved from there."
+    ),
     ObstacleCode.UNDOING: _l("At “%(step)s” something is being undone. Wait until that is over."),
     ObstacleCode.EXPRESSION_FAILED: _l("“%(step)s” needs data that this plan does not have. Correct the data first."),
-    ObstacleCode.TIME_UNDECIDED: _l("Choose what becomes of the time of “%(step)s”."),
-    ObstacleCode.HAS_FIRED: _l("The time of “%(step)s” was over before: it can only be counted from today."),
-    ObstacleCode.NOT_A_PLACE: _l("“%(step)s” cannot be begun by itself: choose the step to which it belongs."),
+    ObstacleCode.TIME_UNDECIDED: _l("Choose what happens to the deadline of “%(step)s”."),
+    ObstacleCode.HAS_FIRED: _l("The deadline of “%(step)s” has already passed, so it can only be counted from today."),
+    ObstacleCode.NOT_A_PLACE: _l("“%(step)s” cannot be started on its own: choose the step to which it belongs."),
     ObstacleCode.NEVER_THERE: _l("The plan has never been at “%(step)s”. To go there, choose to move it."),
     ObstacleCode.OTHER_SCOPE: _l("“%(step)s” belongs to a part of the process: choose the part as a whole."),
     ObstacleCode.IN_A_BODY: _l("“%(step)s” is done for several at once: choose the step as a whole."),
-    ObstacleCode.IN_A_RACE: _l("At “%(step)s” the plan waits for the first of several: choose the waiting as a whole."),
+    ObstacleCode.IN_A_RACE: _l(
+        "At “%(step)s”, the plan is waiting for the first of several events. Choose the whole gateway."
+    ),
     ObstacleCode.TRANSACTION: _l("What was done in “%(step)s” would not be undone: finish or cancel that part first."),
-    ObstacleCode.EVENT_HANDLER: _l("“%(step)s” begins only by what it waits for."),
+    ObstacleCode.EVENT_HANDLER: _l("“%(step)s” can only be started by its trigger."),
     ObstacleCode.LAST_ONE: _l("Nothing would be left of the plan: skip “%(step)s”, or end the whole plan."),
     ObstacleCode.CANNOT_SKIP: _l("At “%(step)s” there is nothing that could count as done."),
     ObstacleCode.NO_SCOPE: _l("This part of the plan has no data of its own."),
     ObstacleCode.NOTHING_TO_RETRY: _l("There is nothing left to try again."),
-    ObstacleCode.IS_CALLED: _l("To end it, end the run that it is part of."),
+    ObstacleCode.IS_CALLED: _l("To end it, end the parent run."),
     ObstacleCode.DECIDED_THERE: _l(
-        "A body decides at “%(step)s”, or the law asks for it. Leave it to those whose step it is, or to somebody "
-        "who acts for them by an order. Only where a law or rule allows it can that step itself be skipped."
+        "“%(step)s” is a committee decision or is required by law. Leave it to the responsible people, or someone "
+        "acting for them by order. It can be skipped only if a law or rule allows it."
     ),
     ObstacleCode.DECIDED_ON: _l(
-        "A repair does not change who decides, whether, or on which plan or edition. Send the plan back to the step in "
-        "which its unit enters that: the unit then sends it on."
+        "A repair cannot change who decides, whether a decision is needed, or which plan or edition it covers. Return"
+        " the plan to the step where its unit enters that, so the unit can resubmit it."
     ),
     ObstacleCode.RECORDS_DECISION: _l(
-        "From there a decision would be recorded that nobody has taken anew. Move the plan to “%(step)s” to have it "
+        "From there a decision would be recorded without being made again. Move the plan to “%(step)s” to have it "
         "decided again; if only the recording has failed, try that again."
     ),
-    ObstacleCode.NO_BASIS: _l("Write the law or rule by which the plan goes on without “%(step)s”."),
+    ObstacleCode.NO_BASIS: _l("Write the law or rule by which the plan continues without “%(step)s”."),
     ObstacleCode.SKIP_INSIDE: _l(
-        "Without “%(step)s” the plan would never get a result. Open the plan, choose “Put it right”, and skip its "
+        "Without “%(step)s” the plan would never get a result. Open the plan, choose “Repair the plan”, and skip its "
         "open task there."
     ),
-    ObstacleCode.NOT_ALONE: _l("Ending the matter goes with nothing else."),
+    ObstacleCode.NOT_ALONE: _l("Ending the case cannot be combined with other actions."),
 }
 _OF_THE_GATE: Final = {one.__name__: one.code for one in (EffectsMissing, OpinionsUnanswered, WindowOpen)}
 """By the word with which the message of failed work begins."""
 _KINDS: Final[dict[str, LazyString]] = {
     "user_task": _l("task"),
-    "job": _l("work of the system"),
+    "job": _l("automatic step"),
     "timer": _l("waiting for a time"),
     "message": _l("waiting for a message"),
     "signal": _l("waiting for an announcement"),
@@ -122,7 +126,7 @@ def time_words(step: str, before: dt.datetime | None, after: dt.datetime | None)
     if not new:
         return str(_("%(step)s: no date any more, it was %(before)s", step=step, before=old))
     if not old:
-        return str(_("%(step)s: newly on %(after)s", step=step, after=new))
+        return str(_("%(step)s: now due on %(after)s", step=step, after=new))
     if old == new:
         return str(_("%(step)s: %(after)s as before", step=step, after=new))
     return str(_("%(step)s: %(after)s instead of %(before)s", step=step, after=new, before=old))
@@ -164,10 +168,10 @@ def history_details(
 ) -> Iterator[tuple[str, list[str]]]:
     """Yield what a line of history tells of a repair: who asked and approved, what ended and began."""
     if asked_by := details.get("asked_by"):
-        yield str(_("Asked for by")), [people.get(asked_by, asked_by)]
+        yield str(_("Requested by")), [people.get(asked_by, asked_by)]
         approval = _("Done alone, without a second person") if details.get("alone") else people.get(by, by)
         yield str(_("Approved by")), [str(approval)]
-    for title, waits in ((_("Ended"), details.get("before", ())), (_("Begun"), details.get("after", ()))):
+    for title, waits in ((_("Ended"), details.get("before", ())), (_("Created"), details.get("after", ()))):
         if waits:
             yield (
                 str(title),
@@ -198,7 +202,9 @@ def _step(act: str, at: Sequence[Sequence[str]], to: str, data: str, names: Name
         RepairAct.MOVE: _("Moved from %(here)s to %(there)s", here=here, there=there),
         RepairAct.REPEAT: _("Back from %(here)s to %(there)s, which is done again", here=here, there=there),
         RepairAct.SKIP: _("%(here)s is skipped", here=here),
-        RepairAct.LEAVE_OUT: _("The plan goes on without the decision at %(here)s: %(basis)s", here=here, basis=basis),
+        RepairAct.LEAVE_OUT: _(
+            "The plan continues without the decision at %(here)s: %(basis)s", here=here, basis=basis
+        ),
         RepairAct.DROP: _("%(here)s ends, and nothing follows it", here=here),
         RepairAct.SET: _("Data corrected: %(data)s", data=data),
         RepairAct.RETRY: _("Failed work is tried again"),

@@ -46,17 +46,17 @@ _FACTS: Final[tuple[tuple[str, LazyString], ...]] = (
     (r"user_task\.priority", _l("the urgency")),
     (r"events\.\d+\.timer\..*", _l("the time")),
     (r"condition|events\.\d+\.condition", _l("the condition")),
-    (r"default_flow", _l("the way when nothing else holds")),
+    (r"default_flow", _l("the default path")),
     (r"kind", _l("the kind of step")),
     (r"work\..*|script\..*", _l("what the system does")),
     (r"call\..*", _l("the process that runs there")),
     (r"decision\..*", _l("the decision that is made")),
     (r"(events\.\d+\.)?message\..*", _l("the message")),
-    (r"interrupting", _l("whether it breaks the step off")),
-    (r"attached_to", _l("the step at which it hangs")),
+    (r"interrupting", _l("whether it interrupts the step")),
+    (r"attached_to", _l("the step it is attached to")),
     (r"scope", _l("the sub-process that it is in")),
     (r"multi_instance\..*|standard_loop\..*|ad_hoc\..*", _l("for whom or how often it is done")),
-    (r"(inputs|outputs|keeps|data|data_objects)\..*", _l("the data it takes and gives")),
+    (r"(inputs|outputs|keeps|data|data_objects)\..*", _l("its inputs and outputs")),
     (r"version_tag", _l("the label of the version")),
 )
 _CONDITIONS: Final = re.compile(
@@ -238,7 +238,7 @@ def _wait(text: str) -> str:
     if wait is None:
         return ""
     if wait[1]:
-        return str(_("%(days)s days, not ending on a day off", days=wait[0]))
+        return str(_("%(days)s days, not ending on a holiday", days=wait[0]))
     return str(ngettext("%(num)d day", "%(num)d days", wait[0]))
 
 
@@ -257,7 +257,9 @@ def _due(due: Due) -> str:
         days = str(ngettext("%(num)d working day", "%(num)d working days", number))
     else:
         days = str(ngettext("%(num)d day", "%(num)d days", number))
-    return str(_("%(days)s by the days off of %(area)s", days=days, area=area_name(due.whose))) if due.whose else days
+    return (
+        str(_("%(days)s using the holidays of %(area)s", days=days, area=area_name(due.whose))) if due.whose else days
+    )
 
 
 def _who(text: str) -> str:
@@ -268,5 +270,5 @@ def _who(text: str) -> str:
         return ""
     name = role_words(role.code)
     if who and who[1] == OFFICE:
-        return f"{name} ({_('The office whose matter it is')})"
+        return f"{name} ({_('Office that owns the case')})"
     return f"{name} ({unit_words(who[1])})" if who and who[1] and role.level is not UnitKind.NATION else name

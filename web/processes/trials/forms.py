@@ -75,16 +75,16 @@ def _first_province() -> str:
 def _beginning(_locale: str) -> FormSchema:
     return schema(
         "trial",
-        date_field("day", _("The process begins on"), within={"earliest": years_away(-10), "latest": years_away(10)}),
+        date_field("day", _("The process starts on"), within={"earliest": years_away(-10), "latest": years_away(10)}),
         choice_field("unit", _("Province or cluster"), valuesKey="units"),
         choice_field(
             "cycle",
             _("Planning cycle"),
-            hint=_("Due dates that stand in the calendar of a cycle are taken from it."),
+            hint=_("Scheduled due dates are taken from this cycle."),
             required=False,
             valuesKey="cycles",
         ),
-        _data_list(_("More data with which it begins")),
+        _data_list(_("Additional start data")),
     )
 
 
@@ -93,12 +93,12 @@ def _beginning(_locale: str) -> FormSchema:
 
 def message_form(read: Reading, values: Mapping[str, object], typed: Typed | None = None) -> BoundForm:
     """Return the form in which somebody says what a message brings."""
-    return _data_form(read, str(_("What it brings")), values, typed)
+    return _data_form(read, str(_("Message data")), values, typed)
 
 
 def system_form(read: Reading, values: Mapping[str, object], typed: Typed | None = None) -> BoundForm:
     """Return the form in which somebody says what the system answers."""
-    return _data_form(read, str(_("What it answers")), values, typed)
+    return _data_form(read, str(_("Response data")), values, typed)
 
 
 def rows_of(values: Mapping[str, object]) -> list[dict[str, str]]:
@@ -154,7 +154,7 @@ def day_form(trial: Trial, typed: Typed | None = None) -> BoundForm:
 @cache
 def _day(_locale: str) -> FormSchema:
     within = {"earliest": TODAY, "latest": years_away(10)}  # today is that of the trial
-    return schema("trial-day", date_field("day", _("Go on to this day"), within=within))
+    return schema("trial-day", date_field("day", _("Advance to this date"), within=within))
 
 
 # -- tasks ------------------------------------------------------------------------------------------------------------

@@ -68,7 +68,7 @@ def deploy_submit() -> tuple[str, int] | Response:
         for other, by in _meanwhile(read, draft, upload):
             facts = {"name": translated(other.name) or other.key, "version": other.version, "by": by}
             flash(
-                _("While you were at it, %(by)s deployed “%(name)s” version %(version)s. Compare the two.", **facts),
+                _("While you were working, %(by)s deployed “%(name)s” version %(version)s. Compare the two.", **facts),
                 "due",
             )
     return redirect(url_for("processes.draft", draft_id=draft.id), code=303)

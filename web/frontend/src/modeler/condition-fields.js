@@ -72,7 +72,7 @@ export function clauseFields(place, values, translate) {
         kind: "select",
         get: () => read().clauses[number]?.variable ?? "",
         set: change(number, (_clause, value, element) => (value ? [firstClause(named.get(value) ?? known, element)] : [])),
-        options: () => [{ value: "", label: translate("– take this condition away –") }, ...withPresent(values, variable)],
+        options: () => [{ value: "", label: translate("– remove this condition –") }, ...withPresent(values, variable)],
       },
       {
         id: `comparison-${number}`,
@@ -88,16 +88,16 @@ export function clauseFields(place, values, translate) {
   if (clauses.length > 1) {
     fields.push({
       id: "joint",
-      label: "How they go together",
+      label: "Combine conditions",
       kind: "select",
       get: () => read().joint,
       set: (services, element, joint) => write(services, element, { ...read(), joint }),
-      options: () => inWords({ and: "All of these hold", or: "One of these holds" }, translate),
+      options: () => inWords({ and: "All conditions are met", or: "Any condition is met" }, translate),
     });
   }
   fields.push({
     id: `more-${clauses.length}`, // another one after each that was added, so that it begins empty
-    label: "Add a condition about",
+    label: "Add a condition on",
     kind: "select",
     get: () => "",
     set: (services, element, value) => value && write(services, element, { joint: read().joint, clauses: [...read().clauses, firstClause(named.get(value), element)] }),

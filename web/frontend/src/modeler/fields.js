@@ -68,7 +68,7 @@ function DateParts({ id, element, label, getValue, setValue, translate }) {
         part("day", "day", input("day", wrong?.[0] ?? (day || ""), 2)),
         part("month", "month", jsx("select", { id: `${name}-month`, class: "bio-properties-panel-input", value: wrong?.[1] ?? (month || 1), onChange: change, children: names })),
         part("year", "year (B.E.)", input("year", wrong?.[2] ?? (year ? year + BUDDHIST_ERA : ""), 4)),
-        wrong && wrongAt(name, translate("There is no such day. Until it is mended the earlier one holds.")),
+        wrong && wrongAt(name, translate("This date does not exist. The previous one is used until you fix it.")),
       ],
     }),
   });

@@ -1,6 +1,6 @@
 // What the server's check finds: drawn on the shapes and listed; each entry has a button that opens the field or mends it.
-const WORDS = { field: "Open the field", mapping: "Open the field", change: "Choose another kind", remove: "Take it out", draw: "Fix it", clean: "Fix it", mend: "Fix it", files: "Go to the files", law: "Cite the legal change" };
-const DRAWN = { to: "Draw a line to …", from: "Draw a line from …", end: "Let it end here", ends: "Add an end event", start: "Add a start event", "way out": "End instead of looping", twin: "Merge the two", dissolve: "Take it out", outcome: "Draw its path", gather: "Lead that way here, too" };
+const WORDS = { field: "Open the field", mapping: "Open the field", change: "Choose another kind", remove: "Remove", draw: "Fix it", clean: "Fix it", mend: "Fix it", files: "Go to the files", law: "Cite the legal change" };
+const DRAWN = { to: "Draw a line to …", from: "Draw a line from …", end: "Let it end here", ends: "Add an end event", start: "Add a start event", "way out": "End instead of looping", twin: "Merge the two", dissolve: "Remove", outcome: "Draw its path", gather: "Connect that path here too" };
 
 /** Make `show(problems, file)`; without `mend` the draft can only be looked at, and there are no buttons. */
 export function startFindings({ modeler, place, mend, draft, files }) {
@@ -68,7 +68,7 @@ export function startFindings({ modeler, place, mend, draft, files }) {
       board.addMarker(shape.id, problem.refuses ? "is-refused" : "is-remarked");
       overlays.add(shape.id, "finding", { position: { top: -10, right: 12 }, html: badge(problem) });
     }
-    if (!problems.length) return void list.replaceChildren(Object.assign(document.createElement("li"), { textContent: translate("nothing to mend") }));
+    if (!problems.length) return void list.replaceChildren(Object.assign(document.createElement("li"), { textContent: translate("nothing to fix") }));
     list.replaceChildren(...problems.map((problem) => line(problem, problem.file === file || !problem.file)));
   };
 }

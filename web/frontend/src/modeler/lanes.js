@@ -42,7 +42,7 @@ export function startLanes({ modeler, place, roles, editable }) {
     if (offer.hidden) return;
     offered = [steps, ownerOf(come[0][1])];
     const step = steps.map((shape) => translated(getBusinessObject(shape).name) || translate("User task")).join("”, “");
-    offer.querySelector("span").textContent = translate("“{step}” stands in the lane “{lane}” now. Shall {role} do it?", { step, lane: translated(come[0][1].name), role: nameOf(offered[1].role) });
+    offer.querySelector("span").textContent = translate("“{step}” is now in the lane “{lane}”. Assign it to {role}?", { step, lane: translated(come[0][1].name), role: nameOf(offered[1].role) });
   });
   offer.querySelector("[data-yes]").addEventListener("click", () => give(...offered));
   offer.querySelector("[data-no]").addEventListener("click", () => void (offer.hidden = true));
@@ -58,7 +58,7 @@ export function startLanes({ modeler, place, roles, editable }) {
     [item.className, words.textContent] = ["finding", text];
     item.append(words, button(translate("See it in the diagram"), () => showShape(modeler, id)));
     const owner = owners[lane];
-    if (editable) item.append(button(translate("Let {role} do it", { role: nameOf(owner.role) }), () => give([shapes.get(id)].filter(Boolean), owner)));
+    if (editable) item.append(button(translate("Assign to {role}", { role: nameOf(owner.role) }), () => give([shapes.get(id)].filter(Boolean), owner)));
     const html = Object.assign(document.createElement("span"), { className: "finding-badge", textContent: "↕", title: text });
     overlays.add(id, "stray", { position: { top: -10, left: -10 }, html });
     return item;
@@ -75,7 +75,7 @@ export function startLanes({ modeler, place, roles, editable }) {
 export function laneField(roles) {
   return {
     id: "lane-role",
-    label: "Whose lane it is",
+    label: "Lane owner",
     kind: "select",
     get: (lane) => roles.find(({ label }) => label === translated(getBusinessObject(lane).name))?.value ?? "",
     set: ({ modeling }, lane, role) => role && modeling.updateProperties(lane, { name: roles.find(({ value }) => value === role).label }),

@@ -19,7 +19,7 @@ const retries = { ...setting("taskDefinitionRetries", "zeebe:TaskDefinition", "r
 
 const documentation = {
   id: "documentation",
-  label: "What is done here, and why",
+  label: "Description and purpose",
   kind: "long",
   get: (element) => getBusinessObject(element).get("documentation")[0]?.text ?? "",
   set: ({ modeling, bpmnFactory }, element, value) => {
@@ -98,7 +98,7 @@ export function panelModule({ choices, levels, offices, known, pages, file }) {
     if (is(element, "bpmn:Lane")) general.push(laneField(choices.roles));
     if (is(element, "bpmn:Activity")) general.push(lawField);
     if (is(element, "bpmn:UserTask")) {
-      const ladder = pick(attribute("ladder", "saanphaen:ladder", "Reminders"), choices.ladders);
+      const ladder = pick(attribute("ladder", "saanphaen:ladder", "Escalation policy"), choices.ladders);
       const urgency = setting("priority", "zeebe:PriorityDefinition", "priority", "Urgency, from 0 to 100");
       const priority = { ...urgency, kind: "number", whole: true, min: 0, max: 100, isOpen: true };
       const form = pick(setting("form", "zeebe:FormDefinition", "formId", "Form"), choices.forms);

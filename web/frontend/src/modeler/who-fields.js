@@ -25,7 +25,7 @@ export function whoFields(element, translate, { choices, levels, offices }, valu
     const units = choices[`unit-${levels[who?.role]}`] ?? [];
     const unit = {
       id: `unit${id}`,
-      label: "Of which unit",
+      label: "In which unit",
       kind: "select",
       get: (target) => read(get(target))?.unit ?? "",
       set: (services, target, chosen) => set(services, target, writeWho({ role: read(get(target)).role, unit: chosen })),

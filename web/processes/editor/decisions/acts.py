@@ -177,7 +177,7 @@ def _rows(grid: Grid, wish: Wish) -> tuple[list[list[str]], LazyString | None]:
 
 
 ACTS: Final[dict[str, Act]] = {
-    "": Act(lambda grid, _wish: grid, _l("Kept.")),
+    "": Act(lambda grid, _wish: grid, _l("Saved.")),
     "try": Act(lambda grid, _wish: grid),
     "rule": Act(_new_rule),
     "up": Act(_shift_rule(-1)),

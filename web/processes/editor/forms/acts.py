@@ -69,7 +69,7 @@ def _add(document: FormDocument, sent: Sent) -> str:
 
 
 ACTS: Final[dict[str, Act]] = {
-    "": Act(lambda _document, sent: sent.field, _l("Kept.")),
+    "": Act(lambda _document, sent: sent.field, _l("Saved.")),
     "open": Act(lambda _document, sent: sent.target),
     "up": Act(_move(-1)),
     "down": Act(_move(1)),

@@ -105,7 +105,7 @@ class FormPage:
         bound = submit_settings(self.read, self.document, self.chosen, typed)
         present, name = name_of(self.chosen.component), bound.values.get("name") or ""
         if present and name not in ("", present) and is_asked_for(self.files, present):
-            words = _("Steps or tables ask for the answer by the name “%(name)s”, so it stays.", name=present)
+            words = _("Steps or tables refer to this answer as “%(name)s”, so the name is kept.", name=present)
             add_error(bound, "name", words)
         return bound
 

@@ -172,7 +172,7 @@ def _words(kind: str) -> list[Mapping[str, object]]:
     if kind == "text":
         hint = _("An empty line starts a new paragraph; lines that start with “- ” make a list.")
         return [{**text_field("text", _("Text"), hint=hint, longest=10_000), "type": "textarea"}]
-    label = text_field("label", _("Heading") if kind == GROUP else _("What is asked"), required=kind != GROUP)
+    label = text_field("label", _("Heading") if kind == GROUP else _("Field label"), required=kind != GROUP)
     return [label] if kind == GROUP else [label, text_field("hint", _("Help text"), longest=1000, required=False)]
 
 

@@ -157,7 +157,7 @@ def name_form(draft_id: int) -> Answer:
         return {file: None, _free_file(set(files) - {file}, name): document.written(), **following}
 
     keep(draft_id, change)
-    flash(_("Kept."), "done")
+    flash(_("Saved."), "done")
     return _to_form(draft_id, name)
 
 

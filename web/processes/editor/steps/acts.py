@@ -155,7 +155,7 @@ def keep_change(draft_id: int, sent: Sent, act: Act, *, form: BoundForm | None =
     except ChangeRefused as error:
         refused, status = str(REFUSALS[str(error.facts["why"])]), 422
     except (DeploymentRejected, LimitExceeded):
-        refused, status = str(_("This cannot be kept: the file is too large or holds no diagram.")), 422
+        refused, status = str(_("This cannot be saved: the file is too large or contains no diagram.")), 422
     else:
         flash(str(act.done), "done")
         if following:

@@ -56,7 +56,7 @@ def save_condition(draft_id: int) -> Response | tuple[str, int]:
         return line.step.id
 
     onward = "processes.draft_condition" if bound.values.get("more") else "processes.draft_step"
-    return keep_change(draft_id, {**sent, "written": text}, Act(change, _l("Kept."), onward), form=bound)
+    return keep_change(draft_id, {**sent, "written": text}, Act(change, _l("Saved."), onward), form=bound)
 
 
 def _to_step(draft_id: int, file: str, step: str) -> Response:

@@ -157,7 +157,7 @@ def _asked(
         known |= due_known(step.settings.get("due", ""))
         fields.append(with_due(known, choices))
         hint = _("Sets who is reminded and when. Leave empty to use the default for the role or process.")
-        fields.append(_picker("ladder", _("Reminders"), choices["ladders"], known, hint=hint))
+        fields.append(_picker("ladder", _("Escalation policy"), choices["ladders"], known, hint=hint))
     if step.event is EventKind.MESSAGE:
         fields.append(_picker("message", _("Message"), choices["messages"], known))
         hint = _("Used to match a message to the run that is waiting for it.")
@@ -165,7 +165,7 @@ def _asked(
     if step.event is EventKind.TIMER:
         fields += _wait_fields(step, known)
     if step.kind in TAKES_TIME:
-        words = text_field("documentation", _("What is done here, and why"), longest=LONGEST_TEXT, required=False)
+        words = text_field("documentation", _("Description and purpose"), longest=LONGEST_TEXT, required=False)
         fields += [{**words, "type": "textarea"}, *_law_fields(choices, known)]
     return known, fields
 
@@ -174,7 +174,7 @@ def _unit_fields(choices: Choices, known: dict[str, object]) -> list[Mapping[str
     """Return of which unit a role is: a choice among the areas, or for a role within provinces a search."""
     areas = [choice for kind in _AREAS for choice in choices[f"unit-{kind}"]]
     unit = _picker(
-        "unit", _("Of which unit"), areas, known, hint=_("Leave it empty for the unit whose plan or case it is.")
+        "unit", _("In which unit"), areas, known, hint=_("Leave it empty for the unit whose plan or case it is.")
     )
     hints = [
         _("The step then always goes to this one office, also for the plans of all other provinces."),

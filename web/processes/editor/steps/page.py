@@ -82,7 +82,7 @@ class StepsPage:
         if not self.editable:
             return str(_("This draft is not being edited any more. Nothing was changed."))
         text = _(
-            "%(name)s changed this draft, %(at)s. Nothing that you entered is lost: look at it, and send it again.",
+            "%(name)s changed this draft, %(at)s. Nothing that you entered is lost: check it and submit again.",
             name=changed_by(self.read, self.draft),
             at=date_time(self.draft.changed_at),
         )

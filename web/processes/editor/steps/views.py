@@ -51,13 +51,13 @@ def save_step(draft_id: int) -> Response | tuple[str, int]:
         typed: Inputs = request.form.to_dict(flat=False)
         if by_itself():
             return beside("step-form", hidden=page.submitted(line, typed).hidden_boxes)
-        clashes, done = frozenset[str](), _l("Kept.")
+        clashes, done = frozenset[str](), _l("Saved.")
         present = page.opened(line)
         if BEGAN in sent and page.editable:
             together = put_together(sent[BEGAN], typed, inputs_of(present))
             typed, clashes = together.inputs, together.clashes
             sent |= {"seen": page.seal(line.step.id), BEGAN: began_with(inputs_of(present))}
-            done = _l("Kept, together with what others changed") if together.taken else done
+            done = _l("Saved and merged with other people's changes") if together.taken else done
         bound = page.submitted(line, typed)
         if clashes:
             lines = both_values(bound, present, clashes)
