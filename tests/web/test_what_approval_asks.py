@@ -31,7 +31,7 @@ def test_a_way_that_stops_is_deployed_with_a_warning_and_never_proposed(product:
     files = files_of(process("plan").start().user_task("sign", groups=GOVERNOR, form="decide"))
 
     assert "way_stops" in {one.rule for one in product.engine.deploy(files).warnings}
-    with pytest.raises(DeploymentRejected, match="way stops"), product.engine.unit_of_work(ADMIN) as uow:
+    with pytest.raises(DeploymentRejected, match="path stops"), product.engine.unit_of_work(ADMIN) as uow:
         uow.proposals.submit(files, note="n", grounds=CHANGE)
 
 
