@@ -1,4 +1,4 @@
-"""Who reads which edition of a plan, stage by stage: a working copy is its unit's own (docs/organization.md)."""
+"""Who may read which edition of a plan at each stage (docs/concepts/plan-visibility.md)."""
 
 from __future__ import annotations
 
