@@ -98,7 +98,7 @@ ROUTES: Final = under(
     Route("POST", "processes.undo_migration", _l("Undo a plan's migration"), managed_lines()),
     Route("GET", "processes.try_draft", _l("Your test run of a draft"), managed_lines()),
     Route("POST", "processes.begin_draft_trial", _l("Start a test run of a draft"), managed_lines()),
-    Route("POST", "processes.play_trial", _l("Complete tasks, advance time or deliver messages in your test run"), managed_lines()),
+    Route("POST", "processes.play_trial", _l("Perform an action in your test run"), managed_lines()),
     Route("GET", "processes.system_answer", _l("View system responses in your test run"), managed_lines()),
     Route("POST", "processes.choose_system_answer", _l("Set system responses in your test run"), managed_lines()),
     Route("POST", "processes.turn_trial_back", _l("Undo steps in your test run"), managed_lines()),
