@@ -24,6 +24,7 @@ from web.plans.dossiers import contents_seen_before
 from web.plans.readable import readable_file
 from web.plans.workspace import place_of
 from web.text.content import gap_words
+from web.text.names import translated
 from workflows.content.blocking import blocking, comments_block, examined, rules_at
 from workflows.content.comments import open_comments
 from workflows.content.errors import SealBroken
@@ -143,7 +144,7 @@ def content_panel(read: Reading, task: Task) -> Panel | None:
         compare = partial(url_for, "findings.compare", **place_of(key), file_id=file.id)
         plans.append(
             {
-                "title": document.title,
+                "title": translated(document.title),
                 "summary": summary_address(key, file.id),
                 "compare": compare,
                 "changed": compare(since=seen.get(key)),

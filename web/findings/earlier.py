@@ -16,6 +16,7 @@ from web.findings.changes import readable_bytes
 from web.plans.readable import readable_contents
 from web.plans.workspace import reads_working_copy
 from web.text.formatting import date_time
+from web.text.names import translated
 from workflows.content.errors import SealBroken
 from workflows.content.rewinding import as_it_stood
 from workflows.content.sealing import bytes_of, file_of
@@ -106,7 +107,7 @@ class Sides:
         if found is None or found.document.unit != self._document.unit:
             return None
         file = self._read.session.get_one(PlanFile, found.file_id)
-        return Earlier(key_of(file.id), found.document.title, found.file, file)
+        return Earlier(key_of(file.id), translated(found.document.title), found.file, file)
 
     def _usual(self) -> Iterator[Earlier | None]:
         """Yield the edition that was signed last, the plan announced before, and the edition before this one."""

@@ -20,6 +20,7 @@ from web.core.second_person import meanwhile, transact_for_two
 from web.enclosures.views import PROCESSES, step_names
 from web.findings.blueprint import blueprint
 from web.text.content import GAPS
+from web.text.names import translated
 from workflows.content.blocking import HANDING_OVER, change_rule, rules_at
 from workflows.content.findings import Gap
 from workflows.organization.roles import ADMINISTRATOR
@@ -96,7 +97,7 @@ def _step() -> SendingStep:
 
 def _called() -> dict[SendingStep, str]:
     names = step_names()
-    return {step: f"{PROCESSES[step.process_id]} · {names[step]}" for step in STEPS}
+    return {step: f"{PROCESSES[step.process_id]} · {translated(names[step])}" for step in STEPS}
 
 
 def _page(typed: Mapping[Gap, Demand], *, reason: str = "", problem: str = "") -> str:

@@ -21,6 +21,7 @@ from web.paper_records.letter_fields import (
 )
 from web.text.formatting import long_date
 from web.text.labels import BODIES, label
+from web.text.names import translated
 from workflows.paper_records.errors import PaperIncomplete
 from workflows.paper_records.external_decisions import RecordDecisions, ReportedDecision, bodies_ahead, outcomes_of
 from workflows.paper_records.recording import DATE, NUMBER
@@ -58,7 +59,7 @@ def command_in(form: CommandForm, task: Task) -> RecordDecisions:
 
 
 def _section(read: Reading, document: Document, body: Body) -> dict[str, object]:
-    outcomes = choices(list(outcomes_of(read.session, document, body).items()))
+    outcomes = choices([(code, translated(word)) for code, word in outcomes_of(read.session, document, body).items()])
     fields = [
         choice_field(f"{body}_outcome", _("Outcome"), required=False, values=outcomes),
         past_date(f"{body}_date", _("Date of the decision"), required=False),
@@ -83,7 +84,10 @@ def _describe(read: Reading, command: RecordDecisions) -> Description:
     for one in command.decisions:
         word = outcomes_of(read.session, document, one.body)[one.outcome]
         details = ((_("Meeting number"), one.meeting_no), (_("Reason"), one.reason), (_("Remarks"), one.observations))
-        lines = [f"{word} · {long_date(one.decided_on)}", *(f"{name}: {said}" for name, said in details if said)]
+        lines = [
+            f"{translated(word)} · {long_date(one.decided_on)}",
+            *(f"{name}: {said}" for name, said in details if said),
+        ]
         facts.append((str(label(BODIES, one.body)), "\n".join(lines)))
     if command.fix_by is not None:
         facts.append((_("Deadline for corrections"), long_date(command.fix_by)))

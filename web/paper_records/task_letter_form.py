@@ -20,6 +20,7 @@ from web.paper_records.letter_fields import letter_fields, letter_in, long_text,
 from web.task_forms import TaskForm, told
 from web.task_forms.translation import translated_form
 from web.text.formatting import bangkok_date
+from web.text.names import translated
 from workflows.paper_records.errors import PaperIncomplete
 from workflows.paper_records.recording import DATE, NUMBER
 from workflows.paper_records.task_letters import RecordClusterLetter, RecordReply, TaskLetter
@@ -52,8 +53,8 @@ def command_in(form: CommandForm, task: Task, kind: type[TaskLetter]) -> TaskLet
 def title_of(read: Reading, task: Task, kind: type[object]) -> str:
     """Return the name of a task, with the agency if it is an agency's."""
     if kind is not RecordReply:
-        return task.name
-    return f"{directory().group_title(read.session, task.candidate_groups[0])}: {task.name}"
+        return translated(task.name)
+    return f"{directory().group_title(read.session, task.candidate_groups[0])}: {translated(task.name)}"
 
 
 def edition_facts(read: Reading, shown: Sequence[Shown]) -> Iterator[tuple[str, str]]:

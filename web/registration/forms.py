@@ -120,7 +120,9 @@ def _fields(read: Reading) -> TaskForm:
         date_field("approved_on", _("Approval date"), within=UNTIL_TODAY),
         text_field("letter", _("Number of the approval letter"), longest=LONGEST_LETTER),
     ]
-    if earlier := [(one.document.plan_key, one.document.title) for one in registered_for(read.session, codes)]:
+    if earlier := [
+        (one.document.plan_key, translated(one.document.title)) for one in registered_for(read.session, codes)
+    ]:
         hint = _("Choose one only to correct a mistake. It stays on record, but is no longer public or searched.")
         fields.append(choice_field("supersedes", _("Supersedes"), hint=hint, required=False, values=choices(earlier)))
     return page_form(read, schema("registration", *fields))

@@ -14,6 +14,7 @@ from web.core.composition import Reading, directory, reading_at_hand
 from web.core.done_by_two import by_command
 from web.registration.words import list_facts, total_facts
 from web.text.formatting import date_time, long_date
+from web.text.names import translated
 from workflows.approvals.commands import command_of
 from workflows.approvals.queries import may_read
 from workflows.organization.units import get_unit
@@ -82,12 +83,12 @@ def trail_facts(read: Reading, details: Mapping[str, object]) -> Iterator[str]:
 
 
 def _letter_facts(read: Reading, command: RegisterPlan) -> Iterator[tuple[str, str]]:
-    yield _("Plan of"), get_unit(read.session, command.unit).name_th
+    yield _("Plan of"), translated(get_unit(read.session, command.unit).name_th)
     yield _("Plan period"), command.period.text
     yield _("Approval date"), long_date(command.approved_on)
     yield _("Number of the approval letter"), command.letter
     if command.supersedes and (earlier := find_registered(read.session, command.supersedes)):
-        yield _("Supersedes"), earlier.document.title
+        yield _("Supersedes"), translated(earlier.document.title)
 
 
 def _plan_url(registered: Registered) -> str:

@@ -20,6 +20,7 @@ from workflows.plans.queries.registers import DecisionView
 from workflows.plans.standing import Pending
 from workflows.plans.states import UPLOADED, Level
 from workflows.plans.steps import CALENDAR_NAMES
+from workflows.translations.catalogue import has_thai
 
 TASK_STATES: dict[str, LazyString] = {
     "created": _l("waiting to be taken"),
@@ -330,9 +331,9 @@ def decision_word(decision: DecisionView) -> str:
 
 
 def decision_words(decision: DecisionView) -> str:
-    """Return the same; to readers of English the outcome in their language, with the chosen word behind it."""
+    """Return the chosen outcome. If it has no translation, English readers get the standard term before it."""
     chosen, usual = decision_word(decision), decision_word(replace(decision, word=""))
-    return chosen if language() == "th" or chosen == usual else f"{usual} ({chosen})"
+    return chosen if language() == "th" or not has_thai(chosen) else f"{usual} ({chosen})"
 
 
 def word_of(body: str, outcome: str, word: str) -> str:

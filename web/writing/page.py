@@ -12,6 +12,7 @@ from web.core.composition import Reading, directory
 from web.findings.shown import Shown, remarks_at, waiting_in
 from web.plans.page import MOST_TASKS
 from web.plans.workspace import OF_PROJECTS, Workspace
+from web.text.names import translated
 from web.writing import fields
 from workflows.content.assigned import Assigned, assigned_parts
 from workflows.content.chapters import numbered
@@ -30,7 +31,7 @@ class Desk:
 
     def __init__(self, read: Reading, space: Workspace) -> None:
         self.space, self.content, self.now = space, space.content, read.now
-        self.title = subjects(read.session, [space.key])[space.key].title
+        self.title = translated(subjects(read.session, [space.key])[space.key].title)
         self.is_office = space.content is not space.whole
         self.is_closed = space.document.state in FINAL_STATES
         self.given = assigned_parts(read, space.document, to=current_user.actor.groups if self.is_office else None)

@@ -24,7 +24,7 @@ _OPTION_TEXT: Final = re.compile(r'\b(?:label|explain)"?\s*:\s*"([^"\\]*)"')
 def source_texts(files: Mapping[str, bytes]) -> list[str]:
     """Return each Thai text of a process's diagrams and forms once. Unreadable files are skipped."""
     found: list[str] = []
-    for name, content in files.items():
+    for name, content in sorted(files.items(), key=lambda file: file[0].endswith(".form")):
         try:
             if name.lower().endswith((".bpmn", ".xml")):
                 found += _diagram_texts(content)

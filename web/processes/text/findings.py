@@ -18,6 +18,7 @@ from web.core.double_submit import key_of
 from web.processes.text.diagrams import names_in
 from web.processes.text.parser_reasons import reason_words
 from web.text.ladders import role_words
+from web.text.names import translated
 from workflows.deploy_rules.gate import DOMAIN_RULES
 from workflows.deploy_rules.required_steps import NEED_GROUNDS
 
@@ -179,6 +180,8 @@ def _fact(name: str, value: str, names: Mapping[str, str]) -> str:
     """Return a fact as the page says it: kinds of shapes as the menus of the editor call them."""
     if not value.strip():
         return str(_WORDS["nothing"])
+    if name == "law":
+        return translated(value)
     known = value.split(", ") if name in _NAMED else []
     if not names.keys().isdisjoint(known):
         return ", ".join(f"“{names[each]}”" if each in names else each for each in known)

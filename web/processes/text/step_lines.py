@@ -151,7 +151,7 @@ def _fact(name: str, value: str, choices: Choices, known: KnownValues) -> str:
         return f"{', '.join(asked[:_MOST_FIELDS])} {rest}".strip()
     if name == "role" and (chosen := read_by_result(value)) is not None:
         return by_result_words(chosen, known.everywhere())
-    lists: Mapping[str, str] = {"process": "processes", "decision": "decisions", "message": "messages"}
+    lists: Mapping[str, str] = {"process": "processes", "decision": "decisions", "message": "messages", "law": "laws"}
     labels = {choice["value"]: choice["label"] for choice in choices.get(lists.get(name, ""), ())}
     return labels.get(value) or value_words(value)
 

@@ -28,7 +28,7 @@ export function Listed({ id, element, label, getValue, setValue, getOptions, tra
         jsx("legend", { id: `${name}-label`, class: "bio-properties-panel-label", children: label }),
         jsxs("details", {
           children: [
-            jsx("summary", { id: name, class: "bio-properties-panel-input", "aria-labelledby": `${name}-label ${name}`, "data-value": present, children: present || translate("Not given") }),
+            jsx("summary", { id: name, class: "bio-properties-panel-input", "aria-labelledby": `${name}-label ${name}`, "data-value": present, children: getOptions(element).find(({ value }) => value === present)?.label || translate("Not given") }),
             radio("", translate("Not given"), !writes && !present, () => choose("")),
             ...getOptions(element).map(({ value, label: words }) => radio(value, words, !writes && value === present, () => choose(value))),
             radio("another", translate("Other (enter your own)"), writes, () => setWrites(true)),
