@@ -10,38 +10,46 @@ from engine.bpmn.vocabulary import EVENTS
 from engine.problems import Rule
 from engine.validation.whitelist import EVENTS_AT, KINDS, MARKERS, Position
 
-_OPENING = """# What of BPMN 2.0 is executed
+_OPENING = """# BPMN support
 
-The deploy gate has one rule for all that a file says.
+This page lists the parts of BPMN 2.0 that the engine executes. [Execution rules](engine-guide/execution-rules.md)
+describes how they behave, and [Engine concepts](engine-guide/concepts.md) introduces the terms.
+
+## Validation
+
+The engine validates every diagram before deploying it, so that an unsupported feature cannot fail later in a running
+process. Run `saanphaen validate FILE` to check a diagram yourself.
 """
 
 RULE: Final = (
     (
-        "it cannot be run exactly as it is meant, or leaves open what is meant",
-        "refuses it, with element, rule and remedy",
-        "code of another engine; two handlers of one message",
+        "The diagram is ambiguous, or the engine cannot execute it exactly.",
+        "Validation rejects the file and names the element, the rule and a remedy.",
+        "A task contains code for another engine, or two events handle the same message.",
     ),
     (
-        "the standard forbids it, though it has one clear meaning",
-        "warns, with the clause, and runs it so",
-        "a condition behind a parallel gateway, which asks none",
+        "The diagram violates the standard but has one clear meaning.",
+        "Validation warns and cites the clause. The engine executes that meaning.",
+        "A flow that leaves a parallel gateway has a condition, which the gateway ignores.",
     ),
     (
-        "it says the same to two engines",
-        "does as this one is told, and warns where they differ",
-        "`camunda:topic` beside `zeebe:taskDefinition`",
+        "The diagram has the same setting for two different engines.",
+        "The engine uses its native setting, and validation warns if the two differ.",
+        "A task has both `camunda:topic` and `zeebe:taskDefinition`.",
     ),
     (
-        "it only describes",
-        "keeps it and passes over it; warns of broken ids in it",
-        "operations, categories, interfaces, correlation in words, choreographies, drawings, performers given no task",
+        "Part of the diagram is only documentation.",
+        "The engine keeps that part but ignores it. Validation warns about broken ID references in it.",
+        "The file has operations, categories, interfaces, informal correlation, choreographies or unused performers.",
     ),
 )
-"""What the gate does with what a file says; each of its rules is held against this."""
+"""The principles that every validation rule follows."""
 
 _ROWS = """
-`saanphaen validate --rules` prints all rules, each with weight, clause of BPMN 2.0.2, message and remedy.
-The gate is a whitelist: this page is written from `engine/validation/whitelist.py`, and tests try each entry.
+`saanphaen validate --rules` prints every validation rule with its severity, BPMN 2.0.2 clause, message and remedy.
+
+Validation accepts only the features listed in `engine/validation/whitelist.py`. This page is generated from that list,
+and tests deploy and run each entry.
 """
 
 _GROUPS: Final = (
@@ -59,35 +67,50 @@ _GROUPS: Final = (
 """The positions of events; those of one line take the same events."""
 
 _PASSED_OVER = """\
-`engine/validation/unknown_elements.py` lists these elements and attributes, some with the only values that they may
-have. An `association` means something in one place: from a compensation boundary event to what undoes.
+Some BPMN elements and attributes, such as layout information, are accepted but do not affect execution.
+`engine/validation/unknown_elements.py` lists them, in some cases with the only values allowed.
 
-Any other element or attribute of the standard or of `zeebe:` is refused. For other engines' extensions see
-[other tools](other-tools.md).
+An `association` (a dotted line) affects execution only when it connects a compensation boundary event to the activity
+that performs the compensation.
+
+Validation rejects any standard BPMN or `zeebe:` element or attribute that the engine does not know. For the extensions
+of other engines, see [other tools](other-tools.md).
 """
 
 DATA: Final = (
-    ("data object, and references to it", "executed: a variable of its process or sub-process, named as the object"),
-    ("state of a data object", "read, and without effect on a token"),
-    ("property of a process or activity", "executed: a variable, once an association leads to it"),
-    ("input/output specification, inputs and outputs of events", "executed: the names that associations lead to"),
-    ("data association with a source, a transformation or assignments", "executed: an input or output mapping in FEEL"),
-    ("data association that ends in a modeler's placeholder, or has no source", "read, and without effect on a token"),
+    ("data object, and references to it", "The object becomes a variable of its process or sub-process, by its name."),
+    ("state of a data object", "The state is accepted but does not affect execution."),
+    ("property of a process or activity", "The property becomes a variable if a data association targets it."),
+    ("input/output specification, inputs and outputs of events", "These name the targets of data associations."),
+    (
+        "data association with a source, a transformation or assignments",
+        "The association becomes an input or output mapping in FEEL.",
+    ),
+    (
+        "data association that ends in a modeler's placeholder, or has no source",
+        "The association is accepted but does not affect execution.",
+    ),
     (
         "data association with a data store",
-        "`data_association`: what a store holds outlives the process, and the standard does not say how it is reached",
+        "`data_association` rejects it: a store outlives the process, and the standard does not say how to access it.",
     ),
-    ("several sources without a transformation", "`data_association`: the standard asks for a transformation (10.4.2)"),
+    (
+        "several sources without a transformation",
+        "`data_association` rejects such an association, because clause 10.4.2 requires a transformation.",
+    ),
     (
         "inputs and outputs while executing",
-        "`not_executed`: the standard leaves to the activity when it reads and writes them",
+        "`not_executed` rejects them, because the standard does not define when an activity reads or writes them.",
     ),
     (
         "correlation key of a collaboration, with its properties",
-        "executed: what the first message of a run says of them; until then a run takes any",
+        "An instance's first message sets the key. Until then, the instance accepts messages with any key.",
     ),
-    ("correlation subscription of a process", "executed: what is expected of the key's properties"),
-    ("loopDataInputRef, inputDataItem, outputDataItem, loopDataOutputRef", "executed: what a multi-instance goes over"),
+    ("correlation subscription of a process", "The subscription computes the expected message key from process data."),
+    (
+        "loopDataInputRef, inputDataItem, outputDataItem, loopDataOutputRef",
+        "These define the input and output lists of a multi-instance activity, and the variables for one item.",
+    ),
 )
 """What becomes of data; an object without a value is null, and nothing waits for one."""
 
@@ -99,22 +122,22 @@ def as_markdown() -> str:
 
 def _lines() -> Iterator[str]:
     yield _OPENING
-    yield from _table(("what a file says", "the gate", "for example"), RULE)
+    yield from _table(("Situation", "Result", "Example"), RULE)
     yield _ROWS
     yield "## Activities and gateways\n"
-    yield _verdicts((kind.value, rule) for kind, rule in KINDS.items() if kind not in EVENTS)
-    yield "\n## Events\n\nExecuted:\n"
+    yield _verdicts((f"`{kind.value}`", rule) for kind, rule in KINDS.items() if kind not in EVENTS)
+    yield "\n## Events\n\nThe supported event types depend on the position. `none` is an event without a trigger.\n"
     for name, positions in _GROUPS:
         (executed,) = {tuple(event.value for event in EventKind if EVENTS_AT[event, at] is None) for at in positions}
         yield f"- **{name}**: {', '.join(executed)}"
     refusals = sorted({f"`{rule.code}`" for rule in EVENTS_AT.values() if rule is not None})
-    yield f"\nAll others are refused ({', '.join(refusals)})."
-    yield f"Every timer takes {', '.join(kind.value for kind in TimerKind)} ([their forms](engine.md#time))."
-    yield "\n## Markers\n"
+    yield f"\nValidation rejects any other combination of event type and position ({', '.join(refusals)})."
+    yield f"Every [timer](engine-guide/timers.md) accepts any of {', '.join(f'`{kind.value}`' for kind in TimerKind)}."
+    yield "\n## Markers\n\nMarkers and attributes change how an element runs, for example by repeating it.\n"
     yield _verdicts((marker.name, marker.rule) for marker in MARKERS)
-    yield "\n## Data\n"
-    yield from _table(("element", "gate"), DATA)
-    yield "\n## Read, and without effect on a token\n"
+    yield "\n## Data\n\nThe engine maps BPMN data elements to variables. For unsupported ones, the table names the rule.\n"
+    yield from _table(("BPMN construct", "How the engine treats it"), DATA)
+    yield "\n## Elements that do not affect execution\n"
     yield _PASSED_OVER
 
 
@@ -130,8 +153,9 @@ def _row(cells: Sequence[str]) -> str:
 
 
 def _verdicts(entries: Iterable[tuple[str, Rule | None]]) -> str:
-    """Name in one paragraph what is executed, and in one for each rule what that refuses."""
+    """List the supported constructs, and for each rule the constructs that it rejects."""
     names: dict[str, list[str]] = {}
     for name, rule in entries:
-        names.setdefault("Executed" if rule is None else f"Refused by `{rule.code}`", []).append(name)
-    return "\n\n".join(f"{verdict}: {'; '.join(each)}." for verdict, each in names.items())
+        verdict = "The engine executes" if rule is None else f"The rule `{rule.code}` rejects"
+        names.setdefault(f"{verdict} these BPMN constructs", []).append(name)
+    return "\n\n".join("\n- ".join([f"{verdict}:\n", *each]) for verdict, each in names.items())
