@@ -268,7 +268,7 @@ class Token:
     element_id: str
     since: dt.datetime | None  #: For a user task, the time since which the token has waited.
     kind: str
-    """What the token waits for: `user_task`, `job`, `timer`, `message`, `signal`, `child`, `join` or `other`."""
+    """The kind of wait (`user_task`, `job`, `timer`, `message`, `signal`, `child`, `join` or `other`)."""
     items: tuple[str, ...] = ()  #: The labels of the enclosing multi-instance items, outermost first.
     whole: bool = False  #: Whether the token represents a whole multi-instance activity rather than one item.
     task: str | None = None  #: The ID of the user task that the token waits for.

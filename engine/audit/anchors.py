@@ -124,7 +124,7 @@ class SignedAnchor:
 
     @property
     def text(self) -> bytes:
-        """The content of the anchor file: one line of JSON and one line with the Base64 signature."""
+        """The content of the anchor file, which is one line of JSON and one line with the Base64 signature."""
         return self.content + b"\n" + base64.b64encode(self.signature) + b"\n"
 
     @property

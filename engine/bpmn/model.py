@@ -281,7 +281,7 @@ class Element:
     message: Message | None = None  #: The message of a send task or receive task.
     lane: str | None = None  #: The name of the innermost lane that contains the element.
     properties: Mapping[str, str] = field(default_factory=dict)
-    """The element's `zeebe:properties` and `saanphaen:` attributes."""
+    """The element's Zeebe extension properties and Saanphaen attributes."""
     line: int | None = None
 
     @property

@@ -19,7 +19,7 @@ Files = Mapping[str, bytes]
 class BundleFile:
     """One file of a `Bundle`, with its content and hash."""
 
-    kind: str  #: The type of file: `diagram`, `form` or `other`.
+    kind: str  #: One of `diagram`, `form` and `other`.
     form_id: str | None
     sha256: str
     content: bytes

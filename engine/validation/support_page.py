@@ -126,7 +126,7 @@ def _lines() -> Iterator[str]:
     yield _ROWS
     yield "## Activities and gateways\n"
     yield _verdicts((f"`{kind.value}`", rule) for kind, rule in KINDS.items() if kind not in EVENTS)
-    yield "\n## Events\n\nThe supported event types depend on the position. `none` is an event without a trigger.\n"
+    yield "\n## Events\n\nSupported event types depend on the position. `none` is an event without a trigger.\n"
     for name, positions in _GROUPS:
         (executed,) = {tuple(event.value for event in EventKind if EVENTS_AT[event, at] is None) for at in positions}
         yield f"- **{name}**: {', '.join(executed)}"

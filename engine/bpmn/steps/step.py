@@ -53,7 +53,7 @@ class Step:
     settings: Mapping[str, str] = field(default_factory=dict)
     """Editable settings, such as `role`, `form`, `due`, `work` and `process`."""
     ways: tuple[Way, ...] = ()
-    asks: tuple[str, ...] = ()  #: The names of the settings that hold conditions: `condition`, `until` or `again`.
+    asks: tuple[str, ...] = ()  #: The settings that hold conditions (`condition`, `until` or `again`).
     lane: str = ""  #: The name of the innermost lane, or its ID if it has no name.
 
 

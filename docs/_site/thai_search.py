@@ -1,0 +1,32 @@
+"""Make the site's search find Thai words.
+
+Sphinx splits text at combining marks, which cuts a Thai word apart at each vowel or tone mark. Thai also has no spaces
+between words, so the index keeps whole phrases and Sphinx's partial matching finds the words inside them.
+"""
+
+from __future__ import annotations
+
+import re
+
+from sphinx.application import Sphinx
+from sphinx.search.en import SearchEnglish
+from typing_extensions import override
+
+from engine import THAI_MARKS
+
+_WORD = re.compile(rf"[\w{THAI_MARKS}]+")
+
+
+class EnglishAndThai(SearchEnglish):
+    """English search that treats Thai combining marks as part of a word, in the index and in the query."""
+
+    js_splitter_code = r"var splitQuery = (query) => query.match(/[\p{Letter}\p{Mark}\p{Number}_]+/gu) ?? [];"
+
+    @override
+    def split(self, input: str) -> list[str]:
+        return _WORD.findall(input)
+
+
+def setup(app: Sphinx) -> None:
+    """Register the extension."""
+    app.add_search_language(EnglishAndThai)
