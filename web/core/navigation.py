@@ -83,7 +83,9 @@ PLACES: Final = (
         SYSTEM,
     ),
     Place("papers.index", _l("Forms and letters"), "file-earmark-text", "KeyJ", _l("Form versions"), SYSTEM),
-    Place("operations.index", _l("Stuck"), "exclamation-triangle", "KeyS", _l("Find and repair blocked work"), SYSTEM),
+    Place(
+        "operations.index", _l("Incidents"), "exclamation-triangle", "KeyS", _l("Find and repair blocked work"), SYSTEM
+    ),
     Place("deliveries.index", _l("Sent messages"), "send", "KeyM", _l("Delivery status of messages"), DATES),
     Place("message_texts.index", _l("Message templates"), "chat-left-text", "KeyX", _l("The wording of emails"), DATES),
     Place("operations.health", _l("Health"), "activity", "KeyV", _l("Worker status and queues"), SYSTEM),

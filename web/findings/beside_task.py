@@ -157,7 +157,7 @@ def content_panel(read: Reading, task: Task) -> Panel | None:
         )
     if not plans:
         return None
-    title = str(_("Content of the plan"))
+    title = str(_("Plan content"))
     return Panel("content", title, "findings/_panel.html", {"plans": plans}, first=True, warns="findings/_warns.html")
 
 

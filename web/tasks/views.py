@@ -53,7 +53,7 @@ OWN_TABS = frozenset({TaskList.MINE, TaskList.TAKEABLE})
 
 URGENCY_NAMES = {
     Urgency.OVERDUE: _l("Overdue"),
-    Urgency.CAME_LATE: _l("past its date before it came"),
+    Urgency.CAME_LATE: _l("overdue on arrival"),
     Urgency.TODAY: _l("Today"),
     Urgency.THIS_WEEK: _l("This week"),
     Urgency.LATER: _l("Later"),

@@ -180,7 +180,7 @@ def due_chip(
 def came_late_words(working_days: int) -> str:
     """Return that a date had passed before its task came, with the working days since then."""
     if not working_days:
-        return str(_("past its date before it came"))
+        return str(_("overdue on arrival"))
     return str(
         ngettext(
             "arrived overdue, %(num)d working day ago",

@@ -23,18 +23,18 @@ from workflows.plans.steps import CALENDAR_NAMES
 from workflows.translations.catalogue import has_thai
 
 TASK_STATES: dict[str, LazyString] = {
-    "created": _l("waiting to be taken"),
+    "created": _l("unclaimed"),
     "assigned": _l("in progress"),
     "completed": _l("done"),
     "cancelled": _l("no longer needed"),
 }
 PROCESS_MESSAGES: dict[str, LazyString] = {
-    "bundle-formed": _l("A bundle of plans was closed"),
+    "bundle-formed": _l("A batch of plans was closed"),
     "cluster-input": _l("A province's input for the cluster"),
     "cluster-addendum": _l("An input that came late, for the cluster"),
     "units-joined": _l("Units have joined the cycle"),
     "plans-joined": _l("Plans of further units are awaited"),
-    "cycle-due-reissued": _l("A date of the cycle was issued anew"),
+    "cycle-due-reissued": _l("A date of the cycle was rescheduled"),
     "plan-settled": _l("The review of a plan has ended"),
     "plan-submitted": _l("A plan was handed in"),
     "review-intake": _l("The intake of plans was opened or is complete"),
@@ -48,17 +48,17 @@ INSTANCE_STATES: dict[str, LazyString] = {
     "cancelled": _l("cancelled"),
 }
 HIT_POLICIES: dict[str, LazyString] = {
-    "UNIQUE": _l("At most one rule fits."),
-    "ANY": _l("Several rules may fit, and say the same then."),
-    "PRIORITY": _l("Of the rules that fit, the one with the weightiest result counts."),
-    "FIRST": _l("The first rule that fits counts."),
-    "COLLECT": _l("The results of all rules that fit count."),
-    "COLLECT SUM": _l("The results of all rules that fit are added up."),
-    "COLLECT MIN": _l("The smallest result of the rules that fit counts."),
-    "COLLECT MAX": _l("The greatest result of the rules that fit counts."),
-    "COLLECT COUNT": _l("It is counted how many results the rules that fit have."),
-    "RULE ORDER": _l("The results of all rules that fit count, in the order of the rules."),
-    "OUTPUT ORDER": _l("The results of all rules that fit count, the weightiest first."),
+    "UNIQUE": _l("At most one rule matches."),
+    "ANY": _l("Several rules may match, but must give the same result."),
+    "PRIORITY": _l("The matching rule with the highest-priority result is used."),
+    "FIRST": _l("The first matching rule is used."),
+    "COLLECT": _l("The results of all matching rules are used."),
+    "COLLECT SUM": _l("The results of all matching rules are added up."),
+    "COLLECT MIN": _l("The smallest result of the matching rules is used."),
+    "COLLECT MAX": _l("The largest result of the matching rules is used."),
+    "COLLECT COUNT": _l("The results of the matching rules are counted."),
+    "RULE ORDER": _l("The results of all matching rules are used, in rule order."),
+    "OUTPUT ORDER": _l("The results of all matching rules are used, highest priority first."),
 }
 HISTORY_KINDS: dict[str, LazyString] = {
     "instance_started": _l("Started"),
@@ -68,38 +68,38 @@ HISTORY_KINDS: dict[str, LazyString] = {
     "instance_resumed": _l("Resumed"),
     "agendas_united": _l("Plans were put into one task"),
     "cycle_joined": _l("Units have joined the cycle"),
-    "instance_migrated": _l("Goes on by another version of the process"),
-    "migration_undone": _l("Is back in the version before"),
-    "instance_repaired": _l("Put right by an administrator"),
+    "instance_migrated": _l("Migrated to another process version"),
+    "migration_undone": _l("Reverted to the previous version"),
+    "instance_repaired": _l("Repaired by an administrator"),
     "task_created": _l("Sent to whoever is responsible"),
-    "task_claimed": _l("Taken"),
-    "task_released": _l("Given back"),
-    "task_assigned": _l("Handed over"),
+    "task_claimed": _l("Claimed"),
+    "task_released": _l("Released"),
+    "task_assigned": _l("Reassigned"),
     "task_offered": _l("Offered to further positions"),
     "task_priority_changed": _l("Priority changed"),
     "task_escalated": _l("Escalated"),
     "task_due_changed": _l("Due date moved"),
     "task_completed": _l("Done"),
-    "task_reopened": _l("Open again: what had ended it was taken back"),
+    "task_reopened": _l("Reopened because the action that closed it was undone"),
     "task_cancelled": _l("No longer needed"),
-    "incident_created": _l("Stuck"),
+    "incident_created": _l("Incidents"),
     "incident_resolved": _l("Repaired"),
     "message_received": _l("Answer arrived"),
     "timer_fired": _l("Time reached"),
 }
 DELAY_CAUSES: dict[str, LazyString] = {
     "circular": _l("Circular, forms or dates from the centre came late"),
-    "agency_data": _l("Waiting for data of an agency"),
+    "agency_data": _l("Waiting for data from an agency"),
     "consultation": _l("Waiting for the consultation"),
     "quorum": _l("The committee has not met, or had no quorum"),
     "decision": _l("Waiting for a decision or signature"),
-    "member_input": _l("Waiting for input of a member province"),
+    "member_input": _l("Waiting for input from a member province"),
     "staff": _l("Post vacant, or its holder has just changed"),
     "disaster": _l("Disaster or emergency"),
-    "system": _l("A system or the line did not work"),
+    "system": _l("System or network outage"),
     "other": _l("Another cause"),
 }
-COUNTED_CAUSES: dict[str, LazyString] = DELAY_CAUSES | {"came_late": _l("past its date before it came")}
+COUNTED_CAUSES: dict[str, LazyString] = DELAY_CAUSES | {"came_late": _l("overdue on arrival")}
 CLOCK_STATES: dict[str, LazyString] = {
     "running": _l("open"),
     "paused": _l("Paused by order"),
@@ -108,11 +108,11 @@ CLOCK_STATES: dict[str, LazyString] = {
     "cancelled": _l("No longer needed"),
 }
 REQUEST_STATES: dict[str, LazyString] = {
-    "waiting": _l("waits for a second person"),
+    "waiting": _l("waiting for a second person"),
     "approved": _l("approved and done"),
-    "refused": _l("refused"),
-    "withdrawn": _l("taken back"),
-    "outdated": _l("fits no longer"),
+    "refused": _l("rejected"),
+    "withdrawn": _l("request withdrawn"),
+    "outdated": _l("out of date"),
 }
 OUTCOMES: dict[str, LazyString] = {
     "approve": _l("Approved"),
@@ -125,16 +125,16 @@ OUTCOMES: dict[str, LazyString] = {
     "note": _l("Noted"),
     "defer": _l("Deferred"),
     "disagree": _l("Passed on with a negative opinion"),
-    "object": _l("Asked to be looked at again"),
+    "object": _l("Reconsideration requested"),
     "end": _l("Ended in this cycle"),
     "revise": _l("To be revised"),
     "sign": _l("Signed"),
-    "recalled": _l("Taken back, to be decided again"),
+    "recalled": _l("Withdrawn, to be decided again"),
     "skipped": _l("Skipped"),
     "submit": _l("Sent"),
     "close": _l("Closed"),
     "done": _l("Done"),
-    "accept": _l("Taken into this edition"),
+    "accept": _l("Accepted into this edition"),
     "carry_over": _l("Carried over to the next edition"),
 }
 CABINET_OUTCOMES: dict[str, LazyString] = OUTCOMES | {
@@ -143,7 +143,7 @@ CABINET_OUTCOMES: dict[str, LazyString] = OUTCOMES | {
 }
 """Of plans: Thai has another word for the approval of cabinet than for that of a committee."""
 PLAN_STATES: dict[str, LazyString] = {
-    "planned": _l("not begun"),
+    "planned": _l("not started"),
     "drafting": _l("being drafted"),
     "submitted": _l("under national review"),
     "returned": _l("returned for changes"),
@@ -193,11 +193,11 @@ FILE_ROLES: dict[str, LazyString] = {
     "plan": _l("Plan document"),
     "forms": _l("Forms จ.1 and จ.1-1"),
     "minutes": _l("Minutes of the meeting"),
-    "survey": _l("Report of the survey"),
+    "survey": _l("Survey report"),
     "attendance": _l("Sign-in sheet or list of people"),
-    "opinions": _l("Opinion forms of single people"),
+    "opinions": _l("Individual opinion forms"),
     "attachment": _l("Other attachment"),
-    "content": _l("Content of the plan"),
+    "content": _l("Plan content"),
 }
 _OF_A_CLUSTER: dict[str, LazyString] = FILE_ROLES | {"forms": _l("Forms กจ.1 and กจ.1-1")}
 UPLOADED_ROLES: dict[str, LazyString] = {role: FILE_ROLES[role] for role in UPLOADED}
@@ -214,9 +214,9 @@ BODIES: dict[str, LazyString] = {
 REMARKERS: dict[str, LazyString] = {**BODIES, "consultation": _l("Consultation")}
 HOLIDAY_KINDS: dict[str, LazyString] = {
     "annual": _l("every year"),
-    "substitution": _l("in place of a weekend"),
+    "substitution": _l("substitute holiday"),
     "special": _l("special, by cabinet"),
-    "regional": _l("of a region or province"),
+    "regional": _l("regional or provincial"),
     "awaited": _l("not announced yet"),
 }
 UNIT_KINDS: dict[str, LazyString] = {
@@ -224,30 +224,30 @@ UNIT_KINDS: dict[str, LazyString] = {
     "region": _l("Region"),
     "cluster": _l("Cluster"),
     "province": _l("Province"),
-    "agency": _l("Office of the state"),
+    "agency": _l("Government office"),
     "district": _l("District office"),
     "local": _l("Local government"),
-    "civil": _l("Organisation of civil society"),
-    "business": _l("Organisation of private business"),
+    "civil": _l("Civil society organisation"),
+    "business": _l("Private-sector organisation"),
 }
 SECTORS: dict[str, LazyString] = {
     "central": _l("Central agencies"),
     "regional": _l("Agencies in the province"),
     "local": _l("Local governments"),
-    "state": _l("Other bodies of the state"),
+    "state": _l("Other government bodies"),
     "civil": _l("Civil society"),
     "business": _l("Private business"),
     "citizen": _l("Citizens"),
 }
 PRESENCES: dict[str, LazyString] = {
-    "attended": _l("came"),
-    "represented": _l("sent somebody"),
-    "absent": _l("did not come"),
+    "attended": _l("attended"),
+    "represented": _l("sent a representative"),
+    "absent": _l("did not attend"),
 }
 DISPOSITIONS: dict[str, LazyString] = {
     "accepted": _l("accepted"),
     "partly": _l("accepted in part"),
-    "passed_on": _l("passed on to an office"),
+    "passed_on": _l("referred to an office"),
     "declined": _l("not accepted"),
     "noted": _l("noted with thanks"),
 }
@@ -258,8 +258,8 @@ PLAIN_DISPOSITIONS: dict[str, LazyString] = {  # to a villager "รับ" alone
     "declined": _l("not taken up"),
 }
 GROUNDS: dict[str, LazyString] = {
-    "personal": _l("It holds personal data of somebody"),
-    "sensitive": _l("It tells of somebody's health, faith or other sensitive matters"),
+    "personal": _l("It contains someone's personal data"),
+    "sensitive": _l("It reveals somebody's health, faith or other sensitive matters"),
     "abuse": _l("It insults or defames somebody"),
     "threat": _l("It threatens somebody"),
     "mistake": _l("An official entered it twice, or by mistake"),
@@ -271,12 +271,12 @@ WAYS: dict[str, LazyString] = {
     "meeting": _l("Said at a meeting"),
     "paper": _l("Paper form"),
     "line": _l("Message in LINE"),
-    "agency": _l("Letter of an agency"),
+    "agency": _l("Letter from an agency"),
 }
 CHANNELS: dict[str, LazyString] = {
-    "onsite": _l("in one room"),
+    "onsite": _l("in person"),
     "online": _l("online"),
-    "hybrid": _l("in one room and online"),
+    "hybrid": _l("in person and online"),
     "before": _l("in writing, before the meeting"),
     "meeting": _l("at the meeting"),
 }
@@ -288,14 +288,14 @@ FORUM_NOTES: dict[str, LazyString] = {
 }
 REMARK_STANDINGS: dict[str, LazyString] = {
     "open": _l("not answered"),
-    "carried": _l("carried on"),
+    "carried": _l("carried over"),
     "answered": _l("answer given"),
     "new": _l("for the next edition"),
 }
 CARRIED_BY: dict[str, LazyString] = {
-    "drafters": _l("Carried on by the unit"),
-    "no_change": _l("Carried on, as the plan was not revised"),
-    "end": _l("Carried on, as the plan ended without an announcement"),
+    "drafters": _l("Carried over by the unit"),
+    "no_change": _l("Carried over, as the plan was not revised"),
+    "end": _l("Carried over, as the plan ended without an announcement"),
     "announcement": _l("Still open when the plan was announced"),
 }
 IN_TIME_BUT_CLOSED = _l("in time, but the cluster had closed its inputs before")
@@ -349,7 +349,7 @@ def pending_words(pending: Pending) -> str:
 def history_words(kind: str, actor: str, kinds: dict[str, LazyString] = HISTORY_KINDS, *, reason: object = "") -> str:
     """Return what a line of history tells; the system repairs a run only where a body recalls, or unites agendas."""
     if kind == "instance_repaired" and actor == SYSTEM.id:
-        return label(HISTORY_KINDS, UNITED) if reason == WHY_UNITED else str(_("A decision was taken back"))
+        return label(HISTORY_KINDS, UNITED) if reason == WHY_UNITED else str(_("A decision was withdrawn"))
     return label(kinds, kind)
 
 

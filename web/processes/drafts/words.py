@@ -26,7 +26,7 @@ from workflows.trials.scenarios import SET_ASIDE
 STATES: Final[dict[DraftState, LazyString]] = {
     DraftState.EDITING: _l("being edited"),
     DraftState.PROPOSED: LazyString(
-        lambda: _("waiting for approval") if approves_alone() else _("waits for a second person")
+        lambda: _("waiting for approval") if approves_alone() else _("waiting for a second person")
     ),
     DraftState.APPROVED: _l("approved, not yet effective"),
     DraftState.DEPLOYED: _l("in force"),

@@ -15,7 +15,7 @@ OURS: Final = (
     "When this condition is met", "Value", "Comparison", "Compared with", "is", "is not", "is less than", "is at most",
     "is more than", "is at least", "is empty", "is filled in", "yes", "no", "day", "month", "year (B.E.)",
     "– remove this condition –", "Combine conditions", "All conditions are met", "Any condition is met",
-    "Add a condition on", "Advanced", "It goes on when", "It is enough when", "Again as long as", "How many are done",
+    "Add a condition on", "Advanced", "Continue when", "Complete when", "Repeat while", "How many are done",
     "How many there are", "In which unit", "The unit whose plan it is", "Use the holidays of",
     "Before or after that step", "on the day itself", "working days before it", "working days after it",
     "calendar days before it", "calendar days after it", "Escalation policy", "How long it waits", "How long",

@@ -30,7 +30,7 @@ _FACTS: Final = {
     "law": "Legal basis",
 }
 _MOST_FIELDS: Final = 3
-WAITING: Final = {"condition": "It goes on when", "until": "It is enough when", "again": "Again as long as"}
+WAITING: Final = {"condition": "Continue when", "until": "Complete when", "again": "Repeat while"}
 """Conditions that a step itself has, by the name of the setting."""
 CHOOSING: Final = frozenset({ElementKind.EXCLUSIVE_GATEWAY, ElementKind.INCLUSIVE_GATEWAY})
 """Kinds of steps whose ways are taken on conditions."""

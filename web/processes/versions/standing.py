@@ -25,7 +25,7 @@ from workflows.calendar import late_from
 from workflows.clocks.queries import when_they_came
 from workflows.organization.roles import unit_of
 
-ONLY: Final[dict[str, LazyString]] = {"": _l("All"), "late": _l("Late"), "stuck": _l("Stuck")}
+ONLY: Final[dict[str, LazyString]] = {"": _l("All"), "late": _l("Late"), "stuck": _l("Incidents")}
 """Which of the plans at a step are listed."""
 
 _TASKS_OF_RUN: Final = 50

@@ -16,11 +16,11 @@ export function conditionPlace(element) {
   const node = getBusinessObject(element);
   if (is(node, "bpmn:SequenceFlow")) return { owner: node, property: "conditionExpression", label: "When" };
   const event = node.get("eventDefinitions")?.find((definition) => is(definition, "bpmn:ConditionalEventDefinition"));
-  if (event) return { owner: event, property: "condition", label: "It goes on when" };
+  if (event) return { owner: event, property: "condition", label: "Continue when" };
   const loop = node.get("loopCharacteristics");
-  if (loop && is(loop, "bpmn:StandardLoopCharacteristics")) return { owner: loop, property: "loopCondition", label: "Again as long as" };
-  if (loop) return { owner: loop, property: "completionCondition", label: "It is enough when" };
-  return is(node, "bpmn:AdHocSubProcess") ? { owner: node, property: "completionCondition", label: "It is enough when" } : undefined;
+  if (loop && is(loop, "bpmn:StandardLoopCharacteristics")) return { owner: loop, property: "loopCondition", label: "Repeat while" };
+  if (loop) return { owner: loop, property: "completionCondition", label: "Complete when" };
+  return is(node, "bpmn:AdHocSubProcess") ? { owner: node, property: "completionCondition", label: "Complete when" } : undefined;
 }
 
 export const textOf = ({ owner, property }) => owner.get(property)?.get("body") ?? "";
