@@ -28,6 +28,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
         enclosures,
         findings,
         first_steps,
+        help,  # noqa: A004 (named after its URL)
         holidays,
         ladders,
         notifications,
@@ -65,7 +66,6 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
     from web.core.route_guards import enforce_access, opens
     from web.core.security_headers import install_security_headers
     from web.core.sent_forms import page_of_forms
-    from web.help import blueprint as guide
     from web.operations import healthz, metrics
     from web.text.formatting import install_formatting
 
@@ -109,7 +109,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
     for shared in (
         places,
         picking,
-        guide,
+        help.blueprint,
         registration.blueprint,
         approvals.blueprint,
         public.blueprint,
