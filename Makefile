@@ -124,7 +124,8 @@ bench: setup system ## measure speed, storage and memory on SQLite and PostgreSQ
 
 .PHONY: docs
 docs: $(VENV)/.ready ## build the searchable manual into build/docs/html; a broken internal link fails the build
-	$(BIN)/sphinx-build --quiet --fail-on-warning --conf-dir docs --doctree-dir build/docs/cache . build/docs/html
+	$(BIN)/sphinx-build --quiet --fail-on-warning --conf-dir docs --doctree-dir build/docs/cache . build/docs/html \
+	  || { rm -rf build/docs/cache; exit 1; }  # a cached page would not repeat its warnings
 	@echo "Open build/docs/html/index.html in a browser."
 
 .PHONY: format

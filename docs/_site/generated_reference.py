@@ -60,7 +60,8 @@ def _class(path: str, value: type) -> str:
     if issubclass(value, Enum):
         return f".. autoclass:: {path}()\n   :members:\n   :undoc-members:\n"
     foreign = ", ".join(base.__name__ for base in value.__mro__ if not base.__module__.startswith("engine."))
-    return f".. autoclass:: {path}\n   :members:\n   :inherited-members: {foreign}\n"
+    call = "   :special-members: __call__\n" if "__call__" in vars(value) else ""
+    return f".. autoclass:: {path}\n   :members:\n{call}   :inherited-members: {foreign}\n"
 
 
 def _constant(name: str) -> str:

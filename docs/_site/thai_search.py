@@ -24,7 +24,8 @@ class EnglishAndThai(SearchEnglish):
 
     @override
     def split(self, input: str) -> list[str]:
-        return _WORD.findall(input)
+        # Sphinx skips partial matches if any indexed word matches exactly. The suffix prevents that for Thai.
+        return [word if word.isascii() else f"{word}_" for word in _WORD.findall(input)]
 
 
 def setup(app: Sphinx) -> None:
