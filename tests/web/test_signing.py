@@ -228,9 +228,9 @@ def test_the_planner_prints_the_invitation_that_a_deputy_has_signed(product: Pro
     hers.post("/preferences/language", {"language": "en"})
     signers = hers.get(f"/tasks/{task}").text
     assert words(signers, "//*[@data-letter]/*[@lang='th']") == words(printed, "//*[@data-letter]/*")
-    assert words(signers, "//h1[@lang='th']") == ["ลงนามหนังสือเชิญประชุม"]
+    assert words(signers, "//h1[not(@lang)]") == ["Sign the invitation"]
     form = planner.get(f"/tasks/{product.task(key, 'hold_meeting').id}").text
-    assert words(form, "//form//label/span[@lang='th']")
+    assert "Summary of the meeting" in " ".join(words(form, "//form//label"))
     assert not minutes.xpath("//h1[@lang] | //label/span[@lang]"), "a Thai page needs no marks"
     outsider = at(product, "central_team@TH")
     assert (outsider.get(link).status_code, link in outsider.get(tab).text) == (200, True)

@@ -139,6 +139,14 @@ def test_a_bad_translation_comes_back_at_its_field(admin, english):
     assert "{{unit_name}}</label>" in admin.get(PAGE).text
 
 
+def test_untranslated_names_are_marked_as_thai_for_screen_readers(office, decided):
+    governor, planner = (in_english(office.browser(person)) for person in ("wichai", "somchai"))
+    form = planner.get(f"/tasks/{office.taken(key='plan:TH-51').id}").text
+
+    assert html.fromstring(governor.get(f"/tasks/{decided.id}").text).xpath("//h1[@lang='th']/text()") == ["พิจารณาแผน"]
+    assert "ชื่อแผน" in html.fromstring(form).xpath("//label/span[@lang='th']/text()")
+
+
 def test_only_administrators_translate(office):
     with pytest.raises(NotAuthorized), office.engine.unit_of_work(SYSTEM) as uow:
         save_translations(uow.session, {"แผน": "Plan"}, actor=Actor("somchai"), now=uow.now)
