@@ -47,7 +47,7 @@ def test_every_module_of_the_recipes_is_there() -> None:
 
 def test_the_plan_of_the_house_has_every_room_and_no_other() -> None:
     plan = PAGES[ROOT / "docs" / "architecture.md"]
-    for package, listed in re.findall(r"^## `(\w+)/`.*?```\n(.*?)```", plan, re.MULTILINE | re.DOTALL):
+    for package, listed in re.findall(r"^## `(\w+)/`.*?```text\n(.*?)```", plan, re.MULTILINE | re.DOTALL):
         first_words = " ".join(re.split(r"  +", line)[0] for line in listed.splitlines()).split()
         rooms = {path.parent.name for path in (ROOT / package).glob("*/__init__.py")}
 

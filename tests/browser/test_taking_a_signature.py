@@ -30,6 +30,7 @@ def test_a_finger_stays_at_the_papers_and_a_keyboard_is_shown_the_way_back(story
         assert violations(phone) == []
         phone.get_by_role("button", name="คืนงาน").click()
         phone.get_by_role("link", name="ลงนามส่งแผน").click()
+        phone.wait_for_load_state()  # the script that moves the focus must be listening
         take.press("Enter")
         expect(first).to_be_focused()
         expect(first).to_be_in_viewport()

@@ -204,12 +204,14 @@ def wait_until(page: Page, holds: str) -> None:
 
 def violations(page: Page) -> list[str]:
     """Return what axe finds on a page; in short, it looks at two of each kind of row, item and shape."""
+    page.wait_for_load_state()  # a click returns before the next page has been parsed
     found: list[str] = page.evaluate(LOOK, [AXE_ADDRESS, RULES, IN_FULL])
     return found
 
 
 def overflow(page: Page) -> int:
     """Return by how many pixels a page is wider than its window."""
+    page.wait_for_load_state()
     width: int = page.evaluate("document.documentElement.scrollWidth - window.innerWidth")
     return width
 
