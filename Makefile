@@ -45,7 +45,7 @@ SHARED_PYTHON ?= $(firstword $(wildcard /usr/bin/python3.11) $(PYTHON))
 
 .PHONY: install
 install: ## install the product for real use in PREFIX (/opt/saanphaen), its command in BINDIR (/usr/local/bin)
-	@test -n "$(SHARED_PYTHON)" || { echo "Expected Python 3.11 on this machine, but found none; install python3.11 and try again."; exit 1; }
+	@"$(SHARED_PYTHON)" -c 'import sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null || { echo "Saanphaen needs Python 3.11 or later. Install it, or name it with SHARED_PYTHON=/path/to/python."; exit 1; }
 	@echo "Installing into $(PREFIX): locked packages, then pages and translations are built; some minutes …"
 	@umask 022 && rm -rf build \
 	  && { test -x "$(PREFIX)/bin/python" || $(SHARED_PYTHON) -m venv "$(PREFIX)"; } \
