@@ -1,94 +1,61 @@
-"""The examples of docs/engine.md, embedding.md and feel.md, run word for word, with the files that they name beside them."""
-
-from __future__ import annotations
+"""Run every Python example of the manual exactly as it is printed."""
 
 import re
 import subprocess
 import sys
+from itertools import pairwise
 from pathlib import Path
 
 import pytest
-from sqlalchemy import create_engine
-from sqlalchemy.orm import Mapped, mapped_column, registry
 
-import engine as door
-from tests.support.bpmn import process
+from tests.support.manual import PAGES, ROOT, blocks, is_python, python_examples
 
-DOCS = Path(__file__).resolve().parents[3] / "docs"
-
-APPROVAL = process("approval").start().user_task("approve").end()
-LONGER_APPROVAL = process("approval").start().user_task("approve", due="P9D").user_task("file").end()
-ORDER = (
-    process("order").start().user_task("approve").service_task("pay", type="payments").user_task("pack")
-    .catch("goods", message="delivered", key_='= "7"').catch("closed", signal="closing").catch("rest", timer="P2D").end()
-)  # fmt: skip
+TESTED_SEPARATELY = {
+    "docs/embedding.md": (2, "tests/integration/engine/test_documented.py"),
+    "docs/audit.md": (1, "tests/integration/operations/test_anchor_delivery.py"),
+    "docs/recipes/add-a-page.md": (1, "tests/web/test_documented_form.py"),
+}
+"""Pages whose examples need special set-up: the number of examples and the test module that runs them."""
+DIAGRAMS = {"approval.bpmn": "docs/engine-guide/tutorial.md", "order.bpmn": "docs/embedding.md"}
 
 
-def examples(page: str) -> list[str]:
-    return re.findall(r"^```python\n(.*?)^```", (DOCS / page).read_text("utf-8"), re.MULTILINE | re.DOTALL)
-
-
-@pytest.fixture
-def beside(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """Where the examples run: a folder with the files that they name."""
+@pytest.mark.parametrize("page", [page for page in PAGES if python_examples(page) and page not in TESTED_SEPARATELY])
+def test_the_examples_of_a_page_print_what_it_shows(page, tmp_path, monkeypatch, capsys):
     monkeypatch.chdir(tmp_path)
-    (tmp_path / "approval.bpmn").write_bytes(APPROVAL.xml())
-    (tmp_path / "order.bpmn").write_bytes(ORDER.xml())
-    return tmp_path
+    for name, source in DIAGRAMS.items():
+        (xml,) = (block.content for block in blocks(source) if block.info == "xml")
+        Path(name).write_text(xml, "utf-8")
+    names = {"__name__": __name__}
+
+    try:
+        for block, following in pairwise([*blocks(page), None]):
+            if is_python(block):
+                exec(compile("\n" * (block.map[0] + 1) + block.content, ROOT / page, "exec"), names)
+                expected = following.content if following and following.info == "text" else ""
+                assert capsys.readouterr().out == expected
+    finally:
+        if "engine" in names:
+            names["engine"].close()
 
 
-def test_the_examples_of_the_engine_run_word_for_word(beside: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    ten_lines, tried_out, one_transaction, taking_back, migrating, repairing = examples("engine.md")
-    names: dict[str, object] = {}
+@pytest.mark.parametrize("page", TESTED_SEPARATELY)
+def test_a_separately_tested_page_has_no_new_examples(page):
+    count, module = TESTED_SEPARATELY[page]
 
-    exec(ten_lines, names)
-    assert "task_completed" in capsys.readouterr().out
-
-    exec(tried_out, names)
-    assert "'approve', 'pay', 'pack', 'goods', 'closed', 'rest'" in capsys.readouterr().out
-    assert names["play"].state == "completed"
-
-    hosts = registry()
-
-    @hosts.mapped
-    class Edition:
-        __tablename__ = "edition"
-        id: Mapped[int] = mapped_column(primary_key=True)
-
-        def __init__(self, *_: object) -> None: ...
-
-    hosts.metadata.create_all(create_engine("sqlite:///plans.db"))
-    engine = names["engine"]
-    run = engine.start("approval")
-    (task,) = engine.tasks(instance_id=run.id)
-    exec(
-        one_transaction,
-        {"engine": engine, "actor": "somchai", "task_id": task.id, "Edition": Edition, "TaskFilter": door.TaskFilter},
-    )
-    assert engine.instance(run.id).state == "completed"
-
-    with engine.unit_of_work() as uow:
-        old, *_ = (uow.instances.start("approval") for _ in range(101))  # more than a page
-    engine.deploy({"approval.bpmn": LONGER_APPROVAL.xml()})
-    exec(migrating, {"engine": engine})
-    assert f"{old.id} True []" in capsys.readouterr().out
-    assert engine.instance(old.id).version == 2
-
-    engine.deploy(
-        {"letter.bpmn": process("letter").start().user_task("draft", due="P3D").user_task("sign").end().xml()}
-    )
-    letter = engine.start("letter")
-    (draft,) = engine.tasks(instance_id=letter.id)
-    exec(taking_back, {"engine": engine, "actor": "somchai", "task_id": draft.id})
-    assert [task.id for task in engine.tasks(instance_id=letter.id)] == [draft.id]
-
-    engine.complete(engine.tasks(instance_id=letter.id)[0].id)
-    exec(repairing, {"engine": engine, "run": letter})
-    assert "['sign'] ['draft']" in capsys.readouterr().out
+    assert len(python_examples(page)) == count, f"Run the new example in {module}, then update the count."
+    assert Path(page).name in (ROOT / module).read_text("utf-8")
 
 
-def test_the_whole_program_passes_its_own_tests(tmp_path: Path) -> None:
-    page = (DOCS / "embedding.md").read_text("utf-8")
+def test_every_code_block_names_its_language():
+    """A Python example without a language would not be run."""
+    code = [(page, block) for page in PAGES for block in blocks(page) if block.type in {"fence", "code_block"}]
+
+    assert sum(is_python(block) for _, block in code) > 10
+    assert [f"{page}:{block.map[0] + 1}" for page, block in code if not block.info] == []
+
+
+def test_the_whole_program_passes_its_own_tests(tmp_path):
+    page = (ROOT / "docs/embedding.md").read_text("utf-8")
     for name, content in re.findall(r"^## `(.+?)`\n.*?^```\w+\n(.*?)^```", page, re.MULTILINE | re.DOTALL):
         (tmp_path / name).write_text(content, "utf-8")
     (tmp_path / "migrations.py").write_text("raise SystemExit('these are of the host')")
@@ -97,10 +64,3 @@ def test_the_whole_program_passes_its_own_tests(tmp_path: Path) -> None:
     said = subprocess.run(pytest_, cwd=tmp_path, capture_output=True, text=True, check=False).stdout
 
     assert re.search(r"^4 passed", said, re.MULTILINE), said
-
-
-def test_the_example_of_the_expression_language_says_what_comes_out() -> None:
-    (example,) = examples("feel.md")
-    call, _, said = example.partition("  # ")
-
-    assert str(eval(call, {"engine": door.ProcessEngine.open()})) == said.strip()
