@@ -39,7 +39,7 @@ from workflows.plans.documents import get_document
 from workflows.plans.models import CycleDue, Document, Observation, Opinion, Step
 from workflows.plans.states import Disposition, Sector, StepState, Way
 from workflows.replay import fy2570
-from workflows.replay.cast import PROVINCES, people
+from workflows.replay.cast import PROVINCES, office_holder, people
 
 pytestmark = pytest.mark.usefixtures("blank_papers")
 TUESDAY = dt.datetime(2026, 11, 24, 3, 0, tzinfo=dt.UTC)
@@ -265,6 +265,12 @@ def test_feel_reads_back_every_day_and_moment_in_the_variables(engine: ProcessEn
         lines = [line for run in runs for line in read.history.of_instance(run)]
     found |= {one for line in lines for part in ("variables", "changes") for one in _moments(line.details.get(part))}
     found |= {one for task in engine.tasks(limit=200) for one in _moments(engine.task(task.id).variables)}
+    with engine.trying(office_holder(engine, "province_strategy@TH-52", TUESDAY).actor) as uow:
+        (returned,) = uow.tasks.find(TaskFilter(element_id="plan_meeting"))
+        meeting = uow.tasks.get(returned.id).variables["meeting"]
+        uow.tasks.complete(returned.id, {**meeting, "meeting_date": meeting["date"]})
+        (signing,) = uow.tasks.find(TaskFilter(element_id="sign_invitation"))
+        found |= set(_moments(uow.tasks.get(signing.id).variables))
 
     assert {"meeting_date", "held_on", "announced_on", "due", "at", "new_due", "gives_notice_of"} <= {
         name for name, _value in found

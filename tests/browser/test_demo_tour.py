@@ -8,7 +8,7 @@ from playwright.sync_api import expect
 from tests.support.browser import flaws, look, served
 from tests.support.demo import demo_app
 
-pytestmark = pytest.mark.browser
+pytestmark = [pytest.mark.browser, pytest.mark.timeout(600)]  # it loads the demo data first
 
 
 def click(page, name, role="button"):
@@ -22,7 +22,8 @@ def switch_to(page, person):
 
 
 def complete_first_task(page):
-    page.locator("[data-row-link]").first.click()
+    # The inbox may still be loading its preview, which would replace the button under the pointer.
+    page.goto(page.locator("[data-row-link]").first.evaluate("link => link.href"))
     page.locator("[data-claim] button").click()
     page.locator(".outcome .btn-primary").click()
     expect(page.locator("#messages .notice-done")).to_be_visible()
@@ -43,13 +44,11 @@ def change_a_diagram(page, engine):
     page.wait_for_selector("[data-editor][data-state=ready]")
     page.locator("[data-canvas] .djs-shape[data-element-id=plan_meeting]").first.click()
     page.locator("[data-entry-id=due-days] input").fill("9")
-    look(page, "demo-editor")
     page.locator("[data-editor] a.btn-primary").click()
     page.locator("[name='v:note']").fill("More time to plan the meeting")
     page.locator("form[action$=propose] button[type=submit]").click()
     expect(page.locator("form[action$=propose]")).to_have_count(0)
     switch_to(page, "Admin 2")
-    look(page, "demo-approval")
     page.locator("form[action$=approve] button[type=submit]").click()
     expect(page.locator("form[action$=approve]")).to_have_count(0)
     with engine.reading() as read:

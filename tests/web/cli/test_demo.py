@@ -60,8 +60,10 @@ class Demo:
 
     def port(self) -> int:
         """Wait until it says that it is ready."""
-        deadline = time.monotonic() + PATIENCE
+        deadline, seen = time.monotonic() + PATIENCE, set()
         while time.monotonic() < deadline:
+            if (lines := set(self.output.splitlines())) != seen:  # it reports progress
+                deadline, seen = time.monotonic() + PATIENCE, lines
             found = re.search(r"ready: http://127\.0\.0\.1:(\d+)", self.output)
             if found:
                 return int(found[1])
