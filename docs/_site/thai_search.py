@@ -7,6 +7,7 @@ between words, so the index keeps whole phrases and Sphinx's partial matching fi
 from __future__ import annotations
 
 import re
+from functools import cache
 
 from sphinx.application import Sphinx
 from sphinx.search.en import SearchEnglish
@@ -15,6 +16,7 @@ from typing_extensions import override
 from engine import THAI_MARKS
 
 _WORD = re.compile(rf"[\w{THAI_MARKS}]+")
+_stem = cache(SearchEnglish({}).stem)  # Sphinx caches stems only within one page
 
 
 class EnglishAndThai(SearchEnglish):
@@ -26,6 +28,10 @@ class EnglishAndThai(SearchEnglish):
     def split(self, input: str) -> list[str]:
         # Sphinx skips partial matches if any indexed word matches exactly. The suffix prevents that for Thai.
         return [word if word.isascii() else f"{word}_" for word in _WORD.findall(input)]
+
+    @override
+    def stem(self, word: str) -> str:
+        return _stem(word.lower()) if word.isascii() else word.lower()
 
 
 def setup(app: Sphinx) -> None:

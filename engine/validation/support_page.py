@@ -135,7 +135,7 @@ def _lines() -> Iterator[str]:
     yield f"Every [timer](engine-guide/timers.md) accepts any of {', '.join(f'`{kind.value}`' for kind in TimerKind)}."
     yield "\n## Markers\n\nMarkers and attributes change how an element runs, for example by repeating it.\n"
     yield _verdicts((marker.name, marker.rule) for marker in MARKERS)
-    yield "\n## Data\n\nThe engine maps BPMN data elements to variables. For unsupported ones, the table names the rule.\n"
+    yield "\n## Data\n\nThe engine maps BPMN data elements to variables. Validation rejects a few, by the rule shown.\n"
     yield from _table(("BPMN construct", "How the engine treats it"), DATA)
     yield "\n## Elements that do not affect execution\n"
     yield _PASSED_OVER
