@@ -101,7 +101,7 @@ def test_a_morning_says_nothing_twice(sending: Sending, mail: PostOffice) -> Non
     plain = message.get_body(("plain",))
     assert plain is not None
     assert plain.get_content().count("“One”") == 1
-    assert "2 to know" in message["Subject"]
+    assert "(2 new)" in message["Subject"]
     assert [state for state, _trouble, _attempts in sending.log()] == ["sent"] * 3
 
 

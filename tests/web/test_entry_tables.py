@@ -13,7 +13,7 @@ from web.task_forms import BoundForm, TaskForm, parse_form
 pytestmark = pytest.mark.usefixtures("english")
 INVITED = ["สำนักงานเกษตรจังหวัดลำพูน", "เทศบาลเมืองลำพูน", "หอการค้าจังหวัดลำพูน"]
 SECTORS = (
-    "Understood are: ราชการส่วนกลาง, ราชการส่วนภูมิภาค, องค์กรปกครองส่วนท้องถิ่น, หน่วยงานอื่นของรัฐ, "
+    "Accepted values: ราชการส่วนกลาง, ราชการส่วนภูมิภาค, องค์กรปกครองส่วนท้องถิ่น, หน่วยงานอื่นของรัฐ, "
     "ภาคประชาสังคม, ภาคธุรกิจเอกชน, ประชาชน."
 )
 KNOWN = {

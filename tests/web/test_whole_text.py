@@ -57,7 +57,7 @@ def test_too_many_rows_are_called_that_and_shown_again(monkeypatch: pytest.Monke
 
     bound = form(LIST).submit({}, typed(**{"rows:row": ["n0", "n1", "n2"]}, **rows))
 
-    assert "has 3 rows, and 2 are possible" in bound.errors[0].message
+    assert "has 3 rows, but the limit is 2" in bound.errors[0].message
     assert [row.children[0].value() for row in bound.controls[0].children] == [*rows.values()]
     assert tree.MAX_ROWS > 3_000
 
@@ -66,7 +66,7 @@ def test_too_many_rows_are_called_that_and_shown_again(monkeypatch: pytest.Monke
 @pytest.mark.parametrize(
     ("refused", "at", "told"),
     [
-        (NoticeTooShort(days=3, first=dt.date(2026, 11, 27)), "field-1-day", "invite is Friday 27 November"),
+        (NoticeTooShort(days=3, first=dt.date(2026, 11, 27)), "field-1-day", "meeting date is Friday 27 November"),
         (ReasonRequired(), "field-2", "requires a reason"),
         (CalendarRefused(), "field-3", "Every step needs its date"),
         (InputTooLate(), "field-5-1", "The cluster has signed"),

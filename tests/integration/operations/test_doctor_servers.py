@@ -42,7 +42,7 @@ def post_office() -> Iterator[int]:
 
 def test_a_mail_server_is_asked(healthy: Installation, post_office: int) -> None:
     healthy.environment |= {"SAANPHAEN_SMTP_URL": f"smtp://127.0.0.1:{post_office}", "SAANPHAEN_MAIL_FROM": "a@b.go.th"}
-    assert checks(healthy)["mail"] == ("good", f"The mail server 127.0.0.1:{post_office} answers.")
+    assert checks(healthy)["mail"] == ("good", f"The mail server 127.0.0.1:{post_office} is responding.")
 
 
 def test_a_mail_server_that_is_away_is_found(healthy: Installation) -> None:

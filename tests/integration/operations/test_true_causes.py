@@ -53,7 +53,7 @@ def doorkeeper(says: str) -> Iterator[str]:
     ("says", "cause", "told"),
     [
         (REJECTED, "password", "rejects the user name or password"),
-        ("too many clients", "refused", "in: too many clients"),
+        ("too many clients", "refused", "access: too many clients"),
     ],
 )
 def test_a_server_that_lets_nobody_in_is_not_to_be_started(says: str, cause: str, told: str) -> None:

@@ -90,7 +90,7 @@ def test_what_happened_meanwhile_is_shown_beside_what_was_typed(hearing):
 
     page = me.send(page, at, 409, **NO)
 
-    assert all(one in words(page, "//*[@data-overtaken]") for one in ("have joined: 1.", "คำตอบของเพื่อน"))
+    assert all(one in words(page, "//*[@data-overtaken]") for one in ("Opinions added: 1.", "คำตอบของเพื่อน"))
     assert words(page, "//*[@id='wordings']//li[1]//p[1]") == "just added ไม่เอาฝาย"
     out = page.xpath("//button[@name='same']")[0]
     me.send(me.send(page, at, action=out.get("formaction"), same=out.get("value")), at)

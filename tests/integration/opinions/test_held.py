@@ -110,5 +110,5 @@ def test_drafters_are_told_once_a_working_day_and_of_a_threat_though_it_is_withd
     assert [one.created_at for one in told] == [at(9, 10), at(8, 10), at(6, 10)]
     assert (told[0].facts["read_by"], told[2].facts["threats"]) == ("2027-03-09", 1)
     desk = AtDesk(hearing)
-    assert "Opinions that wait to be read: 1." in desk.browser.get("/notifications", follow_redirects=True).text
+    assert "Opinions waiting to be read: 1." in desk.browser.get("/notifications", follow_redirects=True).text
     assert THREAT in desk.browser.get(f"/notifications/{told[2].id}", follow_redirects=True).text
