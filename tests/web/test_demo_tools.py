@@ -96,10 +96,16 @@ def test_the_last_chosen_language_follows_the_visitor(visitor):
             )
 
 
-def test_a_configured_mail_server_is_replaced_by_the_mailbox(visitor, parts, monkeypatch):
-    set_demo_environment(monkeypatch, parts.settings.database_url, parts.settings.data_dir)
+def test_a_configured_mail_server_is_still_used(sqlite_url, tmp_path, monkeypatch):
+    set_demo_environment(monkeypatch, sqlite_url, tmp_path)
     monkeypatch.setenv("SAANPHAEN_SMTP_URL", "smtp://mail.invalid")
     monkeypatch.setenv("SAANPHAEN_MAIL_FROM", "plans@mail.invalid")
+
+    assert read_settings().smtp_url == "smtp://mail.invalid"
+
+
+def test_the_mailbox_shows_emails_as_text_a_page_at_a_time(visitor, parts, monkeypatch):
+    set_demo_environment(monkeypatch, parts.settings.database_url, parts.settings.data_dir)
     monkeypatch.setattr("web.core.smtp.line._dial", lambda *_: pytest.fail("the demo opened a connection"))
     server, text = (
         read_address(read_settings().smtp_url),

@@ -28,8 +28,8 @@ _HALF_DONE: Final = ".loading"
 
 
 @click.command("demo", short_help="Serve the product with demo data and its worker.")
-@click.option("--port", type=click.IntRange(0, 65535), help="Where to serve; 0 takes a free one. [default: 8000]")
-@click.option("--fresh", is_flag=True, help="Throw the demo's database away first and make it anew.")
+@click.option("--port", type=click.IntRange(0, 65535), help="Port to listen on; 0 picks a free one. [default: 8000]")
+@click.option("--fresh", is_flag=True, help="Delete the demo data and create it again.")
 def command(*, port: int | None, fresh: bool) -> None:
     """Serve the product with demo data on this machine, with its worker; Ctrl-C stops both.
 

@@ -144,7 +144,9 @@ class Settings:
         return self
 
     def with_demo_mailbox(self) -> Settings:
-        """Return these settings with all email going to the demo's mailbox, even if a mail server is configured."""
+        """Return these settings with all email going to the demo's mailbox, unless a mail server is configured."""
+        if self.smtp_url:
+            return self
         mailbox = f"demo:{quote(str(self.demo_dir.absolute()))}"
         return replace(self, smtp_url=mailbox, mail_from="saanphaen@demo.example", site_url=self.site_on_paper)
 
