@@ -43,6 +43,7 @@ def change_a_diagram(page, engine):
     click(page, "Change this process")
     page.wait_for_selector("[data-editor][data-state=ready]")
     page.locator("[data-canvas] .djs-shape[data-element-id=plan_meeting]").first.click()
+    expect(page.locator(".bio-properties-panel-header-label")).to_have_text("Set the meeting date and invitees")
     page.locator("[data-entry-id=due-days] input").fill("9")
     page.locator("[data-editor] a.btn-primary").click()
     page.locator("[name='v:note']").fill("More time to plan the meeting")

@@ -56,7 +56,7 @@ PLACES: Final = (
     Place(
         "deadlines.index", _l("Deadlines"), "calendar-check", "KeyT", _l("What is late, why, and what may become late")
     ),
-    Place("opinions.index", _l("Hearings"), "megaphone", "KeyY", _l("Opinions on drafts, and their answers")),
+    Place("opinions.index", _l("Consultations"), "megaphone", "KeyY", _l("Opinions on drafts, and their answers")),
     Place("project_search.index", _l("Projects"), "geo-alt", "KeyC", _l("Find projects by name, location and budget")),
     Place(
         "holidays.index",

@@ -21,7 +21,7 @@ import { thaiKeys } from "./thai-keys.js";
 import { startTools } from "./tools.js";
 import { tellUndone } from "./undone.js";
 import { openView } from "./view.js";
-import { translateRest, untranslated, wordsModule } from "./words.js";
+import { translateHeading, translateRest, untranslated, wordsModule } from "./words.js";
 
 const place = document.querySelector("[data-editor]");
 const settings = JSON.parse(place.dataset.settings);
@@ -30,6 +30,7 @@ async function start() {
   addTranslations(settings.translations);
   await Promise.all([document.fonts.load("13px Sarabun", "ก"), document.fonts.load("13px Sarabun", "A")]);
   translateRest(place.querySelector("[data-panel]"), settings.words);
+  translateHeading(place.querySelector("[data-panel]"));
   const modeler = new Modeler({
     container: place.querySelector("[data-canvas]"),
     propertiesPanel: { parent: place.querySelector("[data-panel]"), feelLanguageContext: { builtins: settings.functions } },

@@ -1,4 +1,6 @@
 // All words of the editor come with the page, in its language; what has none is remembered, so that a test finds it.
+import { translated } from "../viewer/names.js";
+
 export const untranslated = new Set();
 
 // The libraries write the same name in several ways: "Message Start Event (Non Interrupting)", "Message start event (non-interrupting)".
@@ -37,4 +39,14 @@ export function translateRest(place, words) {
   const observer = new MutationObserver(say);
   observer.observe(document.body, { childList: true }); // where a larger editor of expressions opens
   say();
+}
+
+/** Translate the step name in the panel's heading. The panel reads it from the model and has no hook for this. */
+export function translateHeading(place) {
+  const observer = new MutationObserver(() => {
+    const name = place.querySelector(".bio-properties-panel-header-label")?.firstChild;
+    if (name && translated(name.data) !== name.data) name.data = translated(name.data);
+    observer.takeRecords(); // do not react to our own change
+  });
+  observer.observe(place, { subtree: true, childList: true, characterData: true });
 }
