@@ -121,6 +121,7 @@ scale: setup ## simulate a multi-server installation with nginx, workers, Postgr
 bench: setup system ## measure speed, storage and memory on SQLite and PostgreSQL (BENCH="--quick http" selects)
 	$(BIN)/saanphaen bench $(BENCH)
 	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.adoption)
+	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.first_visit)
 
 .PHONY: docs
 docs: $(VENV)/.ready ## build the searchable manual into build/docs/html; a broken internal link fails the build

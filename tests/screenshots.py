@@ -1,16 +1,14 @@
-"""`make screenshots`: regenerate the manual's pictures from a fresh demo with a fixed date."""
+"""`make screenshots`: regenerate the manual's pictures from a fresh demo."""
 
 from __future__ import annotations
 
-import tempfile
 from pathlib import Path
-from types import SimpleNamespace
 
 from playwright.sync_api import expect, sync_playwright
 
 from tests.browser.test_demo_tour import click
-from tests.support.browser import launch, one_address, served
-from tests.support.demo import demo_app
+from tests.support.browser import launch
+from tests.support.demo import running_demo
 
 IMAGES = Path(__file__).resolve().parents[1] / "docs" / "images"
 
@@ -18,7 +16,6 @@ IMAGES = Path(__file__).resolve().parents[1] / "docs" / "images"
 def inbox(page):
     click(page, "Work an inbox")
     page.wait_for_load_state("networkidle")
-    page.locator("[data-row-link]").first.click()
     expect(page.locator("[data-claim] button")).to_be_visible()
 
 
@@ -26,7 +23,9 @@ def editor(page):
     click(page, "Change a diagram")
     click(page, "Change this process")
     page.wait_for_selector("[data-editor][data-state=ready]")
+    click(page, "Full window")
     page.locator("[data-canvas] .djs-shape[data-element-id=plan_meeting]").first.click()
+    page.get_by_text("Basic details").click()
 
 
 def mailbox(page):
@@ -36,17 +35,15 @@ def mailbox(page):
 
 
 def main():
-    with tempfile.TemporaryDirectory() as name, sync_playwright() as playwright:
-        folders = SimpleNamespace(getbasetemp=lambda: Path(name), mktemp=lambda _: Path(tempfile.mkdtemp(dir=name)))
-        with demo_app(folders) as app, one_address(), served(app) as address:
-            page = launch(playwright).new_page(viewport={"width": 1280, "height": 720}, reduced_motion="reduce")
-            for scene in (inbox, editor, mailbox):
-                page.goto(f"{address}/sign-in")
-                scene(page)
-                page.wait_for_load_state("networkidle")
-                page.screenshot(path=IMAGES / f"{scene.__name__}.png")
-                page.context.clear_cookies()
-                print(f"Wrote docs/images/{scene.__name__}.png")
+    with running_demo() as address, sync_playwright() as playwright:
+        page = launch(playwright).new_page(viewport={"width": 1280, "height": 720}, reduced_motion="reduce")
+        for scene in (inbox, editor, mailbox):
+            page.goto(address)
+            scene(page)
+            page.wait_for_load_state("networkidle")
+            page.screenshot(path=IMAGES / f"{scene.__name__}.png")
+            page.context.clear_cookies()
+            print(f"Wrote docs/images/{scene.__name__}.png")
 
 
 if __name__ == "__main__":

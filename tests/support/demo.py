@@ -3,6 +3,11 @@
 from __future__ import annotations
 
 import datetime as dt
+import os
+import re
+import subprocess
+import sys
+import tempfile
 from contextlib import closing, contextmanager
 from unittest.mock import patch
 
@@ -45,3 +50,22 @@ def demo_app(tmp_path_factory):
     app = make_application(_settings(folder))
     with closing(app.extensions["saanphaen"].engine):
         yield app
+
+
+@contextmanager
+def running_demo():
+    """Run the real `saanphaen demo` command in an empty folder, and yield its URL once it is ready."""
+    own = {name: value for name, value in os.environ.items() if not name.startswith(("SAANPHAEN_", "DATABASE_URL"))}
+    command = [sys.executable, "-m", "web.cli", "demo", "--port", "0"]
+    with (
+        tempfile.TemporaryDirectory() as folder,
+        subprocess.Popen(
+            command, env=own | {"SAANPHAEN_DATA_DIR": folder}, stdout=subprocess.PIPE, text=True
+        ) as process,
+    ):
+        try:
+            ready = next((line for line in process.stdout if "is ready" in line), None)
+            assert ready, "The demo ended before it was ready."
+            yield re.search(r"http://\S+", ready)[0]
+        finally:
+            process.terminate()
