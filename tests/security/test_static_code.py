@@ -47,6 +47,7 @@ ALLOWED = {
     ("web/cli/demo.py", "connects out"): "opens the socket that the demo listens on",
     ("web/cli/serve/", "connects out"): "the socket that it listens on, and lines that callers have opened; opens none",
     ("web/cli/serve/processes.py", "runs code"): "memory for a filter of the kernel on its listening socket",
+    ("web/help/guide.py", "raw markup"): "the shipped Markdown pages, rendered with raw HTML turned off",
     ("web/cycles/words.py", "raw markup"): "an empty one, where there is no icon",
     (
         "web/deadlines/words.py",
