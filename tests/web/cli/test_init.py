@@ -88,7 +88,7 @@ def test_it_ends_with_a_link_and_run_again_changes_nothing(machine: Machine) -> 
     first = link_of(begun)
     assert "who signs in as somchai@example.go.th or somchai\n" in begun.stdout
     assert f"SAANPHAEN_HELP_CONTACT in {machine.settings}" in begun.stdout
-    until = re.search(r"until \d+ \w+ (\d{4});", begun.stdout)
+    until = re.search(r"until \d+ \w+ (\d{4}), and replaces", begun.stdout)
     assert until is not None
     assert int(until[1]) - SystemClock().now().year in {0, 1}  # English counts years of the common era
     written, rows = machine.settings.read_bytes(), machine.count()
@@ -291,7 +291,7 @@ def test_an_address_for_this_machine_alone_is_told_and_how_it_is_corrected(
         begun = alone(
             "init", "--language", "en", "--data-dir", str(alone.data), "--database", alone.url, answers=answers
         )
-    assert f"Colleagues cannot open {address}: " in begun.stdout, begun.output
+    assert f"Colleagues cannot open {address} because" in begun.stdout, begun.output
     assert f"Nobody else can open {address}" in alone("users", "invite", "--area", "TH", "--links", "csv").stderr
     assert "has no effect" not in alone.begin("--site-url", address).stdout
     before = alone.settings.read_bytes()
