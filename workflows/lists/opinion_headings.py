@@ -25,7 +25,7 @@ _OPINION: Final = "(?:ความ(?:คิด)?เห็น|ข้อคิด�
 _SUBJECT: Final = "เรื่อง|ประเด็น(?:การพัฒนา|ยุทธศาสตร์)?|หัวข้อ|หมวด|ด้าน|เกี่ยวกับ|(?:ชื่อ)?โครงการ|ส่วนของ(?:ร่าง)?แผน"
 _ASKED: Final = "^(?:ท่าน|คุณ|โปรด|กรุณา)"
 _WORDS: Final = (  # the first that fits tells; headings come without spaces and signs
-    (MARK, "^(?:รหัสในทะเบียน|idintheregister)$"),
+    (MARK, "^(?:รหัสในทะเบียน|idintheregister|registerid)$"),
     (NUMBER, "^(?:ลำดับ(?:ที่)?|ที่|ข้อ(?:ที่)?|เลขที่(?:รับ)?|no|id)$"),
     (COUNT, "^(?:จำนวน|ร้อยละ|ความถี่|count)"),
     (OTHER, "^(?:หมายเหตุ|ระดับ|คะแนน|ผลการ|คำชี้แจง|คำตอบ|เหตุผล|การดำเนิน|วัน.*(?:เกิด|ชี้แจง)|ชื่อเรื่องที่ตอบ|topicofthe)"),
@@ -37,10 +37,10 @@ _WORDS: Final = (  # the first that fits tells; headings come without spaces and
     (NAME, f"^ผู้(?:เสนอ|ให้|แสดง|ตอบ|ส่ง|พูด|แจ้ง|กรอก|บันทึก)(?:{_OPINION}|ข้อมูล|แบบ.*)?$|^(?:speaker|respondent)$"),
     (RECEIVED, r"^(?:(?:ลง|รับ)?วัน(?:ที่|เดือน|(?:และ)?เวลา|รับ)\D*|วดป\D*)$"),
     (RECEIVED, "^(?:(?:การ)?ประทับเวลา|(?:รับ|ส่ง)?เมื่อ|เวลา(?:ที่ส่ง|เริ่มต้น))$"),
-    (RECEIVED, "^(?:date|timestamp|received|submitted|starttime)"),
+    (RECEIVED, "^(?:date|timestamp|received(?!via)|submitted|starttime)"),
     (SECTOR, "^(?:ภาคส่วน|ภาค$|กลุ่ม(?:$|ผู้(?:ให้|ตอบ|แสดง|เสนอ|มีส่วน))|(?:ประเภท|สถานะ|สถานภาพ)(?:ของ)?(?:ผู้|หน่วยงาน))"),
     (SECTOR, f"^sector|ภาคส่วน(?:ใด)?$|{_ASKED}.*(?:ภาคส่วน|ในฐานะ|กลุ่มใด)"),
-    (WAY, "^(?:ช่องทาง|วิธี(?:การ)?(?:รับ|ส่ง)|(?:รับ|ส่ง)(?:ทาง|ผ่าน)|way$|channel|howitcame)"),
+    (WAY, "^(?:ช่องทาง|วิธี(?:การ)?(?:รับ|ส่ง)|(?:รับ|ส่ง)(?:ทาง|ผ่าน)|way$|channel|howitcame|receivedvia)"),
     (TEXT, f"^ประเด็น(?:ปัญหา(?:และ)?)?{_OPINION}"),
     (ABOUT, f"^(?:{_SUBJECT}|หรือ)+(?:$|ที่\\D|ใน(?:ร่าง)?แผน)|{_ASKED}.*(?:เรื่อง|ประเด็น|ด้าน|หัวข้อ)(?:ใด|อะไร|ไหน)"),
     (ABOUT, f"^(?:about|topic|subject|issue|partofthedraft|{_OPINION}(?:ต่อ|เรื่อง|เกี่ยวกับ))$"),

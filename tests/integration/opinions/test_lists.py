@@ -1,6 +1,7 @@
 """`saanphaen opinions`: a list enters once, and the register leaves without anything of persons."""
 
 import json
+from itertools import cycle
 
 import pytest
 from sqlalchemy import select
@@ -9,6 +10,9 @@ from tests.support.command import Command
 from tests.support.drafting import LAMPANG
 from tests.support.list_files import quoted, workbook
 from tests.support.opinions import ISSUE, ROUND, WEIR, at_work, grouped, said, uid_of
+from web.cli.language import speaking
+from web.text.labels import SECTORS, WAYS
+from web.text.lists import FIELDS_OF_OPINIONS
 from workflows.lists.opening import open_file
 from workflows.lists.person_names import NO_NAME
 from workflows.plans.models import Opinion
@@ -81,6 +85,19 @@ def test_an_export_has_the_answers_nothing_of_persons_and_comes_back_as_known(he
         assert cells[2].values[4].startswith(formula)
         assert not [one for one in ("มานะ", "๐๘๐", "080", "ความลับ", "เรื่องลับ") if one in str(cells)]
         assert bring(file) == ["known"] * 7
+
+
+@pytest.mark.parametrize("language", ["th", "en"])
+def test_every_heading_and_choice_of_the_template_is_read_back(hearing, bring, language):
+    pairs = list(zip(SECTORS, cycle(WAYS), strict=False))
+    with speaking(language):
+        headings = [str(label) for label in FIELDS_OF_OPINIONS.values()]
+        rows = [{"sector": str(SECTORS[a]), "way": str(WAYS[b]), "text": f"ขอฝาย {a}"} for a, b in pairs]
+
+    bring(workbook(headings, *([row.get(field) for field in FIELDS_OF_OPINIONS] for row in rows)))
+
+    assert {way for _, way in pairs} == set(WAYS)
+    assert kept(hearing, Opinion.sector, Opinion.way) == pairs
 
 
 def test_a_wrong_key_names_the_rounds_and_a_closed_round_takes_nothing(hearing, run, tmp_path):
