@@ -47,6 +47,9 @@ LEFT_BY: Final = {
     "feeds.feed": {("note_address", "used_at")},
 }
 NOT_IN_THE_WALLS: Final = {
+    "opinions.list_show",
+    "public.answer",
+    "public.report_file",
     "paper_records.record",
     "projects.show",
     "projects.remove_form",
@@ -56,7 +59,7 @@ NOT_IN_THE_WALLS: Final = {
     "projects.text_show",
     "projects.show_offer",
 }
-"""The access table asks them for what is not there; a project, a list and an offer that are there are read below."""
+"""The fixture has no object for these routes, so they answer 404. A test below reads a project, a list and an offer."""
 NOTHING_TO_SHOW: Final = {"findings.pins"}
 """Refused with 409, as the access table says: no task of the walls is a national body's decision on content."""
 

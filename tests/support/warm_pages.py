@@ -29,6 +29,7 @@ class WarmPages:
     def lent(self, size: str) -> Iterator[Page]:
         """Lend a page; one that cannot be tidied afterwards is not lent again."""
         page = self._free.pop() if self._free else new_page(self._chromium, size)
+        page.context.clear_cookies()  # only now: a request sent while the last test's page unloaded can still set one
         page.set_viewport_size(dict(zip(("width", "height"), SIZES[size], strict=True)))
         listeners: list[tuple[str, Callable[..., Any]]] = []
 
@@ -52,7 +53,6 @@ class WarmPages:
         page.evaluate("localStorage.clear(), sessionStorage.clear()")
         page.emulate_media(media="null")
         page.mouse.move(0, 0)
-        page.context.clear_cookies()
         tools = page.context.new_cdp_session(page)
         tools.send("Page.resetNavigationHistory")
         tools.detach()

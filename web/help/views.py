@@ -24,9 +24,7 @@ def index() -> str:
     shown = search(language, query) if query else list(pages(language).values())
     roles = {capacity.role for capacity in user.capacities} if user.is_authenticated else set()
     own = [page for page in shown if page.roles & roles]
-    return render_template(
-        "help/index.html", query=query, max_length=MAX_QUERY_LENGTH, pages=shown, own=own, sections=SECTIONS
-    )
+    return render_template("help/index.html", query=query, pages=shown, own=own, sections=SECTIONS)
 
 
 @blueprint.get("/help/<slug>")

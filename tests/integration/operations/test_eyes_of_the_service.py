@@ -94,7 +94,7 @@ def test_root_looks_with_the_rights_of_the_service(
     (tmp_path / "data" / "files").mkdir(parents=True)
     assert {"database", "data_dir"}.isdisjoint(failing(installation))
     if os.geteuid() != 0:  # others have only their own
-        assert installation("doctor", "--as", "nobody").exit_code == 2
+        assert installation("doctor", "--as", "root").exit_code == 2
         return
     monkeypatch.setattr(checks, "unreadable_program", lambda: None)  # the tests' own may stand in root's home
 
