@@ -24,63 +24,91 @@ _GUIDE: Final = """\
 How to verify this folder
 =========================
 
-anchor-*.txt   two lines each: canonical JSON in ASCII, and its Ed25519 signature in base64
-*.pub          the public keys (PEM); `key` of an anchor is the beginning of the SHA-256 of the raw key
-history.txt    one line for each line of the history, where it was exported: its hash, a blank, what was hashed
-people.csv     with it, the names of the people whom it names by id, as the register had them at the export: a row for
-               each name, earlier ones with the moment until which they held. Names are not hashed and prove nothing;
-               of whoever was anonymised only the reference stands here. Delete the file when the audit is over.
-authority.csv  with it, every acting order, and the appointments that people entered or that the history rests on:
-               `capacity` as the history names it, the order's number and date, who asked for it and who approved it
-               (empty where one acted alone; `given` as in 6; `operator` ran the command of "system").
-               A row without `change` says what was entered then, and in `from_now`, `until_now` how it stands. Each
-               later change is a row of its own, with the days before it, the capacity of who made it (`changed_as`),
-               or the position whose term it only `follows`. It comes from the register and is not hashed either.
+This folder is an export from Saanphaen's audit log. The log has one hash chain of entries for each process instance.
+An anchor is a signed checkpoint of these chains. The staff register is Saanphaen's record of people and positions.
 
-1. Signature of an anchor, with OpenSSL 3:
+anchor-*.txt   Each anchor has two lines: canonical JSON in ASCII, and its Ed25519 signature in base64.
+*.pub          These are the public keys (PEM). An anchor's `key` is the beginning of the SHA-256 of the raw key.
+history.txt    This file is present if the log itself was exported. Each line is one entry: its hash, a space, and the
+               content that was hashed.
+people.csv     This file accompanies history.txt and gives the names for its person IDs, as the staff register had
+               them at the time of export. Each name has a row, and a former name shows until when it was valid.
+               Names are not hashed and prove nothing. An anonymised person has only a reference in place of a name.
+               Delete this file when the audit is over.
+authority.csv  This file accompanies history.txt. It comes from the staff register and is not hashed. It lists every
+               acting order (an order to act in another's position), and the appointments that users entered or that
+               the log relies on. A row gives the `capacity` (the position or order, as the log names it), the order's
+               number and date, and who requested and approved it. The approver is empty if one person acted alone.
+               Item 6 explains `given`. `operator` is the person who ran a command that is recorded as "system".
+               A row with an empty `change` shows what was first entered, with the current dates in `from_now` and
+               `until_now`. Each later change has its own row with the previous dates. That row gives the capacity of
+               the person who made the change (`changed_as`) or, for an automatic change, the position whose term of
+               office caused it (`follows`).
+
+1. Verify each anchor's signature with OpenSSL 3:
      head -n 1 anchor-X.txt | tr -d '\\n' > content; tail -n 1 anchor-X.txt | base64 -d > signature
      openssl pkeyutl -verify -pubin -inkey KEY.pub -rawin -in content -sigfile signature
-2. Order of the anchors: `previous` of each is the SHA-256 of the first line (without its line feed) of the one before.
-3. A chain: hash = SHA-256(hash of the line before, 32 bytes, zeros before the first line; then what was hashed, UTF-8).
-   What was hashed is JSON: [instance, number, moment, actor, capacity, kind, element, details].
-   A line from which something was taken (a person's name) keeps its hash, and does not fit it any more. Then a later
-   line of that chain, of the kind values_erased, must say so: "lines" in its details gives for the number of the line
-   the hash over what it reads now.
-4. An anchor says [instance, lines, hash]: after that many lines the chain of that instance had that hash.
-5. Papers: lines of the kinds edition_sent and edition_decided name plan, edition and hash, and each file with its
-   SHA-256 ("files" of the edition, "kept" with the plan as a whole). Look for what `sha256sum BOOK.pdf` says.
-   A file in "kept" with "superseded_by" counted no longer at that moment: the files with those hashes stood in its
-   place. Older lines do not say so; they list "kept" in the order in which the files came.
-6. By what right: "authority" in a line edition_decided is what the register said at that moment of who decided or
-   signed. "administrator": they were one. "given", of the position or order by which they acted (or of the change
-   that made it reach that day): by_two (others), by_one (another, alone), by_self (alone), by_self_and_one (they asked
-   for it or approved it), by_system (or an operator's command), unknown. With "asked_by", "approved_by", "entered".
-   "ways_in": when another person could last get into their account, by kind (slip_used, invitation_used, made,
-   readdressed, readdressed_used, password, address, second_step, office_account), with "asked_by", "approved_by"
-   (empty: alone) and "at".
-7. A line kept_files_changed names files "added" to or "removed" from the plan as a whole, and "after" which decision.
-8. A line letter_kept names the files that were "printed" of a letter or of minutes, and which print it "replaces".
-9. A line recorded_from_paper precedes each task that was completed from paper; edition_decided repeats its "paper".
-   The actor of these lines recorded the paper and did not decide, and their moment is the time of entry. "paper" has
-   the letter's number ("reference"), its real date ("dated"), the SHA-256 of the "scan", "recorded_by", "confirmed_by".
+2. Check the order of the anchors. Each anchor's `previous` is the SHA-256 of the preceding anchor's first line,
+   without its line feed.
+3. Check each chain. An entry's hash is the SHA-256 of the previous entry's hash (32 bytes, all zero for the first
+   entry) followed by the entry's content in UTF-8.
+   The content is JSON: [instance, number, time, actor, capacity, kind, element, details].
+   If data such as a person's name was erased from an entry, the entry keeps its original hash, which no longer
+   matches. A later values_erased entry in the same chain must record this: "lines" in its details maps the changed
+   entry's number to the hash calculated from its current content.
+4. Compare the chains with the anchors. An anchor lists [instance, count, hash], which means that the chain of that
+   instance had that hash after that many entries.
+5. Check the documents. Entries of the kinds edition_sent and edition_decided give the plan, its edition (numbered
+   version), the edition's hash and each file's SHA-256. "files" lists the edition's files, and "kept" lists those of
+   the plan as a whole. To check a file, run `sha256sum BOOK.pdf` and search the entries for the result.
+   A file in "kept" that has "superseded_by" had already been replaced by the files with those hashes. Older entries do
+   not record replacements; they list "kept" in the order in which the files were added.
+6. Check the authority of the person who decided or signed. In an edition_decided entry, "authority" is what the staff
+   register said about that person at the time. "administrator" says whether they were an administrator.
+   "given" says who granted their position or acting order, or made the change that extended it to that day:
+   - by_two: two other people.
+   - by_one: one other person, acting alone.
+   - by_self: the person themselves, acting alone.
+   - by_self_and_one: the person themselves, as requester or approver, and one other person.
+   - by_system: the system, or a command run by the server's operator.
+   - unknown: it is not known who granted it.
+   "asked_by", "approved_by" and "entered" give the requester, the approver and the time when it was entered.
+   "ways_in" lists the latest event of each kind that could have given somebody else access to the person's account:
+   - slip_used, invitation_used: a printed password link or a printed invitation was used.
+   - made: the account was created with a password that somebody else knew.
+   - readdressed, readdressed_used: an unused account's email address was changed, or the link sent there was used.
+   - password, address: somebody else set the password, or changed the email address.
+   - second_step: the second sign-in factor was reset.
+   - office_account: the single sign-on account was unlinked, so that another could be linked.
+   Each event has "asked_by", "approved_by" (empty if one person acted alone) and its time, "at".
+7. A kept_files_changed entry lists files that were "added" to or "removed" from the plan as a whole. "after" names the
+   decision that preceded the change.
+8. A letter_kept entry lists, in "printed", the files generated for an official letter or for minutes. "replaces" names
+   the earlier printed version that they replace.
+9. A recorded_from_paper entry precedes each task that was completed from a paper document, and edition_decided repeats
+   its "paper" field. The actor of these entries recorded the document and did not make the decision. Their time is
+   when the document was recorded. "paper" holds the letter's number ("reference"), its actual date ("dated"), the
+   SHA-256 of the "scan", and who recorded and confirmed it ("recorded_by", "confirmed_by").
 
-What this proves, and what not
-------------------------------
+What these checks prove
+-----------------------
 
-Proven: a line that an anchor covers has not changed since that anchor was signed, its files' hashes and its "authority"
-included. That holds only if you have the key, and best the anchors, from elsewhere than this folder.
+An entry that an anchor covers has not changed since that anchor was signed. This includes its file hashes and its
+"authority". The proof holds only if you obtained the public key from a source other than this folder. Ideally, obtain
+the anchors separately too.
 
-Not proven:
-- Lines newer than the last anchor. They could have been rewritten together with their hashes: export again after the
-  next anchor, which the operator can make at once with `saanphaen audit anchor`.
-- authority.csv and people.csv. No hash or signature covers them or the register they come from, and a list of
-  checksums in this folder would not change that. Compare authority.csv with "authority" in the lines, and with the
+The checks do not prove:
+- That entries newer than the last anchor are unchanged. They could have been rewritten together with their hashes.
+  Export again after the next anchor, which the operator can create immediately with `saanphaen audit anchor`.
+- That authority.csv and people.csv are correct. No hash or signature covers them or the staff register, and a list of
+  checksums in this folder would not change that. Compare authority.csv with "authority" in the entries, and with the
   orders on paper.
-- Who was an administrator or gave a position, where there is no "authority": in older lines, and for decisions on no
-  edition. Only authority.csv tells (administrators hold system_admin@TH).
-- That the register was true when a line was written, or who sat at the keyboard.
+- Who was an administrator or who granted a position, if an entry has no "authority". It is absent from older entries
+  and from decisions that concern no edition. The only source is then authority.csv, in which administrators hold the
+  position system_admin@TH.
+- That the staff register was correct when an entry was written, or who was actually using the account.
 
-docs/audit.md of Saanphaen tells more, with a program that does all of it.
+For more detail and a program that performs the verification, see docs/audit.md in Saanphaen's manual.
 """
 
 
