@@ -35,6 +35,7 @@ def work_an_inbox(page, engine):
     complete_first_task(page)
     switch_to(page, "Governor")
     complete_first_task(page)
+    expect(page.locator("#messages")).to_contain_text("the outcome “Sign” is recorded")
     assert engine.tasks(business_key="FY2571-NEW/TH-52", element_id="hold_meeting")
 
 

@@ -35,3 +35,14 @@ def test_saving_in_english_changes_only_the_edited_name(desk, address, office):
         assert names(read.drafts.files(draft)) == names(files) | {"survey": "Ask the public"}
     desk.goto(f"{address}/processes/translations?draft={draft}&all=1")
     assert violations(desk) == []
+
+    asked = []
+    desk.on("dialog", lambda dialog: (asked.append(dialog.type), dialog.dismiss()))
+    field = desk.locator(".translations textarea").first
+    field.fill("Not saved yet")
+    with desk.expect_event("dialog"):
+        desk.get_by_role("link", name="Untranslated").click(no_wait_after=True)
+    expect(field).to_have_value("Not saved yet")
+    desk.get_by_role("button", name="Save translations").click()
+    expect(desk.get_by_role("region", name="Changes")).to_contain_text("Not saved yet")
+    assert asked == ["beforeunload"]

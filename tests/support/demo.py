@@ -16,7 +16,6 @@ from web.accounts.demo import create_demo_accounts
 from web.cli.serve.application import make_application
 from web.core.config.settings import Settings
 from web.core.demo_clock import DemoClock
-from web.demo.people import add_email_addresses
 from workflows import demo
 from workflows.files.store import DirectoryStore
 from workflows.install import open_engine
@@ -38,8 +37,6 @@ def _load(folder):
         demo.load(settings.database_url, now=START, store=DirectoryStore(folder / "files"))
     with closing(open_engine(settings.database_url, clock=clock)) as engine:
         create_demo_accounts(engine)
-        with engine.unit_of_work() as uow:
-            add_email_addresses(uow)
 
 
 @contextmanager

@@ -89,7 +89,6 @@ def _load(settings: Settings, url: str) -> None:
     from engine import SystemClock
     from web.accounts.demo import create_demo_accounts
     from web.core.demo_clock import DemoClock
-    from web.demo.people import add_email_addresses
     from workflows import demo
     from workflows.files.store import DirectoryStore
     from workflows.install import open_engine
@@ -104,8 +103,6 @@ def _load(settings: Settings, url: str) -> None:
     engine = open_engine(url, clock=DemoClock(settings.demo_dir))
     try:
         create_demo_accounts(engine)
-        with engine.unit_of_work() as uow:
-            add_email_addresses(uow)
     finally:
         engine.close()
 

@@ -23,7 +23,7 @@ TOUR_PEOPLE: Final = {
 }
 
 
-def add_email_addresses(uow: UnitOfWork) -> None:
+def _add_email_addresses(uow: UnitOfWork) -> None:
     """Give the invented people addresses in a reserved domain. Earlier notifications produce no email."""
     missing = select(Person).where(Person.id.in_(people()), Person.email.is_(None), Person.left_at.is_(None))
     for person in uow.session.scalars(missing):
@@ -32,6 +32,7 @@ def add_email_addresses(uow: UnitOfWork) -> None:
 
 def set_language(uow: UnitOfWork, language: str) -> None:
     """Set the language of all invented people, because one visitor reads the pages and emails of them all."""
+    _add_email_addresses(uow)  # only now, so that no email is written before the visitor has chosen a language
     already = select(Preference.person_id).where(Preference.language == language)
     for person in uow.session.scalars(
         select(Person.id).where(Person.id.in_(people()), Person.id.not_in(already))

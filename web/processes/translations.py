@@ -25,7 +25,7 @@ from workflows.translations import custom
 from workflows.translations.catalogue import has_thai, source_key
 from workflows.translations.sources import source_texts
 
-PAGE_SIZE: Final = 50
+PAGE_SIZE: Final = 20
 
 
 @dataclass(frozen=True, slots=True)

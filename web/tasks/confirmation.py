@@ -50,7 +50,7 @@ def confirmation(
         _asked_again(read, task) or (_next_body(read, task) if has_left else "") or _next_tasks(read, task, ended_at)
     )
     steps = ", ".join(filter(None, [*_back_in_units(read, task, decided), steps]))
-    if outcome := _recorded_outcome(read, task) if outcome is None else outcome:
+    if outcome := _recorded_outcome(read, task) if outcome is None else translated(outcome):
         told = _(
             "“%(name)s”: the outcome “%(outcome)s” is recorded. Reference %(id)s.",
             name=name,

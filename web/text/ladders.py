@@ -20,7 +20,7 @@ from workflows.organization.role_names import SHIPPED, RoleNames, role_names
 from workflows.translations.sources import translate_diagram
 
 AUDIENCES: Final[dict[str, LazyString]] = {
-    Audience.OWNER: _l("the assignee, or everyone who can claim the task"),
+    Audience.OWNER: _l("the assignee (all candidates if unclaimed)"),
     Audience.GROUP: _l("everyone who can claim the task"),
     Audience.SUPERIOR: _l("the supervising position"),
     Audience.SECOND_SUPERIOR: _l("the next supervising position"),

@@ -146,7 +146,7 @@ def version_lines(
 def author_of(definition: ProcessDefinition, names: Mapping[str, str]) -> str:
     """Return who deployed a version, in words."""
     if definition.author == SYSTEM.id:
-        return str(_("the system, by command"))
+        return str(_("an operator (command line)"))
     return names.get(definition.author, definition.author)
 
 

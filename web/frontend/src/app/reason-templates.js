@@ -1,13 +1,6 @@
-// The reason of an answer: a template goes before it without asking the server, and leaving it unsent is asked about.
+// The reason of an answer: a template goes before it without asking the server.
 
 export function startReasonTemplates() {
-  // A reason that is being typed is not left behind unasked.
-  let isSent = false;
-  document.addEventListener("submit", ({ target }) => (isSent = target.id === "answer"));
-  window.addEventListener("beforeunload", (event) => {
-    const typed = document.querySelector(".opinions-answer #reason");
-    if (typed && !isSent && typed.value !== typed.defaultValue) event.preventDefault();
-  });
   document.addEventListener("click", (event) => {
     const button = event.target.closest("button[data-template]");
     if (!button) return;
