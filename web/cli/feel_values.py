@@ -27,6 +27,7 @@ def read_variables(ctx: click.Context, parameter: click.Parameter, name: str | N
     try:
         text = _bytes_of(name).decode("utf-8-sig")
         found = json.loads(text, parse_float=Decimal, parse_constant=_no_number)
+        _check_depth(found)
     except OSError as error:
         raise click.BadParameter(f"Expected a file to read, but {name}: {error.strerror or error}.") from error
     except (ValueError, RecursionError) as error:
@@ -35,6 +36,12 @@ def read_variables(ctx: click.Context, parameter: click.Parameter, name: str | N
     if not isinstance(found, dict):
         raise click.BadParameter(f"Expected a JSON object of variables in {name}, but it holds something else.")
     return found
+
+
+def _check_depth(value: object) -> None:
+    """Raise RecursionError for a value too deep for Python code. Since Python 3.12, the JSON parser accepts those."""
+    for child in value.values() if isinstance(value, dict) else value if isinstance(value, list) else ():
+        _check_depth(child)
 
 
 def read_moment(ctx: click.Context, parameter: click.Parameter, text: str | None) -> dt.datetime:  # noqa: ARG001
