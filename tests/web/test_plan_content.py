@@ -60,7 +60,7 @@ def test_a_list_comes_in_once_is_shown_and_goes_out_again(drafting: Product, tmp
     assert "2,600,000" in command("content", "show", PLAN, "--language", "th").stdout
     given.write_bytes(workbook(("ชื่อโครงการ", "พื้นที่", "ปี 2571"), ("ขุดสระ", "อ.แจ้หม", 5_000)))
     told = command("content", "import", str(given), "--plan", PLAN, "--language", "en").stdout
-    (code,) = (line.split()[0] for line in told.splitlines() if "“อ.แจ้หม” → “อ.แจ้ห่ม” · in 1 line" in line)
+    (code,) = (line.split()[0] for line in told.splitlines() if "“อ.แจ้หม” → “อ.แจ้ห่ม” · in 1 row" in line)
     assert ("--confirm CODE" in told, imported(given)) == (True, {"unchanged": 1, "doubtful": 1})
     assert imported(given, "--confirm", "all", "--dry-run") == imported(given, "--confirm", code) == {"changed": 1}
     given.write_bytes(b"%PDF-1.7")

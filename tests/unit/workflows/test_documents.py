@@ -192,7 +192,7 @@ REFUSED = {
     "locked": (OLD + "EncryptedPackage".encode("utf-16-le"), "encrypted", "password"),
     "pdf": (b"%PDF-1.7", "not_a_document", "is a PDF"),
     "workbook": (workbook(HEADS), "not_a_document", "is a workbook"),
-    "odt": (open_document(kind="text"), "not_a_document", "LibreOffice, not"),
+    "odt": (open_document(kind="text"), "not_a_document", "LibreOffice file, not"),
     "text": ("บทที่ 1".encode(), "not_a_document", "plain text"),
     "cut": (document(TEXT)[:-9], "broken", "damaged"),
     "no body": (rewritten(document(TEXT), (b"w:body", b"w:other")), "broken", "damaged"),

@@ -40,7 +40,7 @@ def test_what_is_not_taken_is_told_and_written(prepared: Command, tmp_path: Path
     answer = prepared("people", "import", str(file), "--province", "TH-55", "--returned", str(returned))
 
     assert answer.exit_code == 1
-    assert "sheet “Sheet”, row 4: not taken: นายกล้า สมมติ: Which office is “หน่วยเฉพาะกิจ”?" in answer.stdout
+    assert "sheet “Sheet”, row 4: not imported: นายกล้า สมมติ: Which office is “หน่วยเฉพาะกิจ”?" in answer.stdout
     assert returned.stat().st_size
 
 
