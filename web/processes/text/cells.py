@@ -21,6 +21,7 @@ from web.processes.text.bounds import bounds_in
 from web.processes.text.known_values import Known
 from web.task_forms.numbers import BAHT, plain_figures, unit_in, with_commas
 from web.task_forms.values import plain_digits
+from web.text.names import translated
 from workflows.calendar import BUDDHIST_ERA
 from workflows.thai import whole_year
 
@@ -112,7 +113,7 @@ def written_cell(typed: str, kind: str, *, is_test: bool, words: Words = NO_WORD
     if kind == TEXT:
         values = {said: value for value, said in words.items()}
         items = [item.strip() for item in typed.split(",")] if is_test else [typed]
-        return ", ".join(_quoted(values.get(item, item)) for item in items if item)
+        return ", ".join(_quoted(values.get(item, values.get(translated(item), item))) for item in items if item)
     plain = _plain(typed, kind, unit)
     if (_TESTS if is_test else _RESULTS)[kind].fullmatch(plain):
         return plain

@@ -67,15 +67,17 @@ class KnownValue:
     unit: str = ""  # of a number
     limits: tuple[Decimal | None, Decimal | None] = (None, None)  # the least and the most that it can be
     is_whole: bool = False  # a number without decimals
+    source_choices: tuple[tuple[str, str], ...] = ()  # value and untranslated label
 
     @property
     def against(self) -> list[str]:
         """The choices that send a matter back, then those that refuse it."""
+        source = dict(self.source_choices)
         return [
             code
             for stance in (Stance.BACK, Stance.NO)
             for code, words in self.choices
-            if stance_of(code, words) is stance
+            if stance_of(code, source.get(code, words)) is stance
         ]
 
 
@@ -248,6 +250,7 @@ class KnownValues:
                     unit,
                     (field.minimum, field.maximum),
                     field.decimal_digits == 0,
+                    tuple((option.code, option.label) for option in field.options),
                 )
 
     def _of_decision(self, decision_id: str, name: str, step: str) -> Iterator[KnownValue]:
@@ -343,7 +346,9 @@ def _one(same: Sequence[KnownValue]) -> KnownValue:
     unit = first.unit if len({value.unit for value in same}) == 1 else ""
     limits = first.limits if len({value.limits for value in same}) == 1 else (None, None)
     columns = first.columns if kind == "rows" else ()
-    return KnownValue(first.name, label, kind, choices, "", columns, unit, limits, all(one.is_whole for one in same))
+    is_whole = all(one.is_whole for one in same)
+    source = tuple(dict(choice for value in (*same, *worded) for choice in value.source_choices).items())
+    return KnownValue(first.name, label, kind, choices, "", columns, unit, limits, is_whole, source)
 
 
 def _renamed(value: KnownValue | None, name: str, element: Element) -> Iterator[KnownValue]:
