@@ -23,7 +23,6 @@ if TYPE_CHECKING:
     from web.core.config.settings import Settings
 
 _REPORT_SECONDS: Final = 10.0
-_OBJECTS_PER_COLLECTION: Final = 100_000  # importing and loading create many objects and little garbage
 _PULSE: Final = 0.2
 _HALF_DONE: Final = ".loading"
 
@@ -43,7 +42,6 @@ def command(*, port: int | None, fresh: bool) -> None:
     with _listening(wanted.host, wanted.port) as listener:
         settings = dataclasses.replace(wanted, port=int(listener.getsockname()[1]))
         click.echo("Preparing the demo …", err=True)
-        gc.set_threshold(_OBJECTS_PER_COLLECTION)
         make_folder(settings.database_url)
         _fill(settings, fresh=fresh)
         _run(settings, listener)

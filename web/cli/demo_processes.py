@@ -36,7 +36,6 @@ def renderers() -> Iterator[Executor]:
 
 def _prepare_renderer() -> None:
     signal.signal(signal.SIGINT, signal.SIG_IGN)  # the parent handles Ctrl-C
-    os.nice(5)  # the parent's work is sequential, so it must not wait for a core
     threading.Thread(target=_exit_with_parent, daemon=True).start()
 
 
