@@ -131,7 +131,8 @@ def _lines() -> Iterator[str]:
         (executed,) = {tuple(event.value for event in EventKind if EVENTS_AT[event, at] is None) for at in positions}
         yield f"- **{name}**: {', '.join(executed)}"
     refusals = sorted({f"`{rule.code}`" for rule in EVENTS_AT.values() if rule is not None})
-    yield f"\nValidation rejects any other combination of event type and position ({', '.join(refusals)})."
+    yield "\nValidation rejects an event in a position that does not support its type, such as a timer as an end event."
+    yield f"The error code is {' or '.join(refusals)}."
     yield f"Every [timer](engine-guide/timers.md) accepts any of {', '.join(f'`{kind.value}`' for kind in TimerKind)}."
     yield "\n## Markers\n\nMarkers and attributes change how an element runs, for example by repeating it.\n"
     yield _verdicts((marker.name, marker.rule) for marker in MARKERS)

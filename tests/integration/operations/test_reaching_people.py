@@ -74,7 +74,7 @@ def test_administrators_whom_no_letter_reaches_are_told_while_all_is_well(health
     with mail_clerk() as clerk:
         healthy.environment |= {"SAANPHAEN_SMTP_URL": clerk.url, "SAANPHAEN_MAIL_FROM": "a@b.go.th"}
         status, words = checks(healthy)["told"]
-        assert (status, words[:41]) == ("warning", "No administrator has an email address, so ")
+        assert (status, words[:41]) == ("warning", "No administrator has an email address, so")
         assert "No letter has left. No administrator" in healthy("doctor", "--letter").stderr
         healthy.forge("UPDATE org_person SET email = 'it@example.go.th' WHERE name = 'นายสมมติ ใจดี'")
 
