@@ -110,6 +110,11 @@ class TaskPageView:
     minutes: Task | None = None  # those that led to it, while the reader can take them back
 
     @property
+    def can_act(self) -> bool:
+        """Tell whether the reader may fill in and submit the form, with or without having claimed the task."""
+        return self.is_mine or self.can_claim
+
+    @property
     def is_done(self) -> bool:
         """Tell whether somebody has finished the task."""
         return self.task.state is TaskState.COMPLETED
@@ -165,7 +170,8 @@ def build_page(
     has_it = is_open and task.assignee == user.person_id
     refused = read.tasks.refusal("complete" if has_it else "claim", task, user.actor) if is_open and does_it else None
     refused = own_work_elsewhere(read, task, user) if is_open and not does_it else refused
-    is_mine = has_it and refused is None
+    can_act = is_open and does_it and refused is None
+    is_mine = has_it and can_act
     seat = _other_seat(user, task, refused)
     earlier = earlier_draft(read, task, user.person_id) if is_open and does_it else None
     veil = veil_for(read, task.business_key)
@@ -185,8 +191,8 @@ def build_page(
     names = directory().names_then(read.session, [task.completed_by] if task.completed_by else [])
     # Read before the panels: what changes in between is then refused, and does not pass unseen.
     shown = shown_by(read.session, task) if is_open else ()
-    newer = newer_beside(read, task, shown) if is_mine else None
-    sends = is_mine and not shown and edition_choice(form) is not None
+    newer = newer_beside(read, task, shown) if can_act else None
+    sends = can_act and not shown and edition_choice(form) is not None
     offered = offered_of(read.session, task.business_key or "") if sends else ()
     came = when_they_came(read.session, [task])[task.id]
     panels, own = composition().panels.of(read, task), _own_panels(read, task, is_partner=veil is not None)
@@ -209,7 +215,7 @@ def build_page(
         is_mine=is_mine,
         acting="" if hides_giver else acting_words(read, task, able),
         is_paused=is_open and task.due_at is None and is_paused(read.session, task.id),
-        can_claim=is_open and does_it and not has_it and refused is None,
+        can_claim=can_act and not has_it,
         can_release=is_mine,
         refused=_refusal(read, task, refused, seat) if refused is not None else "",
         seat=seat,
@@ -225,7 +231,7 @@ def build_page(
         shown=shown,
         offered=offered,
         newer=newer,
-        lacking=lacking_of(read, task, form) if is_mine else None,
+        lacking=lacking_of(read, task, form) if can_act else None,
         will_not_sign=before_own_work(read, task, user) if sends else "",
         can_take_back=_can_take_back(read, user, task),
         answers=_answers(read, task) if not recorded and (does_it or _reads_answers(read, user, task)) else None,
