@@ -92,6 +92,10 @@ OF_THE_PLAN: Final = {
 }
 """What the plan's writers mend, not in the object at which it stands: by adding one of this kind."""
 ON_THE_TOTAL: Final = (Gap.DUPLICATE, Gap.ALIKE, Gap.LEFT_OF_OFFER, Gap.SUM_MISMATCH, Gap.SMALL_AMOUNT, Gap.NO_MONEY)
+_ON_THE_DECISION: Final = frozenset({
+    *OF_THE_PLAN, Gap.TARGET_GOES_BACK, Gap.NEED_WITHOUT_ISSUE, Gap.ISSUE_WITHOUT_INDICATOR, Gap.ISSUE_NOT_ALIGNED,
+    Gap.ISSUE_NOT_REGIONAL, Gap.ISSUE_NOT_NATIONAL, Gap.PROJECT_WITHOUT_ISSUE, Gap.ONE_PROVINCE,
+})  # fmt: skip
 
 
 @dataclass(frozen=True, slots=True)
@@ -122,6 +126,12 @@ class Finding:
     def bears_on_total(self) -> bool:
         """Whether mending it can change what the plan asks for."""
         return self.code in ON_THE_TOTAL or (self.code is Gap.UNREADABLE and self.field.startswith("money"))
+
+    @property
+    def bears_on_decision(self) -> bool:
+        """Whether a committee or signer should weigh it. The other findings are clerical work for the writers."""
+        is_money_outside = self.code is Gap.YEAR_OUTSIDE and self.field.startswith("money")
+        return self.bears_on_total or is_money_outside or self.code in _ON_THE_DECISION
 
     @property
     def is_open(self) -> bool:
