@@ -32,6 +32,7 @@ class Page:
     section: str
     order: int
     roles: frozenset[str]
+    tasks: frozenset[str]
     title: str
     summary: str
     body: Markup
@@ -75,6 +76,7 @@ def read_page(path: Path) -> Page:
         section=fields["section"],
         order=int(fields.get("order", DEFAULT_ORDER)),
         roles=frozenset(fields.get("roles", "").split()),
+        tasks=frozenset(fields.get("tasks", "").split()),
         title=title.striptags(),
         summary=summary.striptags(),
         body=rest,
