@@ -5,6 +5,7 @@ from __future__ import annotations
 import datetime as dt
 import io
 import json
+import re
 import secrets
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, field
@@ -285,7 +286,12 @@ class Browser:
     client: FlaskClient
 
     def get(self, path: str, **options: Any) -> TestResponse:
-        """Open a page."""
+        """Open a page, and on a task page all details too, so that checks for leaks see all that can be loaded.
+
+        `client.get` returns a task page as it first appears.
+        """
+        if re.fullmatch(r"/tasks/\d+", path):
+            options.setdefault("query_string", {"detail": "all"})
         return self.client.get(path, **options)
 
     def post(self, path: str, data: dict[str, Any] | None = None, **options: Any) -> TestResponse:

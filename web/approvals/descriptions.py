@@ -8,9 +8,8 @@ from typing import Any, Final, TypeVar
 
 from flask_babel import LazyString
 
-from engine import Task
+from web.core.briefing import Concern
 from web.core.composition import Reading
-from web.core.panels import Panel
 from workflows.approvals.commands import Command
 
 C = TypeVar("C", bound=Command)
@@ -24,7 +23,7 @@ class Description:
     effect: str  # one sentence on what confirming does
     result_url: str = ""  # where the result can be seen
     form_url: str = ""  # the form that sent it; it is opened with `again=<request>` to correct a refused request
-    warnings: Sequence[tuple[Task, Panel]] = ()  # those of the task that it completes
+    warnings: Sequence[Concern] = ()  # those of the task that it completes
 
 
 HEADINGS: Final[dict[str, LazyString]] = {}

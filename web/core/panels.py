@@ -1,4 +1,4 @@
-"""What other rooms show beside a task and on its row: they register here, and the task page asks here."""
+"""The registry through which features contribute to the task page, its form and its inbox row."""
 
 from __future__ import annotations
 
@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from typing import Any, Protocol
 
 from engine import Task
+from web.core.task_slots import Contribution
 from web.task_forms import Option
 from web.task_forms.checks import QUESTIONS
 from workflows.plans.values import rows
@@ -14,16 +15,15 @@ from workflows.plans.values import rows
 
 @dataclass(frozen=True, slots=True)
 class Panel:
-    """A folded part of the task page: a template of the other room with what it needs."""
+    """The format of `add_panel`, kept for extensions. It is shown among the documents of the task."""
 
     id: str
     title: str
     template: str  # empty where it only warns
     context: Mapping[str, Any] = field(default_factory=dict)
     open: bool = False
-    first: bool = False  # above the form, not beside it
-    warns: str = ""  # a template of what stands once more beside the button that decides
-    replaces_form: bool = False  # the task is done on the page that the panel links to
+    first: bool = False  # the same as `open`
+    warns: str = ""  # the template of a concern
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,6 +37,7 @@ class Subject:
 
 
 PanelMaker = Callable[[Any, Task], Panel | None]
+Contributor = Callable[[Any, Task], Contribution | None]
 """Gets the reading (services and session) and the task; answers None where it has nothing to say."""
 
 
@@ -67,17 +68,26 @@ RowNotes = Callable[[Any, Task], Mapping[str, str]]
 class Panels:
     """The registrations of one application."""
 
-    _panels: list[tuple[int, PanelMaker]] = field(default_factory=list)
+    _contributors: list[tuple[int, Contributor]] = field(default_factory=list)
     _subjects: list[SubjectFinder] = field(default_factory=list)
     _references: dict[str, ReferenceFinder] = field(default_factory=dict)
     _proposals: dict[str, Proposal] = field(default_factory=dict)
     _news: dict[tuple[str, str], list[News]] = field(default_factory=dict)
     _row_notes: list[RowNotes] = field(default_factory=list)
 
+    def contribute(self, contributor: Contributor, *, order: int) -> None:
+        """Let a feature fill slots of the task page (`web.core.task_slots`); lower orders come first."""
+        self._contributors.append((order, contributor))
+        self._contributors.sort(key=lambda entry: entry[0])
+
     def add_panel(self, maker: PanelMaker, *, order: int) -> None:
-        """Show a panel beside every task for which the maker answers one; lower orders come first."""
-        self._panels.append((order, maker))
-        self._panels.sort(key=lambda entry: entry[0])
+        """Show an extension's panel among the documents of a task. New code uses `contribute`."""
+
+        def contributor(reading: Any, task: Task) -> Contribution | None:
+            panel = maker(reading, task)
+            return Contribution("tasks/slots/legacy_panel.html", {"panel": panel}) if panel else None
+
+        self.contribute(contributor, order=order)
 
     def add_subjects(self, finder: SubjectFinder) -> None:
         """Name what business keys stand for."""
@@ -117,10 +127,10 @@ class Panels:
         found = {kind: finder(reading, task) for kind, finder in self._proposals.items()}
         return {kind: record for kind, record in found.items() if record is not None}
 
-    def of(self, reading: Any, task: Task) -> list[Panel]:
-        """Return the panels of a task."""
-        made = (maker(reading, task) for _order, maker in self._panels)
-        return [panel for panel in made if panel is not None]
+    def of(self, reading: Any, task: Task) -> list[Contribution]:
+        """Return what the features contribute to the page of a task."""
+        made = (contributor(reading, task) for _order, contributor in self._contributors)
+        return [one for one in made if one is not None]
 
     def subjects(self, reading: Any, keys: Sequence[str], *, linked: bool = True) -> dict[str, Subject]:
         """Return what these business keys stand for, with the address of each if wanted; unknown ones are missing."""

@@ -7,13 +7,21 @@ from dataclasses import dataclass
 from functools import partial
 
 from flask import url_for
-from flask_babel import gettext as _
 
 from engine import Task
 from web.core.composition import Reading, reading_at_hand
-from web.core.panels import Panel, Panels
+from web.core.panels import Panels
+from web.core.task_slots import Contribution
 from web.findings.blueprint import blueprint
-from web.findings.changes import compared_once, differences, left_untouched, readable_bytes, summary_address
+from web.findings.causes import cause_lines
+from web.findings.changes import (
+    compared_once,
+    differences,
+    differences_between,
+    left_untouched,
+    readable_bytes,
+    summary_address,
+)
 from web.findings.earlier import SEEN, Sides
 from web.findings.pins import pinning_body
 from web.findings.questions import about_answers, about_pins
@@ -72,7 +80,7 @@ class InTheWay:
 
 def install_panels(panels: Panels) -> None:
     """Offer to the task page what this room knows of a task."""
-    panels.add_panel(content_panel, order=2)
+    panels.contribute(content_slots, order=2)
     for element in ("screen", "regional_review", "policy_resolution", "cabinet_resolution"):
         panels.add_news(REVIEW, element, about_pins)
     for step in SENDING_STEPS:
@@ -127,7 +135,7 @@ def findings_in_the_way(task: Task, number: int | None) -> InTheWay | None:
         )
 
 
-def content_panel(read: Reading, task: Task) -> Panel | None:
+def content_slots(read: Reading, task: Task) -> Contribution | None:
     """The content on which a task decides, above its form: of one plan what was set aside, of several the ways."""
     if task.ended_at is not None or not task.business_key or has_content(read.session, task.business_key) is False:
         return None
@@ -142,6 +150,10 @@ def content_panel(read: Reading, task: Task) -> Panel | None:
             continue
         body = pinning_body(task)
         compare = partial(url_for, "findings.compare", **place_of(key), file_id=file.id)
+        number = editions[key]
+        found = _found(read, task, document, file, number) if len(editions) == 1 else _seal(read, file)
+        if "holds" in found:
+            found |= _compared(read, document, file, seen.get(key))
         plans.append(
             {
                 "title": translated(document.title),
@@ -152,13 +164,13 @@ def content_panel(read: Reading, task: Task) -> Panel | None:
                 "old_books": old_books(read.session, file),
                 "pinning": url_for("findings.pins", task_id=task.id, plan=key) if body else "",
                 "pins": pending(read.session, document, editions[key], body) if body else (),
-                **(_found(read, task, document, file, editions[key]) if len(editions) == 1 else _seal(read, file)),
+                "edition": number,
+                **found,
             }
         )
     if not plans:
         return None
-    title = str(_("Plan content"))
-    return Panel("content", title, "findings/_panel.html", {"plans": plans}, first=True, warns="findings/_warns.html")
+    return Contribution("findings/slots/content.html", {"plans": plans})
 
 
 def _found(read: Reading, task: Task, document: Document, file: PlanFile, number: int) -> dict[str, object]:
@@ -171,23 +183,25 @@ def _found(read: Reading, task: Task, document: Document, file: PlanFile, number
     return {
         "holds": (len(content.every(Project)), sum(content.money().values()), unread_amounts(content)),
         "untouched": len(left_untouched(document, number)),
-        "open": len(findings) - len(aside),
+        "causes": cause_lines([one for one in findings if one.answer is None and one.bears_on_decision]),
+        "is_signed_here": task.element_id == SIGNING,
         "blocks": before_signature(read, document, findings),
         "aside": shown(read, content, aside),
         "twice": counted_twice(content, findings) if task.element_id != SIGNING else (),  # there, before the button
         "sha256": file.sha256,
-        **_compared(read, document, file),
     }
 
 
-def _compared(read: Reading, document: Document, file: PlanFile) -> dict[str, object]:
-    """Return what the dossier does not tell: the changes since last year's plan, of substance, and since a look."""
+def _compared(read: Reading, document: Document, file: PlanFile, seen: int | None) -> dict[str, object]:
+    """Return the one comparison: with the edition that the body has seen, or else with last year's plan."""
     edition = read.session.get_one(Edition, file.edition_id)
     sides = Sides(read, document, edition, file)
     found: dict[str, object] = {"proposed": proposed_of(read, document, edition)}
     if sides.look is not None and sides.look.sha256 != file.sha256:
         found["since_seen"] = SEEN
-    if (last := sides.of(announced_last(read.session, document))) and (own := readable_bytes(read, edition)):
+    if seen is not None:
+        found |= {"seen": seen, "changes": differences_between(document.plan_key, seen, edition.number)}
+    elif (last := sides.of(announced_last(read.session, document))) and (own := readable_bytes(read, edition)):
         found |= {
             "last": last,
             "changes": differences(read, document, compared_once(last.written, own.file), file.id, ()),

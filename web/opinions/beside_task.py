@@ -4,14 +4,13 @@ from __future__ import annotations
 
 from typing import Final
 
-from flask_babel import gettext as _
-
 from engine import NotAuthorized, Task
 from web.core.composition import Reading, composition, reading_at_hand
-from web.core.panels import Panel, Panels
+from web.core.panels import Panels
+from web.core.task_slots import Contribution
 from web.opinions.blueprint import blueprint
 from web.opinions.opened import Opened, open_round
-from web.opinions.views import steps_left
+from web.opinions.queue import steps_left
 from workflows.opinions.gate import tally
 from workflows.opinions.guards import GATED
 from workflows.opinions.public import books_to_show
@@ -28,12 +27,12 @@ _IN_A_ROUND: Final = frozenset({MINUTES, ANSWERING, AMENDING, PUBLISHING})
 
 def install_panels(panels: Panels) -> None:
     """Offer to the task page what this room knows of a task."""
-    panels.add_panel(register_panel, order=1)
-    panels.add_panel(books_panel, order=1)
+    panels.contribute(register_slots, order=1)
+    panels.contribute(books_slots, order=1)
     panels.add_news(*MEETING, lambda _read, _task: {"least_window": composition().settings.least_window_days})
 
 
-def books_panel(read: Reading, task: Task) -> Panel | None:
+def books_slots(read: Reading, task: Task) -> Contribution | None:
     """The files that the invitation makes public, for whoever signs it."""
     is_asked = (task.process_id, task.element_id) == (MINUTES[0], INVITING) and task.ended_at is None
     opens_window = (
@@ -41,11 +40,11 @@ def books_panel(read: Reading, task: Task) -> Panel | None:
     )
     round_ = find_round_of_run(read.session, task.instance_id) if opens_window else None
     names = [one.name for one in books_to_show(read.session, round_)] if round_ else []
-    return Panel("public-books", "", "", {"names": names}, warns="opinions/_warns_books.html") if names else None
+    return Contribution("opinions/slots/books.html", {"names": names}) if names else None
 
 
-def register_panel(read: Reading, task: Task) -> Panel | None:
-    """How far the answers are and what is left, above the form."""
+def register_slots(read: Reading, task: Task) -> Contribution | None:
+    """How far the answers are and what is left."""
     step = (task.process_id, task.element_id)
     key = text(task.variables, "round") if task.process_id == ANSWERS_OF_AN_OFFICE else ""
     if step in _IN_A_ROUND and (round_ := find_round_of_run(read.session, task.instance_id)):
@@ -65,7 +64,7 @@ def register_panel(read: Reading, task: Task) -> Panel | None:
         "announces": step == MINUTES and opened.may_work and opened.round.consultation.window_opens_at,
         "publishes": step == PUBLISHING and not opened.owner,
     }
-    return Panel("register", _("Register of opinions"), "opinions/_panel.html", context, first=True)
+    return Contribution("opinions/slots/register.html", context)
 
 
 @blueprint.app_template_global()

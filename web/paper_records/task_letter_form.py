@@ -12,10 +12,11 @@ from flask_babel import lazy_gettext as _l
 from engine import Task
 from web.approvals.descriptions import Description, describes
 from web.approvals.forms import CommandForm, bind, earlier_command, unmark_optional
+from web.core.briefing import Concern
 from web.core.composition import Reading, composition, directory, evaluate
 from web.core.form_days import days_of_task
 from web.core.page_forms import schema
-from web.core.panels import Panel
+from web.core.task_slots import fill_slots
 from web.paper_records.letter_fields import letter_fields, letter_in, long_text, plan_url, scan_field
 from web.task_forms import TaskForm, told
 from web.task_forms.translation import translated_form
@@ -65,10 +66,9 @@ def edition_facts(read: Reading, shown: Sequence[Shown]) -> Iterator[tuple[str, 
         yield _("Code that the printed letter shows"), code_on_letters(read.session, edition)
 
 
-def signer_warnings(read: Reading, task: Task) -> list[tuple[Task, Panel]]:
+def signer_warnings(read: Reading, task: Task) -> list[Concern]:
     """Return the warnings that the signer of an open task would see online."""
-    panels = composition().panels.of(read, task) if task.ended_at is None else []
-    return [(task, panel) for panel in panels if panel.warns]
+    return fill_slots(task, composition().panels.of(read, task)).concerns if task.ended_at is None else []
 
 
 def _task_form(read: Reading, task: Task, kind: type[TaskLetter]) -> TaskForm:

@@ -10,7 +10,8 @@ from flask_login import current_user
 
 from engine import Task
 from web.core.composition import Reading
-from web.core.panels import Panel, Panels
+from web.core.panels import Panels
+from web.core.task_slots import Contribution
 from web.paper_records.letter_fields import plan_url
 from workflows.approvals.queries import latest_about
 from workflows.organization.geography import NATION
@@ -30,10 +31,10 @@ _COLLECTING: Final = "close_collection"
 
 def install_panels(panels: Panels) -> None:
     """Register the link."""
-    panels.add_panel(_panel, order=0)
+    panels.contribute(_slots, order=0)
 
 
-def _panel(read: Reading, task: Task) -> Panel | None:
+def _slots(read: Reading, task: Task) -> Contribution | None:
     if task.ended_at is not None or task.element_id not in {*LETTER_TASKS, *_FIRST_TASKS, _COLLECTING}:
         return None
     document = find_document(read.session, task.business_key or "")
@@ -45,9 +46,9 @@ def _panel(read: Reading, task: Task) -> Panel | None:
         title = _("See the record that is waiting for confirmation")
     elif last is not None and last.state == RequestState.REFUSED and last.asked_by == current_user.person_id:
         title, url = _("Correct the record that was returned"), url_for("confirmations.show", number=last.id)
-    context = {"url": url, "is_main": task.element_id in LETTER_TASKS}
     only = (task.process_id, task.element_id) == RECORD_LETTER
-    return Panel("from-paper", title, "paper_records/_link.html", context, first=True, replaces_form=only)
+    context = {"url": url, "is_main": task.element_id in LETTER_TASKS, "replaces_form": only}
+    return Contribution("paper_records/slots/link.html", context, title)
 
 
 def _link(read: Reading, task: Task, document: Document) -> tuple[str, str, str] | None:

@@ -146,7 +146,7 @@ def _answer(
         except DomainError as incomplete:
             form.show(incomplete)
     context = {**context, "form": form, "document": document, "command": kind, "heading": HEADINGS[kind.kind]}
-    with reading() as read:  # the warnings query the database while they are rendered
+    with reading() as read:
         warnings = task_letter_form.signer_warnings(read, signed) if signed else ()
         page = render_template("paper_records/form.html", warnings=warnings, **context)
     return page, 422 if form.errors else 200

@@ -15,7 +15,7 @@ from werkzeug.wrappers import Response
 
 from engine import Task
 from web.core.composition import Reading
-from web.core.panels import Panel
+from web.core.task_slots import Contribution
 from web.papers.views import answer_paper
 from web.plans.page import may_draft
 from web.plans.workspace import place_of
@@ -95,10 +95,10 @@ def readable_letters(read: Reading, document: Document, kind: LetterKind | None 
     return [one for one in letters_in(read, document, kind) if reads_letter(my_reader(document), one)]
 
 
-def letters_panel(read: Reading, task: Task) -> Panel | None:
+def letters_slots(read: Reading, task: Task) -> Contribution | None:
     """The letters in which a task ends, or by which it was asked for."""
     if slips := [one for one in slips_of(read, task) if reads_letter(my_reader(one.document), one)]:
-        return _panel({"rows": _rows(slips, ()), "of_plans": True})
+        return _slots({"rows": _rows(slips, ()), "of_plans": True})
     received = _RECEIVED.get((task.process_id, task.element_id), ())
     has_any = received or kinds_at(task.process_id, task.element_id)
     document = find_document(read.session, task.business_key or "") if has_any else None
@@ -118,11 +118,11 @@ def letters_panel(read: Reading, task: Task) -> Panel | None:
         "writes": may_draft(current_user, document),
         "page": url_for("papers.letters", **place_of(document.plan_key)),
     }
-    return _panel(context)
+    return _slots(context)
 
 
-def _panel(context: Mapping[str, object]) -> Panel:
-    return Panel("letters", _("Letters and minutes"), "papers/_panel_letters.html", context, open=True)
+def _slots(context: Mapping[str, object]) -> Contribution:
+    return Contribution("papers/slots/letters.html", context, _("Letters and minutes"))
 
 
 def letters_page(

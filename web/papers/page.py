@@ -15,7 +15,7 @@ from sqlalchemy.orm import Session
 
 from engine import Task
 from web.core.composition import Reading
-from web.core.panels import Panel
+from web.core.task_slots import Contribution
 from workflows.content.sealing import file_of
 from workflows.organization.geography import clusters
 from workflows.papers.errors import OF_LAYOUT, Trouble
@@ -101,7 +101,7 @@ def trouble_words(trouble: str, said: str, line: int | None, *, of_letters: bool
     return " ".join(filter(None, (where, str(_TROUBLES[trouble]), f"({said})" if trouble == Trouble.TEMPLATE else "")))
 
 
-def waiting_panel(read: Reading, task: Task) -> Panel | None:
+def waiting_slots(read: Reading, task: Task) -> Contribution | None:
     """Return the panel of a decision that is not open yet."""
     key = task.business_key or ""
     may_wait = task.element_id in DECIDING and task.ended_at is None and has_content(read.session, key)
@@ -114,5 +114,4 @@ def waiting_panel(read: Reading, task: Task) -> Panel | None:
     shelf = shelf_of(read.session, document.plan_key.rpartition("/")[0], document.unit, file.id)
     if not shelf.state or shelf.state in SETTLED:
         return None
-    title = _("The decision opens when the forms are ready")
-    return Panel("papers", title, "papers/_panel.html", {"shelf": shelf}, open=True, first=True)
+    return Contribution("papers/slots/waiting.html", {"shelf": shelf})

@@ -4,16 +4,16 @@ from __future__ import annotations
 
 from web.core.panels import Panels
 from web.plans import agendas, due_sum, texts_for_partners  # noqa: F401  # the second adds its page to the blueprint
-from web.plans.circulars import circular_panel
+from web.plans.circulars import circular_slots
 from web.plans.content import contents
-from web.plans.covering_letter import covering_letter_panel
-from web.plans.dossiers import dossier_panel, dossier_rows
+from web.plans.covering_letter import covering_letter_slots
+from web.plans.dossiers import dossier_rows, dossier_slots
 from web.plans.files import files
-from web.plans.invitation_letter import letter_panel, posting_panel
-from web.plans.notice import notice_panel
+from web.plans.invitation_letter import letter_slots, posting_slots
+from web.plans.notice import notice_slots
 from web.plans.observations import remarks
 from web.plans.readers import readers
-from web.plans.return_files import attached_panel, returns
+from web.plans.return_files import attached_slots, returns
 from web.plans.task_panels import register
 from web.plans.views import blueprint
 from web.plans.withholding import withholding
@@ -31,13 +31,13 @@ def install_panels(panels: Panels) -> None:
     register(panels)
     agendas.register(panels)
     texts_for_partners.register(panels)
-    panels.add_panel(dossier_panel, order=6)
-    panels.add_panel(circular_panel, order=6)
-    panels.add_panel(notice_panel, order=2)
-    panels.add_panel(letter_panel, order=2)
-    panels.add_panel(posting_panel, order=2)
-    panels.add_panel(attached_panel, order=9)
-    panels.add_panel(covering_letter_panel, order=9)
+    panels.contribute(dossier_slots, order=6)
+    panels.contribute(circular_slots, order=6)
+    panels.contribute(notice_slots, order=2)
+    panels.contribute(letter_slots, order=2)
+    panels.contribute(posting_slots, order=2)
+    panels.contribute(attached_slots, order=9)
+    panels.contribute(covering_letter_slots, order=9)
     panels.add_row_notes(dossier_rows)
 
 

@@ -10,7 +10,8 @@ from flask_login import current_user
 
 from engine import Task
 from web.core.composition import Reading
-from web.core.panels import Panel, Panels
+from web.core.panels import Panels
+from web.core.task_slots import Contribution
 from web.task_forms.checks import QUESTIONS, question
 from web.tasks.holders import holders_of
 from workflows.plans import agendas
@@ -33,7 +34,7 @@ class Other:
 
 def register(panels: Panels) -> None:
     """Register all of it."""
-    panels.add_panel(agenda_panel, order=2)
+    panels.contribute(agenda_slots, order=2)
     for element in agendas.WITH_AGENDA:
         if element != agendas.CIRCULAR:
             panels.add_news(REVIEW, element, _as_it_stands)
@@ -41,7 +42,7 @@ def register(panels: Panels) -> None:
         panels.add_news(process_id, COMMITTEE, lambda read, task: _asked(read, task, [task.business_key or ""]))
 
 
-def agenda_panel(read: Reading, task: Task) -> Panel | None:
+def agenda_slots(read: Reading, task: Task) -> Contribution | None:
     """What else waits for the body of an open task, and when it met last."""
     is_agenda = task.process_id == REVIEW and task.element_id in agendas.WITH_AGENDA and task.ended_at is None
     if not is_agenda or not _may_do(read, task):
@@ -57,9 +58,7 @@ def agenda_panel(read: Reading, task: Task) -> Panel | None:
     if not others and meeting is None:
         return None
     context = {"others": others, "meeting": meeting, "is_circular": is_circular}
-    return Panel(
-        "agenda", str(_("Other plans are waiting at this step")), "plans/_panel_agenda.html", context, first=True
-    )
+    return Contribution("plans/slots/agenda.html", context, str(_("Other plans are waiting at this step")))
 
 
 def _may_do(read: Reading, task: Task) -> bool:

@@ -11,7 +11,7 @@ from flask_login import current_user
 
 from engine import Task
 from web.core.composition import Reading, directory
-from web.core.panels import Panel
+from web.core.task_slots import Contribution
 from workflows.calendar import day_of, read_calendar
 from workflows.organization.areas import areas_of
 from workflows.organization.authority import Authority
@@ -31,7 +31,7 @@ _SETS_DATES: Final = "nesdc@TH"
 _POLICY: Final = Authority(Directory())
 
 
-def asked_panel(read: Reading, task: Task) -> Panel | None:
+def asked_slots(read: Reading, task: Task) -> Contribution | None:
     """Name whom the next step asks; above the form where it would ask nobody."""
     if (task.process_id, task.element_id) != _ASSIGNING or not task.business_key:
         return None
@@ -47,12 +47,12 @@ def asked_panel(read: Reading, task: Task) -> Panel | None:
     }
     if not names:
         title = str(_("Nobody will be asked for data"))
-        return Panel("asked", title, "plans/_panel_asked.html", context, first=True)
+        return Contribution("plans/slots/asked.html", context, title)
     title = ngettext("%(num)d office will be asked for data", "%(num)d offices will be asked for data", len(names))
-    return Panel("asked", title, "plans/_panel_asked.html", context)
+    return Contribution("plans/slots/asked.html", context, title)
 
 
-def passed_date_panel(read: Reading, task: Task) -> Panel | None:
+def passed_date_slots(read: Reading, task: Task) -> Contribution | None:
     """Say who can give the offices another date, where theirs has passed before they are asked."""
     if (task.process_id, task.element_id) not in {_ASSIGNING, _CLOSING} or task.ended_at is not None:
         return None
@@ -74,11 +74,11 @@ def passed_date_panel(read: Reading, task: Task) -> Panel | None:
         "address": url_for("cycles.reissue", code=cycle.code, step=_STEP, unit=document.unit, _external=True),
     }
     title = str(_("The date for the offices' data has passed"))
-    return Panel("passed-date", title, "plans/_panel_passed_date.html", context, first=True)
+    return Contribution("plans/slots/passed_date.html", context, title)
 
 
-def owing_panel(read: Reading, task: Task) -> Panel | None:
-    """Name who has not sent yet, above the form that closes the collection."""
+def owing_slots(read: Reading, task: Task) -> Contribution | None:
+    """Name who has not sent yet, for the task that closes the collection."""
     if (task.process_id, task.element_id) != _CLOSING or task.ended_at is not None:
         return None
     document = find_document(read.session, task.business_key or "")
@@ -88,4 +88,4 @@ def owing_panel(read: Reading, task: Task) -> Panel | None:
     if not names:
         return None
     title = ngettext("%(num)d office still owes its data.", "%(num)d offices still owe their data.", len(names))
-    return Panel("owing", title, "plans/_panel_owing.html", {"names": names}, first=True)
+    return Contribution("plans/slots/owing.html", {"names": names}, title)

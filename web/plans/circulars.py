@@ -10,7 +10,7 @@ from flask_babel import gettext as _
 from engine import Task, TaskState
 from web.core.composition import Reading
 from web.core.history_lines import read_lines
-from web.core.panels import Panel
+from web.core.task_slots import Contribution
 from web.core.visibility import sight
 from workflows.plans.movers import REVIEW
 from workflows.plans.queries.dossiers import resolutions_on
@@ -22,7 +22,7 @@ _TELLS: Final = "tell_cabinet"  # the step after it, which sends a message to ea
 _KINDS: Final = ("task_completed", "message_thrown")
 
 
-def circular_panel(read: Reading, task: Task) -> Panel | None:
+def circular_slots(read: Reading, task: Task) -> Contribution | None:
     """The plans that a circular releases, or has released."""
     if (task.process_id, task.element_id) != (REVIEW, _CIRCULATES):
         return None
@@ -31,7 +31,7 @@ def circular_panel(read: Reading, task: Task) -> Panel | None:
     if not plans:
         return None
     title = str(_("The plans of this circular"))
-    return Panel("circular", title, "plans/_panel_circular.html", {"plans": plans}, first=True)
+    return Contribution("plans/slots/circular.html", {"plans": plans}, title)
 
 
 def _to_be_told(task: Task) -> list[str]:

@@ -5,12 +5,11 @@ from __future__ import annotations
 from typing import Final
 
 from flask import g, get_template_attribute
-from flask_babel import gettext as _
 from flask_login import current_user
 
 from engine import Task, TaskState
 from web.core.composition import Reading
-from web.core.panels import Panel
+from web.core.task_slots import Contribution
 from web.core.visibility import sight
 from workflows.organization.roles import split_group
 from workflows.plans.cycles import find_cycle
@@ -23,23 +22,22 @@ from workflows.plans.showing import shown_by
 from workflows.plans.states import Body, FileRole, Outcome
 from workflows.plans.visibility import seen_plans
 
-_TEMPLATE: Final = "plans/_panel_dossier.html"
+_TEMPLATE: Final = "plans/slots/dossier.html"
 
 
-def dossier_panel(read: Reading, task: Task) -> Panel | None:
+def dossier_slots(read: Reading, task: Task) -> Contribution | None:
     """The one plan that a body decides on, the plan in force where there is no edition yet, or the criteria."""
     if not deciding_body(task) or _has_rows(task):
         return None
-    title = str(_("For your consideration"))
     for dossier in _dossiers(read, task):
-        return Panel("dossier", title, _TEMPLATE, {"plan": dossier, "answer": _answer(read, dossier)}, first=True)
+        return Contribution(_TEMPLATE, {"plan": dossier, "answer": _answer(read, dossier)})
     own = find_document(read.session, task.business_key or "")
     in_force = plan_in_force(read.session, own) if own is not None else None
     if in_force is not None and seen_plans(read.session, sight(), [in_force.plan_key]):
-        return Panel("dossier", title, _TEMPLATE, {"in_force": in_force}, first=True)
+        return Contribution(_TEMPLATE, {"in_force": in_force})
     cycle = find_cycle(read.session, task.business_key or "") if task.process_id != REVIEW else None
     before = criteria_decisions(read.session, cycle.id) if cycle is not None else ()
-    return Panel("dossier", title, _TEMPLATE, {"before": before}, first=True) if before else None
+    return Contribution(_TEMPLATE, {"before": before}) if before else None
 
 
 def dossier_rows(read: Reading, task: Task) -> dict[str, str]:

@@ -12,12 +12,12 @@ from sqlalchemy import select
 
 from engine import Task, TaskState
 from web.core.composition import Reading, directory, reading, reading_at_hand
-from web.core.panels import Panel
 from web.core.partners import is_partner
 from web.core.provenance import staff_provenance
 from web.core.route_guards import signed_in
 from web.core.signers import Signature, signature_of
 from web.core.skipped_tasks import skipped_tasks
+from web.core.task_slots import Contribution
 from web.plans.page import visible_document
 from web.plans.views import blueprint
 from web.tasks.kept import given_in
@@ -47,7 +47,7 @@ def invitation(cycle: str, unit: str) -> str:
     with reading() as read:
         document = visible_document(read, current_user, plan_key(cycle, unit))
         task = invitation_signed_in(read, document, request.args.get("round", type=int))
-        panel = letter_panel(read, task) if task is not None else None
+        panel = letter_slots(read, task) if task is not None else None
         facts = {"document": document, "cycle": cycle, "unit": unit, "panel": panel}
         return render_template("plans/invitation.html", **facts)
 
@@ -73,7 +73,7 @@ def invitation_number(key: str, round_: ConsultationView) -> str:
         return printed_number(read.session, document, LetterKind.INVITATION, round_.letter_number, at)
 
 
-def letter_panel(read: Reading, task: Task) -> Panel | None:
+def letter_slots(read: Reading, task: Task) -> Contribution | None:
     """The invitation that is to be signed, above the form; afterwards as it lay there."""
     is_asked = (task.process_id, task.element_id) == _SIGNING
     document = find_document(read.session, task.business_key or "") if is_asked else None
@@ -107,10 +107,10 @@ def letter_panel(read: Reading, task: Task) -> Panel | None:
         "sectors": {sector: [name for name, its in invited.items() if its == sector] for sector in Sector},
         "note": text(planned, "comment"),
     }
-    return Panel("letter", str(_("Invitation letter")), "plans/_panel_letter.html", context, first=True)
+    return Contribution("plans/slots/letter.html", context, str(_("Invitation letter")))
 
 
-def posting_panel(read: Reading, task: Task) -> Panel | None:
+def posting_slots(read: Reading, task: Task) -> Contribution | None:
     """The way to the signed letter, above the minutes that are still to be written: somebody must send it out."""
     is_asked = (task.process_id, task.element_id) == MINUTES and task.ended_at is None
     document = find_document(read.session, task.business_key or "") if is_asked else None
@@ -118,7 +118,7 @@ def posting_panel(read: Reading, task: Task) -> Panel | None:
         return None
     cycle, _slash, unit = document.plan_key.partition("/")
     context = {"address": url_for("plans.invitation", cycle=cycle, unit=unit)}
-    return Panel("posting", str(_("Invitation letter")), "plans/_panel_posting.html", context, first=True)
+    return Contribution("plans/slots/posting.html", context)
 
 
 def _signature(read: Reading, task: Task) -> Signature:
@@ -128,7 +128,7 @@ def _signature(read: Reading, task: Task) -> Signature:
     step = read.session.scalar(select(Step).where(Step.task_id == task.id)) if task.completed_by else None
     if step is not None and step.paper_id is not None:
         return Signature(staff_provenance(read, step.paper_id))
-    signed, is_mine = None, task.ended_at is None and task.assignee == current_user.person_id
+    signed, is_mine = None, task.ended_at is None and task.assignee in {None, current_user.person_id}
     if step is not None and step.outcome != Outcome.RETURN:
         signed = signature_of(read.session, step.actor or "", step.capacity or "", step.done_at or read.now)
     elif is_mine and not current_user.actor.groups.isdisjoint(task.candidate_groups):

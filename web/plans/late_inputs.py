@@ -8,7 +8,7 @@ from flask_babel import gettext as _
 
 from engine import Task
 from web.core.composition import Reading
-from web.core.panels import Panel
+from web.core.task_slots import Contribution
 from workflows.plans.documents import find_edition, get_document
 from workflows.plans.enclosures import DECIDING, MEETING, SENDING_STEPS, SendingStep
 from workflows.plans.inputs import ACCEPT
@@ -19,7 +19,7 @@ from workflows.plans.states import InputState
 from workflows.plans.values import mapping, text
 
 
-def taken_in_panel(read: Reading, task: Task, page: PlanPage, decides_on: int | None) -> Panel | None:
+def taken_in_slots(read: Reading, task: Task, page: PlanPage, decides_on: int | None) -> Contribution | None:
     """Return them for an open task, with those named that the edition before it was sealed without."""
     taken = [row for row in page.inputs if row.state == InputState.ACCEPTED]
     writes = SendingStep(task.process_id, task.element_id) in (*SENDING_STEPS, MEETING)
@@ -36,7 +36,7 @@ def taken_in_panel(read: Reading, task: Task, page: PlanPage, decides_on: int | 
         return None  # national bodies read the edition
     context = {"inputs": taken, "after": list(dict.fromkeys(after)), "edition": number, "writes": writes}
     title = str(_("Accepted late input (%(count)s)", count=len(taken)))
-    return Panel("taken-in", title, "plans/_panel_taken_in.html", context, first=True)
+    return Contribution("plans/slots/taken_in.html", context, title)
 
 
 def sender_of(task: Task) -> str:

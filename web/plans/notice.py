@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-from flask_babel import gettext as _
-
 from engine import Task
 from web.core.composition import Reading
-from web.core.panels import Panel
+from web.core.task_slots import Contribution
 from workflows.plans.documents import find_document
 from workflows.plans.enclosures import INVITING
 from workflows.plans.queries.notice import notice_if_signed
@@ -14,7 +12,7 @@ from workflows.plans.states import uninvited
 from workflows.plans.values import day, mapping, rows
 
 
-def notice_panel(read: Reading, task: Task) -> Panel | None:
+def notice_slots(read: Reading, task: Task) -> Contribution | None:
     """The day of the meeting, and the notice that a signature of today gives."""
     if task.element_id != INVITING or task.ended_at is not None:
         return None
@@ -25,11 +23,6 @@ def notice_panel(read: Reading, task: Task) -> Panel | None:
         return None
     notice = notice_if_signed(read.session, document, meeting_date, read.now)
     invited = [one.get("sector") for one in rows(meeting.get("invitations"))]
-    return Panel(
-        "notice",
-        str(_("Invitation")),
-        "plans/_panel_notice.html",
-        {"notice": notice, "left_out": uninvited(invited) if invited else []},
-        first=True,
-        warns="plans/_warns_notice.html",
+    return Contribution(
+        "plans/slots/notice.html", {"notice": notice, "left_out": uninvited(invited) if invited else []}
     )

@@ -8,12 +8,13 @@ from flask_login import current_user
 
 from engine import Task
 from web.core.composition import Reading
-from web.core.panels import Panel
+from web.core.task_slots import Contribution
 from web.core.visibility import sight
 from workflows.definitions import stage_of
 from workflows.organization.roles import split_group
 from workflows.plans.concerning import editions_before
 from workflows.plans.documents import drafts_for, find_document
+from workflows.plans.enclosures import SENDING_STEPS
 from workflows.plans.queries.remarks import RemarkStanding, remarks_in
 from workflows.plans.states import Body
 from workflows.plans.values import mapping, rows, text
@@ -23,8 +24,8 @@ _UNANSWERED = (RemarkStanding.OPEN, RemarkStanding.CARRIED, RemarkStanding.NEW)
 _BODIES = frozenset(Body)
 
 
-def remarks_panel(read: Reading, task: Task) -> Panel | None:
-    """How the remarks stand in each plan that a task is about; above the form where it decides or announces."""
+def remarks_slots(read: Reading, task: Task) -> Contribution | None:
+    """How the remarks stand in each plan that a task is about."""
     own = find_document(read.session, task.business_key) if task.business_key else None
     decides = any(split_group(group)[0] in _BODIES for group in task.candidate_groups)
     drafts = own is not None and drafts_for(current_user.actor.groups, own.level, own.unit)
@@ -47,14 +48,15 @@ def remarks_panel(read: Reading, task: Task) -> Panel | None:
     context = {
         "plans": plans,
         "editions": editions_before(read.session, task) if is_pinned else {},
-        "title": title if decides or announces else "",
+        "due": sum(len(plan.that_are(RemarkStanding.OPEN, RemarkStanding.CARRIED)) for plan in plans),
+        "matters": task.ended_at is None and (decides or (task.process_id, task.element_id) in SENDING_STEPS),
         "standings": _UNANSWERED if announces else tuple(RemarkStanding),
         "are_many": len(keys) > 1,
         "announces": announces,
         "may_keep": stage == "review_decision" or task.element_id == "sign_unchanged",
         "answers_in": own.plan_key.split("/") if own is not None and drafts else None,
     }
-    return Panel("remarks", title, "plans/_panel_remarks.html", context, open=True, first=decides or announces)
+    return Contribution("plans/slots/remarks.html", context, title)
 
 
 def _before_the_body(task: Task) -> list[str]:

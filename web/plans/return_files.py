@@ -14,9 +14,9 @@ from werkzeug.wrappers import Response as AnyResponse
 
 from engine import NotAuthorized, StateConflict, Task, TaskNotActive, UnitOfWork
 from web.core.composition import Reading, composition, reading, transact
-from web.core.panels import Panel
 from web.core.request_limits import takes_files
 from web.core.route_guards import signed_in
+from web.core.task_slots import Contribution
 from web.core.visibility import visible_task
 from web.plans.files import answer_file
 from web.plans.page import visible_document
@@ -32,7 +32,7 @@ from workflows.plans.reach import Reader, reader_of
 returns = Blueprint("returns", __name__)
 
 
-def attached_panel(read: Reading, task: Task) -> Panel | None:
+def attached_slots(read: Reading, task: Task) -> Contribution | None:
     """The files of an agency in its own task; in every other task of the plan all that they have sent."""
     key = task.business_key or ""
     owed = return_files.return_of(read.session, task)
@@ -40,7 +40,7 @@ def attached_panel(read: Reading, task: Task) -> Panel | None:
         context = _context(read, task, owed)
         if not context["files"] and task.ended_at is not None:
             return None
-        return Panel("attached", str(_("Files sent with the data")), "plans/_attached.html", context, first=True)
+        return Contribution("plans/slots/attached.html", context)
     document = find_document(read.session, key) if key else None
     if document is None:
         return None
@@ -51,8 +51,8 @@ def attached_panel(read: Reading, task: Task) -> Panel | None:
     if not returned:
         return None
     title, is_read_now = str(_("What the offices have sent")), task.element_id in {"close_collection", "analysis"}
-    shown = {"returned": returned, "sent": sent, "key": key}
-    return Panel("sent-files", title, "plans/_panel_sent_files.html", shown, open=is_read_now)
+    shown = {"returned": returned, "sent": sent, "key": key, "is_subject": is_read_now}
+    return Contribution("plans/slots/sent_files.html", shown, title)
 
 
 @returns.post("/data/<task_id>/attach")

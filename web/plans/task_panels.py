@@ -7,7 +7,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Final
 
-from flask import g, request, url_for
+from flask import g, url_for
 from flask_babel import gettext as _
 from flask_login import current_user
 from sqlalchemy import func, select
@@ -15,14 +15,14 @@ from sqlalchemy.orm import Session
 
 from engine import Task
 from web.core.composition import Reading, composition
-from web.core.panels import Panel, Panels, Subject
-from web.core.preferences import here
+from web.core.panels import Panels, Subject
+from web.core.task_slots import Contribution
 from web.core.visibility import sight
-from web.plans.asked_offices import asked_panel, owing_panel, passed_date_panel
+from web.plans.asked_offices import asked_slots, owing_slots, passed_date_slots
 from web.plans.dossiers import deciding_body
 from web.plans.edition_panel import Decided, decided_in
-from web.plans.late_inputs import sender_of, taken_in_panel
-from web.plans.observations_panel import remarks_panel
+from web.plans.late_inputs import sender_of, taken_in_slots
+from web.plans.observations_panel import remarks_slots
 from web.plans.page import PlanView, build_view, visible_document
 from web.plans.spoken import spoken_as_read
 from web.plans.workspace import place_of
@@ -77,21 +77,21 @@ def register(panels: Panels) -> None:
     for process_id in ("provincial-plan", "cluster-plan"):
         panels.add_news(process_id, ANSWERS_POSTPONEMENT, _answering_now)
         panels.add_news(process_id, ANSWERS_REJECTION, _answering_now)
-    panels.add_panel(draft_panel, order=1)
-    panels.add_panel(answered_panel, order=1)
-    panels.add_panel(decided_panel, order=3)
-    panels.add_panel(returned_panel, order=5)
-    panels.add_panel(invitation_panel, order=6)
-    panels.add_panel(accepted_panel, order=6)
-    panels.add_panel(written_panel, order=6)
-    panels.add_panel(late_inputs_panel, order=6)
-    panels.add_panel(passed_date_panel, order=6)
-    panels.add_panel(asked_panel, order=7)
-    panels.add_panel(owing_panel, order=7)
-    panels.add_panel(inputs_panel, order=8)
-    panels.add_panel(standing_panel, order=10)
-    panels.add_panel(documents_panel, order=20)
-    panels.add_panel(remarks_panel, order=30)
+    panels.contribute(draft_slots, order=1)
+    panels.contribute(answered_slots, order=1)
+    panels.contribute(decided_slots, order=3)
+    panels.contribute(returned_slots, order=5)
+    panels.contribute(invitation_slots, order=6)
+    panels.contribute(accepted_slots, order=6)
+    panels.contribute(written_slots, order=6)
+    panels.contribute(late_inputs_slots, order=6)
+    panels.contribute(passed_date_slots, order=6)
+    panels.contribute(asked_slots, order=7)
+    panels.contribute(owing_slots, order=7)
+    panels.contribute(inputs_slots, order=8)
+    panels.contribute(standing_slots, order=10)
+    panels.contribute(documents_slots, order=20)
+    panels.contribute(remarks_slots, order=30)
 
 
 def _files_to_choose(read: Reading, task: Task) -> Sequence[Option]:
@@ -213,37 +213,35 @@ def propose_edition(read: Reading, task: Task) -> str | None:
     return "" if is_back else None
 
 
-def decided_panel(read: Reading, task: Task) -> Panel | None:
-    """The edition on which a task decides or has decided, above all else."""
+def decided_slots(read: Reading, task: Task) -> Contribution | None:
+    """The edition on which a task decides or has decided."""
     view = _view(read, task)
     decided = _decided(read, task, view) if view is not None else None
     if decided is None:
         return None
     context = {"view": view, "decided": decided, "has_dossier": bool(deciding_body(task))}
     title = _("The edition of this task: edition %(number)s", number=decided.number)
-    return Panel(
-        "decided", str(title), "plans/_panel_decided.html", context, first=True, warns="plans/_warns_decided.html"
-    )
+    return Contribution("plans/slots/decided.html", context, str(title))
 
 
-def returned_panel(read: Reading, task: Task) -> Panel | None:
-    """Why the plan is back, above the form of those who write it."""
+def returned_slots(read: Reading, task: Task) -> Contribution | None:
+    """Why the plan is back, for the task of those who write it."""
     view = _view(read, task)
     if view is None or not view.may_draft or view.page.returned is None or task.element_id == ANSWERS_REJECTION:
         return None
-    return Panel("returned", str(_("Reason for return")), "plans/_panel_returned.html", {"view": view}, first=True)
+    return Contribution("plans/slots/returned.html", {"view": view})
 
 
-def invitation_panel(_read: Reading, task: Task) -> Panel | None:
-    """Why the invitation is back, above the form of the meeting."""
+def invitation_slots(_read: Reading, task: Task) -> Contribution | None:
+    """Why the invitation is back, for the task of the meeting."""
     said = mapping(task.variables.get("invitation"))
     if SendingStep(task.process_id, task.element_id) != MEETING or said.get("outcome") != Outcome.RETURN:
         return None
     title = str(_("The signer returned the invitation"))
-    return Panel("invitation", title, "plans/_panel_invitation.html", {"reason": text(said, "comment")}, first=True)
+    return Contribution("plans/slots/invitation.html", {"reason": text(said, "comment")}, title)
 
 
-def accepted_panel(read: Reading, task: Task) -> Panel | None:
+def accepted_slots(read: Reading, task: Task) -> Contribution | None:
     """The opinions that were accepted, above the form by which they are worked into the draft."""
     is_amending = SendingStep(task.process_id, task.element_id) == AMENDING
     view = _view(read, task) if is_amending else None
@@ -257,12 +255,12 @@ def accepted_panel(read: Reading, task: Task) -> Panel | None:
         first = select(func.min(Opinion.id)).where(*taken).group_by(Opinion.group_id).correlate(None)
         opinions = spoken_in(read.session, rounds[-1].id, {}, Opinion.id.in_(first))
     title = str(_("Accepted opinions to incorporate (%(count)s)", count=count))
-    context = {"view": view, "opinions": opinions, "is_sample": len(opinions) < count}
-    return Panel("accepted", title, "plans/_panel_answered.html", context, first=True)
+    context = {"view": view, "opinions": opinions, "is_sample": len(opinions) < count, "code": "accepted"}
+    return Contribution("plans/slots/answered.html", context, title)
 
 
-def draft_panel(read: Reading, task: Task) -> Panel | None:
-    """The way to the text of a draft that is written here, above all else on the task of an opinion."""
+def draft_slots(read: Reading, task: Task) -> Contribution | None:
+    """The way to the text of a draft that is written here on the task of an opinion."""
     view = _view(read, task) if (task.process_id, task.element_id) == OPINING else None
     decided = _decided(read, task, view) if view is not None and task.ended_at is None else None
     files = decided.edition.files if decided is not None and decided.edition is not None else ()
@@ -271,10 +269,10 @@ def draft_panel(read: Reading, task: Task) -> Panel | None:
         return None
     address = url_for("plans.content.show", **place_of(task.business_key or ""), file_id=content.id)
     title = str(_("Read the draft: its chapters and projects"))
-    return Panel("draft", title, "plans/_panel_draft.html", {"address": address}, first=True)
+    return Contribution("plans/slots/draft.html", {"address": address}, title)
 
 
-def answered_panel(read: Reading, task: Task) -> Panel | None:
+def answered_slots(read: Reading, task: Task) -> Contribution | None:
     """The answers to the opinions of an invited office, on the task by which it was asked for them."""
     view = _view(read, task) if (task.process_id, task.element_id) == OPINING and task.ended_at is not None else None
     rounds = [one for one in view.page.consultations if one.instance_id == task.instance_id] if view is not None else []
@@ -287,73 +285,67 @@ def answered_panel(read: Reading, task: Task) -> Panel | None:
     if not opinions:
         return None
     title = str(_("Answers to the opinions (%(count)s)", count=len(opinions)))
-    return Panel("answered", title, "plans/_panel_answered.html", {"view": view, "opinions": opinions}, first=True)
+    return Contribution("plans/slots/answered.html", {"view": view, "opinions": opinions, "code": "answered"}, title)
 
 
-def written_panel(read: Reading, task: Task) -> Panel | None:
-    """The opinions that were sent before the meeting, above the form of its minutes: nobody enters them again."""
+def written_slots(read: Reading, task: Task) -> Contribution | None:
+    """The opinions that were sent before the meeting, for the task of its minutes: nobody enters them again."""
     view = _view(read, task) if (task.process_id, task.element_id) == MINUTES and task.ended_at is None else None
     rounds = [one for one in view.page.consultations if one.instance_id == task.instance_id] if view is not None else []
     opinions = rounds[-1].opinions if rounds else ()
     if not opinions:
         return None
     title = str(_("Opinions that were already sent online (%(count)s)", count=rounds[-1].spoken))
-    return Panel(
-        "written",
-        title,
-        "plans/_panel_written.html",
-        {"opinions": opinions, "is_sample": len(opinions) < rounds[-1].spoken},
-        first=True,
+    return Contribution(
+        "plans/slots/written.html", {"opinions": opinions, "is_sample": len(opinions) < rounds[-1].spoken}, title
     )
 
 
-def late_inputs_panel(read: Reading, task: Task) -> Panel | None:
-    """Late inputs that a cluster has taken in, above the form of those who write its plan or decide on it."""
+def late_inputs_slots(read: Reading, task: Task) -> Contribution | None:
+    """Late inputs that a cluster has taken in, for the task of those who write its plan or decide on it."""
     view = _view(read, task)
     if view is None or not view.page.inputs:
         return None
-    return taken_in_panel(read, task, view.page, _editions(read, task).get(view.page.summary.plan_key))
+    return taken_in_slots(read, task, view.page, _editions(read, task).get(view.page.summary.plan_key))
 
 
-def standing_panel(read: Reading, task: Task) -> Panel | None:
+def standing_slots(read: Reading, task: Task) -> Contribution | None:
     """Where the plan stands."""
     view = _view(read, task)
     if view is None:
         return None
-    return Panel("standing", str(_("Plan status")), "plans/_panel_standing.html", {"view": view})
+    return Contribution("plans/slots/standing.html", {"view": view}, str(_("Plan status")))
 
 
-def inputs_panel(read: Reading, task: Task) -> Panel | None:
-    """What the members have sent, beside every task of a cluster; above the form where it is decided on."""
+def inputs_slots(read: Reading, task: Task) -> Contribution | None:
+    """What the members have sent, beside every task of a cluster."""
     view = _view(read, task)
     if view is None or not (view.page.inputs or view.page.kept_inputs):
         return None
     inputs, kept = view.page.inputs, view.page.kept_inputs
     if task.element_id == "settle_addendum":
         inputs, kept = tuple(row for row in inputs if row.province == sender_of(task)), ()
-    first = task.element_id in {"settle_addendum", "close_gathering", "consolidate", "decide_review"}
-    context = {"inputs": inputs, "kept": kept}
-    return Panel("inputs", str(_("Provincial input")), "plans/_panel_inputs.html", context, first=first)
+    is_subject = task.element_id in {"settle_addendum", "close_gathering", "consolidate", "decide_review"}
+    context = {"inputs": inputs, "kept": kept, "is_subject": is_subject}
+    return Contribution("plans/slots/inputs.html", context, str(_("Provincial input")))
 
 
-def documents_panel(read: Reading, task: Task) -> Panel | None:
+def documents_slots(read: Reading, task: Task) -> Contribution | None:
     """Editions with their files; whoever writes the plan uploads here. Who decides is only told of the others."""
     view = _view(read, task)
     if view is None:
         return None
     if (decided := _decided(read, task, view)) is not None:
-        others = Panel(
-            "others", str(_("Other editions")), "plans/_panel_others.html", {"view": view, "decided": decided}
-        )
+        others = Contribution("plans/slots/others.html", {"view": view, "decided": decided}, str(_("Other editions")))
         return others if decided.others else None
     context = {
         "view": view,
         "limit": composition().settings.upload_limit,
         "wanted": view.usual_upload(task.element_id),
         "is_writing": (task.process_id, task.element_id) in SENDING_STEPS,
-        "back": here() if request.method == "GET" else url_for("tasks.show", task_id=task.id),  # a refused form
+        "back": url_for("tasks.show", task_id=task.id, detail="documents"),
     }
-    return Panel("documents", str(_("Editions and files")), "plans/_panel_documents.html", context, open=True)
+    return Contribution("plans/slots/documents.html", context, str(_("Editions and files")))
 
 
 def _decided(read: Reading, task: Task, view: PlanView) -> Decided | None:

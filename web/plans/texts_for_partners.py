@@ -10,7 +10,8 @@ from flask_login import current_user
 
 from engine import Task
 from web.core.composition import Reading
-from web.core.panels import Panel, Panels
+from web.core.panels import Panels
+from web.core.task_slots import Contribution
 from web.task_forms.read_by_partners import FOR_PARTNERS, for_partners
 from workflows.plans.documents import find_document
 from workflows.plans.enclosures import MINUTES, OPINING, SENDING_STEPS
@@ -42,14 +43,14 @@ _READ: Final = {
 
 def register(panels: Panels) -> None:
     """Register all of it."""
-    panels.add_panel(_readers, order=40)
+    panels.contribute(_readers, order=40)
     for step in _READ:
         panels.add_news(*step, _names_now)
 
 
-def _readers(_read: Reading, task: Task) -> Panel | None:
+def _readers(_read: Reading, task: Task) -> Contribution | None:
     known = _READ.get((task.process_id, task.element_id))
-    return Panel("readers", "", "", {"told": known[1]}, warns="plans/_warns_readers.html") if known else None
+    return Contribution("plans/slots/readers.html", {"told": known[1]}) if known else None
 
 
 def _names_now(read: Reading, task: Task) -> Mapping[str, object]:

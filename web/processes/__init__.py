@@ -37,15 +37,15 @@ import web.processes.versions.views  # noqa: F401
 from web.core.panels import Panels
 from web.processes import start
 from web.processes.blueprint import blueprint
-from web.processes.runs.earlier_answers import earlier_panel
-from web.processes.runs.matter_standing import standing_panel
+from web.processes.runs.earlier_answers import earlier_slots
+from web.processes.runs.matter_standing import standing_slots
 
 
 def install_panels(panels: Panels) -> None:
     """Offer to the task page what this room knows of the installation's own processes."""
     panels.add_subjects(start.name_matters)
-    panels.add_panel(standing_panel, order=0)
-    panels.add_panel(earlier_panel, order=1)
+    panels.contribute(standing_slots, order=0)
+    panels.contribute(earlier_slots, order=1)
 
 
 __all__ = ["blueprint", "install_panels"]

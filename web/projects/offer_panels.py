@@ -11,13 +11,13 @@ from flask_login import current_user
 
 from engine import Task
 from web.core.composition import Reading, reading_at_hand
-from web.core.panels import Panel, Panels
+from web.core.panels import Panels
+from web.core.task_slots import Contribution
 from web.findings.shown import is_own
 from web.plans.late_inputs import sender_of
 from web.plans.page import may_draft
 from web.plans.workspace import place_of, reads_working_copy
 from web.projects.blueprint import blueprint
-from web.projects.offer_page import offers_title
 from workflows.content.blocking import HANDING_OVER
 from workflows.content.models import Offer
 from workflows.content.offers.queries import VOID, Offered, State, counting, listed, offers_to, sealed_last, sent_by
@@ -36,21 +36,21 @@ _SETTLING: Final = "settle_addendum"
 def install_panels(panels: Panels) -> None:
     """Register all of it."""
     panels.add_news(*_INPUT, _offered_now)
-    panels.add_panel(offering_panel, order=2)
-    panels.add_panel(waiting_panel, order=5)
+    panels.contribute(offering_slots, order=2)
+    panels.contribute(waiting_slots, order=5)
 
 
-def offering_panel(read: Reading, task: Task) -> Panel | None:
-    """The way to the offers, above the form of a province's input."""
+def offering_slots(read: Reading, task: Task) -> Contribution | None:
+    """The way to the offers, for the task of a province's input."""
     province = _written(read, task) if (task.process_id, task.element_id) == _INPUT else None
     if province is None or (cluster := find_cluster(read.session, province)) is None:
         return None
     count = len(sent_by(read.session, cluster, province.unit))
     context = {"count": count, "is_late": takes_only_addenda(cluster), "address": _address(province)}
-    return Panel("offering", offers_title(province.level), "projects/_panel_offering.html", context, first=True)
+    return Contribution("projects/slots/offering.html", context)
 
 
-def waiting_panel(read: Reading, task: Task) -> Panel | None:
+def waiting_slots(read: Reading, task: Task) -> Contribution | None:
     """The offers that a cluster has not answered, for its writers and for who signs; of an addendum, its own."""
     is_signing = task.element_id in {INVITING, SIGNING}
     is_sending = is_signing or SendingStep(task.process_id, task.element_id) in HANDING_OVER
@@ -66,8 +66,8 @@ def waiting_panel(read: Reading, task: Task) -> Panel | None:
         return None
     address = _address(cluster) if reads_working_copy(read, cluster) else ""
     context = {"count": len(waiting), "address": address, "is_addendum": is_addendum}
-    template = "projects/_panel_offers.html"
-    return Panel("offers", offers_title(cluster.level), template, context, first=True, warns=template * is_sending)
+    template = "projects/slots/offers.html"
+    return Contribution(template, context)
 
 
 @blueprint.app_template_global()

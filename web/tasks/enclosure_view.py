@@ -8,8 +8,7 @@ from flask_login import current_user
 from web.core.composition import reading
 from web.core.route_guards import signed_in
 from web.core.visibility import visible_task
-from web.tasks.enclosures import lacking_of
-from web.tasks.page import read_form
+from web.tasks.page import build_page, read_form
 from web.tasks.views import blueprint
 
 
@@ -21,4 +20,5 @@ def enclosures(task_id: str) -> str:
         task = visible_task(read, current_user, task_id)
         form = read_form(read, task)
         bound = form.open(task.variables, request.args.to_dict(flat=False)) if form else None
-        return render_template("tasks/_enclosures.html", lacking=lacking_of(read, task, bound), task=task, anew=True)
+        page = build_page(read, current_user, task, back={}, bound=bound)
+        return render_template("tasks/_enclosures.html", page=page, task=task)

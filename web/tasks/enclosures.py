@@ -1,4 +1,4 @@
-"""What the edition of a task still lacks before it may go on: listed before the button that sends it."""
+"""What the edition of a task still lacks before it may go on."""
 
 from __future__ import annotations
 
@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from flask_babel import gettext as _
 
 from engine import Task
+from web.core.briefing import Concern, Severity
 from web.core.composition import Reading
 from web.task_forms import BoundForm
 from web.task_forms.bound import Control
@@ -36,9 +37,9 @@ from workflows.plans.unamended import unamended_in
 
 @dataclass(frozen=True, slots=True)
 class Lacking:
-    """What is to be said before the button, and which field asks for it anew."""
+    """The concerns about an edition, and the field that chooses it."""
 
-    words: str
+    concerns: Sequence[Concern]
     field: str = ""  # name of the field that chooses the edition
     html_id: str = ""
     reason: Control | None = None  # the field for a reason; it knows whether one is needed
@@ -55,18 +56,20 @@ def lacking_of(read: Reading, task: Task, form: BoundForm | None) -> Lacking | N
         return None
     choice, reason = edition_choice(form), _reason_control(form)
     chosen = choice.value() if choice else str(task.variables.get("edition"))
-    words, needs_reason = _lacks(read, task, chosen, form)
+    concerns, needs_reason = _lacks(read, task, chosen, form)
     number = int(chosen) if chosen.isdecimal() else None
     if reason is not None:
         reason.needed = needs_reason
     if choice is None:
-        return Lacking(words, edition=number)
+        return Lacking(concerns, edition=number)
     step = SendingStep(task.process_id, task.element_id)
     unamended = unamended_in(read.session, task.instance_id).get(number, 0) if step == AMENDING and number else 0
     seals = step in (*SENDING_STEPS, MEETING)
     substance = next((one for one in form.controls if one.field.key == "substance_changed" and not one.hidden), None)
     amends = step == AMENDING and substance is None
-    return Lacking(words, choice.field.name, choice.first_input_id, reason, seals, number, unamended, substance, amends)
+    return Lacking(
+        concerns, choice.field.name, choice.first_input_id, reason, seals, number, unamended, substance, amends
+    )
 
 
 def told_missing(missing: Mapping[FileRole, Demand], form: BoundForm | None, level: str) -> str:
@@ -144,32 +147,36 @@ def _reason_control(form: BoundForm | None) -> Control | None:
     return next((control for control in form.walk() if control.field.key == "comment"), None) if form else None
 
 
-def _lacks(read: Reading, task: Task, chosen: str, form: BoundForm) -> tuple[str, bool]:
+def _lacks(read: Reading, task: Task, chosen: str, form: BoundForm) -> tuple[list[Concern], bool]:
     """Return what is to be said of an edition, and whether it goes on only with a reason."""
     document = find_document(read.session, task.business_key) if task.business_key else None
     if document is None:
-        return "", False
+        return [], False
     step = SendingStep(task.process_id, task.element_id)
     edition = find_edition(read.session, document, int(chosen)) if chosen.isdecimal() else None
     is_to_choose = edition is None and edition_choice(form) is not None  # the next begins as a copy of the last
     missing = missing_at(
         read.session, step, document, last_edition(read.session, document) if is_to_choose else edition
     )
-    lines, asked = [told_missing(missing, form, document.level) if missing else ""], None
+    found, asked = [], None
+    if missing:
+        severity = Severity.BLOCKING if Demand.REQUIRED in missing.values() else Severity.WARNING
+        words = f"{told_missing(missing, form, document.level)} {minutes_advice(tuple(missing)) if edition else ''}"
+        found.append(Concern(severity, words, code="missing"))
     if edition is not None:
         if edition_choice(form) is not None and not stays_in_consultation(read.session, step, document, edition):
             asked = reason_asked(read.session, document, edition)
-        lines += [told_reason(asked, form) if asked else _newer(read, document, edition), _doubles(read, edition)]
-        ahead = missing_ahead(read.session, step, document, edition)
-        lines.append(_ahead(step, [role for role in ahead if role not in missing], document.level))
-        lines.append(minutes_advice((*missing, *ahead)))
-    return " ".join(filter(None, lines)), asked is not None or Demand.REASON in missing.values()
+        words = told_reason(asked, form) if asked else _newer(read, document, edition)
+        found += [Concern(Severity.WARNING, words, code="edition-choice"), _doubles(read, edition)]
+        if ahead := [role for role in missing_ahead(read.session, step, document, edition) if role not in missing]:
+            severity = Severity.NOTE if set(ahead) <= set(ALSO_OF_THE_PLAN) else Severity.WARNING
+            words = f"{_ahead(step, ahead, document.level)} {minutes_advice(ahead)}"
+            found.append(Concern(severity, words, code="missing-later"))
+    return [one for one in found if one.text], asked is not None or Demand.REASON in missing.values()
 
 
 def _ahead(step: SendingStep, roles: Sequence[FileRole], level: str) -> str:
     """Return what the signature will ask for, and what it costs to add late what only an edition can hold."""
-    if not roles:
-        return ""
     heard = _("Minutes of the consultative meeting")  # a committee has minutes of its own
     told = [
         _(
@@ -194,13 +201,13 @@ def _newer(read: Reading, document: Document, edition: Edition) -> str:
     return newer.words if newer is not None else ""
 
 
-def _doubles(read: Reading, edition: Edition) -> str:
+def _doubles(read: Reading, edition: Edition) -> Concern:
     if names := named_twice(read.session, edition):
-        return told_twice(names)
+        return Concern(Severity.BLOCKING, told_twice(names), code="doubles")
     is_draft = edition.state == EditionState.DRAFT
     books = ", ".join(rival_books(files_of(read.session, edition))) if is_draft else ""
     told = _(
         "This edition contains several plan documents: %(names)s. All will be submitted, so remove any old ones first.",
         names=books,
     )
-    return str(told) if books else ""
+    return Concern(Severity.WARNING, told if books else "", code="doubles")

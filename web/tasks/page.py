@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 import secrets
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 
 import structlog
@@ -16,21 +16,22 @@ from engine import EngineError, Task, TaskAlreadyClaimed, TaskFilter, TaskState
 from web.core import people_picker
 from web.core.acting import acting_words
 from web.core.composition import Reading, composition, directory, evaluate
-from web.core.confirm_effects import Shown as EffectsShown
-from web.core.diagrams import Step, standing_of, steps_of
+from web.core.diagrams import Step, steps_of
 from web.core.form_days import days_of_task
 from web.core.identity import Capacity, SignedIn
-from web.core.panels import Panel, Subject
+from web.core.panels import Subject
 from web.core.partners import an_invited_office, is_anothers_opinion, veil_for
 from web.core.sent_forms import brought_back
+from web.core.task_slots import Contribution, Slots, fill_slots
+from web.help.task_guides import guide_url
 from web.task_forms import BoundForm, FormSchemaError, TaskForm, parse_form, told
 from web.task_forms.records import Lookup
 from web.task_forms.translation import translated_form
 from web.tasks.answers import Answers, answers_of
+from web.tasks.details import own_slots
 from web.tasks.draft_rows import Earlier, brought_along, earlier_draft, left_behind
 from web.tasks.drafts import Draft, find_draft
 from web.tasks.enclosures import Lacking, edition_choice, lacking_of
-from web.tasks.history import read_history
 from web.tasks.holders import holders_of
 from web.tasks.kept import given_in, is_unsent, not_recorded
 from web.tasks.matter_numbers import matter_numbers
@@ -43,7 +44,6 @@ from web.tasks.panels import without_answers_beside, without_words_of_others
 from web.tasks.recorded import RecordedInTask, recorded_of
 from web.tasks.withdrawn import after_a_skip, why_withdrawn
 from web.text.formatting import bangkok_date
-from web.text.names import translated
 from workflows.calendar import late_from
 from workflows.clocks import is_paused
 from workflows.clocks.queries import when_they_came
@@ -83,10 +83,12 @@ class TaskPageView:
     form_problem: bool
     once: str
     draft_version: int
-    panels: list[Panel]
+    guide_url: str
     handing: Lookup | None  # to whom it can be given, where it can
     is_alone: bool  # nobody else may do it
+    back: Mapping[str, str]  # the list from which the task was opened
     back_fields: Markup
+    slots: Slots = field(default_factory=Slots)
     shown: tuple[Shown, ...] = ()  # the editions on which it decides
     offered: tuple[Shown, ...] = ()  # those of which it sends one on
     newer: NewerDraft | None = None  # than the edition on which it decides
@@ -95,7 +97,6 @@ class TaskPageView:
     will_not_sign: str = ""  # what it sends on, in another position of the same person
     can_take_back: bool = False  # what this person has finished
     looked_at: str = ""  # the mark of the page that was sent: it holds until its reader is told of a change
-    effects: EffectsShown | None = None  # what finishing it does to others, before it is done
     conflict: str = ""
     in_the_way: Sequence[str] = ()  # why the task was not finished
     kept: list[tuple[str, str]] = field(default_factory=list)
@@ -160,6 +161,7 @@ def build_page(
     back: Mapping[str, str],
     bound: BoundForm | None = None,
     chosen: Mapping[str, str] | None = None,
+    opened: Collection[str] = (),
 ) -> TaskPageView:
     """Return what the page shows; `bound` is a form that has just been refused, `chosen` are records by kind."""
     does_it = task.is_offered_to(user.person_id, user.actor.groups) or task.assignee == user.person_id
@@ -187,19 +189,21 @@ def build_page(
         if earlier is not None:
             earlier.left = left_behind(form, earlier)
     recorded = recorded_of(read, user, task) if does_it else None
-    able = holders_of_any(read.session, task.candidate_groups, read.now) if is_open and task.assignee else []
+    able = (
+        holders_of_any(read.session, task.candidate_groups, read.now) if is_open and (task.assignee or opened) else []
+    )
     names = directory().names_then(read.session, [task.completed_by] if task.completed_by else [])
-    # Read before the panels: what changes in between is then refused, and does not pass unseen.
+    # Read before the contributions: what changes in between is then refused, and does not pass unseen.
     shown = shown_by(read.session, task) if is_open else ()
     newer = newer_beside(read, task, shown) if can_act else None
     sends = can_act and not shown and edition_choice(form) is not None
     offered = offered_of(read.session, task.business_key or "") if sends else ()
     came = when_they_came(read.session, [task])[task.id]
-    panels, own = composition().panels.of(read, task), _own_panels(read, task, is_partner=veil is not None)
+    contributions = composition().panels.of(read, task)
     withdrawn = why_withdrawn(read, task)
     if veil is not None:  # what stands beside their own work is for them, or was veiled by its room
-        panels, own, withdrawn = panels if does_it else veil.through(panels), veil.through(own), veil.over(withdrawn)
-    return TaskPageView(
+        contributions, withdrawn = contributions if does_it else veil.through(contributions), veil.over(withdrawn)
+    page = TaskPageView(
         task=task,
         now=read.now,
         subject=composition().panels.subjects(read, [task.business_key]).get(task.business_key)
@@ -224,9 +228,10 @@ def build_page(
         form_problem=problem,
         once=secrets.token_urlsafe(16),
         draft_version=draft.version if draft else 0,
-        panels=[*panels, *own],
-        handing=Lookup(colleagues(read, task, user)) if is_mine else None,
+        guide_url=guide_url(task.process_id, task.element_id),
+        handing=Lookup(colleagues(read, task, user)) if can_act else None,
         is_alone={*task.candidate_users, *(one.person for one in able)} <= {user.person_id},
+        back=back,
         back_fields=back_fields(back),
         shown=shown,
         offered=offered,
@@ -245,6 +250,9 @@ def build_page(
         recourse=after_a_skip(read, task),
         matter=matter_numbers(read, [task]).get(task.id, ""),
     )
+    edition = [Contribution("tasks/slots/edition.html")] if page.lacking else []
+    page.slots = fill_slots(task, [*contributions, *edition, own_slots(read, task, veil)], opened=opened, page=page)
+    return page
 
 
 def _drafts(read: Reading, task: Task, user: SignedIn) -> tuple[Draft | None, OthersDraft | None]:
@@ -369,34 +377,3 @@ def _empty_form() -> BoundForm:
 def _step(read: Reading, task: Task) -> Step | None:
     steps = steps_of(read.deployments.xml(task.definition_id), task.process_id)
     return next((step for step in steps if step.element_id == task.element_id), None)
-
-
-def _own_panels(read: Reading, task: Task, *, is_partner: bool) -> list[Panel]:
-    xml = read.deployments.xml(task.definition_id)
-    steps = steps_of(xml, task.process_id)
-    is_open = task.state in {TaskState.CREATED, TaskState.ASSIGNED}
-    late = is_open and task.due_at is not None and task.due_at < read.now
-    standing = standing_of(read, task.instance_id, late={task.element_id} if late else (), first=task.element_id)
-    names = {step.element_id: translated(step.name) for step in steps}
-    return [
-        Panel(
-            "history",
-            str(_("Activity")),
-            "tasks/_panel_history.html",
-            {"history": read_history(read, task, names, is_partner=is_partner)},
-            open=True,
-        ),
-        Panel(
-            "diagram",
-            str(_("Position in the process")),
-            "tasks/_panel_diagram.html",
-            {
-                "url": url_for("tasks.diagram", task_id=task.id),
-                "tokens": standing.marks,
-                "done": standing.done,
-                "skipped": standing.skipped,
-                "steps": steps,
-                "here": standing.here,
-            },
-        ),
-    ]

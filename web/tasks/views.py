@@ -21,10 +21,11 @@ from web.core.approvals import waiting_acts, waiting_proposals, waiting_repairs
 from web.core.composition import Reading, composition, directory, present_user, reading, unit_of_work
 from web.core.double_submit import was_done
 from web.core.route_guards import opens, signed_in
+from web.core.task_slots import DETAILS
 from web.core.visibility import readable_task, visible_task
 from web.staffing.absent import absent
 from web.tasks.holders import held_by
-from web.tasks.inbox import Wish, read_inbox
+from web.tasks.inbox import TABS, Wish, read_inbox
 from web.tasks.inbox_rows import row_writer
 from web.tasks.optional_work import OptionalPage, optional_work
 from web.tasks.other_positions import work_elsewhere
@@ -42,15 +43,6 @@ from workflows.organization.authority import administers
 from workflows.plans.queries import any_cycle
 
 blueprint = Blueprint("tasks", __name__)
-TABS = (
-    (TaskList.MINE, _l("Mine")),
-    (TaskList.TAKEABLE, _l("Available")),
-    (TaskList.WAITING, _l("Waiting for others")),
-    (TaskList.DONE, _l("Done")),
-)
-OWN_TABS = frozenset({TaskList.MINE, TaskList.TAKEABLE})
-"""The lists of what somebody has to do: changes of processes that wait for their approval stand there, too."""
-
 URGENCY_NAMES = {
     Urgency.OVERDUE: _l("Overdue"),
     Urgency.CAME_LATE: _l("overdue on arrival"),
@@ -90,9 +82,10 @@ def inbox() -> str:
         )
         owed = [] if found.searched else owed_inputs(read, current_user)
         above = [] if found.searched else plans_above(read, current_user)
+        shows_own = found.wish.shown_tab is TaskList.TODO
         shows_waits = found.wish.tab is TaskList.WAITING and not (found.filtered or found.wish.after)
         optional = OptionalPage()
-        if found.wish.tab in OWN_TABS and not (found.filtered or found.wish.after):
+        if shows_own and not (found.filtered or found.wish.after):
             optional = optional_work(read, current_user, after=request.args.get("runs_after", ""))
         open_id = request.args.get("task", "")
         page = _pane(read, open_id, found.wish) if open_id else None
@@ -111,22 +104,26 @@ def inbox() -> str:
             part_limit=PART_LIMIT,
             written=row_writer(found.wish.tab, open_id if page else "", read.now),
             pane_query=urlencode({"pane": 1, **found.wish.query()}),
-            proposals=waiting_proposals(read) if found.wish.tab in OWN_TABS else (),
-            repairs=waiting_repairs(read) if found.wish.tab in OWN_TABS else (),
-            acts=waiting_acts(read) if found.wish.tab in OWN_TABS else (),
-            confirmations=to_confirm(read.session, current_user.actor) if found.wish.tab in OWN_TABS else (),
+            proposals=waiting_proposals(read) if shows_own else (),
+            repairs=waiting_repairs(read) if shows_own else (),
+            acts=waiting_acts(read) if shows_own else (),
+            confirmations=to_confirm(read.session, current_user.actor) if shows_own else (),
             absent=absent(read, current_user.person_id),
-            elsewhere=work_elsewhere(read, current_user) if found.wish.tab in OWN_TABS else (),
+            elsewhere=work_elsewhere(read, current_user) if shows_own else (),
         )
 
 
 @blueprint.get("/tasks/<task_id>")
 @signed_in
 def show(task_id: str) -> str:
-    """Show one task, as a page or as the right side of the inbox."""
+    """Show one task, as a page or as the right side of the inbox. `detail` opens one of its details, or all."""
     with reading() as read:
         task = readable_task(read, present_user(), task_id)
-        page = build_page(read, present_user(), task, back=back_asked(request.args), chosen=_chosen(request.args))
+        query, detail = request.args, request.args.get("detail", "")
+        opened = [name for name in DETAILS if detail in {name, "all"}]
+        page = build_page(read, present_user(), task, back=back_asked(query), chosen=_chosen(query), opened=opened)
+        if detail in DETAILS and request.headers.get("HX-Target") == f"detail-{detail}":
+            return render_template("tasks/_detail.html", page=page, task=task, name=detail)
         return _render(read, page)
 
 

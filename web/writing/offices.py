@@ -12,7 +12,7 @@ from flask_login import current_user
 from engine import Task
 from web.core.composition import Reading, directory, reading, transact
 from web.core.page_forms import choice_field, choices, date_field, mark, page_form, schema, text_field, years_away
-from web.core.panels import Panel
+from web.core.task_slots import Contribution
 from web.findings.shown import is_own, shown
 from web.plans.workspace import place_of, plan_to_write
 from web.task_forms import BoundForm, TaskForm
@@ -67,7 +67,7 @@ def said_on_handing_in(read: Reading, given: Assigned | None) -> str:
     return (text(read.instances.get(given.run).variables, "comment") or "") if given and not given.task else ""
 
 
-def part_panel(read: Reading, task: Task) -> Panel | None:
+def part_slots(read: Reading, task: Task) -> Contribution | None:
     """What an office is asked to write, and the way there."""
     plan, uid = text(task.variables, "plan"), text(task.variables, "part")
     if task.process_id != PART_OF_A_PLAN or not plan or not uid or find_document(read.session, plan) is None:
@@ -84,11 +84,10 @@ def part_panel(read: Reading, task: Task) -> Panel | None:
         context |= {"comments": part.comments, "comments_block": part.comments_block}
         context["comments_address"] = url_for("writing.comments", **place_of(plan))
         context["lines"] = shown(read, part.whole, part.in_the_way)
-    title = _("The part that your office writes")
-    return Panel("part", title, "writing/_panel_part.html", context, first=True, warns="writing/_warns_part.html")
+    return Contribution("writing/slots/part.html", context)
 
 
-def open_parts_panel(read: Reading, task: Task) -> Panel | None:
+def open_parts_slots(read: Reading, task: Task) -> Contribution | None:
     """The offices that still write, for whoever is about to send the plan on."""
     key = task.business_key or ""
     if task.ended_at or SendingStep(task.process_id, task.element_id) not in SENDING_STEPS:
@@ -101,8 +100,8 @@ def open_parts_panel(read: Reading, task: Task) -> Panel | None:
         return None
     offices = sorted(directory().group_titles(read.session, waiting).values())
     context = {"offices": offices, "address": url_for("writing.index", **place_of(key))}
-    template = "writing/_open_parts.html"
-    return Panel("open-parts", _("Parts that offices are still writing"), template, context, warns=template)
+    template = "writing/slots/open_parts.html"
+    return Contribution(template, context)
 
 
 def office_names(read: Reading, unit: str) -> list[str]:

@@ -12,8 +12,8 @@ from flask_login import current_user
 
 from engine import HistoryEntry, Task, TaskState
 from web.core.composition import Reading, directory
-from web.core.panels import Panel
 from web.core.run_words import element_names
+from web.core.task_slots import Contribution
 from web.processes.repairs.values import RunValues
 from web.processes.runs.added_work import added_answers, added_steps, of_the_office
 from web.processes.text.repairs import done_words
@@ -37,7 +37,7 @@ class Earlier:
     mark: str = ""  # that it is of an earlier round
 
 
-def earlier_panel(read: Reading, task: Task) -> Panel | None:
+def earlier_slots(read: Reading, task: Task) -> Contribution | None:
     """Tell whoever does a task what came before it; plans have panels of their own for all that is shipped."""
     person = current_user.person_id
     does_it = task.is_offered_to(person, current_user.actor.groups) or person in (task.assignee, task.completed_by)
@@ -78,12 +78,11 @@ def earlier_panel(read: Reading, task: Task) -> Panel | None:
                 where, mark = own, _("previous round")
         if lines:
             where.append(Earlier(title, people.at(entry.actor, entry.at), entry.at, ToldData(lines, ()), mark))
-    context = {"steps": [*steps, *own], "past": past, "is_cut": len(entries) > MOST_SHOWN}
     last = shown[-1]
+    is_returned = last is before[0] and last.details.get("outcome") == "return"
+    context = {"steps": [*steps, *own], "past": past, "is_cut": len(entries) > MOST_SHOWN, "is_returned": is_returned}
     title = _title(last if last is before[0] else None, people.at(last.actor, last.at), names)
-    return (
-        Panel("earlier", title, "processes/_panel_earlier.html", context, first=True) if steps or own or past else None
-    )
+    return Contribution("processes/slots/earlier.html", context, title) if steps or own or past else None
 
 
 def _title(last: HistoryEntry | None, who: str, names: Mapping[str, str]) -> str:

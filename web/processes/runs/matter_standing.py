@@ -8,8 +8,8 @@ from flask_babel import gettext as _
 
 from engine import InstanceState, Task, TaskState
 from web.core.composition import Reading
-from web.core.panels import Panel
 from web.core.run_words import element_names
+from web.core.task_slots import Contribution
 from web.text.formatting import date_time
 from web.text.labels import outcome_word
 from workflows.matters import is_done_by_several, is_matter
@@ -17,7 +17,7 @@ from workflows.matters import is_done_by_several, is_matter
 _LOOKED_AT: Final = 50
 
 
-def standing_panel(read: Reading, task: Task) -> Panel | None:
+def standing_slots(read: Reading, task: Task) -> Contribution | None:
     """Tell how a matter stands now: the finished task below shows only how it stood then."""
     if task.state is not TaskState.COMPLETED or not is_matter(task.process_id, task.business_key):
         return None
@@ -38,4 +38,4 @@ def standing_panel(read: Reading, task: Task) -> Panel | None:
             step = element_names(read.deployments.process(run.definition_id)).get(decided.element_id or "", "")
             last = ": ".join(filter(None, (step, outcome_word(decided.details, step))))
     context = {"last": last, "is_replaced": is_replaced}
-    return Panel("standing", title, "processes/_panel_matter.html", context, first=True)
+    return Contribution("processes/slots/matter.html", context, title)

@@ -39,7 +39,7 @@ export function startKeyboard() {
     }
     if (chooseInLine(event)) return;
     const target = document.querySelector(`[data-shortcut="${event.code}"]:not([disabled])`);
-    if (target && target.getClientRects().length > 0) {
+    if (target && (target.closest("[data-claim]")?.parentElement ?? target).getClientRects().length > 0) {
       event.preventDefault();
       if (target.matches("input, textarea, select, [data-shortcut-focus]")) target.focus();
       else target.click();
