@@ -1,14 +1,17 @@
-"""The places: few for everybody, folded groups for administrators, all of them behind "More" on a phone."""
+"""The navigation has few entries for every role, and "More pages" leads to the other pages."""
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
+from itertools import product
+from types import SimpleNamespace
 
 import pytest
+from lxml import html
 
 from tests.support.web import Office
-from web.core.navigation import ON_A_PHONE, PLACES
+from web.core.navigation import MAX_ENTRIES, PLACES, _rail
+from workflows.organization.roles import ROLES
 
 
 @pytest.fixture
@@ -18,36 +21,44 @@ def office(sqlite_url: str) -> Iterator[Office]:
     office.close()
 
 
-OTHERS = [place for place in PLACES if place.endpoint != "audit.index"]
-"""All places but the auditor's own."""
+RESERVED = ("data", "budget", "monitoring")
+ENTRIES = "//nav[@class='rail']//a"
 
 
-def rail(page: str) -> str:
-    return page.split('<nav class="rail"')[1].split("</nav>", maxsplit=1)[0]
+def test_every_role_and_combination_leaves_room_for_the_reserved_entries(office):
+    every = [SimpleNamespace(role=role) for role in ROLES]
+    with office.app.test_request_context("/tasks"):
+        for acting, others in product(every, [[], every, *([one] for one in every)]):
+            rail = _rail(SimpleNamespace(is_authenticated=True, capacity=acting, capacities=[acting, *others]))
+
+            assert len([*rail.entries, "More pages", *RESERVED]) <= MAX_ENTRIES == 7, acting
+            assert rail.entries[0].url == ("/audit" if acting.role == "auditor" else "/tasks")
 
 
-def test_an_officer_sees_their_own_places_without_groups(office: Office) -> None:
-    shown = rail(office.browser("somchai").get("/tasks").text)
+@pytest.mark.parametrize(("person", "count"), [("somchai", 8), ("admin", len(PLACES) - 1)])
+def test_every_page_is_listed_once_opens_and_has_a_shortcut(office, person, count):
+    browser = office.browser(person)
+    page = html.fromstring(browser.get("/places").text)
 
-    assert "<details" not in shown
-    assert all(f'data-goto="{place.key}"' in shown for place in OTHERS if place.group is None)
-    assert len(re.findall("data-goto", shown)) <= 8
-    assert "งานของฉัน" in shown
-    in_english = office.browser("somchai")
-    in_english.post("/preferences/language", {"language": "en"})
-    assert "My work" in rail(in_english.get("/tasks").text)
+    *entries, more = page.xpath(f"{ENTRIES}/@href")
+    listed = [*entries, *page.xpath("//a[@data-row-link]/@href")]
 
-
-def test_an_administrator_finds_every_place_once_and_the_present_group_open(office: Office) -> None:
-    page = office.browser("admin").get("/users").text
-
-    assert all(rail(page).count(f'data-goto="{place.key}"') == 1 for place in OTHERS)
-    assert len(re.findall(r"<details[^>]* open", rail(page))) == 1
-    assert len({place.key for place in OTHERS}) == len(OTHERS)
+    assert (entries, more) == (["/tasks", "/plans", "/cycles"], "/places")
+    assert len(listed) == len(set(page.xpath("//@data-goto"))) == count
+    assert sorted(listed) == sorted(page.xpath("//a[@data-goto]/@href"))
+    assert {browser.get(url, follow_redirects=True).status_code for url in listed} == {200}
 
 
-def test_the_list_of_all_places_says_what_one_does_there(office: Office) -> None:
-    page = office.browser("admin").get("/places").text
+def test_the_entry_that_leads_to_the_current_page_is_marked_in_the_users_language(office):
+    admin = office.browser("admin")
 
-    assert page.count("data-row-link") == len(OTHERS) > ON_A_PHONE
-    assert "แผนภาพกระบวนการที่ใช้อยู่" in page
+    def marked(url):
+        return html.fromstring(admin.get(url).text).xpath(f"{ENTRIES}[@aria-current]/text()")
+
+    assert [marked(url) for url in ("/tasks", "/users", "/places")] == [["งานของฉัน"], ["เพิ่มเติม"], ["เพิ่มเติม"]]
+    admin.post("/preferences/language", {"language": "en"})
+    assert marked("/tasks") == ["My work"]
+
+
+def test_more_pages_says_what_each_page_is_for(office):
+    assert "แผนภาพกระบวนการที่ใช้อยู่" in office.browser("admin").get("/places").text

@@ -1,4 +1,4 @@
-"""The places of the application: those of everybody on the rail, those of administrators folded into groups."""
+"""The main navigation: a few entries for daily work, and "More pages", which lists the other pages by group."""
 
 from __future__ import annotations
 
@@ -19,21 +19,13 @@ from web.text.template_texts import language
 
 blueprint = Blueprint("navigation", __name__)
 blueprint.add_app_template_global(own_unit)
-ON_A_PHONE: Final = 4
-"""Places in the bar of a phone; all others stand on the page behind "More"."""
+MAX_ENTRIES: Final = 7
+"""The most entries that the navigation may have for any user, including "More pages"."""
 
-
-@dataclass(frozen=True, slots=True, eq=False)
-class Group:
-    """Places of administrators that belong together; on the rail one fold."""
-
-    label: LazyString
-    icon: str
-
-
-SYSTEM: Final = Group(_l("Processes and system"), "gear")
-DATES: Final = Group(_l("Dates and messages"), "calendar-event")
-PEOPLE: Final = Group(_l("People and rights"), "people")
+PLANNING: Final = _l("Planning")
+SYSTEM: Final = _l("Processes and system")
+DATES: Final = _l("Dates and messages")
+PEOPLE: Final = _l("People and rights")
 
 
 @dataclass(frozen=True, slots=True, eq=False)
@@ -45,7 +37,7 @@ class Place:
     icon: str
     key: str
     about: LazyString
-    group: Group | None = None  # None: a place of everybody's work
+    group: LazyString | None = None  # Its heading under "More pages". A page without one is a navigation entry.
 
 
 PLACES: Final = (
@@ -54,16 +46,36 @@ PLACES: Final = (
     Place("plans.index", _l("Plans"), "journal-text", "KeyP", _l("Every plan that you may see, with its documents")),
     Place("cycles.index", _l("Planning cycles"), "kanban", "KeyB", _l("Each cycle's progress and schedule")),
     Place(
-        "deadlines.index", _l("Deadlines"), "calendar-check", "KeyT", _l("What is late, why, and what may become late")
+        "deadlines.index",
+        _l("Deadlines"),
+        "calendar-check",
+        "KeyT",
+        _l("What is late, why, and what may become late"),
+        PLANNING,
     ),
-    Place("opinions.index", _l("Consultations"), "megaphone", "KeyY", _l("Opinions on drafts, and their answers")),
-    Place("project_search.index", _l("Projects"), "geo-alt", "KeyC", _l("Find projects by name, location and budget")),
+    Place(
+        "opinions.index",
+        _l("Consultations"),
+        "megaphone",
+        "KeyY",
+        _l("Opinions on drafts, and their answers"),
+        PLANNING,
+    ),
+    Place(
+        "project_search.index",
+        _l("Projects"),
+        "geo-alt",
+        "KeyC",
+        _l("Find projects by name, location and budget"),
+        PLANNING,
+    ),
     Place(
         "holidays.index",
         _l("Holidays"),
         "calendar-event",
         "KeyH",
         _l("Manage the holidays used to calculate due dates"),
+        PLANNING,
     ),
     Place(
         "first_steps.index",
@@ -139,34 +151,21 @@ class Link(NamedTuple):
     here: bool
 
 
-class Fold(NamedTuple):
-    """A group with the places of it that the present person may open."""
-
-    group: Group
-    links: tuple[Link, ...]
-
-    @property
-    def here(self) -> bool:
-        """Tell whether the present page is in it."""
-        return any(link.here for link in self.links)
-
-
 class Rail(NamedTuple):
-    """All places of the present person."""
+    """All pages that the current user may open."""
 
-    own: tuple[Link, ...]
-    folds: tuple[Fold, ...]
+    links: tuple[Link, ...]
     on_all_places: bool  # the present page is the one that lists them
 
     @property
-    def links(self) -> tuple[Link, ...]:
-        """Return every place, those of everybody first."""
-        return (*self.own, *(link for fold in self.folds for link in fold.links))
+    def entries(self) -> list[Link]:
+        """The entries before "More pages". An auditor has no tasks, so the audit replaces the inbox."""
+        is_auditor = any(link.place.endpoint == "audit.index" for link in self.links)
+        return [link for link in self.under(None) if not (is_auditor and link.place.endpoint == "tasks.inbox")]
 
-    @property
-    def behind(self) -> tuple[Link, ...]:
-        """Return the places that a phone's bar has no room for."""
-        return tuple(link for link in self.links if link not in self.own[:ON_A_PHONE])
+    def under(self, group: LazyString | None) -> list[Link]:
+        """Return the pages of a group."""
+        return [link for link in self.links if link.place.group is group]
 
 
 def rail() -> Rail:
@@ -195,18 +194,14 @@ def _rail(user: Any) -> Rail:
         for place in PLACES
         if may_open(app, place.endpoint, user)
     ]
-    folds = [
-        Fold(group, tuple(link for link in links if link.place.group is group)) for group in (SYSTEM, DATES, PEOPLE)
-    ]
-    own = tuple(link for link in links if link.place.group is None)
-    return Rail(own, tuple(fold for fold in folds if fold.links), request.endpoint == "navigation.index")
+    return Rail(tuple(links), request.endpoint == "navigation.index")
 
 
 @blueprint.get("/places")
 @signed_in
 def index() -> str:
-    """List every place with what one does there: what a phone's bar has no room for."""
-    return render_template("places.html")
+    """List the pages that have no navigation entry, each with its purpose."""
+    return render_template("places.html", groups=(PLANNING, SYSTEM, DATES, PEOPLE))
 
 
 def _here() -> Place | None:
