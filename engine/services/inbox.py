@@ -48,12 +48,13 @@ _SORTED: Final = frozenset({Walk.WAITING_BY_SUBJECT, Walk.WAITING_BY_STEP})
 
 
 class TaskList(StrEnum):
-    """The four task lists in a person's inbox."""
+    """The task lists in a person's inbox."""
 
     MINE = "mine"  #: Tasks assigned to the person that they are still allowed to work on.
     TAKEABLE = "takeable"  #: Unassigned tasks that the person can claim.
     WAITING = "waiting"  #: Other people's open tasks in cases where the person has completed a step.
     DONE = "done"  #: Tasks that the person has completed.
+    TO_DO = "todo"  #: `MINE` and `TAKEABLE` together: every task that the person can work on now.
 
 
 @dataclass(frozen=True, slots=True)
@@ -253,12 +254,13 @@ class Inbox:
         names = [f"u:{wanted.person}", *(f"g:{group}" for group in sorted(wanted.groups))]
         values: dict[str, Any] = {"person": wanted.person, "holder": NOBODY}
         walk, withheld = Walk.HELD, wanted.withheld
-        if which is TaskList.MINE:
+        unclaimed = len(names) if which is TaskList.TO_DO else 0
+        if which in {TaskList.MINE, TaskList.TO_DO}:
             names.append(ANYBODY)
             values["holder"] = wanted.person
         elif which is not TaskList.TAKEABLE:
             walk = Walk.DONE if which is TaskList.DONE else Walk.WAITING_BY_SUBJECT
-        if which in {TaskList.MINE, TaskList.TAKEABLE}:
+        if walk is Walk.HELD:
             withheld = None
         sought: Sought | None = None
         if wanted.text.strip():
@@ -274,6 +276,7 @@ class Inbox:
         whole = Shape(
             walk=walk,
             names=len(names),
+            unclaimed=unclaimed,
             process=bool(wanted.process_id),
             sought=sought,
             withheld=withheld.keys if withheld is not None else None,

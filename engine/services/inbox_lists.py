@@ -92,6 +92,7 @@ class Shape(NamedTuple):
     walk: Walk
     limit: int = 0  # of rows; stands in the words, or PostgreSQL, not knowing it, would plan anew for each question
     names: int = 0  # candidates
+    unclaimed: int = 0  # The unclaimed tasks of this many candidates, from the first, are included too.
     starts: bool = False  # due from a moment on
     ends: bool = False  # due before a moment
     dated: bool = True  # those with a due moment
@@ -271,7 +272,9 @@ def _ordered(shape: Shape, query: Select[Any], task: Any = T) -> Select[Any]:
 def _held(shape: Shape) -> Select[Any]:
     """Return due moment and id of the first tasks of these candidates that one person has, or nobody."""
     names = [bindparam(f"name_{place}", type_=Text()) for place in range(shape.names)]
-    arms = [_held_by(shape, name).limit(_limit(shape)) for name in names]
+    holder = bindparam("holder", type_=Text())
+    arms = [_held_by(shape, name, holder).limit(_limit(shape)) for name in names]
+    arms += [_held_by(shape, name, NOBODY).limit(_limit(shape)) for name in names[: shape.unclaimed]]
     if len(arms) == 1:
         return arms[0]
     together = union_all(*(select(arm.subquery()) for arm in arms)).subquery()
@@ -279,8 +282,8 @@ def _held(shape: Shape) -> Select[Any]:
     return select(due_at, task_id).distinct().order_by(due_at, task_id).limit(_limit(shape))
 
 
-def _held_by(shape: Shape, name: Any) -> Select[Any]:
-    query = select(_C.due_at, _C.task_id).where(_C.candidate == name, _C.assignee == bindparam("holder", type_=Text()))
+def _held_by(shape: Shape, name: Any, holder: Any) -> Select[Any]:
+    query = select(_C.due_at, _C.task_id).where(_C.candidate == name, _C.assignee == holder)
     if shape.starts:
         query = query.where(_C.due_at >= _moment("due_from"))
     if shape.ends or not shape.undated:

@@ -117,6 +117,7 @@ def test_each_task_stands_in_the_list_where_it_belongs(rows: Rows) -> None:
 
     assert names(rows, TaskList.MINE) == ["mine"]
     assert names(rows, TaskList.TAKEABLE) == ["takeable"]
+    assert names(rows, TaskList.TO_DO) == ["mine", "takeable"]
     assert names(rows, TaskList.WAITING) == ["with the governor", "with a colleague"]
     assert names(rows, TaskList.DONE) == ["done"]
 

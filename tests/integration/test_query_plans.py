@@ -138,6 +138,7 @@ def test_the_log_of_a_day_is_found_by_its_day(country: Country) -> None:
 @pytest.mark.parametrize(
     ("which", "index"),
     [
+        (TaskList.TO_DO, "bpm_task_candidate"),
         (TaskList.MINE, "bpm_task_candidate"),
         (TaskList.TAKEABLE, "bpm_task_candidate"),
         (TaskList.WAITING, "ix_bpm_task_done_subject"),

@@ -7,6 +7,7 @@ import gc
 import re
 
 import pytest
+from lxml import html
 
 from engine import Task, TaskList
 from tests.support.web import LAMPHUN, PLANNERS, Office
@@ -25,7 +26,7 @@ def test_tasks_are_grouped_by_urgency_with_counts(office: Office) -> None:
     assert "เกินกำหนด" not in page
 
 
-@pytest.mark.parametrize("tab", ["takeable", "waiting"])
+@pytest.mark.parametrize("tab", ["todo", "takeable", "waiting"])
 def test_what_came_late_is_grouped_counted_and_filtered_apart(
     office: Office, monkeypatch: pytest.MonkeyPatch, tab: str
 ) -> None:
@@ -60,16 +61,19 @@ def test_each_tab_shows_its_tasks(office: Office) -> None:
     assert f'data-task-row="{mine.id}"' not in takeable
 
 
-def test_whoever_has_no_task_begins_with_what_can_be_taken(office: Office) -> None:
-    free = office.start()
+def test_claimed_and_unclaimed_tasks_are_one_list_in_order_of_urgency(office, monkeypatch):
+    monkeypatch.setattr("web.tasks.inbox.PAGE", 3)
+    makers = {24: office.taken, 23: office.start, 22: office.taken, 21: office.start}
+    ids = [make(key=f"plan:{day}", due=f"2026-12-{day}T16:30:00+07:00").id for day, make in makers.items()][::-1]
     browser = office.browser("somchai")
 
-    assert f'data-task-row="{free.id}"' in browser.get("/tasks").text
-    assert f'data-task-row="{free.id}"' not in browser.get("/tasks?tab=mine").text
-    mine = office.taken(key="plan:2")
-    begun = browser.get("/tasks").text
-    assert f'data-task-row="{mine.id}"' in begun
-    assert f'data-task-row="{free.id}"' not in begun
+    first = browser.get("/tasks").text
+    page = html.fromstring(first)
+
+    assert _rows(first) + _rows(browser.get(page.xpath("//a[@rel='next']/@href")[0]).text) == ids
+    assert _groups(first) == {"later": 4}
+    assert page.xpath("//li[.//@data-claimed]/@data-task-row") == [ids[1]]
+    assert [_rows(browser.get(f"/tasks?tab={tab}").text) for tab in ("takeable", "mine")] == [ids[::2], ids[1::2]]
 
 
 def test_what_one_has_passed_on_waits_for_others_and_says_for_whom(office: Office) -> None:
@@ -109,9 +113,7 @@ def test_an_officer_never_sees_the_neighbours_tasks(office: Office) -> None:
     task = office.start("plan:TH-51", groups=LAMPHUN)
     browser = office.browser("somchai")
 
-    assert all(
-        task.id not in _rows(browser.get(f"/tasks?tab={tab}").text) for tab in ("mine", "takeable", "waiting", "done")
-    )
+    assert all(task.id not in _rows(browser.get(f"/tasks?tab={tab}").text) for tab in TaskList)
     assert browser.get(f"/tasks/{task.id}").status_code == 404
     assert browser.get("/tasks/999999").status_code == 404
     for act in ("claim", "release", "complete", "draft", "hand-over"):
@@ -187,15 +189,15 @@ def test_an_empty_inbox_says_so_kindly(office: Office) -> None:
     assert "ขณะนี้ไม่มีงานรอท่าน" in office.browser("somchai").get("/tasks").text
 
 
-def test_an_empty_inbox_leads_to_no_other_empty_list(office: Office) -> None:
+def test_an_empty_filter_does_not_say_that_there_is_no_work(office: Office) -> None:
     browser = office.browser("somchai")
 
     nothing = browser.get("/tasks?tab=mine").text
     office.start()
     offered = browser.get("/tasks?tab=mine").text
 
-    assert "งานที่ท่านรับได้อยู่ที่" not in nothing
-    assert "งานที่ท่านรับได้อยู่ที่ “รอรับ”" in offered
+    assert ["ขณะนี้ไม่มีงานรอท่าน" in page for page in (nothing, offered)] == [True, False]
+    assert html.fromstring(offered).xpath("//main//p/a[@href='/tasks?tab=todo']")
 
 
 def _rows(page: str) -> list[str]:

@@ -40,7 +40,7 @@ def test_many_are_one_line_that_leads_to_all_of_them(office: Office) -> None:
     assert "งานใหม่ 40 งาน: เปิดชุดแผน, กลั่นกรองแผน (39 งาน)</a>" in shown
     assert "ยังไม่ได้อ่าน 1 รายการ" in shown
     assert shown.count("data-row-link") == 1
-    assert answer.location == "/tasks?tab=takeable"
+    assert answer.location == "/tasks?tab=todo"
     assert "ท่านอ่านครบทุกรายการแล้ว" in browser.get("/notifications").text
 
 

@@ -104,7 +104,7 @@ def test_the_lists_say_how_much_of_the_search_they_have(planner: Browser, office
     page = planner.get("/tasks", query_string={"q": "ลำปาง", "tab": "takeable"}).text
 
     counts = re.findall(r'tab=(\w+)[^"]*"[^>]*>[^<]*<span class="count">([^<]*)</span>', page)
-    assert counts == [("mine", "1"), ("takeable", "1"), ("waiting", "0"), ("done", "0")]
+    assert counts == [("todo", "2"), ("waiting", "0"), ("done", "0")]
 
 
 def test_what_is_found_comes_in_pages(planner: Browser, office: Office) -> None:

@@ -145,7 +145,7 @@ def _place_of(message: Message, *, whole: bool) -> str:
     if not is_owner(message):
         return _place_of_subject(message)
     if whole and may_see:
-        return url_for("tasks.inbox", tab=(TaskList.MINE if facts.get("assignee") else TaskList.TAKEABLE).value)
+        return url_for("tasks.inbox", tab=TaskList.TO_DO.value)
     return url_for("tasks.show", task_id=str(facts.get("task_id", ""))) if may_see else ""
 
 

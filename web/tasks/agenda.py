@@ -42,7 +42,7 @@ def unite(task_id: str) -> tuple[str, int] | Response:
         return show(task_id), 409
     count = len(agendas.plans_of(united))
     flash(ngettext("This task has %(num)d plan now.", "This task has %(num)d plans now.", count), "done")
-    return to_task(united.id, tab=TaskList.MINE)
+    return to_task(united.id, tab=TaskList.TO_DO)
 
 
 def _move_drafts(uow: UnitOfWork, parts: Sequence[Task], united: Task) -> None:

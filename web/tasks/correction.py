@@ -111,8 +111,8 @@ def _correct(task: Task, found: Correction, bound: BoundForm) -> Response:
 def _recall(task: Task, found: Correction, bound: BoundForm) -> Response:
     with unit_of_work() as uow:
         recall(uow, task, found.standing.id, why=text(bound.values, "reason"))
-    flash(_("Withdrawn. You can now claim the task to decide again."), "done")
-    return redirect(url_for("tasks.inbox", tab=TaskList.TAKEABLE.value), code=303)
+    flash(_("Withdrawn. The task is open for a new decision."), "done")
+    return redirect(url_for("tasks.inbox", tab=TaskList.TO_DO.value), code=303)
 
 
 def _find(read: Reading, task: Task) -> Correction | None:

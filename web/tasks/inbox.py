@@ -9,6 +9,7 @@ from dataclasses import dataclass, replace
 from typing import NamedTuple
 
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 
 from engine import COUNT_LIMIT, PART_LIMIT, CameLate, InboxFilter, Task, TaskList, TaskPage, mended
 from web.core.composition import Reading
@@ -34,7 +35,9 @@ _AHEAD = {Urgency.TODAY: 1, Urgency.THIS_WEEK: 2, Urgency.LATER: 3}
 _BEFORE_A_NUMBER = re.compile(
     r"(?:(?:งาน)?เลขที่|\bnumber)\s*(?=\d)", re.IGNORECASE
 )  # as rows write it, and people copy it
-NAMED = {TaskList.MINE: COUNT_LIMIT, TaskList.TAKEABLE: COUNT_LIMIT, TaskList.WAITING: PART_LIMIT}
+TABS = {TaskList.TO_DO: _l("To do"), TaskList.WAITING: _l("With others"), TaskList.DONE: _l("Done")}
+"""The lists that have a tab. `MINE` and `TAKEABLE` are filters of the first, which a URL can ask for."""
+NAMED = {TaskList.TO_DO: COUNT_LIMIT, TaskList.WAITING: PART_LIMIT}
 """The lists whose numbers stand beside their names, up to which end; what is done only ever grows.
 
 What a person has to do is counted further than what others have.
@@ -53,20 +56,25 @@ class Wish:
     process: str
     due: Urgency | None
     after: str | None
-    open_choice: bool = False  # the address names no list: whoever has nothing sees what can be taken
+    open_choice: bool = False  # The URL names no list, so a search opens the first list with a match.
 
     @classmethod
     def from_query(cls, query: Mapping[str, str]) -> Wish:
         """Read the address; what it says wrongly counts as not said."""
         tab, due = query.get("tab", ""), query.get("due", "")
         return cls(
-            tab=TaskList(tab) if tab in set(TaskList) else TaskList.MINE,
+            tab=TaskList(tab) if tab in set(TaskList) else TaskList.TO_DO,
             text=query.get("q", "").strip()[:100],
             process=query.get("process", "")[:255],
             due=Urgency(due) if due in set(Urgency) else None,
             after=query.get("after") or None,
             open_choice=not query.get("tab"),
         )
+
+    @property
+    def shown_tab(self) -> TaskList:
+        """The tab under which the list appears."""
+        return self.tab if self.tab in TABS else TaskList.TO_DO
 
     def query(self, **changes: str | None) -> dict[str, str]:
         """Return the parts of an address that says this wish, with changes."""
@@ -123,18 +131,16 @@ def read_inbox(
     bounds = due_bounds(read.now)
     searched = wish.text if len(wish.text) >= SHORTEST_SEARCH or wish.text.isdecimal() else ""
     words = (subject_cited(read, searched) or _BEFORE_A_NUMBER.sub("", wish.text)) if searched else ""
-    limits = dict.fromkeys(TaskList, PART_LIMIT) if searched else NAMED
+    limits = dict.fromkeys(TABS, PART_LIMIT) if searched else NAMED
     whose = task_filter(user)
     sought, counts = _sought(read, whose, words, limits)
     whole = replace(whose, text=sought.text, named=sought.named, process_id=wish.process)
-    if wish.open_choice:
-        # Whoever searches is led to where something is; who has nothing, to what can be taken.
-        offered = list(TaskList) if searched else [TaskList.MINE, TaskList.TAKEABLE]
-        wish = replace(wish, tab=next((tab for tab in offered if counts[tab]), wish.tab))
+    if wish.open_choice and searched:
+        wish = replace(wish, tab=next((tab for tab in TABS if counts[tab]), wish.tab))
     wanted = _within(whole, wish.due, bounds)
     # Where the list was counted and has nothing, no part of it has anything.
     page = TaskPage((), None)
-    if counts.get(wish.tab) != 0:
+    if counts.get(wish.shown_tab) != 0:
         apart = _PASSED[Urgency.CAME_LATE]
         page = read.inbox.page(wish.tab, wanted, limit=PAGE, after=wish.after, bounds=bounds, apart=apart)
     keys = sorted({task.business_key for task in page.items if task.business_key})

@@ -34,6 +34,7 @@ class ShownRow(NamedTuple):
     """Answers how the due date came about; empty where there is none."""
     holder: str = ""
     decided: str = ""
+    is_claimed: bool = False  # by the reader
 
 
 def row_writer(which: TaskList, open_id: str, now: dt.datetime) -> Callable[[Row], str]:
@@ -69,6 +70,7 @@ def row_writer(which: TaskList, open_id: str, now: dt.datetime) -> Callable[[Row
                 due_chip(task.due_at, now, row.working_days, row.came),
                 why.replace(_ANY, task.id, 1) if task.due_at else "",
                 row.holder,
+                is_claimed=which is not TaskList.WAITING and bool(task.assignee),
             ),
         )
 

@@ -82,7 +82,7 @@ def inbox() -> str:
         )
         owed = [] if found.searched else owed_inputs(read, current_user)
         above = [] if found.searched else plans_above(read, current_user)
-        shows_own = found.wish.shown_tab is TaskList.TODO
+        shows_own = found.wish.shown_tab is TaskList.TO_DO
         shows_waits = found.wish.tab is TaskList.WAITING and not (found.filtered or found.wish.after)
         optional = OptionalPage()
         if shows_own and not (found.filtered or found.wish.after):
@@ -135,7 +135,7 @@ def claim(task_id: str) -> AnyResponse:
         visible_task(uow, current_user, task_id)
         uow.tasks.claim(task_id)
     flash(_("You have claimed the task."), "done")
-    return to_task(task_id, tab=TaskList.MINE)
+    return to_task(task_id, tab=TaskList.TO_DO)
 
 
 @blueprint.post("/tasks/<task_id>/release")

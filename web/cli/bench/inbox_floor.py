@@ -14,6 +14,7 @@ _TAKEABLE: Final = "t.id IN (SELECT task_id FROM bpm_task_candidate WHERE candid
 _LISTS: Final = {
     TaskList.MINE: f"{_OPEN} AND t.assignee = ?",
     TaskList.TAKEABLE: f"{_OPEN} AND t.assignee IS NULL AND {_TAKEABLE}",
+    TaskList.TO_DO: f"{_OPEN} AND (t.assignee = ? OR t.assignee IS NULL AND {_TAKEABLE})",
     TaskList.WAITING: (
         f"{_OPEN} AND t.assignee <> ? AND t.business_key IN"  # noqa: S608 - our own words
         " (SELECT business_key FROM bpm_task WHERE state = 'completed' AND completed_by = ?)"
@@ -40,6 +41,8 @@ class InboxFloor:
         values: list[object] = [person]
         if which is TaskList.TAKEABLE:
             values = [f"u:{person}", f"g:{group}"]
+        elif which is TaskList.TO_DO:
+            values = [person, f"u:{person}", f"g:{group}"]
         elif which is TaskList.WAITING:
             values = [person, person]
         if query.get("q"):

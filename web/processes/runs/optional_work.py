@@ -28,7 +28,7 @@ def choose(instance_id: str) -> Response:
         abort(403)
     ad_hoc, element, seen = (request.form.get(name, "") for name in ("ad_hoc", "element", "seen"))
     key = key_of(instance_id, ad_hoc, element, seen)
-    back = url_for("tasks.inbox", tab=TaskList.TAKEABLE.value)
+    back = url_for("tasks.inbox", tab=TaskList.TO_DO.value)
     if opens("processes.instance") and not request.form.get("inbox"):
         back = url_for("processes.instance", instance_id=instance_id)
 

@@ -38,6 +38,7 @@ export function startInbox(htmx) {
     open(link.closest("[data-task-row]"));
   });
 
-  const opened = rows().find((row) => row.classList.contains("is-open"));
+  // The list is sorted by urgency. A task that the URL names stays, even if it is not in this list.
+  const opened = pane.querySelector(".task");
   if (!opened && rows().length > 0 && window.matchMedia(WIDE).matches) open(rows()[0], { focus: false, keep: false });
 }
