@@ -10,9 +10,11 @@ from lxml import etree, html
 from tests.support.web import Office, new_browser
 from web.core.preferences import LANGUAGES
 from web.help import guide
+from web.help.task_guides import guide_url
 from web.release.translations import catalogue_files, read_catalogue
 from workflows.organization.roles import ROLES
 from workflows.translations.catalogue import SHIPPED
+from workflows.translations.sources import source_texts
 
 DEFINITIONS = guide.PAGES.parents[2] / "workflows" / "definitions"
 PLANNERS = ["province_strategy", "cluster_office"]
@@ -63,7 +65,7 @@ def test_a_visitor_reads_every_page_and_its_links_resolve(office, language):
 
 def test_both_languages_have_the_same_pages_steps_and_links():
     def outline(page):
-        return page.slug, page.section, page.roles, re.findall("<[^>]+>", page.body)
+        return page.slug, page.section, page.roles, page.tasks, re.findall("<[^>]+>", page.body)
 
     assert list(map(outline, guide.pages("th").values())) == list(map(outline, guide.pages("en").values()))
 
@@ -78,9 +80,27 @@ def test_every_role_has_one_page_that_names_its_tasks():
     assert tasks - named == set()
 
 
+def test_every_shipped_task_has_one_how_to_and_other_tasks_get_the_general_one(office):
+    steps = [
+        (process.get("id"), task.get("id"))
+        for path in (*DEFINITIONS.glob("*.bpmn"), *DEFINITIONS.glob("parts/*.bpmn"))
+        for process in etree.parse(path).iter("{*}process")
+        for task in process.iterfind(".//{*}userTask[@id]")
+    ]
+    explained = [task for page in guide.pages("th").values() if "<ol>" in page.body for task in page.tasks]
+
+    assert sorted(explained) == sorted(map("/".join, steps))
+    with office.app.test_request_context():
+        assert "/help/tasks" not in {guide_url(*step) for step in steps}
+        assert guide_url("cluster-plan", "sign_submission") == "/help/sign"
+        assert guide_url("provincial-plan", "legal_check") == guide_url("leave", "draft") == "/help/tasks"
+
+
 def test_every_quoted_label_is_in_the_interface_with_that_translation():
     known = {(message.string, message.id) for path in catalogue_files() for message in read_catalogue(path)}
     known |= {(name, SHIPPED.find(name)) for name, _roles in shipped_tasks()}
+    forms = {path.name: path.read_bytes() for path in DEFINITIONS.glob("*.form")}
+    known |= {(text, SHIPPED.find(text)) for text in source_texts(forms)}
     quoted = [
         (slug, pair)
         for slug, page in guide.pages("th").items()
