@@ -16,7 +16,7 @@ IMAGES = Path(__file__).resolve().parents[1] / "docs" / "images"
 def inbox(page):
     click(page, "Work an inbox")
     page.wait_for_load_state("networkidle")
-    expect(page.locator("[data-claim] button")).to_be_visible()
+    expect(page.locator("form[data-draft]")).to_be_visible()
 
 
 def editor(page):

@@ -49,7 +49,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
         tasks,
         writing,
     )
-    from web.core import confirm_effects, second_person, signers
+    from web.core import confirm_effects, confirm_questions, kept_pages, second_person, signers
     from web.core.application import Application
     from web.core.assets import install_assets
     from web.core.composition import compose
@@ -121,11 +121,14 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
     of_content = (findings, paper_records, papers, writing)
     for room in (*of_content, projects, plans, processes, opinions):
         room.install_panels(parts.panels)
-    rooms = (processes, operations, cycles, holidays, deadlines, clocks, ladders, enclosures, staffing, substitutes)
-    for room in (tasks, plans, *rooms, audit, rights, privacy, first_steps, healthz, metrics, *of_content, projects):
+    for room in (
+        tasks, plans, processes, operations, cycles, holidays, deadlines, clocks, ladders, enclosures, staffing,
+        substitutes, audit, rights, privacy, first_steps, healthz, metrics, *of_content, projects,
+    ):  # fmt: skip
         app.register_blueprint(room.blueprint)
     notifications.install_notifications(app)
-    for part in (second_person, signers, confirm_effects, refused, demo):
+    for part in (second_person, signers, confirm_effects, confirm_questions, refused, demo):
         part.register(app)
     enforce_access(app)
+    kept_pages.register(app)
     return app

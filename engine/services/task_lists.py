@@ -40,6 +40,12 @@ _OPEN_IN: Final = Prepared(
     .order_by(_T.id)
     .limit(bindparam("most", type_=Integer))
 )
+_OPEN_FOR: Final = Prepared(
+    select(TaskRow.__table__)
+    .where(_T.instance_id.in_(select(_I.id).where(_I.business_key == bindparam("subject"))), OPEN)
+    .order_by(_T.id.desc())
+    .limit(bindparam("most", type_=Integer))
+)
 _CANDIDATES_OF: Final = 500  # groups in one question; more is a mistake
 
 
@@ -125,6 +131,12 @@ class TaskLists:
         """Return an instance's open tasks, oldest first, using a precompiled query."""
         get = self._tx.models.get
         rows = _OPEN_IN.rows(self._tx.connection, self._open_in(instance_id, limit))
+        return [task_view(row, get(self._tx.connection, row["definition_id"]).definition) for row in rows]
+
+    def open_for(self, business_key: str, *, limit: int) -> list[Task]:
+        """Return the open tasks of all instances with a business key, newest first, using a precompiled query."""
+        get = self._tx.models.get
+        rows = _OPEN_FOR.rows(self._tx.connection, {"subject": business_key, "most": bounded(self._tx, limit)})
         return [task_view(row, get(self._tx.connection, row["definition_id"]).definition) for row in rows]
 
     def _open_in(self, instance_id: str, limit: int) -> dict[str, int]:

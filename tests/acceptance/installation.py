@@ -121,5 +121,8 @@ def finish_first_task(browser: Browser, answers: Mapping[str, str]) -> str:
     for name, value in form.form_values():  # as a browser sends them: a list has its rows under one name
         filled[name] = [*filled.get(name, []), value]
     answer = browser.post(f"/tasks/{task}/complete", {**filled, **answers})
+    if "data-confirmation" in answer.text:
+        (mark,) = html.fromstring(answer.text).xpath("//input[@name='effects']/@value")
+        answer = browser.post(f"/tasks/{task}/complete", {**filled, **answers, "effects": mark})
     assert answer.status == 303, " ".join(html.fromstring(answer.text).find(".//main").text_content().split())[:2000]
     return str(page.findtext(".//h1")).strip()

@@ -4,16 +4,15 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Iterator
-from urllib.parse import quote, urljoin
+from urllib.parse import quote
 
 import pytest
 from lxml import html
 from playwright.sync_api import Locator, Page, expect
 from sqlalchemy import select
 
-from tests.support.browser import Complaints, look, overflow, served, sign_in, violations
+from tests.support.browser import Complaints, look, overflow, served, sign_in, submit_task, violations
 from tests.support.product import Product
-from tests.support.turns import has_turn
 from workflows.plans.models import Decision, Document, Edition, Opinion
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
@@ -42,40 +41,17 @@ class Desk:
         return self
 
     def take(self, task: str) -> Locator:
-        """Find a task among those that can be taken, open it and take it; returns its form.
-
-        In short, one of three is taken by a click; of the others the same form is sent without looking at it.
-        """
+        """Open an unclaimed task and return its form."""
         listed = html.fromstring(self.page.request.get(f"{self._address}{TAKEABLE}").text())
         (link, *_others) = listed.xpath("//a[@data-task-link][contains(., $task)]/@href", task=task)
         form = self.page.locator("form[data-draft]")
-        if has_turn(task, every=3):
-            self.page.goto(f"{self._address}{link}")
-            self.page.get_by_role("button", name="รับงานนี้").click()
-            expect(form).to_be_visible()
-            if (fields := form.locator(":is(input, select, textarea):visible")).count():
-                expect(fields.first).to_be_focused()
-        else:
-            (taking,) = html.fromstring(self.page.request.get(f"{self._address}{link}").text()).xpath(
-                "//form[@data-claim]"
-            )
-            sent = self.page.request.post(
-                f"{self._address}{taking.action}", form=dict(taking.form_values()), max_redirects=0
-            )
-            assert sent.status == 303, sent.text()
-            self.page.goto(urljoin(self._address, sent.headers["location"]))
+        self.page.goto(f"{self._address}{link}")
         expect(form).to_be_visible()
         return form
 
     def send(self, button: str) -> None:
-        """Press a button of the form, once more where others feel it; the page then says what happened."""
-        pressed = self.page.locator("form[data-draft]").get_by_role("button", name=button, exact=True)
-        pressed.click()
-        said = self.page.get_by_text("เลขอ้างอิง")
-        asked = self.page.get_by_role("heading", name="ผลที่จะเกิดขึ้น")
-        expect(said.or_(asked).first).to_be_visible()
-        if asked.is_visible():
-            pressed.click()
+        """Press a button of the form, and confirm if asked; the page then says what happened."""
+        submit_task(self.page, self.page.locator("form[data-draft]").get_by_role("button", name=button, exact=True))
         expect(self.page.get_by_text("เลขอ้างอิง")).to_be_visible()
 
     def upload(self, name: str, role: str = "เล่มแผน") -> None:
@@ -172,8 +148,6 @@ def _consult(product: Product, desk: Desk) -> None:
     write_date(form, "วันประชุม", meeting)
     form.get_by_label("สถานที่").fill("หอประชุมศาลากลาง")
     form.get_by_label("ในห้องประชุม").check()
-    form.get_by_role("button", name="เสนอลงนามหนังสือเชิญ").click()
-    form.locator("[name=sure]").check()  # not every sector is invited
     desk.send("เสนอลงนามหนังสือเชิญ")
 
     form = desk.sit_down(GOVERNOR).take("ลงนามหนังสือเชิญประชุม")
@@ -316,7 +290,7 @@ def test_a_task_of_an_office_with_a_long_name_fits_a_phone(product: Product, pho
         sign_in(phone, address, "สำนักงานสภาพัฒนาการเศรษฐกิจและสังคมแห่งชาติ")
         phone.goto(f"{address}/tasks")
         phone.get_by_role("link", name="ปิดรับแผนชุดนี้").click()
-        expect(phone.get_by_role("button", name="รับงานนี้")).to_be_visible()
+        expect(phone.locator("form[data-draft]")).to_be_visible()
 
         assert overflow(phone) <= 0
         assert violations(phone) == []

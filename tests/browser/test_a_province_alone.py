@@ -61,13 +61,12 @@ class Person:
 
     def take(self, name):
         self.open_task(name)
-        self.page.get_by_role("button", name="รับงานนี้").click()
         expect(self.page.locator("form[data-draft]")).to_be_visible()
 
     def finish(self, outcome=""):
         self.press(f"form[data-draft] button[value='{outcome}']" if outcome else "form[data-draft] .btn-primary")
-        if self.page.locator("[name=effects]").count():
-            self.press("form[data-draft] .btn-primary")
+        if self.page.locator("[data-confirm]").count():
+            self.press("[data-confirm]")
         expect(self.page.get_by_text("เลขอ้างอิง")).to_be_visible()
 
     def send_record(self, name):

@@ -1,4 +1,4 @@
-"""Ending what dozens of offices still owe: numbers first, then names to search, one question; and it is taken back."""
+"""Ending what dozens of offices still owe: the message gives the number, and reopening lists the names."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def product(product: Product) -> Product:
     return product
 
 
-def test_whose_work_ends_is_searched_confirmed_and_taken_back(product: Product, phone: Page) -> None:
+def test_whose_work_ends_is_told_afterwards_and_searched_before_reopening(product: Product, phone: Page) -> None:
     key = f"{product.open_cycle([LAMPHUN])}/{LAMPHUN}"
     product.act(key, "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})
     task, before = product.task(key, "close_collection").id, product.open(key)
@@ -32,25 +32,18 @@ def test_whose_work_ends_is_searched_confirmed_and_taken_back(product: Product, 
         page, complaints = phone, Complaints(phone)
         sign_in(page, address, person=product.holder(PLANNER).actor.id)
         page.goto(f"{address}/tasks/{task}")
-        page.get_by_role("button", name="รับงาน").click()
         page.get_by_label("บันทึกการปิดรับ").fill("ปิดก่อนกำหนด")
         page.get_by_role("button", name="ปิดรับข้อมูล").click()
 
-        question = page.get_by_role("status", name="ผลที่จะเกิดขึ้น")
-        expect(question).to_contain_text(f"งานที่ยังไม่เสร็จ {before.count('return_data')} งานจะสิ้นสุดลง")
-        assert flaws(page) == []
-        question.get_by_label("ค้นหาในรายชื่อนี้").fill("สมมติที่ 17")
-        question.get_by_role("button", name="ค้นหา").click()
-        expect(question.locator("tbody tr")).to_have_count(1)
-        expect(page.get_by_label("บันทึกการปิดรับ")).to_have_value("ปิดก่อนกำหนด")
-        assert product.open(key) == before
-        page.get_by_role("button", name="ปิดรับข้อมูล").click()
-        expect(page.get_by_text("เลขอ้างอิง")).to_be_visible()
+        expect(page.locator("#messages")).to_contain_text(f"งานที่ยังไม่เสร็จ {before.count('return_data')} งาน")
         assert product.open(key) == ["analysis"]
 
-        page.goto(f"{address}/tasks/{task}")
-        page.get_by_role("link", name="ดึงงานกลับ").click()
+        page.locator("[data-undo]").click()
         page.get_by_role("button", name="ดึงงานกลับ").click()
+        page.get_by_label("ค้นหาในรายชื่อนี้").fill("สมมติที่ 17")
+        page.keyboard.press("Enter")
+        expect(page.locator("[data-confirmation] tbody tr")).to_have_count(1)
+        assert product.open(key) == ["analysis"]
         assert flaws(page) == []
         page.get_by_role("button", name="ดึงงานกลับ").click()
         expect(page.get_by_label("บันทึกการปิดรับ")).to_have_value("ปิดก่อนกำหนด")

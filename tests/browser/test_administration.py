@@ -101,7 +101,7 @@ def test_a_run_is_paused_for_a_reason_in_its_dialog(office: Office, address: str
     assert violations(desk) == []
     dialog.get_by_label("เหตุผล").fill("รอคำสั่งศาล")
     dialog.get_by_role("button", name="หยุดชั่วคราว").click()
-    expect(desk.get_by_role("status", name="ผลที่จะเกิดขึ้น")).to_contain_text("งานที่ยังไม่เสร็จ 1 งานจะหยุดชั่วคราว")
+    expect(desk.locator("[data-confirmation]")).to_contain_text("งานที่ยังไม่เสร็จ 1 งานจะหยุดชั่วคราว")
     assert violations(desk) == []
     desk.get_by_role("button", name="หยุดชั่วคราว").click()
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import expect
 
-from tests.support.browser import flaws, look, served
+from tests.support.browser import flaws, look, served, submit_task
 from tests.support.demo import demo_app
 
 pytestmark = [pytest.mark.browser, pytest.mark.timeout(600)]  # it loads the demo data first
@@ -24,10 +24,10 @@ def switch_to(page, person):
 def complete_first_task(page):
     # The inbox may still be loading its preview, which would replace the button under the pointer.
     page.goto(page.locator("[data-row-link]").first.evaluate("link => link.href"))
-    page.locator("[data-claim] button").click()
-    page.locator(".outcome .btn-primary").click()
+    task = page.locator("[data-task]").get_attribute("data-task")
+    submit_task(page, page.locator(".outcome .btn-primary"))
     expect(page.locator("#messages .notice-done")).to_be_visible()
-    expect(page.locator(".outcome")).to_have_count(0)
+    expect(page.locator(f"#task-form-{task}")).to_have_count(0)
 
 
 def work_an_inbox(page, engine):

@@ -66,10 +66,10 @@ def test_the_planner_starts_mid_cycle_with_the_circular_alone(link, own_page):
     leave(planner, screens)
     expect(planner.locator("main")).not_to_contain_text("สศช.")
     leave(planner, screens)
-    planner.get_by_role("button", name="รับงาน").first.click()
     planner.fill("[name='v:document_number']", "นร 1100/ว 12")
     fill_date(planner, "document_date", "15", "6", "2569")
     leave(planner, screens, "button.btn-primary:has-text('บันทึกและเริ่มรอบ')")
+    leave(planner, screens, "[data-confirm]")
     assert planner.goto(f"{link[0]}/plans/FY2571-NEW/TH-55").status == 200
 
 

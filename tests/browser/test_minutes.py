@@ -127,10 +127,9 @@ def test_twelve_opinions_are_pasted_typed_and_answered_by_keyboard(product: Prod
         look(page, "stale")
         with page.expect_navigation():
             page.get_by_role("button", name="บันทึกและปิดรับ").press("Enter")
-        expect(said.nth(2).locator(".field-question")).to_contain_text("ซ้ำกับแถวที่ 2")
-        page.locator("[name=sure]").press("Space")
+        expect(page.locator("[data-questions]")).to_contain_text("ซ้ำกับแถวที่ 2")
         with page.expect_navigation():
-            page.get_by_role("button", name="บันทึกและปิดรับ").press("Enter")
+            page.locator("[data-confirm]").press("Enter")
 
         take(product, page, address, key, "answer")
         rows = page.locator("[data-entry-table] tbody tr")

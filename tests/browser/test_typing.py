@@ -49,10 +49,12 @@ def test_dates_refusals_and_text_at_the_form_of_a_meeting(product: Product, desk
         page.go_back()
         expect(page.get_by_label("สถานที่")).to_have_value("หอประชุม")
         send(page, 8)
+        page.locator("[data-go-back]").click()
         expect(page.locator("fieldset.has-question")).to_contain_text("เป็นวันหยุด (วันอาทิตย์)")
         expect(page.locator("[data-list].has-question")).to_contain_text("ยังไม่มีผู้รับเชิญจาก")
-        page.locator("[name=sure]").check()
         send(page, 8)
+        with page.expect_navigation():
+            page.locator("[data-confirm]").click()
         signing = product.task(key, "sign_invitation")
 
         other.set_viewport_size({"width": 360, "height": 400})  # what a keyboard leaves

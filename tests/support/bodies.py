@@ -106,10 +106,12 @@ class Bodies(Story):
         return self.browser(task.candidate_groups[0]).post(f"/tasks/{task.id}{below}", dict(sent))
 
     def send(self, task: Task, typed: Mapping[str, str]) -> TestResponse:
-        """Take a task, open it, type and send; all meetings here have one number, which is right if that is asked."""
+        """Fill in, submit and confirm a task. Of all questions, only that about a repeated meeting number is accepted."""
         self.post(task, "/claim", {})
         answer = self.post(task, "/complete", fields_of(self.page(task)) | dict(typed))
-        return self.insist(task, answer, typed) if SAME_MEETING in answer.text else answer
+        if "data-confirmation" in answer.text and (answer.status_code == 200 or SAME_MEETING in answer.text):
+            return self.post(task, "/complete", fields_of(answer))
+        return answer
 
     def insist(self, task: Task, asked: TestResponse, typed: Mapping[str, str]) -> TestResponse:
         """Say that what a form has asked about is right."""

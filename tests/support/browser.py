@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING
 import pytest
 from flask import Flask
 from lxml import html
-from playwright.sync_api import Browser, Page, Playwright
+from playwright.sync_api import Browser, Locator, Page, Playwright
 from werkzeug.serving import make_server
 
 from engine import SYSTEM
@@ -162,6 +162,15 @@ def click_to_sign_in(page: Page, address: str, name: str) -> None:
     page.goto(f"{address}/sign-in")
     page.get_by_role("button", name=name).first.click()
     page.wait_for_url(HOME)
+
+
+def submit_task(page: Page, button: Locator) -> None:
+    """Press a button of a task's form, confirm if a confirmation page follows, and wait for the result."""
+    with page.expect_navigation():
+        button.click()
+    if page.locator("[data-confirm]").count():
+        with page.expect_navigation():
+            page.locator("[data-confirm]").click()
 
 
 def open_editor(page: Page, address: str, draft: int) -> None:

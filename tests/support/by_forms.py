@@ -48,21 +48,17 @@ class Clerks:
         raise AssertionError(f"no {element!r} of {key} {about}, open are {self.product.open(key)}")
 
     def take(self, key: str, element: str, about: str = "") -> tuple[str, Page]:
-        """Open a task and take it, unless it is taken; returns whose it is and its page."""
+        """Open a task; returns whose it is and its page."""
         task = self.find(key, element, about)
         office = task.candidate_groups[0]
-        page = self.read(office, f"/tasks/{task.id}")
-        return office, self.send(office, page, "/claim") if page.xpath("//form[@data-claim]") else page
+        return office, self.read(office, f"/tasks/{task.id}")
 
     def do(self, key: str, element: str, outcome: str = "", *, about: str = "", **answers: object) -> Page:
         """Finish a task, and confirm what its page asks; returns the page as it was read before."""
         office, seen = self.take(key, element, about)
         page = self.send(office, seen, "/complete", answers, outcome)
-        for _asked in range(2):
-            if page.xpath("//input[@name='sure' or @name='effects']"):
-                page = self.send(
-                    office, page, "/complete", {"sure": True} if page.xpath("//*[@name='sure']") else {}, outcome
-                )
+        if page.xpath("//*[@data-confirm]"):
+            page = self.send(office, page, "/complete")
         assert "เลขอ้างอิง" in words(page, "//*[@id='messages']"), words(page, "//*[@data-error-summary]")
         return seen
 

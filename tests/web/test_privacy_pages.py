@@ -8,6 +8,7 @@ import pytest
 from sqlalchemy import func, select, update
 
 from engine import SYSTEM
+from tests.support.bodies import fields_of
 from tests.support.product import Product
 from tests.web.test_plan_files import fetch, files_of, send
 from tests.web.test_plan_pages import LAMPANG, LAMPHUN, PLANNER, as_, words
@@ -173,12 +174,14 @@ def test_the_administrator_takes_somebody_out_after_reading_what_goes(drafting: 
     page = words(browser.get(f"/privacy/{PLANNER}").text)
 
     unsure = browser.post(f"/privacy/{PLANNER}/anonymise", {"reason": "คำขอที่ 1", "also": "ชื่อเล่น ของเขา"})
+    back = browser.post(f"/privacy/{PLANNER}/anonymise", fields_of(unsure, "/anonymise") | {"effects_leave": "1"})
     done = browser.post(f"/privacy/{PLANNER}/anonymise", {"reason": "คำขอที่ 1", "sure": "1"}, follow_redirects=True)
 
     assert "ข้อมูลที่จะลบ หรือจะไม่มีชื่ออีก" in page
     assert unsure.status_code == 422
     assert 'value="คำขอที่ 1"' in unsure.text
-    assert "ชื่อเล่น ของเขา</textarea>" in unsure.text
+    assert "data-confirmation" in unsure.text
+    assert "ชื่อเล่น ของเขา</textarea>" in back.text
     assert "ลบชื่อบุคคลออกแล้ว" in done.text
     assert name not in done.text
     assert drafting.engine.verify_audit().verified

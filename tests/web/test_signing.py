@@ -251,12 +251,14 @@ def test_the_first_press_is_told_all_that_stands_before_a_signature(product: Pro
 
     summary = "//*[contains(@class, 'error-summary')]//li"
     assert [line for line in words(back, summary) if line.startswith("ยังขาด")] == [], "a return needs no files"
-    day_off, missing, newer = words(first, summary)
-    assert "(วันเสาร์)" in day_off
+    missing, newer = words(first, summary)
     assert (missing.startswith("ยังขาด: แบบ จ.1"), missing.count(", ")) == (True, 2), "it names all three"
     assert newer.startswith("มีร่างที่ใหม่กว่าคือฉบับที่ 2")
     assert "มีเอกสารที่ฉบับนี้ยังขาด คือ แบบ จ.1 และแบบ จ.1-1" in newer
-    (sure,) = html.fromstring(first).xpath("//input[@name='sure']/@value")
+    asked = governor.post(f"/tasks/{task}/complete", sent | TYPED | {"shown": mark_of(first)}).text
+    (day_off,) = words(asked, "//*[@data-questions]//li")
+    assert "(วันเสาร์)" in day_off
+    (sure,) = html.fromstring(asked).xpath("//input[@name='sure']/@value")
     second = sent | TYPED | {"shown": mark_of(first), "sure": sure}
     for page in (first, at(product, PLANNER).get(f"/plans/{key}?tab=all").text):
         assert "พิมพ์รายงานการประชุมที่บันทึกไว้ได้จากหน้า" in page

@@ -16,12 +16,11 @@ from tests.support.web import DECIDE_FILE, GOVERNOR, LAMPHUN, PLANNERS, TITLES, 
 GOOD = {"v:title": "แผนพัฒนาจังหวัดลำปาง", "v:budget": "๑,๒๕๐.50"}
 
 
-def test_a_task_is_taken_before_it_is_worked_on(office: Office) -> None:
+def test_a_task_can_be_claimed_explicitly(office: Office) -> None:
     task = office.start()
     browser = office.browser("somchai")
     before = browser.get(f"/tasks/{task.id}").text
-    assert "รับงานนี้" in before
-    assert "ส่งร่าง" not in before
+    assert f"/tasks/{task.id}/claim" in before
 
     answer = browser.post(f"/tasks/{task.id}/claim", follow_redirects=True)
 

@@ -7,8 +7,7 @@ page shows that instead. So what was shown is what happens, also when somebody e
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import nullcontext
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from typing import Final, TypeVar
 
 import structlog
@@ -84,7 +83,7 @@ class Question:
 
     title: str
     button: str
-    back: str  # the address that one came from
+    back: str = ""  # the URL that cancels; without one, a button leads back to the submitted form
 
 
 class NotShown(Exception):
@@ -134,11 +133,18 @@ def register(app: Flask) -> None:
 def _ask(unseen: NotShown) -> tuple[str, int]:
     question = unseen.question
     assert question is not None, "a view that asks nothing shows the effects itself"
-    sent = [(name, value) for name, value in request.form.items(multi=True) if name not in _OWN_FIELDS]
     with reading() as read:
         shown = told_effects(read, unseen.effects)
-        page = render_template("effects.html", shown=shown, question=question, sent=sent, address=request.full_path)
+        page = render_template("confirm.html", shown=shown, question=question, sent=sent_again())
         return page, 409 if shown.changed else 200
+
+
+def sent_again(changed: Mapping[str, str] | None = None) -> list[tuple[str, str]]:
+    """Return the submitted fields for a confirmation page to carry. `changed` replaces some, or drops them if empty."""
+    changed = changed or {}
+    left_out = _OWN_FIELDS | changed.keys()
+    sent = [(name, value) for name, value in request.form.items(multi=True) if name not in left_out]
+    return [*sent, *((name, value) for name, value in changed.items() if value)]
 
 
 def transact_shown(
@@ -146,8 +152,6 @@ def transact_shown(
     *,
     further: Further | None = None,
     question: Question | None = None,
-    task_id: str | None = None,
-    idempotency_key: str | None = None,
 ) -> Result:
     """Do an act in one transaction, as `transact` does, if its page has shown what it does to others.
 
@@ -155,31 +159,21 @@ def transact_shown(
         act: The act.
         further: What else to read of its effects.
         question: What is asked on a page of its own, unless the view shows the effects itself.
-        task_id: The task that it finishes, if any: it can open again while nothing has come of it.
-        idempotency_key: As for `transact`.
 
     Raises:
         NotShown: It has not, or something else would happen by now.
     """
-    seen, keeps = _seen(), MARK in request.form
+    seen = confirmed_mark()
 
     def do(uow: UnitOfWork) -> Result:
         since = len(uow.happened)
-        with uow.reopenings.keeping(task_id) if task_id and keeps else nullcontext():
-            result = act(uow)
+        result = act(uow)
         effects = effects_of(uow, since=since, further=further)
         if effects.found and effects.mark != seen:
-            returns = task_id is not None and keeps and uow.reopenings.refusal(task_id) is None
-            raise NotShown(replace(effects, can_be_taken_back=returns), question)
+            raise NotShown(effects, question)
         return result
 
-    try:
-        return transact(do, idempotency_key=idempotency_key)
-    except NotShown:
-        if task_id is None or keeps:
-            raise
-    keeps = True  # once more, to tell whether it could be taken back
-    return transact(do, idempotency_key=idempotency_key)
+    return transact(do)
 
 
 def transact_with_what_follows(
@@ -213,7 +207,7 @@ def transact_with_what_follows(
             raise
         log.warning("effects_not_foretold", exc_info=True)
         effects = direct
-    if (effects.found or always) and effects.mark != _seen():
+    if (effects.found or always) and effects.mark != confirmed_mark():
         raise NotShown(effects, question)
 
     def do(uow: UnitOfWork) -> Result:
@@ -235,7 +229,7 @@ def told_effects(read: Reading, effects: Effects) -> Shown:
     part = slice((page - 1) * PAGE, page * PAGE)
     was = request.form.get(MARK, "")
     return Shown(
-        sums=[_sum(fate, count) for fate, count in effects.counts.items()],
+        sums=told_sums(effects),
         lines=hits[part] if sought else list(_lines(read, effects.found[part])),
         found=count,
         total=len(effects.found),
@@ -252,10 +246,14 @@ def _search(read: Reading, found: Sequence[Effect], sought: str) -> list[Line]:
     return [one for one in _lines(read, found) if sought.casefold() in f"{one.whose} {one.what}".casefold()]
 
 
-def _seen() -> str:
-    """Return the mark of what was shown and is confirmed; none where somebody only looks on."""
-    sent = request.form
-    return sent[MARK] if MARK in sent and not any(name in sent for name in _LOOKS) else ""
+def confirmed_mark() -> str | None:
+    """Return the mark of the confirmed effects: empty if the user only searches them, None if none were shown."""
+    return "" if any(name in request.form for name in _LOOKS) else request.form.get(MARK)
+
+
+def told_sums(effects: Effects) -> list[str]:
+    """Return one sentence for each kind of effect."""
+    return [_sum(fate, count) for fate, count in effects.counts.items()]
 
 
 def _lines(read: Reading, found: Sequence[Effect]) -> Iterator[Line]:

@@ -9,6 +9,7 @@ from typing import Final
 from flask_babel import gettext as _
 
 from web.core.composition import Reading, evaluate
+from web.core.confirm_questions import PageForm
 from web.core.form_days import days_off
 from web.core.people_picker import Offices, People, Positions, anybody
 from web.task_forms import BoundForm, Control, FormError, Records, TaskForm, parse_form
@@ -70,7 +71,7 @@ def page_form(
     if OFFICES in made.searched:
         records[OFFICES] = Offices(read, IN_PROVINCES)
     days = days or Days(off=days_off(read))
-    return TaskForm(made, evaluate=evaluate, today=bangkok_date(read.now), records=records, days=days)
+    return PageForm(made, evaluate=evaluate, today=bangkok_date(read.now), records=records, days=days)
 
 
 def choices(pairs: Sequence[tuple[str, str]]) -> list[Mapping[str, str]]:

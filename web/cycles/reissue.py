@@ -13,7 +13,8 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import Reading, directory, reading
-from web.core.confirm_effects import NotShown, Shown, told_effects, transact_with_what_follows
+from web.core.confirm_effects import NotShown, told_effects, transact_with_what_follows
+from web.core.confirm_questions import confirming, read_answers
 from web.core.page_forms import add_error, choices
 from web.core.route_guards import signed_in
 from web.cycles.forms import EVERYONE, reissue_form
@@ -62,7 +63,7 @@ def reissue_submit(code: str) -> str | tuple[str, int] | Response:
     typed = request.form.to_dict(flat=False)
     with reading() as read:
         row, page = open_cycle(read, code)
-        bound = reissue_form(read).submit(_choices(page), typed)
+        bound, questions = read_answers(reissue_form(read), _choices(page), typed)
         wanted = _wanted(read, row, bound)
         if wanted is None:
             return _page(row, page, bound), 422
@@ -72,7 +73,17 @@ def reissue_submit(code: str) -> str | tuple[str, int] | Response:
         with reading() as read:
             row, page = open_cycle(read, code)
             told = told_effects(read, unseen.effects)
-            return _page(row, page, bound, _wanted(read, row, bound), told), 409 if told.changed else 200
+            asking = render_template(
+                "cycles/confirm_reissue.html",
+                cycle=page.summary,
+                form=bound,
+                wanted=wanted,
+                seen=wanted.preview,
+                shown=told,
+                titles={unit.unit: translated(unit.title) for unit in page.units},
+                **confirming(bound, questions),
+            )
+            return asking, 409 if told.changed else 422 if questions.are_open else 200
     flash(_done(wanted.preview, moved), "done")
     place = f"due-{wanted.preview.step}-{wanted.unit}" if wanted.unit else f"due-{wanted.preview.step}"
     return redirect(url_for("cycles.calendar", code=code, _anchor=place), code=303)
@@ -142,19 +153,8 @@ def _unit(values: Mapping[str, object]) -> str:
     return "" if values["unit"] == EVERYONE else str(values["unit"])
 
 
-def _page(
-    row: Cycle, page: CyclePage, bound: BoundForm, wanted: Wanted | None = None, effects: Shown | None = None
-) -> str:
-    return render_template(
-        "cycles/reissue.html",
-        cycle=page.summary,
-        code=row.code,
-        form=bound,
-        wanted=wanted,
-        seen=wanted.preview if wanted is not None else None,
-        shown=effects,
-        titles={unit.unit: translated(unit.title) for unit in page.units},
-    )
+def _page(row: Cycle, page: CyclePage, bound: BoundForm) -> str:
+    return render_template("cycles/reissue.html", cycle=page.summary, code=row.code, form=bound)
 
 
 def _done(told: Preview, moved: int) -> str:

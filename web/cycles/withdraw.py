@@ -10,7 +10,8 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import Reading, directory, reading
-from web.core.confirm_effects import NotShown, Shown, told_effects, transact_with_what_follows
+from web.core.confirm_effects import NotShown, Question, told_effects, transact_with_what_follows
+from web.core.confirm_questions import Questions, confirming
 from web.core.page_forms import add_error, choices
 from web.core.route_guards import signed_in
 from web.cycles.forms import withdrawal_form
@@ -55,7 +56,9 @@ def withdraw_submit(code: str) -> str | tuple[str, int] | Response:
     except NotShown as unseen:
         with reading() as read:
             told = told_effects(read, unseen.effects)
-            return _page(page, bound, told), 409 if told.changed else 200
+            question = Question(_("Undo a schedule change"), _("Undo the schedule change"))
+            asking = render_template("confirm.html", question=question, shown=told, **confirming(bound, Questions()))
+            return asking, 409 if told.changed else 200
     except DateFollowed as refused:
         with reading() as read:
             add_error(bound, "reissue", _followed(read, refused.followed))
@@ -86,5 +89,5 @@ def _told(reissue: CycleReissue, date: CycleDue, unit: str) -> str:
     return " · ".join(filter(None, (translated(CALENDAR_NAMES.get(date.step, date.step)), unit, str(days))))
 
 
-def _page(page: CyclePage, bound: BoundForm, effects: Shown | None = None) -> str:
-    return render_template("cycles/withdraw.html", cycle=page.summary, form=bound, shown=effects)
+def _page(page: CyclePage, bound: BoundForm) -> str:
+    return render_template("cycles/withdraw.html", cycle=page.summary, form=bound)

@@ -27,6 +27,7 @@ from web.staffing.paging import AT_ONCE, part_of
 from web.task_forms.values import clean_text
 from web.text.content import KINDS
 from web.text.typed_text import told_too_long, with_closed_marks, with_plain_lines
+from workflows.claiming import can_work_on, claim_for_work
 from workflows.content.blocking import examined
 from workflows.content.errors import SealBroken
 from workflows.content.rows import from_file
@@ -79,10 +80,9 @@ def pin(task_id: str) -> Response:
 
     def act(uow: UnitOfWork) -> None:
         _reviewed(uow, visible_task(uow, current_user, task_id))
-        task = uow.tasks.hold(task_id)  # so that the decision has it, or it is refused
-        if task.assignee != current_user.person_id:
+        if not can_work_on(uow, uow.tasks.hold(task_id), uow.actor):  # locked, so that the decision includes the remark
             raise NotAuthorized
-        uow.tasks.check("save_draft", task)
+        task = claim_for_work(uow, task_id)
         its = _reviewed(uow, task)
         if removes is not None:
             for one in pending(uow.session, its.document, its.edition, its.body):
@@ -139,7 +139,7 @@ def _page(task_id: str, *, refused: str = "", text: str = "", problem: str = "")
         items = sifted(content, asked, without={one.uid for one in folded.values()})
         part = part_of("page", len(items))
         items = items[part.skip : part.skip + AT_ONCE]
-        for line in shown(read, content, findings):
+        for line in shown(read, content, [one for one in findings if one.bears_on_decision or one.answer]):
             found[line.finding.uid].append(line)
         page = render_template(
             "findings/pins.html", task=task, its=its, objects=[told(content, one) for one in items], part=part,
@@ -147,7 +147,7 @@ def _page(task_id: str, *, refused: str = "", text: str = "", problem: str = "")
             folded={one.uid: told(content, folded[one.uid]) for one in items if one.uid in folded}, earlier=earlier,
             districts=districts_in(content), gone=[uid for uid in earlier if uid not in content.items],
             unreadable=[asked[name] for name, satang in limits_of(asked).items() if satang is None],
-            is_mine=task.assignee == current_user.person_id, refused=refused, text=text, problem=problem,
+            is_mine=can_work_on(read, task, current_user.actor), refused=refused, text=text, problem=problem,
             longest=LONGEST, action=_address(task_id),
         )  # fmt: skip
     write_down(its.file, ReadingWay.SHOWN, goes_on=True)

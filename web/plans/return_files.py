@@ -21,6 +21,7 @@ from web.core.visibility import visible_task
 from web.plans.files import answer_file
 from web.plans.page import visible_document
 from web.plans.uploads import Wanted, receiving, sent_files, told_refusal
+from workflows.claiming import can_work_on, claim_for_work
 from workflows.files.errors import FileRefused
 from workflows.plans import return_files
 from workflows.plans.cycles import plan_key
@@ -71,7 +72,7 @@ def attach(task_id: str) -> AnyResponse:
             return _answer(task_id, wrong=wrong, status=503 if coming.unavailable else 422)
 
         def keep(uow: UnitOfWork) -> None:
-            owed, quota = _owed(uow, uow.tasks.hold(task_id)), composition().settings.plan_quota
+            owed, quota = _owed(uow, claim_for_work(uow, task_id)), composition().settings.plan_quota
             for name, file in coming.files:
                 return_files.attach(
                     uow.session, owed, file.stored, name=name, quota=quota, actor=uow.actor, now=uow.now
@@ -94,7 +95,9 @@ def detach(task_id: str) -> AnyResponse:
 
     def take_out(uow: UnitOfWork) -> str | None:
         _owed(uow, visible_task(uow, current_user, task_id))
-        return return_files.detach(uow.session, _owed(uow, uow.tasks.hold(task_id)), request.form.get("attached", ""))
+        return return_files.detach(
+            uow.session, _owed(uow, claim_for_work(uow, task_id)), request.form.get("attached", "")
+        )
 
     name = transact(take_out)
     return _answer(task_id, told=_("“%(name)s” was removed.", name=name) if name else "")
@@ -117,9 +120,8 @@ def _owed(read: Reading, task: Task) -> DataReturn:
         raise StateConflict("Expected a task by which an agency sends its data, but it is another.")
     if task.ended_at is not None:
         raise TaskNotActive
-    if task.assignee != current_user.person_id:
+    if not can_work_on(read, task, current_user.actor):
         raise NotAuthorized
-    read.tasks.check("save_draft", task)
     return owed
 
 
@@ -129,7 +131,7 @@ def _context(read: Reading, task: Task, owed: DataReturn) -> Mapping[str, Any]:
         "task": task,
         "files": files,
         "unsent": {file.id for file in files if not return_files.is_sent(file, owed)},
-        "is_mine": task.ended_at is None and task.assignee == current_user.person_id,
+        "is_mine": can_work_on(read, task, current_user.actor),
         "limit": composition().settings.upload_limit,
     }
 

@@ -12,6 +12,7 @@ from sqlalchemy import ColumnElement, and_, delete, func, select
 from sqlalchemy.orm import Session
 
 from engine import SYSTEM, ProcessEngine, SystemClock
+from web.core import kept_pages
 from web.core.config.settings import Settings
 from web.privacy.models import PrivacyAct
 from web.privacy.tables import table
@@ -51,6 +52,7 @@ def rules(settings: Settings, now: dt.datetime) -> list[Rule]:
         _rule("note_notification", "created_at", now - settings.keep_notifications),
         _rule("note_delivery", "created_at", now - settings.keep_notifications),
         _rule("web_task_draft", "updated_at", now - settings.keep_drafts),
+        _rule("web_kept_page", "created_at", now - kept_pages.LIFETIME),
         _rule("web_content_list", "changed_at", now - KEPT_FOR),
         _rule("web_staff_list", "changed_at", now - KEPT_FOR),
         _books_of_drafts(now - DRAFTS_KEPT),

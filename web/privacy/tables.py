@@ -8,6 +8,7 @@ from sqlalchemy import Table
 
 from engine import Base
 from web.accounts import models as accounts
+from web.core import models as core
 from web.operations import models as operations
 from web.privacy import models as privacy
 from web.processes import models as processes
@@ -27,7 +28,7 @@ from workflows.trials import models as trials
 
 ROOMS: Final = (
     accounts, operations, privacy, processes, staffing, tasks, calendar, clocks, content, deadlines, notifications,
-    opinions, organization, plans, projects, recounts, trials,
+    opinions, organization, plans, projects, recounts, trials, core,
 )  # fmt: skip
 """The modules whose import registers the tables."""
 

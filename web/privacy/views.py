@@ -12,6 +12,8 @@ from sqlalchemy import select
 from werkzeug.wrappers import Response as AnyResponse
 
 from web.core.composition import Reading, directory, reading, transact
+from web.core.confirm_effects import sent_again
+from web.core.confirm_questions import GO_BACK
 from web.core.people_picker import whole_register
 from web.core.route_guards import requires_role, signed_in
 from web.privacy.anonymisation import NothingToErase, StillActing, anonymise, preview, record_act
@@ -143,15 +145,19 @@ def take_out(person_id: str) -> AnyResponse | tuple[str, int]:
         sure=bool(request.form.get("sure")),
     )
     _check_reason(wish)
-    if not wish.sure:
-        wish.errors["sure"] = _("Confirm that you have read what will be removed. It cannot be undone.")
-    if not wish.errors:
+    proceeds = not wish.errors and GO_BACK not in request.form
+    if proceeds and not wish.sure:
+        with reading() as read:
+            subject = find_subject(read.session, person_id, also=wish.names)
+            shown = {"subject": subject, "found": preview(read, subject), "words": TABLE_WORDS, "wish": wish}
+            return render_template("privacy/confirm.html", sent=sent_again({"sure": "1"}), **shown), 422
+    if proceeds:
         try:
             done = transact(
                 lambda uow: anonymise(uow, find_subject(uow.session, person_id, also=wish.names), reason=wish.reason)
             )
         except (StillActing, NothingToErase):
-            wish.errors["sure"] = _("In the meantime something has changed: look again at what is shown above.")
+            wish.errors["reason"] = _("In the meantime something has changed: look again at what is shown above.")
         else:
             flash(
                 _("The person has been anonymised. Their name was replaced with %(ref)s.", ref=done.reference), "done"

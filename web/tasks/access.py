@@ -46,7 +46,7 @@ ROUTES: Final = under(
         finished=Answer.CONFLICT, repair={Thing.COLLEAGUES_TASK: Answer.YES, Thing.NEXT_STEP: Answer.CHECKED},
     )),
     Route("POST", "tasks.draft", _l("Save a task draft"), task_lines(
-        own=Answer.YES, open_=Answer.FORBIDDEN, colleague=Answer.FORBIDDEN, next_step=Answer.FORBIDDEN,
+        own=Answer.YES, open_=Answer.YES, colleague=Answer.FORBIDDEN, next_step=Answer.FORBIDDEN,
         finished=Answer.YES,  # one's own: what was on its way when the task was sent is no conflict
     )),
     Route("POST", "tasks.complete", _l("Complete a task"), task_lines(

@@ -7,34 +7,39 @@ import json
 from flask import Response, abort, make_response, render_template, request
 from flask_login import current_user
 
-from engine import NotAuthorized, Task, TaskNotActive, UnitOfWork
-from web.core.composition import composition, unit_of_work
+from engine import Task, TaskAlreadyClaimed, TaskNotActive, UnitOfWork
+from web.core.composition import composition, directory, unit_of_work
 from web.core.request_limits import takes_long_form
 from web.core.route_guards import signed_in
 from web.core.visibility import visible_task
 from web.tasks import drafts
 from web.tasks.draft_rows import rows_of
-from web.tasks.kept import UNSENT, told_end, went_with_it
+from web.tasks.kept import keep_unsent, told_end, went_with_it
 from web.tasks.merging import base_of
 from web.tasks.other_window import meet
 from web.tasks.others_drafts import is_anothers
 from web.tasks.page import read_form
 from web.tasks.views import blueprint
+from workflows.claiming import claim_for_work
 
 
 @blueprint.post("/tasks/<task_id>/draft")
 @takes_long_form
 @signed_in
 def draft(task_id: str) -> Response:
-    """Keep what is typed; answers the words beside the form and which fields are hidden now."""
+    """Claim the task and save what is typed; answer with the state of the draft and the fields that are hidden."""
     force = request.args.get("force") == "1"
     with unit_of_work() as uow:
         task = visible_task(uow, current_user, task_id)
+        was_mine = task.assignee == current_user.person_id
+        try:
+            task = claim_for_work(uow, task_id) if task.ended_at is None else task
+        except TaskAlreadyClaimed:
+            return _held_by_colleague(uow, uow.tasks.get(task_id))
+        except TaskNotActive:
+            task = uow.tasks.get(task_id)
         if task.ended_at is not None:
             return _keep_after_the_end(uow, task)
-        if task.assignee != current_user.person_id:
-            raise NotAuthorized
-        uow.tasks.check("save_draft", task)
         form = read_form(uow, task)
         if form is None:
             return make_response("")
@@ -69,11 +74,19 @@ def draft(task_id: str) -> Response:
         hidden = bound.hidden_boxes
         now = uow.now
     joined = met if met is not None and met.brings_news else None
-    state = {"draft": saved, "joined": joined, "base": base_of(typed)}
+    state = {"draft": saved, "joined": joined, "base": base_of(typed), "claimed": not was_mine}
     answer = make_response(render_template("tasks/_draft_state.html", now=now, task=task, **state))
     # A page that does not show all of the draft keeps its old version: what it sends next is joined again.
     told = {"form": f"task-form-{task_id}", "version": version if joined else saved.version, "hidden": hidden}
     answer.headers["HX-Trigger"] = json.dumps({"draft-saved": told})
+    return answer
+
+
+def _held_by_colleague(uow: UnitOfWork, task: Task) -> Response:
+    """Say who was faster. Nothing is saved, and the page keeps what was typed."""
+    holder = directory().names_of(uow.session, [task.assignee or ""]).get(task.assignee or "", "")
+    answer = make_response(render_template("tasks/_draft_state.html", taken_by=holder, task=task), 403)
+    answer.headers["HX-Reswap"] = "innerHTML"
     return answer
 
 
@@ -87,7 +100,9 @@ def _keep_after_the_end(uow: UnitOfWork, task: Task) -> Response:
     if form is None or went_with_it(uow, task, form, typed):
         return make_response("")
     try:
-        drafts.save_draft(uow.session, task.id, {**typed, **UNSENT}, person_id=me, version=0, force=True, now=uow.now)
+        is_saved = keep_unsent(uow, task, typed, 0)
     except drafts.DraftTooLarge:
         abort(413)
-    return make_response(render_template("tasks/_draft_state.html", ended=told_end(uow, task, me), task=task))
+    return make_response(
+        render_template("tasks/_draft_state.html", ended=told_end(uow, task, me), is_saved=is_saved, task=task)
+    )

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from contextlib import suppress
 
 import structlog
-from flask import flash, redirect, render_template, request, url_for
+from flask import flash, render_template, request
 from flask_babel import gettext as _
 from flask_login import current_user
 from werkzeug.wrappers import Response as AnyResponse
@@ -16,6 +16,7 @@ from engine import (
     NotAuthorized,
     StateConflict,
     Task,
+    TaskAlreadyClaimed,
     TaskList,
     TaskNotActive,
     TaskNotFound,
@@ -23,21 +24,24 @@ from engine import (
     UnitOfWork,
 )
 from web.core.composition import Reading, composition, present_user, reading, unit_of_work
-from web.core.confirm_effects import MARK, NotShown, told_effects, transact_shown
+from web.core.confirm_effects import NotShown
+from web.core.confirm_questions import GO_BACK, Questions, read_answers
 from web.core.errors import status_of
+from web.core.kept_pages import keep_page
 from web.core.request_limits import takes_long_form
 from web.core.route_guards import signed_in
-from web.core.url_cache import address
-from web.core.visibility import task_filter, visible_task
+from web.core.visibility import visible_task
 from web.task_forms import BoundForm, TaskForm
 from web.task_forms.descriptions import told_by_row
 from web.tasks import drafts
-from web.tasks.confirmation import LOOKED_AT, confirmation
+from web.tasks.check_answers import complete_if_confirmed, confirmation_page
+from web.tasks.confirmation import LOOKED_AT, confirmation, with_effects
 from web.tasks.draft_rows import rows_of
 from web.tasks.enclosures import chosen_edition
 from web.tasks.foreseen import foreseen
-from web.tasks.kept import UNSENT, told_end, went_with_it
+from web.tasks.kept import keep_unsent, told_end, went_with_it
 from web.tasks.newer_drafts import NewerDraftUntold, ensure_seen, ensure_told
+from web.tasks.next_task import to_next_task
 from web.tasks.other_window import Met, meet
 from web.tasks.others_drafts import is_anothers, taken_over
 from web.tasks.page import (
@@ -49,19 +53,28 @@ from web.tasks.refusals import UNFIT, mark_refusal
 from web.tasks.views import blueprint
 from web.tasks.way_back import back_sent, to_task
 from web.text import labels
-from workflows.effects import Effects
+from workflows.claiming import can_work_on, claim_for_work
 from workflows.errors import DomainError
+from workflows.irreversible import is_irreversible
 from workflows.plans.intact import ensure_arrival_intact
 from workflows.plans.showing import Shown, ShownChanged, ensure_shown, read_shown, shown_by
 
 log = structlog.get_logger("web.tasks")
+blueprint.add_app_template_global(is_irreversible)
 
 
 @blueprint.post("/tasks/<task_id>/complete")
 @takes_long_form
 @signed_in
 def complete(task_id: str) -> str | tuple[str, int] | AnyResponse:
-    """Finish a task and go on to the next one of the list."""
+    """Claim and complete a task, and open the next one. A submission that does not complete it still claims it."""
+    try:
+        return _submit(task_id)
+    except TaskAlreadyClaimed:
+        return _lost(task_id, request.form.to_dict(flat=False))
+
+
+def _submit(task_id: str) -> str | tuple[str, int] | AnyResponse:
     sent = request.form
     typed = sent.to_dict(flat=False)
     with reading() as read:
@@ -72,24 +85,26 @@ def complete(task_id: str) -> str | tuple[str, int] | AnyResponse:
             is_mine = task.completed_by == current_user.person_id
             has_arrived = form is not None and is_mine and went_with_it(read, task, form, form.keep_declared(typed))
             return "", 204 if has_arrived else 409
-        bound = form.submit(composition().panels.variables(read, task), typed) if form else None
+        bound, questions = None, Questions()
+        if form:
+            bound, questions = read_answers(form, composition().panels.variables(read, task), typed)
         met = _meanwhile(read, task, form, typed) if form else None
     version = met.version if met else drafts.sent_version(sent)
     is_unseen = "draft_keep" in sent or bool(met and (met.lines or met.brings_news))
-    if task.ended_at and (is_unseen or (bound and bound.errors)):
+    if task.ended_at and (is_unseen or GO_BACK in sent or (bound and bound.errors)):
         return _lost(task_id, typed)
     if form and is_unseen:
         takes = sent.get("draft_keep") == "take"
         return _take_over(task, form) if takes else _look_first(task_id, form.keep_declared(typed), met)
+    if GO_BACK in sent:
+        return _not_finished(task_id, bound, version), 200
     if bound and bound.errors:
         return _refused(task_id, bound, version), 422
-    if "effects_leave" in sent:
-        return _not_finished(task_id, bound, version), 200
-    return _finish(task, form, bound, decides, version)
+    return _finish(task, bound, questions, decides, version)
 
 
 def _finish(
-    task: Task, form: TaskForm | None, bound: BoundForm | None, decides: Sequence[Shown], version: int
+    task: Task, bound: BoundForm | None, questions: Questions, decides: Sequence[Shown], version: int
 ) -> str | tuple[str, int] | AnyResponse:
     """Finish a task whose form is in order; `version` is that of the draft which its page knows."""
     task_id, typed = task.id, request.form.to_dict(flat=False)
@@ -98,7 +113,7 @@ def _finish(
     sends = chosen_edition(bound)
     said, words = (bound.reason, bound.words) if bound else (None, None)
 
-    def finish(uow: UnitOfWork) -> tuple[Task, bool]:
+    def finish(uow: UnitOfWork, can_reopen: bool) -> Task:  # noqa: FBT001 - a callback
         if decides or sends is not None:
             with suppress(TaskNotActive):  # what was sent twice has its answer, and who was slower is told
                 mark = request.form.get("shown", "")
@@ -110,17 +125,20 @@ def _finish(
                 if sends is not None and not decides:
                     ensure_seen(uow, task, sends, mark)
         done = uow.tasks.complete(task_id, values, outcome=outcome, comment=said, words=words)
-        if MARK in request.form and form:  # it may be taken back: then what was typed is there again
+        if can_reopen and bound:  # a reopened task starts with what was typed
             by = {"person_id": current_user.person_id, "version": version, "force": True, "now": uow.now}
-            drafts.save_draft(uow.session, task_id, form.keep_declared(typed), **by)
+            drafts.save_draft(uow.session, task_id, bound.typed, **by)
         else:
             drafts.drop_draft(uow.session, task_id)
-        return done, bool(uow.happened)  # nothing does where the form has come before
+        return done
 
     try:
-        done, is_new = transact_shown(finish, task_id=task_id, idempotency_key=_once(task_id))
+        result = complete_if_confirmed(task, outcome, questions, finish, _once(task_id))
     except NotShown as unseen:
-        return _not_finished(task_id, bound, version, effects=unseen.effects)
+        version = _keep_answers(task_id, bound, version)
+        with reading() as read:
+            page = confirmation_page(read, _page(read, task_id, bound, version), unseen.effects, questions)
+        return page, 422 if questions.are_open else 200
     except (StateConflict, TaskNotFound, NotAuthorized) as conflict:
         log.info("complete_lost", task_id=task_id, code=conflict.code)
         told = _lost(task_id, typed)
@@ -132,15 +150,16 @@ def _finish(
         return _refused(task_id, bound, version, refused), status_of(refused)
     with reading() as read:
         read.tasks.ask_open_in_ahead(task.instance_id, limit=LOOKED_AT)
-        following = _to_next(read)
-        chosen = labels.outcome_word({"outcome": outcome, "words": words}) if is_new else None
-        flash(confirmation(read, task, done.ended_at or read.now, decides, chosen), "done")
+        ended_at = result.task.ended_at or read.now
+        following = to_next_task(read, task, ended_at)
+        chosen = labels.outcome_word({"outcome": outcome, "words": words}) if result.is_new else None
+        flash(with_effects(confirmation(read, task, ended_at, decides, chosen), task, result.effects), "done")
         return following
 
 
 def _meanwhile(read: Reading, task: Task, form: TaskForm, typed: drafts.Typed) -> Met | None:
     """Return what is sent, joined with what was saved elsewhere since its page was shown; None where nothing was."""
-    if "draft_base" not in request.form or task.ended_at is not None or task.assignee != current_user.person_id:
+    if "draft_base" not in request.form or not can_work_on(read, task, current_user.actor):
         return None
     present = drafts.find_draft(read.session, task.id)
     if present is None or present.version == drafts.sent_version(request.form):
@@ -154,10 +173,11 @@ def _meanwhile(read: Reading, task: Task, form: TaskForm, typed: drafts.Typed) -
 def _take_over(task: Task, form: TaskForm) -> AnyResponse:
     """Make the draft that another has left one's own, and show it: nothing is sent on."""
     with reading() as read:
-        taken = taken_over(read, task, form, current_user.person_id)
+        may = can_work_on(read, task, current_user.actor)
+        taken = taken_over(read, task, form, current_user.person_id) if may else None
     if taken is not None:
         _keep(task.id, taken, 0, force=True)
-    return to_task(task.id, tab=TaskList.MINE)
+    return to_task(task.id, tab=TaskList.TO_DO)
 
 
 def _look_first(task_id: str, typed: drafts.Typed, met: Met | None) -> tuple[str, int]:
@@ -196,38 +216,57 @@ def _not_finished(
     bound: BoundForm | None,
     version: int,
     *,
-    effects: Effects | None = None,
     in_the_way: Sequence[str] = (),
     tells_change: bool = False,
 ) -> str:
-    """Show the form as it was sent, with what is in the way or what it would do to others; it is the draft now."""
-    if bound and bound.typed:
-        version = _keep(task_id, bound.typed, version, rows_of(bound))
+    """Show the form as it was sent, with the reasons why it was refused; it is the draft now."""
+    version = _keep_answers(task_id, bound, version)
     with reading() as read:
-        page = build_page(read, current_user, visible_task(read, current_user, task_id), back=back_sent(), bound=bound)
-        page.draft_version, page.in_the_way = version, in_the_way
+        page = _page(read, task_id, bound, version)
+        page.in_the_way = in_the_way
         page.looked_at = "" if tells_change else request.form.get("shown", "")
-        page.effects = told_effects(read, effects) if effects is not None else None
         return _render_whole(read, page)
 
 
+def _page(read: Reading, task_id: str, bound: BoundForm | None, version: int) -> TaskPageView:
+    page = build_page(read, current_user, visible_task(read, current_user, task_id), back=back_sent(), bound=bound)
+    page.draft_version = version
+    return page
+
+
+def _keep_answers(task_id: str, bound: BoundForm | None, version: int) -> int:
+    if bound and bound.typed:
+        return _keep(task_id, bound.typed, version, rows_of(bound))
+    return _keep(task_id, None, version)
+
+
 def _keep(
-    task_id: str, typed: drafts.Typed, version: int, rows: drafts.Typed | None = None, *, force: bool = False
+    task_id: str, typed: drafts.Typed | None, version: int, rows: drafts.Typed | None = None, *, force: bool = False
 ) -> int:
-    """Keep what the holder of a task has sent; returns the version that the page knows from now on."""
-    # What another window has saved since is not written over unseen: the next save of this page shows both.
-    with suppress(drafts.StaleDraft, drafts.DraftTooLarge, NotAuthorized, StateConflict), unit_of_work() as uow:
-        task = uow.tasks.hold(task_id)
-        if task.assignee == current_user.person_id:
-            uow.tasks.check("save_draft", task)
+    """Claim a task and save its draft in one transaction; return the draft version that the page knows from now on.
+
+    Raises:
+        TaskAlreadyClaimed: A colleague holds the task.
+    """
+    try:
+        with unit_of_work() as uow:
+            task = claim_for_work(uow, task_id)
+            if typed is None:
+                return version
             present = drafts.find_draft(uow.session, task_id)
             over = force or is_anothers(uow, task, read_form(uow, task), present, current_user.person_id)
             by = {"person_id": current_user.person_id, "version": version, "force": over, "now": uow.now}
-            return drafts.save_draft(uow.session, task_id, typed, rows=rows, **by).version
+            # What another window has saved since is not overwritten: the next save of this page shows both.
+            with suppress(drafts.StaleDraft, drafts.DraftTooLarge):
+                return drafts.save_draft(uow.session, task_id, typed, rows=rows, **by).version
+    except (NotAuthorized, StateConflict) as refused:
+        if isinstance(refused, TaskAlreadyClaimed):
+            raise
     return version
 
 
 def _render_whole(read: Reading, page: TaskPageView, choice: Met | None = None) -> str:
+    keep_page()
     return render_template("tasks/task.html", page=page, task=page.task, draft=None, difference=choice, now=read.now)
 
 
@@ -235,24 +274,15 @@ def _lost(task_id: str, typed: Mapping[str, list[str]]) -> tuple[str, int]:
     """Tell who was faster, and keep what the slower one typed."""
     with unit_of_work() as uow:
         task = visible_task(uow, current_user, task_id)
-        if task.state is TaskState.CREATED:
-            raise NotAuthorized  # nobody was faster: this person may not do it, or has not taken it
+        if task.state is TaskState.CREATED and not can_work_on(uow, task, current_user.actor):
+            raise NotAuthorized  # nobody was faster: this person may not do it
         form = read_form(uow, task)
         kept = form.keep_declared(typed) if form else {}
         present = drafts.find_draft(uow.session, task_id)
         is_offered = task.is_offered_to(current_user.person_id, current_user.actor.groups)
         if not is_offered and present and present.person_id != current_user.person_id:
             raise NotAuthorized  # one who only looks on does not write over what another has typed
-        if kept:
-            drafts.save_draft(
-                uow.session,
-                task_id,
-                {**kept, **UNSENT} if task.ended_at else kept,
-                person_id=current_user.person_id,
-                version=drafts.sent_version(request.form),
-                force=True,
-                now=uow.now,
-            )
+        is_saved = bool(kept) and keep_unsent(uow, task, kept, drafts.sent_version(request.form))
     with reading() as read:
         page = build_page(read, current_user, task, back={})
         if task.ended_at is not None:
@@ -261,19 +291,9 @@ def _lost(task_id: str, typed: Mapping[str, list[str]]) -> tuple[str, int]:
             page.conflict = _("%(name)s has this task now.", name=page.holder)
         else:
             page.conflict = page.refused or _("This task has changed in the meantime.")
-        if form and task.ended_at is None:
+        if form and (task.ended_at is None or (kept and not is_saved)):
             page.kept = told_by_row(form.open(composition().panels.variables(read, task), kept))
         return _render_whole(read, page), 409
-
-
-def _to_next(read: Reading) -> AnyResponse:
-    """Open the next task of the list from which the finished one was opened."""
-    page = read.inbox.page(TaskList.MINE, task_filter(present_user()), limit=1)
-    if not page.items:
-        return redirect(address("tasks.inbox"), code=303)
-    if back_sent().get("pane"):
-        return redirect(url_for("tasks.inbox", task=page.items[0].id), code=303)
-    return redirect(url_for("tasks.show", task_id=page.items[0].id), code=303)
 
 
 def _once(task_id: str) -> str | None:

@@ -6,16 +6,20 @@ import datetime as dt
 from collections.abc import Mapping, Sequence
 from typing import Any, Final
 
+from flask import url_for
 from flask_babel import gettext as _
 from flask_babel import ngettext
+from markupsafe import Markup
 from sqlalchemy import select
 
 from engine import Task, TaskFilter
 from web.core.composition import Reading, directory, present_user
+from web.core.confirm_effects import told_sums
 from web.tasks.following import about_to_begin
 from web.tasks.holders import NAMED, holders_of, with_the_rest
 from web.text import labels
 from web.text.names import translated
+from workflows.effects import Effects
 from workflows.plans.agendas import going_on_from
 from workflows.plans.documents import find_document
 from workflows.plans.models import Document
@@ -61,6 +65,15 @@ def confirmation(
     if not steps:
         return str(_("“%(name)s” is completed. Reference %(id)s.", name=name, id=task.id))
     return str(_("“%(name)s” is completed. Reference %(id)s. Next: %(steps)s.", name=name, id=task.id, steps=steps))
+
+
+def with_effects(message: str, task: Task, effects: Effects) -> str:
+    """Add to a message what a reversible step has done to other people's work, and a link that undoes it."""
+    if not effects.can_be_taken_back:
+        return message
+    told = " ".join([message, *told_sums(effects), _("You can undo this until someone acts on the result.")])
+    undo = url_for("tasks.ask_take_back", task_id=task.id)
+    return Markup('{} <a href="{}" data-undo>{}</a>').format(told, undo, _("Reopen the task"))
 
 
 def _recorded_outcome(read: Reading, task: Task) -> str:

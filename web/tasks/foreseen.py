@@ -11,6 +11,7 @@ from web.core.composition import Reading
 from web.task_forms import BoundForm
 from web.tasks.enclosures import chosen_edition, reason_given
 from web.tasks.newer_drafts import NewerDraftUntold, ensure_seen, ensure_told
+from workflows.claiming import can_work_on
 from workflows.errors import DomainError
 from workflows.plans.documents import find_document, find_edition
 from workflows.plans.enclosures import SIGNING, SendingStep
@@ -21,7 +22,7 @@ from workflows.plans.states import Outcome
 
 def foreseen(read: Reading, task: Task, form: BoundForm | None, mark: str) -> list[DomainError]:
     """Return the refusals that a form would meet; `mark` is what its page carried of the editions."""
-    if form is None or task.ended_at is not None or task.assignee != current_user.person_id:
+    if form is None or not can_work_on(read, task, current_user.actor):
         return []
     if any(error.searched or error.filled for error in form.errors):
         return []  # a search, or lines that were pasted: nothing was to be sent

@@ -8,12 +8,12 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from engine import Task, TaskState
+from engine import Task, TaskState, UnitOfWork
 from web.core.composition import Reading, directory
 from web.task_forms import BoundForm, TaskForm, told
 from web.task_forms.descriptions import told_by_row
 from web.tasks.draft_rows import name_rows
-from web.tasks.drafts import Draft, Typed
+from web.tasks.drafts import Draft, Typed, find_draft, save_draft
 from workflows.thai import canonical
 
 FINISHED_STEPS: Final = 1_000  # of a run, among which what somebody has entered is sought
@@ -34,6 +34,21 @@ def given_in(read: Reading, task: Task) -> Mapping[str, object] | None:
 def is_unsent(task: Task, draft: Draft) -> bool:
     """Tell whether a task has ended without this draft."""
     return task.state is TaskState.CANCELLED or (task.ended_at is not None and UNSENT.keys() <= draft.typed.keys())
+
+
+def keep_unsent(uow: UnitOfWork, task: Task, typed: Typed, version: int) -> bool:
+    """Save input that the task did not accept, unless that would replace a colleague's draft; tell whether it did."""
+    me = uow.actor.id
+    if task.ended_at is None:
+        if task.assignee not in {None, me}:
+            return False
+    else:
+        present = find_draft(uow.session, task.id)
+        if present is not None and me != present.person_id == task.completed_by:
+            return False  # the colleague gets this draft back on reopening the task
+        typed = {**typed, **UNSENT}
+    save_draft(uow.session, task.id, typed, person_id=me, version=version, force=True, now=uow.now)
+    return True
 
 
 def not_recorded(read: Reading, task: Task, form: TaskForm, draft: Draft) -> Lines:

@@ -40,7 +40,7 @@ def offer_of(read: Reading, task: Task, form: TaskForm, draft: Draft) -> OthersD
 def taken_over(read: Reading, task: Task, form: TaskForm, person_id: str) -> Typed | None:
     """Return the answers of the draft that was offered, also where this person's own has been saved over it since."""
     draft = find_draft(read.session, task.id)
-    if draft is None or task.assignee != person_id:
+    if draft is None:
         return None
     typed = draft.previous if draft.person_id == person_id else draft.typed
     return _undecided(form, typed) if typed else None

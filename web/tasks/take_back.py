@@ -12,7 +12,9 @@ from werkzeug.wrappers import Response
 
 from engine import Task, TaskFollowed, TaskState, UnitOfWork
 from web.core.composition import Reading, composition, directory, reading
-from web.core.confirm_effects import NotShown, Shown, told_effects, transact_shown
+from web.core.confirm_effects import NotShown, sent_again, told_effects, transact_shown
+from web.core.confirm_questions import GO_BACK
+from web.core.kept_pages import keep_page
 from web.core.route_guards import signed_in
 from web.core.visibility import visible_task
 from web.tasks.drafts import drafted
@@ -33,7 +35,6 @@ class Return:
 
     in_the_way: str = ""  # why not, in words
     instead: str = ""  # what to do then
-    effects: Shown | None = None  # what that does to others, before it is done
     reason: str = ""
 
 
@@ -53,6 +54,9 @@ def take_back(task_id: str) -> str | tuple[str, int] | Response:
     reason = whole(request.form.get("reason", "").strip(), LONGEST_REASON)
     with reading() as read:
         task = visible_task(read, current_user, task_id)
+        if GO_BACK in request.form:
+            keep_page()
+            return _page(read, task, replace(return_of(read, task), reason=reason))
 
     def act(uow: UnitOfWork) -> None:
         uow.reopenings.reopen(task_id, reason=reason)
@@ -61,7 +65,14 @@ def take_back(task_id: str) -> str | tuple[str, int] | Response:
         transact_shown(act, further=own_ended)
     except NotShown as unseen:
         with reading() as read:
-            return _page(read, task, Return(effects=told_effects(read, _typed(read, unseen.effects)), reason=reason))
+            return render_template(
+                "tasks/confirm_take_back.html",
+                task=task,
+                shown=told_effects(read, _typed(read, unseen.effects)),
+                sent=sent_again(),
+                lines=[(_("Reason (others read it)"), reason)] if reason else [],
+                is_minutes=(task.process_id, task.element_id) == MINUTES,
+            )
     except TaskFollowed:
         with reading() as read:
             return _page(read, task, return_of(read, task)), 409
@@ -126,7 +137,4 @@ def _followed(read: Reading, task: Task, followed: TaskFollowed) -> str:
 
 def _page(read: Reading, task: Task, found: Return) -> str:
     subject = composition().panels.subjects(read, [task.business_key or ""]).get(task.business_key or "")
-    is_minutes = (task.process_id, task.element_id) == MINUTES
-    return render_template(
-        "tasks/take_back.html", task=task, found=found, subject=subject, now=read.now, is_minutes=is_minutes
-    )
+    return render_template("tasks/take_back.html", task=task, found=found, subject=subject, now=read.now)

@@ -88,6 +88,12 @@ TABLES: Final = (
         ("what was typed and not sent", OFFICE, "who may do the task", "SAANPHAEN_KEEP_DRAFTS days unchanged"),
     ),
     table(
+        "web_kept_page",
+        Way.NONE,
+        "plain:token secret:sealed",
+        ("showing the answer to a form after Back or Reload", OFFICE, "the same browser session", "one hour"),
+    ),
+    table(
         "web_content_list",
         Way.DELETED,
         "person:person_id text:name data:content,outcome",

@@ -4,16 +4,11 @@ import { hasArrived } from "./unsent.js";
 
 const LONGEST_WAIT = 3000; // for a save that hangs
 
-// The page of a refused task answers a form, and a browser cannot go back to such a one; the task's own has the draft.
-function standForItsPage({ target }) {
-  const form = document.querySelector("form[data-draft][data-long-form]");
-  const page = form?.querySelector("[name=proof_from]").value;
-  const leaves = target.closest("a[href]:not([href^='#'])");
-  if (leaves && page && form.getAttribute("action") === location.pathname) history.replaceState(null, "", page);
-}
-
 export function startDrafts() {
-  document.addEventListener("click", standForItsPage);
+  // A refused save that names the colleague who holds the task is shown like any other state of the draft.
+  document.addEventListener("htmx:beforeSwap", ({ detail }) => {
+    if (detail.target.matches(".draft-state") && detail.xhr.getResponseHeader("HX-Reswap")) detail.shouldSwap = true;
+  });
 
   // Changes so far, and how many of them the server has: what is on its way when the page is left may never arrive.
   const changed = new WeakMap();
@@ -49,6 +44,7 @@ export function startDrafts() {
     onTheWay.delete(form);
     queueMicrotask(() => sendHeld(form)); // htmx tells only after this that the line is cut
     const next = following.get(form);
+    tellEnded(form, typedInto.get(form));
     if (!event.detail.successful) {
       kept.delete(form); // a beacon has fared no better
       tellFailed(form);
@@ -57,7 +53,6 @@ export function startDrafts() {
       return;
     }
     kept.set(form, sending.get(form));
-    tellEnded(form, typedInto.get(form));
     if (changed.get(form) !== kept.get(form)) {
       tellUnsaved(form);
       return;
@@ -159,9 +154,10 @@ function tellUnsaved(form) {
   state.textContent = state.dataset.unsaved;
 }
 
-// That the task has ended is said again at the field: a telephone's keyboard covers the edges of the page.
+// That the task has ended or a colleague has it is said again at the field: a telephone's keyboard covers the edges of the page.
 function tellEnded(form, field) {
   const ended = form.querySelector("[data-draft-ended]");
+  if (!ended) form.querySelector(".ended-here")?.remove();
   if (!ended || !field?.isConnected || field.previousElementSibling?.matches(".ended-here")) return;
   form.querySelector(".ended-here")?.remove();
   const notice = Object.assign(document.createElement("div"), { className: "notice notice-due ended-here" });

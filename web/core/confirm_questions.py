@@ -1,0 +1,92 @@
+"""Plausibility questions about the answers in a form. The confirmation page asks them, and confirming accepts them."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import Final
+
+from flask import Flask, has_request_context, render_template, request
+from flask_babel import gettext as _
+from typing_extensions import override
+
+from web.core.confirm_effects import Question, sent_again
+from web.task_forms import BoundForm, FormError, TaskForm, told
+from web.task_forms.checks import SAID_BEFORE, SURE, confirmed
+from web.task_forms.values import Raw
+
+GO_BACK: Final = "effects_leave"
+"""The button that leads from the confirmation page back to the form."""
+
+
+@dataclass(frozen=True, slots=True)
+class Questions:
+    """The questions about answers that are otherwise valid."""
+
+    texts: Sequence[str] = ()
+    mark: str = ""  # the value of the field `sure` that accepts exactly these answers
+    are_open: bool = False
+
+
+class OpenQuestions(Exception):
+    """Expected answers that are plausible or confirmed, but the user has not confirmed these."""
+
+    def __init__(self, form: BoundForm, questions: Questions) -> None:
+        super().__init__(questions.mark)
+        self.form = form
+        self.questions = questions
+
+
+class PageForm(TaskForm):
+    """The form of a page. Its view does not have to know about the confirmation page."""
+
+    @override
+    def submit(self, variables: Mapping[str, object], typed: Raw) -> BoundForm:
+        """Validate a submission. A page cannot carry files, so a form that uploads some asks beside its fields.
+
+        Raises:
+            OpenQuestions: The answers are valid, but the user has to confirm some of them.
+        """
+        if not has_request_context() or request.method != "POST" or any(request.files.values()):
+            return super().submit(variables, typed)
+        bound, questions = read_answers(self, variables, typed)
+        if questions.are_open:
+            raise OpenQuestions(bound, questions)
+        bound.confirmed = questions.mark  # a preview that follows does not ask again
+        return bound
+
+
+def read_answers(form: TaskForm, variables: Mapping[str, object], typed: Raw) -> tuple[BoundForm, Questions]:
+    """Validate a submission. If only questions remain, return it as valid, together with these questions.
+
+    A submission that goes back to the form is never valid, so no view acts on it.
+    """
+    answers = {name: texts for name, texts in typed.items() if name not in {SURE, SAID_BEFORE}}
+    bound = TaskForm.submit(form, variables, answers)
+    mark, questions = bound.to_confirm, Questions()
+    if GO_BACK in typed:
+        first = next((one.first_input_id for one in bound.walk() if one.field.has_value and not one.hidden), "content")
+        notice = FormError(first, _("Not submitted yet. Your input is still below"), filled=True)
+        bound.errors = bound.errors or (notice,)
+    elif mark and all(error.asked for error in bound.errors):
+        are_open = not confirmed(typed).issuperset(mark.split())
+        questions = Questions([error.message for error in bound.errors], mark, are_open)
+        bound = TaskForm.submit(form, variables, {**answers, SURE: [mark]})
+    bound.to_confirm = bound.confirmed = ""  # only the confirmation page accepts questions, never the form
+    bound.errors = tuple(replace(error, sure_id="") for error in bound.errors)
+    return bound, questions
+
+
+def confirming(form: BoundForm, questions: Questions) -> dict[str, object]:
+    """Return what `confirm.html` needs to show a form's answers and questions, and to submit them again."""
+    return {"lines": told(form), "questions": questions.texts, "sent": sent_again({SURE: questions.mark})}
+
+
+def register(app: Flask) -> None:
+    """Answer open questions with the confirmation page."""
+    app.register_error_handler(OpenQuestions, _ask)
+
+
+def _ask(asked: OpenQuestions) -> tuple[str, int]:
+    question = Question(_("Nothing has been saved yet."), _("Confirm and continue"))
+    return render_template("confirm.html", question=question, **confirming(asked.form, asked.questions)), 422

@@ -1,0 +1,31 @@
+"""The steps that cannot be undone, and that a person therefore confirms: signatures and publications."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from engine import Task
+from workflows.plans.enclosures import SIGNINGS
+
+# A step is recognised by its form or by its ID, so that it stays protected when an office replaces one of them.
+_FORMS: Final = frozenset(
+    {
+        "consultation-publish",
+        "consultation-sign",
+        "cycle-announced",
+        "cycle-circular",
+        "piece-publish",
+        "piece-sign",
+        "plan-announce",
+        "plan-sign",
+        "plan-sign-unchanged",
+        "review-circular",
+    }
+)
+_STEPS: Final = SIGNINGS | {"announce", "publish_answers", "sign_invitation"}
+_NOT_YET: Final = "amend"  # the outcome that postpones a publication
+
+
+def is_irreversible(task: Task, outcome: str | None) -> bool:
+    """Tell whether completing a task with this outcome decides on a signature or publishes something."""
+    return (task.form_id in _FORMS or task.element_id in _STEPS) and outcome != _NOT_YET
