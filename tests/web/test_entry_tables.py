@@ -55,10 +55,10 @@ def remarks(bound: BoundForm) -> list[str]:
     return [line for control in bound.controls if control.filled for line in control.filled.left]
 
 
-def test_the_day_of_the_meeting_is_that_of_the_invitation() -> None:
+def test_the_day_of_the_meeting_is_not_taken_from_the_invitation() -> None:
     day = next(control for control in shipped("record").open(KNOWN).controls if control.field.key == "held_on")
 
-    assert [day.value(part) for part in ("day", "month", "year")] == ["24", "11", "2569"]
+    assert [day.value(part) for part in ("day", "month", "year")] == ["", "", ""]
 
 
 @pytest.mark.parametrize(

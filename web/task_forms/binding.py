@@ -18,6 +18,7 @@ from web.task_forms.date_limits import Days
 from web.task_forms.decisions import asked_by, is_said_beside, needed_for, needs_reason
 from web.task_forms.filled_texts import filled_text
 from web.task_forms.for_all import set_for_all
+from web.task_forms.mark_all import mark_all
 from web.task_forms.pasting import Filled, fill_in
 from web.task_forms.read_by_partners import naming_people
 from web.task_forms.reader import read_option
@@ -131,7 +132,8 @@ class TaskForm:
         sent, filled = fill_in(reading.tree, kept, lambda entry: self._options(entry, reading))
         sent, for_all = set_for_all(reading.tree, sent, lambda entry: self._options(entry, reading))
         sent, together = answer_several(reading.tree, sent)
-        if filled := filled | for_all | together:
+        sent, marked = mark_all(reading.tree, sent)
+        if filled := marked | filled | for_all | together:
             reading = self._read(variables, sent)
             reading.filled = {id_: told for id_, told in filled.items() if told.is_done}
             return self._with_errors(reading, {id_: told.message for id_, told in filled.items()})

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 
 from flask_babel import gettext as _
 
-from web.task_forms.decisions import DECISION, OBSERVATIONS, decides_many, is_decision
+from web.task_forms.decisions import DECISION, LIST, OBSERVATIONS, decides_many, is_decision
 from web.task_forms.filled_texts import spoken
 from web.task_forms.paste_report import Remark, read_carried
 from web.task_forms.pasting import Filled
@@ -124,10 +124,20 @@ class Control:
         return row.row in self.shown.get(f"{self.field.name}:{TICKED}", ())
 
     @property
+    def is_folded(self) -> bool:
+        """Tell whether the field is in the collapsed section. One that the page requires is not."""
+        return self.field.folded and not self.needed
+
+    @property
     def unfolds(self) -> bool:
-        """Tell whether a fold around it is open: where it is wrong, or says something that is not there by itself."""
+        """Tell whether a fold around it is open: it has an error or holds an answer."""
         says = any(any(self.shown.get(name, ())) for name in self.field.names())
-        return bool(self.error) or (says and not self.field.stays_folded)
+        return any(one.error for one in self.walk()) or (says and not self.field.stays_folded)
+
+    @property
+    def follows_decision(self) -> bool:
+        """Tell whether this is an empty remark or reason for one of several plans. It appears with the decision."""
+        return self.field.scope.startswith(f"{LIST}:") and bool(self.needed_for) and not self.unfolds
 
     @property
     def box_id(self) -> str:

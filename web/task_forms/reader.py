@@ -118,6 +118,7 @@ class _Reader:
             pasted=own.get("paste", own.get("table") is True and own.get("several")) is True,
             table=own.get("table") is True,
             several=own.get("table") is True and own.get("several") is True,
+            mark_all=_mark_all(component),
             checks=read_checks(own.get("checks")),
             shown=own.get("shown") is True,
             folded=own.get("folded") in (True, "always"),
@@ -169,6 +170,13 @@ def _options(component: Mapping[str, object], needs_reason: list[object]) -> tup
     if not isinstance(values, list):
         raise FormSchemaError("Expected `values` to be a list, but it is not.")
     return tuple(read_option(value, needs_reason) for value in values)
+
+
+def _mark_all(component: Mapping[str, object]) -> Option | None:
+    """Read the button for all rows. It is omitted if its option was removed from the field."""
+    setting = _mapping(_mapping(component, "saanphaen"), "markAll")
+    button = read_option(setting)
+    return button if setting and any(one.value == button.value for one in _options(component, [])) else None
 
 
 def read_option(value: object, needs_reason: list[object] | None = None) -> Option:

@@ -107,6 +107,7 @@ class Field:
     pasted: bool = False  # of a list: lines of a table can be pasted into it
     table: bool = False  # of a list: one line for a row
     several: bool = False  # of a table: several rows can be answered at once
+    mark_all: Option | None = None  # of a choice in a list: the label and value of a button for all unanswered rows
     checks: tuple[Check, ...] = ()  # what is asked about the answer, or refused
     shown: bool = False  # shown as text, not asked; in a list also handed back unchanged
     folded: bool = False  # behind a fold, for what is rarely needed

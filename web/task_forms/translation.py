@@ -43,6 +43,7 @@ def _field(field: Field, parent: str) -> Field:
         prefix=translated(field.prefix),
         pattern_message=translated(field.pattern_message),
         options=tuple(map(translated_option, field.options)),
+        mark_all=translated_option(field.mark_all) if field.mark_all else None,
         checks=tuple(replace(check, say=translated(check.say)) for check in field.checks),
         limits=tuple(replace(limit, say=translated(limit.say)) for limit in field.limits),
         children=tuple(_field(child, field.key) for child in field.children),

@@ -23,7 +23,7 @@ from workflows.plans.handlers import Answer
 from workflows.plans.parties import Parties
 from workflows.plans.sendings import has_newer_draft
 from workflows.plans.sources import ensure_once, has_invited
-from workflows.plans.states import EditionState, Presence, Sector
+from workflows.plans.states import EditionState, Sector
 from workflows.plans.undo_handlers import only_reads
 from workflows.plans.values import day, mapping, number, text
 
@@ -97,7 +97,7 @@ class ConsultationHandlers:
                     "id": row.id,
                     "sector_name": names[Sector(row.sector)],
                     "name": row.name,
-                    "status": Presence.ATTENDED,
+                    "status": None,
                 }
                 for row in invited
             ],

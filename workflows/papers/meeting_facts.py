@@ -69,7 +69,8 @@ def _round(read: UnitOfWork, it: Occasion) -> tuple[Consultation, dict[str, str]
     of_run = select(Consultation).where(Consultation.process_instance_id == int(it.task.instance_id))
     held = read.session.scalars(of_run.order_by(Consultation.id.desc()).limit(1)).one()
     met = day(it.given, "held_on") or held.held_on or held.meeting_date
-    called = called_in(read, it.task.instance_id).time if met == held.meeting_date else None
+    as_planned = met == held.meeting_date and "began_at" not in it.given  # a start time left empty stays empty
+    called = called_in(read, it.task.instance_id).time if as_planned else None
     return held, {
         "ครั้งที่": f"{held.round}/{met.year + BUDDHIST_ERA}" if met else BLANK,
         "วันประชุม": day_words(met),

@@ -105,7 +105,7 @@ def _outcomes(variables: Variables) -> Mapping[str, object]:
 
 
 _OPINION: Final = {"id": 1, "speaker": "ภาคประชาสังคม", "on_what": "ร่างแผน", "text": "ความเห็นตัวอย่าง"}
-_GUEST: Final = {"id": 1, "sector_name": "ส่วนราชการในจังหวัด", "name": _AGENCY["name"], "status": "attended"}
+_GUEST: Final = {"id": 1, "sector_name": "ส่วนราชการในจังหวัด", "name": _AGENCY["name"], "status": None}
 _ANSWERS: Final[Mapping[str, Answers]] = {
     "cycle.set_calendar": _nothing,
     "cycle.record_decision": _nothing,
