@@ -99,7 +99,7 @@ class Side:
 
     def strays(self) -> int:
         """Return how many findings say that a part of an offer stays against its answer."""
-        return len(at(self.browser, f"/plans/{self.key}/findings", "//li[@data-finding='left_of_offer']"))
+        return len(at(self.browser, f"/plans/{self.key}/findings?kind=left_of_offer", "//li[@data-finding]"))
 
     def told(self) -> str:
         return " ".join(at(self.browser, "/notifications", "//main"))

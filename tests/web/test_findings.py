@@ -53,7 +53,7 @@ def at(browser: Browser, address: str, path: str) -> list[str]:
 
 
 def key_of(browser: Browser, code: str) -> str:
-    return at(browser, FINDINGS, f"//li[@data-finding='{code}']/@id")[0].removeprefix("finding-")
+    return at(browser, f"{FINDINGS}?kind={code}", f"//li[@data-finding='{code}']/@id")[0].removeprefix("finding-")
 
 
 def taken(product: Product, key: str, element: str) -> tuple[Browser, str]:
@@ -100,10 +100,10 @@ def test_what_blocks_stands_before_the_button_and_who_signs_reads_why_it_was_set
     assert ("คำเตือน 10 ข้อ คำเตือนเหล่านี้" in warned, "ส่งแผนได้" in warned) == (True, False), warned
     assert warned.startswith("แผนนี้มีโครงการแล้ว แต่ยังไม่มีเป้าหมายการพัฒนาและประเด็นการพัฒนา")
     assert "1 ข้อที่อาจทำให้ยอดรวมเปลี่ยน โครงการที่อาจซ้ำกัน 1 คู่" in warned
-    assert at(planner, FINDINGS, "//@data-finding")[0] == "duplicate"
+    assert at(planner, FINDINGS, "//@data-cause")[0] == "duplicate"
     planner.post(FINDINGS, {"finding": twice, "likeness": "same"})
     assert "งบประมาณจึงนับซ้ำ" in planner.get(FINDINGS).text
-    *ways, note = at(planner, FINDINGS, "//*[@data-remove]/@href | //*[@data-twice]")
+    *ways, note = at(planner, f"{FINDINGS}?kind=duplicate", "//*[@data-remove]/@href | //*[@data-twice]")
     assert (ways, "นับซ้ำ" in note) == ([f"{LAMPANG}/projects/{one}/remove" for one in (again, uid)], True)
     pair, warned, sends = at(planner, f"/tasks/{task}", "//*[@data-twice]//li | //*[@data-warnings or @data-sends]")
     assert (pair, "คำเตือน 9 ข้อ" in warned) == ("โครงการ: โครงการสร้างฝาย · “สร้างฝาย”", True)

@@ -242,12 +242,10 @@ def test_names_are_matched_for_all_projects_and_the_same_list_leaves_what_people
     assert "5 ชื่อ มี 3 โครงการอยู่ในประเด็นการพัฒนาที่แผนนี้ไม่มี" in said(taken, "//*[@data-unmatched]")[0]
     findings = said(planner.get(f"{LAMPANG}/findings?kind=unmatched"), "//*[@data-finding]/p[1]")
     assert (len(findings), "แผนนี้ไม่มีประเด็นการพัฒนาชื่อนี้" in findings[0], "ไร่" in str(findings)) == (15, True, False)
-    kinds = said(planner.get(f"{LAMPANG}/findings"), "//*[@data-kind]/details/summary")
-    assert [one.endswith("(15) โปรดจับคู่ชื่อ ทำครั้งเดียวมีผลกับทุกโครงการ") for one in kinds] == [True]
-    assert said(planner.get(f"{LAMPANG}/findings"), "//*[@data-kind]//a[contains(@href, '?kind=unmatched')]") == [
-        "และอีก 10 รายการ"
-    ]
-    found = html.fromstring(planner.get(f"{LAMPANG}/findings").text).xpath
+    causes = planner.get(f"{LAMPANG}/findings")
+    assert said(causes, "//*[starts-with(@data-cause, 'unmatched.')]//*[@data-count or @data-fix]") == ["(3)", "จับคู่ 1 ชื่อ"] * 5  # fmt: skip
+    assert f" {len(said(causes, '//*[@data-cause]'))} เรื่อง" in said(taken, "//*[@data-to-fix]")[0]
+    found = html.fromstring(planner.get(f"{LAMPANG}/findings?about={issue}").text).xpath
     (to_targets,) = found("//*[@data-finding='plan_without_target']/p/a")
     assert (to_targets.text, said(planner.get(to_targets.get("href")), "//h1")) == (
         "เป้าหมายการพัฒนา",

@@ -37,7 +37,7 @@ def test_amounts_left_out_doubles_and_a_skipped_signature_are_told_where_they_co
     for page in (f"/tasks/{task}", summary, summary.removesuffix("/summary"), "/projects"):
         assert at(governor, page, f"{NOTES}/..")[0] == f"3 โครงการ รวม 5,000,000 บาท {one}"
     assert at(governor, summary, "//tfoot/tr") == ["รวม (บาท) 5,000,000", one]
-    assert at(governor, summary, "//*[@id='open']//th")[:3] == [
+    assert at(governor, summary, "//*[@id='open']//th") == [
         "โครงการที่อาจซ้ำกัน ทำให้นับงบประมาณซ้ำ",
         "โครงการที่ไม่มีงบประมาณในปีใดเลย",
         "แผนนี้มีโครงการแล้ว แต่ยังไม่มีเป้าหมายการพัฒนาและประเด็นการพัฒนา",

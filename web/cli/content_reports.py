@@ -15,7 +15,7 @@ from web.cli.read import finding_as_json, show_findings
 from web.cli.read_documents import note_as_json
 from web.projects.text_page import CHAPTER_STATES, chapter_words, opening_words, told_of
 from web.text.content import KINDS, STATES, cell_words, gap_words, guess_words, lacking_words
-from web.text.finding_kinds import by_kind
+from web.text.finding_kinds import by_cause
 from web.text.lists import FIELDS_OF_PLANS, baht, place_words, year_words
 from workflows.content.codec import plain
 from workflows.content.findings import Finding, by_weight, findings_of
@@ -157,7 +157,7 @@ def _guess(guess: Guess, lines: Sequence[ProposedLine], proposal: Proposal) -> M
 def _show_gaps(content: Content, found: Sequence[Finding]) -> None:
     if found:
         say(_("To fix in the plan:"))
-    for kind in by_kind(sorted(found, key=by_weight), lambda one: one.code):
+    for kind in by_cause(sorted((one for one in found if one.is_reported), key=by_weight), lambda one: one):
         if kind.are_many:
             say(f"    {kind.words} ({len(kind.lines)}) {kind.remedy}")
             continue

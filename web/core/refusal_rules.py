@@ -133,6 +133,7 @@ RULES: Final[Mapping[str, LazyString]] = {
     "too_many_comments": _l("This plan has too many open comments. Resolve some first."),
     "comment_settled": _l("Somebody has resolved this comment in the meantime. To add to it, write a new one."),
     "part_handed_in": _l("Your office has handed this part in. It can only be read now."),
+    "fix_refused": _l("Some values are invalid. Correct them and save again."),
     "finding_gone": _l("This finding was fixed, changed or answered in the meantime. Check the current list."),
     "node_refused": _l("This target cannot be chosen for the plan. Choose one from the list."),
     "tree_refused": _l("This file is not a valid code hierarchy. Correct it, and import it again."),

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from web.findings import above, around, compare, names, pins, rules, summary, views  # noqa: F401  # each adds its pages
+from web.findings import above, around, compare, fixes, names, pins, rules, summary, views  # noqa: F401  # add routes
 from web.findings.beside_task import install_panels
 from web.findings.blueprint import blueprint
 

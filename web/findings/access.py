@@ -48,6 +48,8 @@ ROUTES: Final = (
         "plans",
         Route("GET", "findings.index", _l("The findings of a working copy"), WORKING_COPY_LINES),
         Route("POST", "findings.answer", _l("Dismiss a finding or review possible duplicates"), _WRITE),
+        Route("GET", "findings.fix_form", _l("Fix all findings of one cause"), WORKING_COPY_LINES),
+        Route("POST", "findings.fix_cause", _l("Fix all findings of one cause"), _WRITE),
         Route("GET", "findings.names", _l("Match typed names"), WORKING_COPY_LINES),
         Route("POST", "findings.match_names", _l("Match typed names"), _WRITTEN),
         Route("GET", "findings.above", _l("Links to regional and national levels"), WORKING_COPY_LINES),

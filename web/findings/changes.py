@@ -31,6 +31,7 @@ from workflows.content.side_by_side import Compared, side_by_side
 from workflows.content.sums import unread_amounts
 from workflows.content.tree import Content
 from workflows.content.working_copy import Act
+from workflows.plans.carrying import PROMISED_IN
 from workflows.plans.documents import find_edition, get_document, last_edition
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Decision, Document, Edition, Observation
@@ -208,7 +209,8 @@ def left_untouched(document: Document, number: int) -> list[ObservationView]:
     """Return what was pinned before an edition to objects that it has left as they were."""
     pinned = (one for some in remarks_until(document, number).values() for one in some)
     before = (one for one in pinned if (one.document_id, one.raised_on) != (document.id, number))
-    return [one for one in before if is_untouched(one, document.plan_key, number)]
+    due = (one for one in before if (one.document_id, one.body) != (document.id, PROMISED_IN))  # due next year
+    return [one for one in due if is_untouched(one, document.plan_key, number)]
 
 
 def returns_before(read: Reading, document: Document, number: int) -> list[Decision]:

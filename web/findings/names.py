@@ -22,7 +22,8 @@ def names(cycle: str, unit: str) -> str:
     """List each name once, with what it may mean."""
     with reading() as read:
         space = workspace(read, cycle, unit)
-        found = typed_names(space.content)
+        only = request.args.get("field") or None
+        found = [one for one in typed_names(space.content) if only in {None, one.field}]
         part = part_of("page", len(found))
         lines = found[part.skip : part.skip + AT_ONCE]
         meanings = {name: naming.meanings(read.session, space.content, name) for name in {one.field for one in lines}}
@@ -30,6 +31,8 @@ def names(cycle: str, unit: str) -> str:
             "findings/names.html",
             space=space,
             part=part,
+            only=only,
+            additions={one.key: choice for one in lines if (choice := naming.default_addition(space.content, one))},
             groups={one.field: [its for its in lines if its.field == one.field] for one in lines},
             meanings=meanings,
             makings={name: naming.makings(space.content, name) for name in meanings},
@@ -47,6 +50,9 @@ def match_names(cycle: str, unit: str) -> Response:
     with reading() as read:
         plan = plan_to_write(read, cycle, unit).plan_key
     chosen = request.form.to_dict()
+    for addition in " ".join(request.form.getlist("add_rest")).split():
+        key, _equals, choice = addition.partition("=")
+        chosen[key] = chosen.get(key) or choice
     done, gone = transact(lambda uow: naming.match(uow, plan, chosen))
     if done:
         flash(_("Names matched throughout the plan: %(count)s", count=done), "done")
@@ -54,4 +60,5 @@ def match_names(cycle: str, unit: str) -> Response:
         flash(_("Some of what you chose no longer exists. Choose again for the names that are left."), "due")
     elif not done:
         flash(_("Nothing has been changed."), "due")
-    return redirect(url_for("findings.names", cycle=cycle, unit=unit), code=303)
+    following = "findings.index" if request.args.get("field") else "findings.names"
+    return redirect(url_for(following, cycle=cycle, unit=unit), code=303)

@@ -16,7 +16,7 @@ from web.findings.blueprint import blueprint
 from web.plans.content_words import name_of
 from web.plans.workspace import content_address, place_of
 from web.text.content import KINDS, LIKENESSES, gap_words
-from web.text.finding_kinds import OfKind, by_kind
+from web.text.finding_kinds import OfKind, by_cause
 from workflows.calendar import BANGKOK
 from workflows.content.alignment import trees_of
 from workflows.content.blocking import blocking, rules_at, rules_on_the_way
@@ -29,6 +29,7 @@ from workflows.plans.enclosures import Demand, Rule, signing_of
 from workflows.plans.models import Document
 from workflows.plans.queries.remarks import ObservationView, observations
 from workflows.plans.reach import Reader, reader_of
+from workflows.thai import BUDDHIST_ERA
 
 _ADDED_AT: Final = {
     Gap.ISSUE_WITHOUT_GUIDELINE: f"below-{Kind.GUIDELINE}",
@@ -116,7 +117,7 @@ def counted_twice(content: Content, findings: Sequence[Finding]) -> list[Shown]:
 def of_working_copy(
     read: Reading, content: Content, *, with_projects: bool = True, among: Collection[str] | None = None
 ) -> list[Shown]:
-    """Return all findings of a working copy; one blocks where any step on the plan's way asks for it.
+    """Return the findings of a working copy. Consequences of other findings are included only if they block a step.
 
     Unless `with_projects`, those of sets and projects are left out where they cannot block.
     """
@@ -124,7 +125,7 @@ def of_working_copy(
     wanted = {gap for gap in Gap if with_projects or rules[gap].demand is not Demand.FREE}
     strays = strays_in(read.session, content) if Gap.LEFT_OF_OFFER in wanted else ()
     found = all_findings(content, trees_of(read.session, content), of_projects=wanted, among=among, strays=strays)
-    return shown(read, content, found, rules)
+    return [one for one in shown(read, content, found, rules) if one.blocks or not one.finding.is_consequence]
 
 
 def waiting_in(content: Content, *, with_projects: bool = True, among: Collection[str] | None = None) -> list[Shown]:
@@ -151,20 +152,21 @@ def findings_at(content: Content, uid: str | None = None, field: str | None = No
 
 @blueprint.app_template_global()
 def kinds_among(lines: Sequence[Shown]) -> list[OfKind[Shown]]:
-    """Return findings kind by kind."""
-    return by_kind(lines, lambda one: one.finding.code)
+    """Group findings by cause."""
+    return by_cause(lines, lambda one: one.finding)
 
 
 @blueprint.app_template_global()
 def remarks_at(content: Content, uid: str | None = None) -> list[ObservationView]:
-    """Return the open remarks of reviewers, of earlier years too, or those pinned to an object; for its unit."""
+    """Return to a plan's unit its open remarks, or those pinned to one item, without promises for later years."""
     known: dict[Content, dict[str | None, list[ObservationView]]] = g.setdefault("remarks_of_contents", {})
     if content not in known:
         known[content] = defaultdict(list)
         with reading_at_hand() as read:
             if is_own(get_document(read.session, content.frame.plan)):
                 for remark in observations(read.session, content.frame.unit, only_open=True):
-                    known[content][remark.about].append(remark)
+                    if not remark.is_promised_after(content.frame.fiscal_year + BUDDHIST_ERA):
+                        known[content][remark.about].append(remark)
     return known[content][uid] if uid else [one for some in known[content].values() for one in some]
 
 

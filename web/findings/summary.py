@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from collections import Counter
-
 from flask import make_response, render_template, request, url_for
 from werkzeug.wrappers import Response
 
@@ -12,26 +10,27 @@ from web.core.route_guards import signed_in
 from web.core.skipped_tasks import skipped_decision
 from web.findings.around import deciding_on, replacing
 from web.findings.blueprint import blueprint
+from web.findings.causes import causes_of
 from web.findings.changes import MOST, differences, left_untouched, returns_before
 from web.findings.earlier import Sides
 from web.findings.shortfalls import shortfalls_of
-from web.findings.shown import before_signature, counted_twice, is_own, shown
+from web.findings.shown import counted_twice, is_own, shown
 from web.findings.substance import proposed_of
 from web.plans.content_words import name_of, only_typed
 from web.plans.files import damaged, write_down
 from web.plans.readable import readable_content
-from web.text.content import COUNTED_GAPS, KINDS
-from workflows.content.blocking import examined
+from web.text.content import KINDS
+from workflows.content.blocking import blocking, examined, rules_at
 from workflows.content.errors import SealBroken
-from workflows.content.findings import OF_THE_PLAN, by_weight
 from workflows.content.kinds import Indicator, Project, Target
 from workflows.content.old_books import old_books
 from workflows.content.sealing import bytes_of
 from workflows.content.side_by_side import side_by_side
 from workflows.content.substance import is_of_the_plan
 from workflows.content.sums import money_by_issues, money_by_source, unread_amounts
+from workflows.plans.enclosures import signing_of
 from workflows.plans.models import Edition
-from workflows.plans.queries.remarks import observations
+from workflows.plans.queries.remarks import remarks_in
 from workflows.plans.read_log import ReadingWay
 from workflows.plans.verdicts import signature_on
 
@@ -54,9 +53,9 @@ def summary(cycle: str, unit: str, file_id: int) -> Response:
         changes = differences(read, document, compared, file.id) if compared else None
         signature = signature_on(read.session, document, edition.number)
         deciding = deciding_on(document, edition)
-        waiting = [one for one in findings if one.is_open]
-        counts = Counter(one.code for one in waiting)
-        waiting.sort(key=lambda one: (by_weight(one), one.code not in OF_THE_PLAN, -counts[one.code]))
+        blocked = set(blocking(findings, rules_at(read.session, signing_of(document))) if is_own(document) else ())
+        waiting = [one for one in findings if one.is_open and one.bears_on_decision and one not in blocked]
+        remarks = remarks_in(read.session, [document.plan_key])[0].unanswered if is_own(document) else []
         page = render_template(
             "findings/summary.html", document=document, edition=edition, file=file, most=MOST, earlier=earlier,
             whole=url_for("plans.content.show", cycle=cycle, unit=unit, file_id=file_id), name_of=name_of,
@@ -64,16 +63,17 @@ def summary(cycle: str, unit: str, file_id: int) -> Response:
             by_year=sorted(money.items()), by_issue=money_by_issues(content, only_typed), targets=content.every(Target),
             all_changes=url_for("findings.compare", cycle=cycle, unit=unit, file_id=file_id),
             changes=changes, by_source=money_by_source(content), old_books=old_books(read.session, file),
-            blocks=before_signature(read, document, findings), untouched=left_untouched(document, edition.number),
+            blocks=len(causes_of(blocked)) if is_own(document) else None,
+            untouched=left_untouched(document, edition.number),
             skipped=skipped_decision(read, signature.id) if signature else "",
             deciding=deciding, unread=unread_amounts(content), twice=counted_twice(content, findings),
             proposed=None if replacing(document, edition) else proposed_of(read, document, edition),
             returns=returns_before(read, document, edition.number),
             shortfalls=shortfalls_of(read, document, edition.number, deciding),
             indicators=[one.body for one in content.every(Indicator) if is_of_the_plan(content, one)],
-            waiting=[(COUNTED_GAPS[code], counts[code]) for code in dict.fromkeys(one.code for one in waiting)],
+            waiting=[*causes_of(blocked), *causes_of(waiting)],
             aside=shown(read, content, [one for one in findings if not one.is_open]),
-            remarks=observations(read.session, document.unit, only_open=True) if is_own(document) else (),
+            remarks=remarks,
         )  # fmt: skip
     write_down(file, ReadingWay.SHOWN, goes_on=bool(request.args))
     return make_response(page)

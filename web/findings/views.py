@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from collections import Counter
-
 from flask import flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
 from werkzeug.wrappers import Response
@@ -12,14 +10,14 @@ from web.core.composition import reading, transact
 from web.core.repair_fields import reason_problem
 from web.core.route_guards import signed_in
 from web.findings.blueprint import blueprint
+from web.findings.overview import causes_with_fixes
 from web.findings.shown import of_working_copy
 from web.plans.content_words import told
 from web.plans.workspace import content_address, plan_to_write, workspace
 from web.staffing.paging import AT_ONCE, part_of
 from web.task_forms.values import clean_text
-from web.text.content import GAPS, LIKENESSES
+from web.text.content import LIKENESSES
 from workflows.content import answers
-from workflows.content.findings import Gap
 from workflows.content.values import Likeness
 
 
@@ -72,21 +70,20 @@ def _page(cycle: str, unit: str, *, refused: str = "", reason: str = "", problem
         chosen = [
             one
             for one in (answered if kind == "answered" else found if about else waiting)
-            if about in {"", one.finding.uid} and kind in {"", "answered", one.finding.code}
+            if about in {"", one.finding.uid} and kind in {"", "answered", one.finding.code, one.finding.cause}
         ]
         part = part_of("page", len(chosen))
-        lines = chosen[part.skip : part.skip + AT_ONCE] if kind or about else chosen
+        lines = chosen[part.skip : part.skip + AT_ONCE] if kind or about else []
         return render_template(
             "findings/index.html",
             space=space,
             lines=lines,
             part=part,
-            waiting=len(waiting),
-            blocks=sum(one.blocks for one in waiting),
+            causes=[] if kind or about else causes_with_fixes(read.session, space.content, waiting),
+            waiting=len({one.finding.cause for one in waiting}),
+            blocks=len({one.finding.cause for one in waiting if one.blocks}),
             answered=len(answered),
-            kinds=[(code, GAPS[code], count) for code, count in Counter(one.finding.code for one in waiting).items()],
             kind=kind,
-            unmatched=sum(one.finding.code is Gap.UNMATCHED for one in waiting),
             about=about,
             likenesses=LIKENESSES,
             told=lambda uid: told(space.content, space.content.items[uid]),

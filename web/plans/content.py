@@ -42,7 +42,7 @@ def show(cycle: str, unit: str, file_id: int) -> AnyResponse:
     about = {"document": document, "edition": edition, "file": file, "cycle": cycle, "unit": unit}
     if request.args.get("part") == "chapters":
         return make_response(render_template("plans/chapters.html", chapters=list(numbered(content)), **about))
-    page = page_of(content, [one for one in findings if one.is_open])
+    page = page_of(content, [one for one in findings if one.is_reported])
     return make_response(render_template("plans/content.html", page=page, unread=unread_amounts(content), **about))
 
 

@@ -100,7 +100,7 @@ def page_of(content: Content, found: Sequence[Finding]) -> ContentPage:
             part = _listed(name, items)
             lists.append((title, Listed(name, part.page, part.count, [told(content, one) for one in part.lines])))
     findings = sorted(found, key=lambda one: _ORDER.index(one.code))
-    of_kind = [Found(one, content) for one in findings if one.code == request.args.get("kind")]
+    of_kind = [Found(one, content) for one in findings if request.args.get("kind") in {one.code, one.cause}]
     money = dict.fromkeys(content.frame.years, 0) | content.money()
     return ContentPage(
         projects=len(content.every(Project)),

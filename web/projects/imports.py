@@ -16,6 +16,7 @@ from web.core.composition import Reading, reading, transact
 from web.core.request_limits import takes_files
 from web.core.route_guards import signed_in
 from web.core.spreadsheet_writer import workbook_file
+from web.findings.shown import kinds_among, waiting_in
 from web.projects.attached import attached_list, bytes_of
 from web.projects.blueprint import blueprint
 from web.projects.exports import as_sheets
@@ -109,6 +110,7 @@ def list_show(cycle: str, unit: str, sent_id: int) -> str | Response:
             typed = [] if share else typed_names(content)
             about |= totals(content, outcome.get("meant"))
             about |= {"names": sum(one.field != Kind.INDICATOR for one in typed), "without_issue": without_issue(typed)}
+            about["causes"] = 0 if share else len(kinds_among(waiting_in(content)))
             return render_template("projects/list_taken.html", outcome=outcome, **about)
         listed, source = content_of(sent), source_of(sent)
         if not listed.lines:

@@ -106,6 +106,8 @@ GAPS: Final[Mapping[Gap, LazyString]] = {
     Gap.NO_SOURCE: _l("The indicator names no source of its data."),
     Gap.NO_TARGET: _l("The indicator has no target for a year of the plan."),
     Gap.TARGET_GOES_BACK: _l("The target is worse than that of the year before."),
+    Gap.TARGET_SURPASSED: _l("The latest measured value is already better than the target."),
+    Gap.GUIDELINE_OF_OTHER_ISSUE: _l("The project's guideline belongs to another development issue."),
     Gap.SET_WITHOUT_PROJECT: _l("The set has no project."),
     Gap.PROJECT_WITHOUT_ISSUE: _l("The project is not under any development issue."),
     Gap.PROJECT_WITHOUT_GUIDELINE: _l("The project serves no guideline of the plan."),
@@ -128,6 +130,8 @@ GAPS: Final[Mapping[Gap, LazyString]] = {
 }
 COUNTED_GAPS: Final[Mapping[Gap, LazyString]] = {
     **GAPS,
+    Gap.TARGET_SURPASSED: _l("Indicators whose latest measured value is already better than a target"),
+    Gap.GUIDELINE_OF_OTHER_ISSUE: _l("Projects whose guideline belongs to another development issue"),
     Gap.EMPTY_CHAPTER: _l("Chapters without text"),
     Gap.NEED_WITHOUT_ISSUE: _l("Needs that no development issue answers"),
     Gap.ISSUE_NOT_REGIONAL: _l("Issues that serve no target of the region"),

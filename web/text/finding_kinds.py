@@ -10,11 +10,20 @@ from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
 from web.text.content import COUNTED_GAPS
-from workflows.content.findings import Gap
+from workflows.content.finding_types import NO_YEARS
+from workflows.content.findings import Finding, Gap
 
 T = TypeVar("T")
 
 _FEW: Final = 3
+_CAUSES: Final[Mapping[str, LazyString]] = {
+    NO_YEARS: _l("Projects with a total but no yearly amounts, which the plan's total leaves out"),
+    "unmatched.issue": _l("Entries that name a development issue that the plan does not have"),
+    "unmatched.guideline": _l("Entries that name a guideline that the plan does not have"),
+    "unmatched.programme": _l("Entries that name a programme that the plan does not have"),
+    "unmatched.unit": _l("Entries whose office is not in the register"),
+    "unmatched.place": _l("Entries whose location is not recognised"),
+}
 _REMEDIES: Final[Mapping[Gap, LazyString]] = {
     Gap.NO_NAME: _l("Give each a name, or remove it."),
     **dict.fromkeys((Gap.UNREADABLE, Gap.SMALL_AMOUNT), _l("Type each number again.")),
@@ -58,6 +67,8 @@ _REMEDIES: Final[Mapping[Gap, LazyString]] = {
     **dict.fromkeys(
         (
             Gap.TARGET_GOES_BACK,
+            Gap.TARGET_SURPASSED,
+            Gap.GUIDELINE_OF_OTHER_ISSUE,
             Gap.POINT_SWAPPED,
             Gap.ONE_PROVINCE,
             Gap.LEFT_OF_OFFER,
@@ -73,10 +84,15 @@ _REMEDIES: Final[Mapping[Gap, LazyString]] = {
 
 @dataclass(frozen=True, slots=True)
 class OfKind(Generic[T]):
-    """The findings of one kind."""
+    """The findings that share a cause."""
 
-    code: Gap
+    first: Finding
     lines: list[T]
+
+    @property
+    def code(self) -> Gap:
+        """The kind of the findings."""
+        return self.first.code
 
     @property
     def are_many(self) -> bool:
@@ -86,7 +102,7 @@ class OfKind(Generic[T]):
     @property
     def words(self) -> str:
         """What is wrong with them."""
-        return str(COUNTED_GAPS[self.code])
+        return cause_words(self.first)
 
     @property
     def remedy(self) -> str:
@@ -94,9 +110,14 @@ class OfKind(Generic[T]):
         return str(_REMEDIES[self.code])
 
 
-def by_kind(lines: Iterable[T], code_of: Callable[[T], Gap]) -> list[OfKind[T]]:
-    """Return findings kind by kind, each where its first one stood."""
-    kinds: dict[Gap, list[T]] = {}
+def cause_words(finding: Finding) -> str:
+    """Return the title of a finding's cause."""
+    return str(_CAUSES.get(finding.cause) or COUNTED_GAPS[finding.code])
+
+
+def by_cause(lines: Iterable[T], finding_of: Callable[[T], Finding]) -> list[OfKind[T]]:
+    """Group findings by cause, in the order in which the causes first appear."""
+    causes: dict[str, list[T]] = {}
     for one in lines:
-        kinds.setdefault(code_of(one), []).append(one)
-    return [OfKind(code, its) for code, its in kinds.items()]
+        causes.setdefault(finding_of(one).cause, []).append(one)
+    return [OfKind(finding_of(group[0]), group) for group in causes.values()]

@@ -114,8 +114,8 @@ class Desk:
 
     @cached_property
     def blocking(self) -> int:
-        """How many findings of the whole plan keep it back."""
-        return sum(one.blocks for one in self._waiting)
+        """The number of causes that block the submission of the plan."""
+        return len({one.finding.cause for one in self._waiting if one.blocks})
 
     def remarks(self, item: Item[Body] | None) -> list[ObservationView]:
         """Return the open remarks on what is written on the page of an object; without one, all."""

@@ -50,12 +50,19 @@ def answer(uow: UnitOfWork, plan_key: str, key: str, *, reason: str, likeness: L
             if (said.likeness, said.reason) == (likeness, reason):
                 return
             raise FindingGone
-        given = Answer(
-            code=finding.code, field=finding.field, about=finding.about, likeness=likeness, reason=reason,
-            by=uow.actor.id, capacity=uow.actor.capacity, on=uow.now.astimezone(BANGKOK).date(),
-        )  # fmt: skip
-        body = _body(copy, finding.uid)
-        copy.change(finding.uid, replace(body, answers=(*body.answers, given)))
+        record_answer(uow, copy, finding, reason=reason, likeness=likeness)
+
+
+def record_answer(
+    uow: UnitOfWork, copy: WorkingCopy, finding: Finding, *, reason: str, likeness: Likeness | None = None
+) -> None:
+    """Store the actor's answer in the item that a finding is about."""
+    given = Answer(
+        code=finding.code, field=finding.field, about=finding.about, likeness=likeness, reason=reason,
+        by=uow.actor.id, capacity=uow.actor.capacity, on=uow.now.astimezone(BANGKOK).date(),
+    )  # fmt: skip
+    body = _body(copy, finding.uid)
+    copy.change(finding.uid, replace(body, answers=(*body.answers, given)))
 
 
 def reopen(uow: UnitOfWork, plan_key: str, key: str) -> None:

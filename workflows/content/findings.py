@@ -5,16 +5,16 @@ The chain: need → issue → guideline → indicator → project → activity, 
 
 from __future__ import annotations
 
-import hashlib
 from collections.abc import Collection, Iterator
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from decimal import Decimal
-from enum import StrEnum
 from itertools import chain, pairwise
 from typing import Final, cast
 
 from workflows.content.across import like_taken
 from workflows.content.alike import pairs_in
+from workflows.content.causes import mark_consequences
+from workflows.content.finding_types import OF_THE_PLAN, ON_THE_TOTAL, Finding, Gap
 from workflows.content.kinds import (
     Activity,
     Body,
@@ -29,124 +29,28 @@ from workflows.content.kinds import (
 )  # fmt: skip
 from workflows.content.points import is_swapped, point_words
 from workflows.content.served import provinces_served
+from workflows.content.targets import latest_measurement, surpassed_targets
 from workflows.content.tree import Content, Item
-from workflows.content.values import Answer, Direction, Kind, Likeness, Place, Stage, Typed
+from workflows.content.values import Direction, Kind, Likeness, Place, Stage, Typed
 from workflows.lists.amounts import SATANG, SMALL, would_be_cut
 from workflows.lists.years import read_year
 from workflows.references.trees import Trees
 
+__all__ = [
+    "OF_A_BRIEF",
+    "OF_THE_PLAN",
+    "ON_THE_TOTAL",
+    "Finding",
+    "Gap",
+    "all_findings",
+    "by_weight",
+    "findings_of",
+    "gap_of",
+    "misplaced_guidelines",
+    "served_by",
+]
+
 OF_A_BRIEF: Final = ("reason", "objectives", "output", "outcome")
-
-
-class Gap(StrEnum):
-    """What was found."""
-
-    NO_NAME = "no_name"
-    UNREADABLE = "unreadable"  # `text` was typed where it cannot stand
-    UNMATCHED = "unmatched"  # `text` names nothing that the plan, the register or the province has
-    LINK_BROKEN = "link_broken"  # what it served was removed
-    EMPTY_CHAPTER = "empty_chapter"  # it has neither text nor subchapters
-    PLAN_WITHOUT_TARGET = "plan_without_target"  # it stands at the first issue
-    PLAN_WITHOUT_ISSUE = "plan_without_issue"  # it stands at the first target
-    PLAN_ONLY_PROJECTS = "plan_only_projects"  # neither target nor issue; it stands at the first project
-    NEED_WITHOUT_ISSUE = "need_without_issue"
-    ISSUE_WITHOUT_NEED = "issue_without_need"
-    ISSUE_WITHOUT_GUIDELINE = "issue_without_guideline"
-    ISSUE_WITHOUT_INDICATOR = "issue_without_indicator"
-    ISSUE_NOT_ALIGNED = "issue_not_aligned"
-    ISSUE_NOT_REGIONAL = "issue_not_regional"
-    ISSUE_NOT_NATIONAL = "issue_not_national"
-    NODE_DROPPED = "node_dropped"  # by a newer version of its tree
-    NODE_UNKNOWN = "node_unknown"
-    GUIDELINE_WITHOUT_PROJECT = "guideline_without_project"
-    INDICATOR_WITHOUT_PROJECT = "indicator_without_project"
-    NO_BASELINE = "no_baseline"
-    NO_SOURCE = "no_source"
-    NO_TARGET = "no_target"  # in the year of `field`
-    TARGET_GOES_BACK = "target_goes_back"  # that of the year of `field` is worse than the one before
-    SET_WITHOUT_PROJECT = "set_without_project"
-    PROJECT_WITHOUT_ISSUE = "project_without_issue"  # in a plan that has issues
-    PROJECT_WITHOUT_GUIDELINE = "project_without_guideline"
-    PROJECT_WITHOUT_INDICATOR = "project_without_indicator"
-    PROJECT_WITHOUT_ACTIVITY = "project_without_activity"
-    BRIEF_INCOMPLETE = "brief_incomplete"  # `text` has the fields that are empty
-    NO_PLACE = "no_place"
-    POINT_SWAPPED = "point_swapped"
-    NO_OFFICE = "no_office"
-    ONE_PROVINCE = "one_province"  # of a cluster's project
-    NO_MONEY = "no_money"
-    SMALL_AMOUNT = "small_amount"  # millions were meant
-    SUM_MISMATCH = "sum_mismatch"
-    YEAR_OUTSIDE = "year_outside"
-    PERIOD_REVERSED = "period_reversed"
-    DUPLICATE = "duplicate"  # of `other`, which is called `text`
-    ALIKE = "alike"  # the same works as `other`, in another stretch or close by; or a namesake, or alike as offers are
-    LEFT_OF_OFFER = "left_of_offer"  # it came with an offer whose answer does not put it there
-    OPEN_COMMENT = "open_comment"  # it stands in no content, but has its rule at each step as the others have
-
-
-OF_THE_PLAN: Final = {
-    Gap.PLAN_WITHOUT_TARGET: Kind.TARGET,
-    Gap.PLAN_WITHOUT_ISSUE: Kind.ISSUE,
-    Gap.PLAN_ONLY_PROJECTS: Kind.TARGET,
-}
-"""What the plan's writers mend, not in the object at which it stands: by adding one of this kind."""
-ON_THE_TOTAL: Final = (Gap.DUPLICATE, Gap.ALIKE, Gap.LEFT_OF_OFFER, Gap.SUM_MISMATCH, Gap.SMALL_AMOUNT, Gap.NO_MONEY)
-_ON_THE_DECISION: Final = frozenset({
-    *OF_THE_PLAN, Gap.TARGET_GOES_BACK, Gap.NEED_WITHOUT_ISSUE, Gap.ISSUE_WITHOUT_INDICATOR, Gap.ISSUE_NOT_ALIGNED,
-    Gap.ISSUE_NOT_REGIONAL, Gap.ISSUE_NOT_NATIONAL, Gap.PROJECT_WITHOUT_ISSUE, Gap.ONE_PROVINCE,
-})  # fmt: skip
-
-
-@dataclass(frozen=True, slots=True)
-class Finding:
-    """One thing to mend, and the field of the object to which it leads."""
-
-    code: Gap
-    uid: str
-    field: str = ""
-    text: str = ""
-    difference: int | None = None  # written less computed, in satang
-    other: str | None = None
-    likely: Likeness | None = None  # what it and `other` seem to be
-    answer: Answer | None = None
-    computed: int = 0  # the satang from which `difference` is counted
-
-    @property
-    def about(self) -> str:
-        """What tells it from others of its code and field."""
-        return self.other or (self.text if self.difference is None else str(self.difference))
-
-    @property
-    def key(self) -> str:
-        """What a form calls it."""
-        return hashlib.sha256(f"{self.uid} {self.code} {self.field} {self.about}".encode()).hexdigest()[:20]
-
-    @property
-    def bears_on_total(self) -> bool:
-        """Whether mending it can change what the plan asks for."""
-        return self.code in ON_THE_TOTAL or (self.code is Gap.UNREADABLE and self.field.startswith("money"))
-
-    @property
-    def bears_on_decision(self) -> bool:
-        """Whether a committee or signer should weigh it. The other findings are clerical work for the writers."""
-        is_money_outside = self.code is Gap.YEAR_OUTSIDE and self.field.startswith("money")
-        return self.bears_on_total or is_money_outside or self.code in _ON_THE_DECISION
-
-    @property
-    def is_open(self) -> bool:
-        """Whether it is still to be mended; of two projects that were called the same, one has to go."""
-        return self.answer is None or self.counts_twice
-
-    @property
-    def counts_twice(self) -> bool:
-        """Whether somebody has said that its two projects are one."""
-        return self.answer is not None and self.answer.likeness is Likeness.SAME
-
-    @property
-    def is_told_apart(self) -> bool:
-        """Whether somebody has said that its two projects are two."""
-        return self.answer is not None and self.answer.likeness not in {None, Likeness.SAME}
 
 
 def by_weight(finding: Finding) -> tuple[bool, bool]:
@@ -175,6 +79,11 @@ def all_findings(
     found += [Finding(Gap.SET_WITHOUT_PROJECT, one.uid) for one in sets if not content.parts(one.uid, Project)]
     own = content.of_projects(_in_project)
     found += chain.from_iterable(own.values() if among is None else (own[uid] for uid in among))
+    found += [
+        Finding(Gap.GUIDELINE_OF_OTHER_ISSUE, uid, Kind.GUIDELINE, content.items[guideline].body.name)
+        for uid, guidelines in content.of_projects(misplaced_guidelines).items()
+        for guideline in guidelines
+    ]
     found += [Finding(Gap.LEFT_OF_OFFER, uid, "name") for uid in strays]
     found += [one for item in content.aligned for one in _above(item, trees)]
     for indicator in content.every(Indicator):
@@ -183,7 +92,7 @@ def all_findings(
     found.sort(key=lambda one: content.places[one.uid])
     if Gap.DUPLICATE in of_projects or Gap.ALIKE in of_projects:
         found += [one for one in _doubles(content, among) if one.code in of_projects]
-    return [_answered(content, one) for one in found]
+    return mark_consequences(content, [_answered(content, one) for one in found])
 
 
 def _beside_projects(content: Content, served: Collection[str]) -> Iterator[Finding]:
@@ -265,6 +174,9 @@ def _of_indicator(content: Content, indicator: Item[Indicator], *, is_served: bo
         Finding(Gap.YEAR_OUTSIDE, indicator.uid, f"targets.{y}") for y in sorted(targets - {*content.frame.years})
     )
     yield from _going_back(indicator)
+    if (surpassed := surpassed_targets(body)) and (measured := latest_measurement(body)):
+        year, target = min(surpassed.items())
+        yield Finding(Gap.TARGET_SURPASSED, indicator.uid, f"targets.{year}", f"{measured[1]:,f} → {target:,f}")
     if above is not None and isinstance(above.body, Project | Activity):
         return
     if not is_served and above is not None and isinstance(above.body, Issue | Guideline):
@@ -369,6 +281,14 @@ def served_by(content: Content, project: Item[Project]) -> set[str]:
     linked = [one for item in items for link in item.body.links if (one := content.linked(link))]
     measured = {one.parent for one in linked if isinstance(one.body, Indicator) and one.parent is not None}
     return {one.uid for one in linked} | measured
+
+
+def misplaced_guidelines(content: Content, project: Item[Body]) -> list[str]:
+    """Return the ids of a project's guidelines that belong to none of the issues that it or its set names."""
+    links = (link for item in content.around(project) for link in item.body.links)
+    issues = {link.uid for link in links if link.kind is Kind.ISSUE and link.uid in content.items}
+    linked = map(content.linked, project.body.links if issues else ())
+    return [one.uid for one in linked if one and isinstance(one.body, Guideline) and one.parent not in issues]
 
 
 def _links(content: Content, item: Item[Body], kind: Kind) -> bool:

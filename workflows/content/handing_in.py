@@ -58,7 +58,7 @@ def part_of_run(session: Session, run: str) -> Part | None:
     blocks = [one for one in blocking(own, rules) if one.code in MISPRINTS]
     owned = (one for one in open_comments(session, document.id) if one.owner_position == row.position)
     comments = sum(share.has(whole, one.uid) for one in owned)
-    others = [one for one in own if one not in blocks]
+    others = [one for one in own if one.is_reported and one not in blocks]
     return Part(row.uid, document, whole, share, blocks, others, comments, comments_block(rules))
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Final
 
@@ -9,6 +10,7 @@ from sqlalchemy.orm import Session
 
 from workflows.content.kinds import BODIES, Issue
 from workflows.content.matching import Names, Surroundings
+from workflows.content.sums import issue_behind
 from workflows.content.tree import Content, Item
 from workflows.content.typed_names import (
     MEANT,
@@ -68,6 +70,15 @@ def makings(content: Content, name: str) -> dict[str, str]:
     if name in (Kind.GUIDELINE, Kind.INDICATOR):
         return {f"{NEW}{one.uid}": one.body.name for one in content.every(Issue)}
     return {NEW: ""} if MEANT[name] else {}
+
+
+def default_addition(content: Content, typed: TypedName) -> str | None:
+    """Return the choice that adds a name to the plan; a guideline or indicator goes under its projects' main issue."""
+    if typed.field not in (Kind.GUIDELINE, Kind.INDICATOR):
+        return NEW if MEANT[typed.field] else None
+    links = (link for uid in typed.uids for item in content.around(content.items[uid]) for link in item.body.links)
+    issues = Counter(issue.uid for link in links if (issue := issue_behind(content, link)))
+    return f"{NEW}{issues.most_common(1)[0][0]}" if issues else None
 
 
 def match(uow: UnitOfWork, plan_key: str, chosen: Mapping[str, str]) -> tuple[int, int]:

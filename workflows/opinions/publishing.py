@@ -15,7 +15,7 @@ from workflows.opinions.effects import HAS_OPINIONS, NEEDS_EFFECT, Drafts, Effec
 from workflows.opinions.models import Effect, OpinionAct
 from workflows.opinions.report import rows_of, written
 from workflows.opinions.rounds import Round
-from workflows.plans.carrying import due_year
+from workflows.plans.carrying import PROMISED_IN, due_year
 from workflows.plans.documents import drafters_of
 from workflows.plans.models import Cycle, Observation, OpinionGroup
 from workflows.plans.states import ObservationState
@@ -50,7 +50,7 @@ def publish(session: Session, round_: Round, *, edition: int | None, actor: Acto
 def _observe(session: Session, round_: Round, effect: Effect, now: dt.datetime) -> int:
     document, group = round_.document, session.get_one(OpinionGroup, effect.group_id)
     remark = Observation(
-        document_id=document.id, unit=document.unit, body="consultation", owner=drafters_of(document),
+        document_id=document.id, unit=document.unit, body=PROMISED_IN, owner=drafters_of(document),
         text=": ".join(filter(None, [group.topic, effect.text])), raised_on=round_.consultation.edition_number,
         due_fiscal_year=due_year(session.get_one(Cycle, document.cycle_id), None), state=ObservationState.OPEN,
         raised_at=now, proof="", about=group.about,

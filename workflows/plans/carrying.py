@@ -13,6 +13,8 @@ from workflows.plans.errors import ObservationClosed, ObservationNotDue, ReasonR
 from workflows.plans.models import Carrying, Cycle, Decision, Document, Observation
 from workflows.plans.states import FINAL_STATES, CarriedBy, ObservationState, Outcome
 
+PROMISED_IN: Final = "consultation"
+"""The `body` of a remark that records a promise from a consultation report."""
 _COMES_AGAIN: Final = frozenset({Outcome.RETURN, Outcome.REJECT, Outcome.DEFER})
 _SENDS_BACK: Final = frozenset({Outcome.RETURN, Outcome.REJECT})
 
@@ -44,11 +46,12 @@ def carry_on(
 def carry_the_rest(
     session: Session, document: Document, why: CarriedBy, *, reason: str, actor: Actor, now: dt.datetime
 ) -> None:
-    """Carry on what is due in a plan that has come to its end; an announcement names all that stays open."""
+    """Carry on what is due in a plan that has ended. An announcement also names the reviewers' new remarks."""
     left = Observation.due_fiscal_year <= _year_of(session, document)
     if why is CarriedBy.ANNOUNCEMENT:
         carried = select(Carrying.observation_id).where(Carrying.document_id == document.id)
-        left = or_(left, Observation.document_id == document.id, Observation.id.in_(carried))
+        of_reviewers = (Observation.document_id == document.id) & (Observation.body != PROMISED_IN)
+        left = or_(left, of_reviewers, Observation.id.in_(carried))
     wanted = select(Observation).where(Observation.unit == document.unit, Observation.state == ObservationState.OPEN)
     for remark in session.scalars(wanted.where(left).order_by(Observation.id).with_for_update()).all():
         _carry(session, remark, document, why, reason=reason, actor=actor, now=now)

@@ -84,7 +84,7 @@ def test_sums_are_computed_by_stage_and_a_whole_plan_has_no_finding() -> None:
         (plan(project={"places": (Place(area="5206", latitude=Decimal("99.5"), longitude=Decimal("18.7")),)}), "project:point_swapped"),
         (plan(activity={"name": " ", "parties": (Party(name="ใคร"),), "places": (Place(text="ที่ใด"),), "typed": (Typed(field="total", text="?"),)}), "activity:no_name activity:unreadable activity:unmatched activity:unmatched"),
         (plan(indicator={"direction": Direction.UP}), ""),
-        (plan(indicator={"direction": Direction.DOWN}), "indicator:target_goes_back"),
+        (plan(indicator={"direction": Direction.DOWN}), "indicator:target_goes_back indicator:target_surpassed"),
         (plan(frame=replace(FRAME, unit="NU1", level="cluster")), "project:one_province"),
         (plan(frame=replace(FRAME, unit="NU1", level="cluster"), activity={"places": (Place(area="TH-50"),)}), ""),
         (plan(Item(uid="data", body=Indicator(name="ประชากร")), Item(uid="empty", body=ProjectSet(name="ว่าง"))), "empty:set_without_project"),

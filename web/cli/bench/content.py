@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator
 from contextlib import ExitStack, closing
+from dataclasses import replace
 from functools import partial
 from typing import Final
 
@@ -23,6 +24,7 @@ from web.cli.bench.inbox import signed_in
 from web.cli.bench.rows import Row
 from web.cli.bench.run import Run
 from web.cli.bench.timing import Act, Clock, Times
+from workflows.content.kinds import Project
 from workflows.content.values import Kind
 from workflows.install import open_engine
 from workflows.organization.geography import provinces
@@ -97,6 +99,7 @@ def measure(run: Run) -> Iterator[Row]:
             office.seal(plan)
             page = f"/plans/{plan}/files/{office.file_of(plan)}/content/compare"
             watch.take("section-redline", partial(planner.open, page, "<ins>", since="2", about=chapter), bare)
+        _fixing(run, watch, floor, planner, office)
         sought = list(duplicates(run, engine, largest))
     rows = [*watch.rows(), *sought]
     slower = max((row for row in rows if row.name in {"content/save", "content/save-project"}), key=lambda r: r.value)
@@ -130,6 +133,17 @@ def _saving(run: Run, watch: _Watch, floor: ContentFloor, planner: Writer, plan:
         watch.take("save", planner.write(chapter), of_chapter)
         watch.take("save-project", planner.rename(project), of_project)
         watch.take("redline", planner.write_late(chapter, 5), of_chapter)
+
+
+def _fixing(run: Run, watch: _Watch, floor: ContentFloor, planner: Writer, office: Office) -> None:
+    """Give a location to every project of a plan in which none has one."""
+    items = [
+        replace(one, body=replace(one.body, places=())) if isinstance(one.body, Project) else one
+        for one in plans.objects(*run.size((150, 60), (3, 1)))
+    ]
+    for _ in range(run.size(20, 1)):
+        plan = office.plan(items)
+        watch.take("bulk-fix", planner.fix_all(plan, "no_place", "place", "5206"), partial(floor.fix, plan))
 
 
 def _typing(run: Run, watch: _Watch, floor: ContentFloor, person: Writer, plan: str | None) -> None:

@@ -44,6 +44,13 @@ class ContentFloor(Floor):
             self.execute(written, ("", uid, body, body))
             self.execute("INSERT INTO floor_change (plan, uid, body) VALUES (?, ?, ?)", (plan, uid, body))
 
+    def fix(self, plan: str) -> None:
+        """Rewrite every project of a plan with one statement, and log each with another."""
+        with self.transaction():
+            for table in ("floor_object", "floor_change"):
+                projects = f"SELECT ?, o.uid, o.body {_OF_PLAN} AND o.kind = 'project'"
+                self.execute(f"INSERT INTO {table} (plan, uid, body) {projects}", (f"fixed {plan}", plan))
+
     def copy(self, source: str, plan: str) -> None:
         """Copy the rows of a plan, each with a line of the log."""
         with self.transaction():

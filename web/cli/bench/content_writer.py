@@ -31,6 +31,15 @@ class Writer:
         answer = self._browser.post(f"/plans/{plan}/content/begin", {"from": "last_year"})
         self.open(answer.location, "data-unseen")
 
+    def fix_all(self, plan: str, cause: str, column: str, value: str) -> Act:
+        """Enter one value for all findings of a cause. The act saves it and opens the remaining causes."""
+        import lxml.html
+
+        path = f"/plans/{plan}/findings/fix?cause={cause}"
+        page = lxml.html.fromstring(_ensure(self._browser.get(path), path, 'name="seen"'))
+        form = {"seen": str(page.xpath("//*[@name='seen']/@value")[0]), "all": "on", f"shared:{column}": value}
+        return lambda: self.open(self._browser.post(path, form).location, "data-cause")
+
     def form(self, path: str) -> dict[str, str]:
         """Return the texts that the form at an address begins with."""
         import lxml.html

@@ -102,6 +102,7 @@ _BARS: Final = {
     ("content/similar-unit", ""): Bar(20, 10, of_ratio=False),
     ("content/similar-nation", ""): Bar(100, 50, of_ratio=False),
     ("content/carry-over", ""): Bar(2_000, 500, of_ratio=False),
+    ("content/bulk-fix", ""): Bar(2_000, 500, of_ratio=False),
     ("content/seal", ""): Bar(500, 200, of_ratio=False),
     ("content/compare", ""): Bar(150, 75, of_ratio=False),
     ("content/section-redline", ""): Bar(100, 50, of_ratio=False),

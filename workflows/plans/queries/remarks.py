@@ -12,6 +12,7 @@ from typing import Final
 from sqlalchemy import ColumnElement, func, or_, select
 from sqlalchemy.orm import Session
 
+from workflows.plans.carrying import PROMISED_IN
 from workflows.plans.models import STANDS, Carrying, Cycle, Decision, Document, Observation
 from workflows.plans.states import FINAL_STATES, CarriedBy, CycleKind, CycleState, ObservationState, Outcome
 from workflows.plans.values import points_of
@@ -81,6 +82,11 @@ class ObservationView:
     about: str | None = None  # the uid of the object to which it was pinned
     sent_back: tuple[int, str] | None = None  # an edition that had answered it, and its proof
 
+    def is_promised_after(self, fiscal_year: int) -> bool:
+        """Tell whether it is a consultation promise that is not yet due in a year of the Buddhist era."""
+        was_due = any(one.fiscal_year == fiscal_year and one.document_id != self.document_id for one in self.carried)
+        return self.body == PROMISED_IN and self.due_fiscal_year > fiscal_year and not was_due
+
 
 @dataclass(frozen=True, slots=True)
 class RemarkInPlan:
@@ -102,6 +108,12 @@ class RemarksOfPlan:
     def that_are(self, *standings: str) -> list[ObservationView]:
         """Return those that stand so."""
         return [one.remark for one in self.remarks if one.standing in standings]
+
+    @property
+    def unanswered(self) -> list[ObservationView]:
+        """The open remarks that this plan was due to answer, without those that are first due in a later year."""
+        due = self.that_are(RemarkStanding.OPEN, RemarkStanding.CARRIED)
+        return [one for one in due if one.state == ObservationState.OPEN]
 
     @property
     def named(self) -> list[ObservationView]:
@@ -139,6 +151,8 @@ def _of_plan(document: Document, year: int, remarks: Sequence[ObservationView]) 
     found = []
     for remark in remarks:
         ways = {one.why for one in remark.carried if one.document_id == document.id}
+        if remark.is_promised_after(year):
+            ways.clear()  # earlier releases carried promises over with the announcement
         standing = _standing(remark, document, year, ways)
         if standing is not None:
             found.append(RemarkInPlan(remark, standing, is_named=CarriedBy.ANNOUNCEMENT in ways))

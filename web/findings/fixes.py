@@ -1,0 +1,132 @@
+"""The page on which writers fix all findings of one cause."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Mapping, Sequence
+from http import HTTPStatus
+from typing import Final
+
+from flask import flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from werkzeug.wrappers import Response
+
+from web.core.composition import reading, transact
+from web.core.route_guards import signed_in
+from web.findings.blueprint import blueprint
+from web.findings.fix_texts import PROBLEMS, choice_label, column_label
+from web.findings.shown import Shown
+from web.plans.content_words import told
+from web.plans.workspace import plan_to_write, workspace
+from web.staffing.paging import AT_ONCE, part_of
+from web.text.finding_kinds import cause_words
+from web.text.formatting import number
+from workflows.content.answers import FindingGone
+from workflows.content.findings import OF_A_BRIEF, Gap
+from workflows.content.fixes.command import FixRefused, fix, rows_to_fix
+from workflows.content.fixes.edits import Problem
+from workflows.content.fixes.table import Row
+
+_SHARED: Final = "shared"
+"""The row key of the inputs that apply to several rows. An input is named `ROW:COLUMN`."""
+_INDIVIDUAL: Final = (Gap.NO_NAME, Gap.UNREADABLE, Gap.SMALL_AMOUNT, Gap.SET_WITHOUT_PROJECT, Gap.TARGET_SURPASSED)
+"""The causes for which one value cannot suit several rows."""
+_MOST_OPTIONS: Final = 5_000
+
+
+@blueprint.get("/plans/<cycle>/<unit>/findings/fix")
+@signed_in
+def fix_form(cycle: str, unit: str) -> str:
+    """Show the table for the cause in the query string."""
+    return _page(cycle, unit, {})
+
+
+@blueprint.post("/plans/<cycle>/<unit>/findings/fix")
+@signed_in
+def fix_cause(cycle: str, unit: str) -> Response | tuple[str, int]:
+    """Save the whole table, or nothing. A row's own value takes precedence over the shared one."""
+    with reading() as read:
+        plan = plan_to_write(read, cycle, unit).plan_key
+    own = _entered()
+    shared = own.pop(_SHARED, {})
+    seen = dict(token.partition(":")[::2] for token in request.form.get("seen", "").split())
+    selected = list(seen) if "all" in request.form else request.form.getlist("row")
+    if not (selected if shared else own):
+        error = _("Select the rows that get this value.") if shared else _("Enter at least one value.")
+        return _page(cycle, unit, {}, error), HTTPStatus.UNPROCESSABLE_ENTITY
+    values = own | {key: shared | own.get(key, {}) for key in selected if shared}
+    try:
+        saved = transact(lambda uow: fix(uow, plan, request.args.get("cause", ""), values, seen=set(seen.values())))
+    except FindingGone:
+        error = _("Somebody has changed some of this in the meantime. Review it again, then save.")
+        return _page(cycle, unit, {}, error), HTTPStatus.CONFLICT
+    except FixRefused as refused:
+        problems = {
+            f"{key if column in own.get(key, ()) else _SHARED}:{column}": problem
+            for (key, column), problem in refused.problems.items()
+        }
+        return _page(cycle, unit, problems), HTTPStatus.UNPROCESSABLE_ENTITY
+    flash(_("Rows saved: %(count)s", count=number(saved)), "done")
+    return redirect(url_for("findings.index", cycle=cycle, unit=unit), code=303)
+
+
+def _entered() -> dict[str, dict[str, str]]:
+    """Return the non-empty inputs by row key and column."""
+    entered: defaultdict[str, dict[str, str]] = defaultdict(dict)
+    for name, text in request.form.items():
+        key, _colon, column = name.partition(":")
+        if column and text.strip():
+            entered[key][column] = text
+    return dict(entered)
+
+
+def _shared_columns(rows: Sequence[Row]) -> dict[str, Mapping[str, str] | None]:
+    """Return each column with the choices that all its rows offer, or None for free text."""
+    if len(rows) <= 1 or rows[0].findings[0].code in _INDIVIDUAL:
+        return {}
+    columns: dict[str, Mapping[str, str] | None] = {}
+    for row in rows:
+        for column, cell in row.cells.items():
+            known = columns.setdefault(column, cell.choices)
+            if known and cell.choices and known is not cell.choices:
+                columns[column] = {value: name for value, name in known.items() if value in cell.choices}
+    return columns
+
+
+def _page(cycle: str, unit: str, problems: Mapping[str, Problem], error: str = "") -> str:
+    cause, entered = request.args.get("cause", ""), _entered()
+    with reading() as read:
+        space = workspace(read, cycle, unit)
+        rows = rows_to_fix(read.session, space.document, space.content, cause)
+        options = max((len(cell.choices) for row in rows for cell in row.cells.values() if cell.choices), default=1)
+        address = url_for("findings.fix_form", cycle=cycle, unit=unit, cause=cause)
+        part = part_of("page", len(rows), at_once=max(1, min(AT_ONCE, _MOST_OPTIONS // options)))
+        selected, shared = set(request.form.getlist("row")), _shared_columns(rows)
+        visible = {row.key for row in rows[part.skip : part.skip + part.at_once]} | entered.keys() | selected
+        inputs = {(row.key, column) for row in rows for column in row.cells} | {(_SHARED, one) for one in shared}
+        names = {uid: item.body.called for uid, item in space.content.items.items()} if entered else {}
+        return render_template(
+            "findings/fix.html",
+            space=space,
+            cause=cause,
+            title=cause_words(rows[0].findings[0]) if rows else _("Content findings"),
+            action=f"{address}&page={part.page}",
+            rows=[(row, [Shown(one, space.content) for one in row.findings]) for row in rows if row.key in visible],
+            part=part,
+            shared=shared,
+            selected=selected,
+            seen=[f"{row.key}:{row.version}" for row in rows if row.cells],
+            unsaved=[
+                names.get(text, text)
+                for key, texts in entered.items()
+                for column, text in texts.items()
+                if (key, column) not in inputs and error
+            ],
+            error=error,
+            problems=problems,
+            messages=PROBLEMS,
+            long_columns=OF_A_BRIEF,
+            column_label=column_label,
+            choice_label=choice_label,
+            told=lambda uid: told(space.content, space.content.items[uid]),
+        )

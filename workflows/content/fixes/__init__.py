@@ -1,0 +1,1 @@
+"""Fix all findings that share a cause in one transaction."""
