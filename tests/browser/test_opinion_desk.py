@@ -6,13 +6,15 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.integration.opinions.test_report import REPORT, to_amending, write
-from tests.support.browser import look, sign_in
+from tests.support.browser import look, sign_in, violations
 from tests.support.drafting import LAMPANG
-from tests.support.opinion_pages import DESK
-from tests.support.opinions import WEIR, grouped, open_hearing, said
+from tests.support.opinion_pages import DESK, AtDesk
+from tests.support.opinions import CHAPTER, WEIR, grouped, open_hearing, said, uid_of
 from tests.support.writing import WRITERS
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
+
+CONTRAST = "async () => (await axe.run('.disposition', { runOnly: ['color-contrast'] })).passes[0].nodes.length"
 
 
 @pytest.fixture
@@ -62,6 +64,8 @@ def test_an_effect_is_chosen_and_the_public_reads_the_changed_line(product, addr
     desk.goto(f"{address}{DESK}/topics/{weir}/effects")
     look(desk, "opinions-effect")
     desk.click("[name=changed]")
+    desk.wait_for_url("**/release")
+    desk.goto(f"{address}{DESK}/effects")
     expect(desk.locator("h1")).to_have_text("ทุกเรื่องที่รับมีผลต่อแผนแล้ว")
     look(desk, "opinions-effects")
     desk.goto(f"{address}{DESK}/report")
@@ -74,3 +78,30 @@ def test_an_effect_is_chosen_and_the_public_reads_the_changed_line(product, addr
     phone.get_by_role("link", name="ดูข้อความที่แก้").click()
     expect(phone.locator("ins")).to_have_text("15")
     look(phone, "public-answer")
+
+
+def test_outcomes_differ_in_colour_icon_and_words_in_both_themes(product, address, desk):
+    def differ(selector, read):
+        found = [desk.locator(selector.format(f"[data-disposition={code}]")).first.evaluate(read) for code in codes]
+        return len(set(found)) == len(codes)
+
+    codes, me = ("accepted", "partly", "declined", "noted"), AtDesk(product)
+    topics = [grouped(product, f"เรื่องที่ {n}", said(product, f"ขอฝาย {n}"), code) for n, code in enumerate(codes)]
+    to_amending(product)
+    write(product, 15)
+    for topic in topics[:2]:
+        me.send(me.open(f"/topics/{topic}/effects"), "/effects", changed=uid_of(product, CHAPTER))
+    product.act(LAMPANG, "amend_draft", {"edition": 2})
+    product.act(LAMPANG, "publish_answers", {}, "publish")
+    sign_in(desk, address, person=product.holder(WRITERS).actor.id)
+
+    for theme in ("dark", "light"):
+        desk.emulate_media(color_scheme=theme)
+        for path in (DESK, REPORT):
+            desk.goto(address + path)
+            for read in ("getComputedStyle(one).color", "one.querySelector('svg').innerHTML", "one.textContent"):
+                assert differ(".disposition{}", f"one => {read}"), (theme, path, read)
+            assert violations(desk) == []
+            assert desk.evaluate(CONTRAST) == desk.locator(".disposition").count()
+        assert differ("{} .bar", "one => getComputedStyle(one).fill")
+    look(desk, "public-outcomes")

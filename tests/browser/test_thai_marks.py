@@ -12,8 +12,11 @@ from playwright.sync_api import Browser, Page, expect
 from engine import SYSTEM
 from tests.support.browser import ARGUMENTS, CHROMIUM, open_editor, served, sign_in
 from tests.support.drafting import CYCLE, LAMPANG, open_drafting
+from tests.support.opinion_pages import DESK
+from tests.support.opinions import open_hearing, said
 from tests.support.product import Product
 from tests.support.thai_marks import lost_rows
+from tests.support.writing import WRITERS
 from workflows.definitions import bundle
 
 pytestmark = pytest.mark.browser
@@ -38,6 +41,7 @@ KINDS = (
     "input.form-control", "select.form-select", "textarea.form-control", "> h1", "> h2", "span.chip", "> th", "td",
     "button.btn", "div.capacity > strong", "small.month-off", "text.djs-label > tspan", "tspan beside a shape",
     "select.bio-properties-panel-input", "textarea.bio-properties-panel-input", "div.djs-popup-search > input",
+    "input.form-control::placeholder", "textarea.form-control::placeholder", "search > input::placeholder",
 )  # fmt: skip
 
 
@@ -95,3 +99,16 @@ def test_no_kind_of_element_cuts_marks_off(product: Product, desk: Page, scaled_
             assert [(kind, rows) for lost in measured for kind, rows in lost.items() if rows] == [], hairline
             seen = [kind for lost in measured for kind in lost]
             assert [kind for kind in KINDS if not any(kind in one for one in seen)] == [], hairline
+
+
+def test_placeholders_keep_their_marks_when_sorting_and_on_the_public_site(sqlite_url, tmp_path, desk):
+    with closing(open_hearing(sqlite_url, tmp_path)) as hearing, served(hearing.app) as site:
+        said(hearing, "ขอฝาย")
+        sign_in(desk, site, person=hearing.holder(WRITERS).actor.id)
+        for path in (f"{DESK}/sort", hearing.app.url_map.bind("").build("public.find_receipt")):
+            desk.goto(site + path)
+
+            lost = lost_rows(desk, "main form")
+
+            assert any(kind.endswith("::placeholder") for kind in lost), path
+            assert {kind: rows for kind, rows in lost.items() if rows} == {}, path

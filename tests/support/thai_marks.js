@@ -7,7 +7,8 @@ window.thaiMarks = (() => {
     stroke: transparent !important; border-color: transparent !important; outline: none !important; box-shadow: none !important;
     background-image: none !important; text-decoration: none !important; transition: none !important; resize: none !important;
     scrollbar-color: transparent transparent; } ::before, ::after, ::backdrop, ::selection { background: none !important; }
-    img, progress, [type=checkbox], [type=radio], [type=file] { opacity: 0 !important; }`);
+    img, progress, [type=checkbox], [type=radio], [type=file] { opacity: 0 !important; }
+    :is(input, textarea)::placeholder { color: inherit !important; opacity: 1 !important; }`);
   let [samples, undo] = [[], []];
 
   const named = (element) => [element.localName, ...element.classList].join(".");
@@ -42,8 +43,11 @@ window.thaiMarks = (() => {
     });
   }
 
-  function write(element, text) {
-    if (element.matches("select")) set(element.selectedOptions[0], "textContent", text);
+  function write(element, text, placeholders) {
+    if (placeholders) {
+      set(element, "value", "");
+      set(element, "placeholder", text);
+    } else if (element.matches("select")) set(element.selectedOptions[0], "textContent", text);
     else if (element.matches(FIELDS)) set(element, "value", text);
     else texts(element).forEach((node, place) => set(node, "data", place ? "" : text));
     styled(element, `white-space: nowrap !important; min-width: ${element.matches(FIELDS) ? "13em" : "max-content"} !important`);
@@ -76,19 +80,19 @@ window.thaiMarks = (() => {
 
   return {
     /** Write the text everywhere; returns how many pictures it takes so that no two samples of one lie close together. */
-    async begin(text, within) {
+    async begin(text, within, placeholders) {
       const kinds = new Map();
-      for (const element of document.querySelectorAll(`:is(${within}) *`)) {
+      for (const element of document.querySelectorAll(`:is(${within}) ${placeholders ? ":is(input, textarea)" : "*"}`)) {
         if (element.matches("option, select:not(:has(:checked))") || !(element.matches(FIELDS) || texts(element).length)) continue;
         const shape = element.closest(".djs-element")?.dataset.elementId.endsWith("_label") ? " beside a shape" : "";
         const own = element.closest("whole-words")?.parentElement ?? element; // a wrapper of words is no kind of its own
-        const kind = `${named(own.parentElement)} > ${named(own)}${shape}`;
+        const kind = `${named(own.parentElement)} > ${named(own)}${shape}${placeholders ? "::placeholder" : ""}`;
         if (!kinds.has(kind) && isSeen(element)) kinds.set(kind, element);
       }
       const opaque = [...document.querySelectorAll("*")].filter((one) => getComputedStyle(one).backgroundColor !== "rgba(0, 0, 0, 0)");
       document.adoptedStyleSheets = [blank];
       for (const element of opaque) styled(element, "background-color: white !important"); // it still hides what lies under it
-      for (const element of kinds.values()) write(element, text);
+      for (const element of kinds.values()) write(element, text, placeholders);
       document.body.getBoundingClientRect();
       await document.fonts.ready;
       for (let frame = 0; frame < 4; frame++) await new Promise(requestAnimationFrame); // a drawing follows its canvas's new size

@@ -14,10 +14,11 @@ def lost_rows(page: Page, within: str = "body") -> dict[str, int]:
     """Return for each kind of element that the window shows how many rows of the screen's pixels are cut off."""
     page.evaluate(f"() => {{ {_SCRIPT} }}")
     camera, lost = page.context.new_cdp_session(page), {}
-    for picture in range(page.evaluate("given => thaiMarks.begin(...given)", [STACKED, within])):
-        page.evaluate("picture => thaiMarks.show(picture)", picture)
-        png = camera.send("Page.captureScreenshot", {"optimizeForSpeed": True})["data"]
-        lost |= dict(page.evaluate("given => thaiMarks.read(...given)", [picture, png, STACKED]))
-    page.evaluate("thaiMarks.end()")
+    for placeholders in (False, True):
+        for picture in range(page.evaluate("given => thaiMarks.begin(...given)", [STACKED, within, placeholders])):
+            page.evaluate("picture => thaiMarks.show(picture)", picture)
+            png = camera.send("Page.captureScreenshot", {"optimizeForSpeed": True})["data"]
+            lost |= dict(page.evaluate("given => thaiMarks.read(...given)", [picture, png, STACKED]))
+        page.evaluate("thaiMarks.end()")
     camera.detach()
     return lost

@@ -15,8 +15,8 @@ from web.core.refusal_words import own_words
 from web.core.route_guards import signed_in
 from web.opinions.blueprint import ROUND, blueprint
 from web.opinions.opened import Opened, open_round, open_to_work
+from web.opinions.queue import by_when, open_next, task_of, topics_left
 from web.opinions.topic_forms import AnswerForm, giving_form, sent_number, topic_choices
-from web.opinions.views import by_when, task_of, topics_left
 from web.staffing.paging import part_of
 from web.task_forms import BoundForm
 from web.writing.offices import office_names
@@ -69,7 +69,7 @@ def answer(cycle: str, unit: str, number: int, group_id: int) -> Response:
         if "stay" in request.form:
             return redirect(opened.url(_after(opened, form), group_id=group_id), 303)
         following = listing.topics(read.session, opened.round, WAITS, OpinionGroup.owner == opened.owner, limit=1)
-        return redirect(opened.url("group", group_id=following[0].id) if following else opened.url("desk"), 303)
+        return redirect(opened.url("group", group_id=following[0].id), 303) if following else open_next(read, opened)
 
 
 @blueprint.get(_SINGLE)
@@ -107,7 +107,7 @@ def answer_single(cycle: str, unit: str, number: int, opinion_id: int) -> Respon
             return redirect(opened.url(_after(opened, form), group_id=opinion.group_id), 303)
         later = (IS_IN, Opinion.group_id.is_(None), Opinion.id > opinion_id)
         following = [one.id for one, _topic in listing.opinions(read.session, opened.round, *later, limit=1)]
-        return redirect(opened.url("single", opinion_id=following[0]) if following else opened.url("desk"), 303)
+        return redirect(opened.url("single", opinion_id=following[0]), 303) if following else open_next(read, opened)
 
 
 def group_page(
@@ -125,7 +125,6 @@ def group_page(
     may_give = opened.may_work and round_.takes_opinions
     return opened.render(
         "group.html",
-        tab="desk",
         heading=by_when(topics_left(left), opened, task_of(read, opened)) if left else "",
         done=opened.progress(read),
         group=found,
@@ -153,7 +152,7 @@ def _after(opened: Opened, form: AnswerForm) -> str:
 
 
 def _single_page(read: Reading, opened: Opened, opinion: Opinion, form: AnswerForm) -> str:
-    return opened.render("single.html", tab="register", opinion=opinion, form=form, **_offered(read, opened))
+    return opened.render("single.html", opinion=opinion, form=form, **_offered(read, opened))
 
 
 def _offered(read: Reading, opened: Opened) -> dict[str, object]:

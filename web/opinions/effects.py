@@ -14,6 +14,7 @@ from web.core.route_guards import signed_in
 from web.opinions.answers import GROUP
 from web.opinions.blueprint import ROUND, blueprint
 from web.opinions.opened import open_to_work
+from web.opinions.queue import open_next, task_of
 from web.opinions.topic_forms import sent_number
 from web.staffing.paging import AT_ONCE, part_of
 from workflows.content.kinds import Project
@@ -24,6 +25,7 @@ from workflows.opinions.listing import as_id
 from workflows.opinions.models import Effect
 from workflows.opinions.report import index_of, rows_of
 from workflows.plans.consultations import TAKEN
+from workflows.plans.enclosures import PUBLISHING
 from workflows.plans.models import OpinionGroup
 from workflows.plans.sendings import sent_last
 
@@ -70,7 +72,6 @@ def effect(cycle: str, unit: str, number: int, group_id: int) -> str:
         ]
         return opened.render(
             "effect.html",
-            tab="effects",
             group=group,
             drafts=drafts,
             named=[(one.id, drafts.proof_of(one)) for one in named],
@@ -92,7 +93,15 @@ def change_effects(cycle: str, unit: str, number: int, group_id: int) -> Respons
         return redirect(opened.url("effect", group_id=group_id), 303)
     transact(lambda uow: name_effect(uow, opened.within(uow), _sent(group_id)))
     flash(_("The effect is saved."), "done")
-    return redirect(opened.url("effects"), 303)
+    with reading() as read:
+        session, round_, task = read.session, opened.round, task_of(read, opened)
+        is_publishing = task is not None and (task.process_id, task.element_id) == PUBLISHING
+        is_unsent = is_publishing and group_id in without_effect(session, round_, sent_last(session, round_.document))
+        if is_unsent or round_.is_final:  # the queue covers neither case, so the list says what is left
+            return redirect(opened.url("effects"), 303)
+        if lacking := without_effect(session, round_):
+            return redirect(opened.url("effect", group_id=lacking[0]), 303)
+        return open_next(read, opened)
 
 
 def _sent(group_id: int) -> Effect:

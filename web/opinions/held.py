@@ -17,6 +17,7 @@ from web.core.route_guards import signed_in
 from web.opinions import words
 from web.opinions.blueprint import ROUND, blueprint
 from web.opinions.opened import Opened, open_round, open_to_work
+from web.opinions.queue import open_next
 from web.opinions.register import asked_for
 from web.opinions.topic_forms import sent_number, sent_text
 from web.staffing.paging import part_of
@@ -66,7 +67,12 @@ def judge(cycle: str, unit: str, number: int) -> Response | tuple[str, int]:
     except RoundNotOpen:
         wrong, status = _("The answers are closed: nothing can be admitted, and withholding cannot be undone."), 409
     else:
-        return redirect(back, 303)
+        with reading() as read:
+            query = _query()
+            is_done = (
+                query["state"] == OpinionState.HELD and not listing.count(read.session, opened.round, *_which(query))[0]
+            )
+            return open_next(read, opened) if is_done else redirect(back, 303)
     with reading() as read:
         return _page(read, open_round(read, cycle, unit, number), wrong), status
 
@@ -109,7 +115,6 @@ def _page(read: Reading, opened: Opened, wrong: str = "") -> str:
     counted = listing.count_each(session, round_, {**_VIEWS, "swept": and_(*which, _swept(query))})
     return opened.render(
         "held.html",
-        tab="held",
         query=query,
         count=count,
         newest=newest,

@@ -96,7 +96,7 @@ def list_show(cycle: str, unit: str, number: int, sent_id: int) -> str:
         part, counts = part_of("page", len(lines)), orjson.loads(sent.outcome) if sent.outcome else review.counts
         return opened.render(
             "list_review.html", sent=sent, review=review, counts=counts, kinds=COUNTS, show=show, part=part,
-            lines=lines[part.skip : part.skip + AT_ONCE], place_words=place_words, tab="bring",
+            lines=lines[part.skip : part.skip + AT_ONCE], place_words=place_words,
         )  # fmt: skip
 
 

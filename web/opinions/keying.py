@@ -21,7 +21,6 @@ from web.opinions.blueprint import ROUND, blueprint
 from web.opinions.opened import Opened, open_to_bring, open_to_work
 from web.staffing.paging import part_of
 from web.text.typed_text import whole
-from workflows.calendar import day_of
 from workflows.lists.dates import read_date
 from workflows.opinions import keying
 from workflows.opinions.groups import LONGEST_NAME
@@ -45,7 +44,7 @@ def key(cycle: str, unit: str, number: int) -> str:
         opened = open_to_bring(read, cycle, unit, number)
         own = keying.brought(opened.round).filter_by(channel=keying.KEYED, entered_by=current_user.actor.id)
         latest = read.session.scalars(own.order_by(Opinion.id.desc()).limit(_LATEST)).all()
-        heard = Heard(text="", way=Way.PAPER, day=day_of(read.now))
+        heard = Heard(text="", way=Way.PAPER, day=None)
         if latest and "further" in request.args:
             last = Heard.of(latest[0])
             heard = replace(last, text="", on_what="", office=last.office if last.way == Way.AGENCY else "")
@@ -77,7 +76,7 @@ def keyed(cycle: str, unit: str, number: int) -> str:
         count = read.session.scalars(select(func.count()).select_from(wanted.subquery())).one()
         part = part_of("page", count, at_once=_AT_ONCE)
         lines = read.session.scalars(wanted.order_by(Opinion.id.desc()).offset(part.skip).limit(_AT_ONCE)).all()
-        return opened.render("keyed.html", lines=lines, part=part, tab="key")
+        return opened.render("keyed.html", lines=lines, part=part)
 
 
 @blueprint.get(f"{ROUND}/keyed/<int:opinion_id>")
@@ -124,12 +123,12 @@ def slips(cycle: str, unit: str, number: int) -> str:
     with reading() as read:
         opened, secret = open_to_work(read, cycle, unit, number, or_ended=True), composition().settings.secret_key
         given = [(one, code) for one in _chosen(read, opened) if (code := keying.slip_of(read.session, one, secret))]
-        return opened.render("slips.html", slips=given, picture_of=picture_of, tab="key")
+        return opened.render("slips.html", slips=given, picture_of=picture_of)
 
 
 def _form(read: Reading, opened: Opened, heard: Heard, **more: object) -> str:
     ways, subjects = dict.fromkeys([*keying.KEYED_WAYS, heard.way]), Subjects(read.session, opened.round).names
-    return opened.render("key.html", heard=heard, ways=ways, subjects=subjects, longest=_LONGEST, tab="key", **more)
+    return opened.render("key.html", heard=heard, ways=ways, subjects=subjects, longest=_LONGEST, **more)
 
 
 def _typed() -> Heard:

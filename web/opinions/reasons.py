@@ -21,7 +21,7 @@ def reasons(cycle: str, unit: str, number: int) -> str:
     with reading() as read:
         opened = open_to_work(read, cycle, unit, number, or_ended=True)
         own = own_templates(read.session, opened.round)
-        return opened.render("reasons.html", tab="desk", own=own, shipped=SHIPPED, longest=LONGEST_TEMPLATE)
+        return opened.render("reasons.html", own=own, shipped=SHIPPED, longest=LONGEST_TEMPLATE)
 
 
 @blueprint.post(f"{ROUND}/reasons")

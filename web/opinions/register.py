@@ -15,6 +15,7 @@ from web.core.composition import reading, transact
 from web.core.route_guards import signed_in
 from web.opinions.blueprint import ROUND, blueprint
 from web.opinions.opened import open_round, open_to_work
+from web.opinions.queue import open_next
 from web.opinions.topic_forms import MOST_CHOICES, chosen_group, sent_number, tell_joined, topic_choices
 from web.staffing.paging import AT_ONCE, part_of
 from web.task_forms.values import clean_text
@@ -93,7 +94,8 @@ def by_object(cycle: str, unit: str, number: int) -> Response:
         opened = open_to_work(read, cycle, unit, number)
     moved, made = transact(lambda uow: group_by_object(uow, opened.within(uow)))
     flash(_("Opinions sorted: %(count)s. Their topics: %(topics)s.", count=f"{moved:,}", topics=f"{made:,}"), "done")
-    return redirect(opened.url("desk"), 303)
+    with reading() as read:
+        return open_next(read, opened)
 
 
 def asked_for() -> Sought:

@@ -15,6 +15,7 @@ from web.core.route_guards import signed_in
 from web.opinions.blueprint import ROUND, blueprint
 from web.opinions.held import AT_ONCE, for_reading
 from web.opinions.opened import Opened, open_to_work
+from web.opinions.queue import open_next
 from web.opinions.register import asked_for
 from web.opinions.topic_forms import sent_number, sent_text
 from web.staffing.paging import part_of
@@ -58,7 +59,9 @@ def release_texts(cycle: str, unit: str, number: int) -> Response | tuple[str, i
     if wrong := wrong | done.refused:
         with reading() as read:
             return _page(read, open_to_work(read, cycle, unit, number, or_ended=True), wrong), 422
-    return redirect(back, 303)
+    with reading() as read:
+        is_done = _view() == "unread" and not releasing.count_texts(read.session, opened.round, UNREAD)
+        return open_next(read, opened) if is_done else redirect(back, 303)
 
 
 def _view() -> str:
@@ -74,7 +77,6 @@ def _page(read: Reading, opened: Opened, wrong: dict[int, str]) -> str:
     part = part_of("page", releasing.count_texts(session, round_, *which), at_once=AT_ONCE)
     return opened.render(
         "release.html",
-        tab="release",
         view=_view(),
         q=sought.q,
         views=listing.count_each(

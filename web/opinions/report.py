@@ -55,7 +55,7 @@ def report_file(cycle: str, unit: str, number: int, suffix: str) -> Response:
     """Answer with the table as a file, or with a page that waits for it."""
     with reading() as read:
         opened = open_round(read, cycle, unit, number)
-        forms, waiting = forms_of(read, opened.round), opened.render("report_coming.html", tab="report")
+        forms, waiting = forms_of(read, opened.round), opened.render("report_coming.html")
     return file_of(forms, suffix) or make_response(waiting, 202, {"Refresh": "3"})
 
 

@@ -18,11 +18,12 @@ from web.core.route_guards import signed_in
 from web.opinions.answers import GROUP
 from web.opinions.blueprint import ROUND, blueprint
 from web.opinions.opened import Opened, open_to_work
+from web.opinions.queue import open_next
 from web.opinions.topic_acts import with_what_is_typed
 from web.opinions.topic_forms import sent_number, sent_text, tell_joined, topic_choices
 from web.staffing.paging import part_of
 from workflows.opinions import copies, listing, sorting
-from workflows.opinions.arranging import group_named
+from workflows.opinions.arranging import BY_OBJECT, group_named
 from workflows.opinions.comparing import UNCOMPARED, Comparer
 from workflows.opinions.errors import GroupChanged, GroupRefused, NothingChosen
 from workflows.opinions.groups import get_group
@@ -136,7 +137,7 @@ def _proposals(read: Reading, opened: Opened, texts: Sequence[tuple[str, int | N
     wanted = select(OpinionGroup).where(OpinionGroup.id.in_({one for its in ranked for one in its if one}))
     groups = {one.id: one for one in read.session.scalars(wanted)}
     proposals = [[groups[one] for one in its if one and one in groups][:3] for its in ranked]
-    return {"tab": "sort", "proposals": proposals, "choices": topic_choices(read, opened), "typed": sent_text}
+    return {"proposals": proposals, "choices": topic_choices(read, opened), "typed": sent_text}
 
 
 def _sort_page(read: Reading, opened: Opened, wrong: str = "") -> str:
@@ -146,6 +147,7 @@ def _sort_page(read: Reading, opened: Opened, wrong: str = "") -> str:
     lines = sorting.unsorted(session, round_, Opinion.id <= newest, skip=part.skip, limit=_LINES)
     offered = _proposals(read, opened, [(one.text, None) for one, _times in lines]) | _progress(read, opened)
     shown = {"left": left, "newest": newest, "part": part, "lines": lines, "wrong": wrong}
+    shown["by_object"] = listing.count(session, round_, *BY_OBJECT)[0]
     return opened.render("sort.html", set_count=copies.count_sets(session, round_), **shown, **offered)
 
 
@@ -168,8 +170,13 @@ def _save(opened: Opened, name: str, act: _Act, page: Callable[[Reading, Opened,
             status = 422 if isinstance(error, NothingChosen | GroupRefused) else 409
             return make_response(page(read, opened, _why_not(error)), status)
     flash(told, "done")
+    undo = ".".join(map(str, acts))
+    with reading() as read:
+        count_left = sorting.count_wordings if name == "sort" else copies.count_sets
+        if not count_left(read.session, opened.round):
+            return open_next(read, opened, undo=undo)
     place = {one: request.args.get(one) for one in ("page", "of")}
-    return redirect(opened.url(name, undo=".".join(map(str, acts)) or None, **place), 303)
+    return redirect(opened.url(name, undo=undo or None, **place), 303)
 
 
 def _why_not(error: Exception) -> str:

@@ -8,6 +8,7 @@ from flask_babel import lazy_gettext as _l
 
 from web.text.labels import GROUNDS
 
+STAGES: Final = {"read": _l("Read opinions"), "answer": _l("Write answers"), "publish": _l("Publish results")}
 STATES: Final = {
     "in": _l("added to the register"),
     "held": _l("held for review"),

@@ -20,6 +20,7 @@ from workflows.opinions.rounds import Round
 from workflows.plans.models import Opinion, OpinionGroup
 
 _PROPOSED: Final = 3
+_MIN_SIMILARITY: Final = 0.1  # cosine; docs/planning/answering-opinions.md gives the measurements
 _TOPICS: Final = 300
 _SAMPLE: Final = 480
 _OF_A_SAMPLE: Final = 250  # signs
@@ -40,20 +41,24 @@ class Means:
         total = sum(map(len, samples.values()))
         by_spread = [math.log((total + 1) / max(count, 1)) for count in range(total + 1)]
         self._weights = dict(zip(spread, map(by_spread.__getitem__, spread.values()), strict=True))
+        self._unseen_weight = by_spread[0]
         self._lengths = {
             topic: math.hypot(*map(mul, counts.values(), map(self._weights.__getitem__, counts)))
             for topic, counts in self._counts.items()
         }
 
     def likeliest(self, text: str) -> list[int]:
-        """Return up to three topics, the likeliest first; none that has nothing in common with the text."""
-        weights = {run: self._weights[run] ** 2 for run in _runs(text[:_OF_A_TEXT]) & self._weights.keys()}
+        """Return up to three topics that are close to the text, the closest first."""
+        runs = _runs(text[:_OF_A_TEXT])
+        weights = {run: self._weights[run] ** 2 for run in runs & self._weights.keys()}
+        length = math.sqrt(math.fsum(weights.values()) + (len(runs) - len(weights)) * self._unseen_weight**2)
         scores = {
             topic: math.fsum(map(mul, map(counts.__getitem__, both), map(weights.__getitem__, both)))
             for topic, counts in self._counts.items()
             if (both := counts.keys() & weights.keys())
         }
-        return heapq.nlargest(_PROPOSED, scores, key=lambda topic: scores[topic] / self._lengths[topic])
+        close = [topic for topic, score in scores.items() if score >= _MIN_SIMILARITY * length * self._lengths[topic]]
+        return heapq.nlargest(_PROPOSED, close, key=lambda topic: scores[topic] / self._lengths[topic])
 
 
 def means_of(session: Session, round_: Round) -> Means:

@@ -31,22 +31,22 @@ def test_the_desk_leads_from_unsorted_opinions_to_the_task(hearing):
     desk = me.open()
     assert words(desk, "//h1") == "6 opinions left to sort"
 
-    assert words(me.send(desk, "/by-object"), "//h1") == "1 opinion left to sort"
+    assert words(me.send(me.open("/sort"), "/by-object"), "//h1") == "1 opinion left to sort"
     single = me.open(f"/register/{alone}")
     for _twice in range(2):
-        desk = me.send(single, f"/{alone}", topic=WEIR, disposition="noted", reason="ยินดี")
-    assert words(desk, "//h1") == "2 topics left to answer"
-    page = me.open(desk.xpath("//*[@data-next]/@href")[0].removeprefix(DESK))
+        page = me.send(single, f"/{alone}", topic=WEIR, disposition="noted", reason="ยินดี")
+    assert words(page, "//h1") == "2 topics left to answer"
     assert "ขอฝาย identical text, sent 2 times" in words(page, "//*[@id='wordings']//li[1]")
     page = me.send(page, "/topics/1", **NO)
-    desk = me.send(page, "/topics/2", disposition="accepted", reason="จะซ่อมปีหน้า")
+    me.send(page, "/topics/2", disposition="accepted", reason="จะซ่อมปีหน้า")
+    desk = me.open()
 
     assert standing(hearing) == [(WEIR, "declined")] * 3 + [("ถนน หมู่ ๖", "accepted")] * 2 + [(WEIR, "noted")]
     assert words(desk, "//h1") == "1 accepted topic shows no effect"
-    assert desk.xpath("//ol[@class='opinions-steps']//@href")[-1].startswith("/tasks/")
+    assert desk.xpath("//*[@data-round-task]//a/@href")[-1].startswith("/tasks/")
     assert "6 of 6 opinions answered" in me.browser.get("/opinions").text
     said(hearing, "ไม่เอาฝาย", **weir)
-    me.send(me.open(), "/by-object")
+    me.send(me.open("/sort"), "/by-object")
     assert standing(hearing)[-1] == (WEIR, None), "it got an answer that was written without it"
     said(hearing, "ซื้อหวย", state="held")
     assert words(me.open(), "//h1") == "1 held opinion to review"
@@ -188,6 +188,6 @@ def test_ten_times_the_opinions_cost_no_more_statements_rows_or_bytes(hearing):
 
     few, many = costs
     assert [one[:2] for one in many] == [one[:2] for one in few]
-    assert [rows for _statements, rows, _size in many] == [0, 50, 20, 50, 0]
+    assert [rows for _statements, rows, _size in many] == [0, 50, 20, 50, 25]  # the last answer opens a page of texts
     assert all(large[2] - small[2] < 500 for small, large in zip(few, many, strict=True))
     assert standing(hearing) == [("ฝาย", "declined")] * 555

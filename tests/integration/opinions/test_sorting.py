@@ -71,3 +71,13 @@ def test_a_new_topic_is_proposed_at_once_and_sorting_is_undone_exactly(hearing):
     assert kept(hearing, "group_id", earlier + ids) == [light, None, None, None, None]
     with at_work(hearing) as (uow, round_):
         assert [one.topic for one in listing.topics(uow.session, round_, limit=9)] == ["แสงสว่าง"]
+
+
+def test_only_close_topics_are_proposed(hearing):
+    grouped(hearing, "แสงสว่าง", said(hearing, "ไฟถนนดับทั้งซอย"))
+    water = grouped(hearing, "น้ำกินน้ำใช้", said(hearing, "ประปาไม่ไหลสามวัน"))
+    said(hearing, "หน้าแล้งน้ำประปาขุ่น", "ช้างป่าลงมาทำลายไร่", "ก")  # the first two share letter pairs with both topics
+
+    rows = AtDesk(hearing).open("/sort").xpath("//*[@data-opinion]")
+
+    assert [row.xpath(".//label[not(@hidden)]/input/@value") for row in rows] == [[str(water), ""], [], []]

@@ -99,6 +99,7 @@ def _reading(run: Run, drafter: Drafter) -> Iterator[Row]:
     (line,) = drafter.found("//*[@name='line']/@value")
     said = {"line": line, "act": "withhold", "ground": "spam", "reason": "โฆษณา"}
     (times := Times()).take(partial(drafter.send, ".//*[@id='judge']", (), **said))
+    drafter.open(f"{drafter.desk}/held")
     assert not drafter.found("//@data-opinion")
     yield run.row("opinions/withhold", times.p95)
 

@@ -88,6 +88,7 @@ class Drafter:
 
     def sort_in_bulk(self) -> None:
         """Group by object, and gather each campaign by a search."""
+        self.open(f"{self.desk}/sort")
         self.send("contains(@action, '/by-object')")
         self.open(register := f"{self.desk}/register")
         for words in CAMPAIGNS:
@@ -101,9 +102,8 @@ class Drafter:
         while theme := next(filter(self._ticks, _THEMES), None):
             self.send(".//*[@id='put']", self._ticks(theme), topic=theme)
         self.open(self.found("//*[@data-opinion]//@href")[0])
-        while self.found("//form[@id='answer']"):
+        while self.found("//form[@id='answer']//*[@id='topic']"):
             self.answer(topic=_ALONE)
-        self.open(self.found("//*[@data-next]/@href")[0])
         while self.found("//form[@id='answer']"):
             self.answer()
 
