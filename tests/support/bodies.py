@@ -106,10 +106,11 @@ class Bodies(Story):
         return self.browser(task.candidate_groups[0]).post(f"/tasks/{task.id}{below}", dict(sent))
 
     def send(self, task: Task, typed: Mapping[str, str]) -> TestResponse:
-        """Fill in, submit and confirm a task. Of all questions, only that about a repeated meeting number is accepted."""
+        """Submit and confirm a task; stop at effects on others, and at questions except about a repeated meeting."""
         self.post(task, "/claim", {})
         answer = self.post(task, "/complete", fields_of(self.page(task)) | dict(typed))
-        if "data-confirmation" in answer.text and (answer.status_code == 200 or SAME_MEETING in answer.text):
+        is_plain = answer.status_code == 200 and "effects-sums" not in answer.text
+        if "data-confirmation" in answer.text and (is_plain or SAME_MEETING in answer.text):
             return self.post(task, "/complete", fields_of(answer))
         return answer
 

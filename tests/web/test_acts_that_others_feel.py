@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import datetime as dt
 import re
 from collections.abc import Iterator
 from pathlib import Path
@@ -14,6 +15,7 @@ from tests.support.answers import in_one_form
 from tests.support.driven_once import driven_once
 from tests.support.product import Product
 from tests.support.web import Browser
+from tests.web.test_date_limits import parts
 from tests.web.test_shown_editions import to_the_draft
 from web.core.people_directory import OrganizationDirectory
 from web.tasks.following import about_to_begin
@@ -43,8 +45,14 @@ def names_in(page: str) -> list[str]:
 
 def filled(page: str) -> dict[str, str]:
     """Return what the form of a task sends as it stands."""
-    (form,) = html.fromstring(page).xpath('//form[starts-with(@id, "task-form-")]')
+    (form,) = html.fromstring(page).xpath('//form[contains(@action, "/complete")]')
     return {name: str(value) for name, value in form.form_values() if name != "csrf_token"}
+
+
+def all_present(page: str, day: dt.date) -> dict[str, str]:
+    """Return the fields of the minutes for a meeting that every invitee attended."""
+    names = html.fromstring(page).xpath("//input[@value='attended']/@name")
+    return filled(page) | parts("held_on", day) | dict.fromkeys(names, "attended")
 
 
 def begin(product: Product, key: str, element: str, position: str) -> tuple[Browser, str]:
@@ -72,21 +80,11 @@ def test_closing_a_collection_names_who_has_not_answered_and_is_taken_back(produ
     asked = product.open(key)
     planner, task = begin(product, key, "close_collection", PLANNER)
 
-    question = planner.post(f"/tasks/{task}/complete", {"v:comment": "ปิดก่อนกำหนด"})
-
-    assert question.status_code == 200
-    assert len(names_in(question.text)) == len(asked) - 1 > 0
-    assert "ปิดก่อนกำหนด" in question.text
-    assert product.open(key) == asked, "nothing is done yet"
-    sent = {"v:comment": "ปิดก่อนกำหนด", "effects": mark_of(question.text)}
-
     answered = product.act(key, "return_data", {"summary": "ข้อมูล"})
-    changed = planner.post(f"/tasks/{task}/complete", sent)
-    assert len(names_in(changed.text)) == len(asked) - 2
-    assert product.task(key, "close_collection").id == task, "who has answered meanwhile is shown first"
 
-    done = planner.post(f"/tasks/{task}/complete", sent | {"effects": mark_of(changed.text)})
-    assert done.status_code == 303
+    done = planner.post(f"/tasks/{task}/complete", {"v:comment": "ปิดก่อนกำหนด"}, follow_redirects=True)
+
+    assert f"งานที่ยังไม่เสร็จ {len(asked) - 2} งาน" in html.fromstring(done.text).xpath("string(//*[@id='messages'])")
     assert product.open(key) == ["analysis"]
     assert "ปิดก่อนกำหนด" in planner.get(f"/plans/{key}?tab=history").text
     following = product.task(key, "analysis").id
@@ -123,17 +121,16 @@ def test_ending_a_consultation_names_the_silent_and_its_minutes_go_with_it(produ
     planner, task = begin(product, key, "hold_meeting", PLANNER)
     product.act(key, "give_opinion", {"opinions": [{"text": "ขอฝาย"}]})
     before = product.open(key)
-    said = filled(planner.get(f"/tasks/{task}").text) | {"v:summary": "สรุปการประชุม"}
+    said = all_present(planner.get(f"/tasks/{task}").text, product.day()) | {"v:summary": "สรุปการประชุม"}
     said |= {"v:opinions:row": ["n0", "n1", "n2"]}
     for row, text in enumerate(("ขอฝาย", "ขอถนน ๑๒ สาย", "ขอถนน 12 สาย")):
         said |= {f"v:opinions:n{row}:sector": "civil", f"v:opinions:n{row}:text": text}
 
-    twice = html.fromstring(planner.post(f"/tasks/{task}/complete", said).text)
-    online, digits = (one.text_content() for one in twice.xpath("//td//*[contains(@class, 'field-question')]"))
+    question = planner.post(f"/tasks/{task}/complete", said)
+    twice = html.fromstring(question.text)
+    online, digits = (one.text_content() for one in twice.xpath("//*[@data-questions]//li"))
     assert ("ส่งความเห็นเดียวกันนี้ผ่านระบบแล้ว" in online, "ซ้ำกับแถวที่ 2" in digits) == (True, True)
     said["sure"] = twice.xpath("//input[@name='sure']/@value")[0]
-    question = planner.post(f"/tasks/{task}/complete", said)
-    assert question.status_code == 200, html.fromstring(question.text).xpath('string(//*[@class="error-summary"])')
     assert before.count("give_opinion") == len(names_in(question.text)) > 0
     assert "ท่านดึงงานกลับได้" in question.text
     planner.post(f"/tasks/{task}/complete", said | {"effects": mark_of(question.text)})
@@ -162,8 +159,7 @@ def test_ending_a_consultation_names_the_silent_and_its_minutes_go_with_it(produ
     ]
 
     said = filled(planner.get(f"/tasks/{task}").text) | {"v:opinions:row": ["n1"]}
-    question = planner.post(f"/tasks/{task}/complete", said)
-    planner.post(f"/tasks/{task}/complete", said | {"effects": mark_of(question.text)})
+    assert planner.post(f"/tasks/{task}/complete", said).status_code == 303
     planner, new = begin(product, key, "answer", PLANNER)
     page = planner.get(f"/tasks/{new}").text
     given = {name: text.strip() for name, text in filled(page).items() if name.startswith("v:answers:s")}
@@ -202,16 +198,14 @@ def test_ending_a_consultation_names_the_silent_and_its_minutes_go_with_it(produ
 def test_closing_an_intake_names_the_plans_that_are_not_there(product: Product) -> None:
     cycle = product.open_cycle([LAMPHUN, "TH-52"])
     desk, task = begin(product, cycle, "close_intake", DESK)
-    question = desk.post(f"/tasks/{task}/complete", {"v:outcome": "close"})
-    told = names_in(question.text)
-    assert [name for name in told if "ลำพูน" in name]
-    assert [name for name in told if "ลำปาง" in name]
-    assert told[0].endswith("เพราะยังไม่ส่งแผน หน่วยงานต้องส่งภายใน 11 พ.ค. 69")
-    assert product.task(cycle, "close_intake").id == task
-
     left = desk.post(f"/tasks/{task}/complete", {"v:outcome": "close", "effects_leave": "1"})
     assert not html.fromstring(left.text).xpath('//section[@class="preview"]')
     assert product.task(cycle, "close_intake").id == task
+
+    done = desk.post(f"/tasks/{task}/complete", {"v:outcome": "close"}, follow_redirects=True)
+    told = html.fromstring(done.text).xpath("string(//*[@id='messages'][.//@data-undo])")
+    assert ("ลำพูน" in told, "ลำปาง" in told) == (True, True)
+    assert "เพราะยังไม่ส่งแผน หน่วยงานต้องส่งภายใน 11 พ.ค. 69" in told
 
 
 def test_closing_an_office_names_its_people_and_the_work_that_stays_without_them(product: Product) -> None:
@@ -260,7 +254,7 @@ def test_a_consultation_that_was_ended_without_opinions_is_taken_back(product: P
     product.clock.advance(days=10)
     before = product.open(key)
     planner, task = begin(product, key, "hold_meeting", PLANNER)
-    minutes = filled(planner.get(f"/tasks/{task}").text) | {"v:summary": "ไม่มีความเห็น"}
+    minutes = all_present(planner.get(f"/tasks/{task}").text, product.day()) | {"v:summary": "ไม่มีความเห็น"}
 
     def end() -> None:
         asked = planner.post(f"/tasks/{task}/complete", minutes).text

@@ -229,7 +229,7 @@ def told_effects(read: Reading, effects: Effects) -> Shown:
     part = slice((page - 1) * PAGE, page * PAGE)
     was = request.form.get(MARK, "")
     return Shown(
-        sums=told_sums(effects),
+        sums=[_sum(fate, count) for fate, count in effects.counts.items()],
         lines=hits[part] if sought else list(_lines(read, effects.found[part])),
         found=count,
         total=len(effects.found),
@@ -249,11 +249,6 @@ def _search(read: Reading, found: Sequence[Effect], sought: str) -> list[Line]:
 def confirmed_mark() -> str | None:
     """Return the mark of the confirmed effects: empty if the user only searches them, None if none were shown."""
     return "" if any(name in request.form for name in _LOOKS) else request.form.get(MARK)
-
-
-def told_sums(effects: Effects) -> list[str]:
-    """Return one sentence for each kind of effect."""
-    return [_sum(fate, count) for fate, count in effects.counts.items()]
 
 
 def _lines(read: Reading, found: Sequence[Effect]) -> Iterator[Line]:

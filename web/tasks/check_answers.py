@@ -18,7 +18,7 @@ from web.tasks.answers import answers_of
 from web.tasks.page import TaskPageView
 from workflows.claiming import claim_for_work
 from workflows.effects import Effects, effects_of
-from workflows.irreversible import is_irreversible
+from workflows.irreversible import is_irreversible, opens_work_for_others
 
 FROM_PAGE: Final = "check_answers"
 """The task page sends this field. A program that omits it is not asked to confirm a signature or a publication."""
@@ -68,7 +68,7 @@ def complete_if_confirmed(
         if effects.found and not keeps:
             raise _NeedsSnapshot
         effects = replace(effects, can_be_taken_back=keeps and uow.reopenings.refusal(task.id) is None)
-        asks = must_ask or (effects.found and not effects.can_be_taken_back)
+        asks = must_ask or (effects.found and (not effects.can_be_taken_back or opens_work_for_others(uow)))
         if questions.are_open or (asks and effects.mark != seen):
             raise NotShown(effects)
         return Completion(done, is_new=True, effects=effects)

@@ -153,7 +153,7 @@ def _finish(
         ended_at = result.task.ended_at or read.now
         following = to_next_task(read, task, ended_at)
         chosen = labels.outcome_word({"outcome": outcome, "words": words}) if result.is_new else None
-        flash(with_effects(confirmation(read, task, ended_at, decides, chosen), task, result.effects), "done")
+        flash(with_effects(read, confirmation(read, task, ended_at, decides, chosen), task, result.effects), "done")
         return following
 
 

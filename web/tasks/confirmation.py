@@ -14,7 +14,7 @@ from sqlalchemy import select
 
 from engine import Task, TaskFilter
 from web.core.composition import Reading, directory, present_user
-from web.core.confirm_effects import told_sums
+from web.core.confirm_effects import told_effects
 from web.tasks.following import about_to_begin
 from web.tasks.holders import NAMED, holders_of, with_the_rest
 from web.text import labels
@@ -67,11 +67,16 @@ def confirmation(
     return str(_("“%(name)s” is completed. Reference %(id)s. Next: %(steps)s.", name=name, id=task.id, steps=steps))
 
 
-def with_effects(message: str, task: Task, effects: Effects) -> str:
+def with_effects(read: Reading, message: str, task: Task, effects: Effects) -> str:
     """Add to a message what a reversible step has done to other people's work, and a link that undoes it."""
     if not effects.can_be_taken_back:
         return message
-    told = " ".join([message, *told_sums(effects), _("You can undo this until someone acts on the result.")])
+    shown = told_effects(read, effects)
+    names = [f"{line.whose}: {line.becomes}" for line in shown.lines[:NAMED]]
+    if (more := shown.total - len(names)) > 0:
+        names.append(ngettext("and %(num)d more", "and %(num)d more", more))
+    until = _("You can undo this until someone acts on the result.")
+    told = " ".join([message, *shown.sums, f"({' / '.join(names)})", until])
     undo = url_for("tasks.ask_take_back", task_id=task.id)
     return Markup('{} <a href="{}" data-undo>{}</a>').format(told, undo, _("Reopen the task"))
 

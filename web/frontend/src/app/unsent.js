@@ -21,7 +21,7 @@ export const hasArrived = (form) => typed.delete(form);
 export function startUnsent() {
   const [{ type, redirectCount } = {}] = performance.getEntriesByType("navigation");
   const wasSentAgain = person && type === "reload" && redirectCount > 0;
-  const isAnswered = (one) => !isUnread && (one.answeredBy || wasSentAgain);
+  const isAnswered = (one) => !isUnread && !one.refused && (one.answeredBy || wasSentAgain);
   const all = read().filter((one) => Date.now() - one.at < KEPT_FOR && (!person || one.person === person));
   write(all.filter((one) => !isAnswered(one)));
   if (person && all.some((one) => one.returned && isAnswered(one) && (wasSentAgain || one.answeredBy === location.pathname))) tell([]);
@@ -71,7 +71,8 @@ function describe(form) {
   const names = [...typed.get(form)];
   const texts = [...form.querySelectorAll(TEXTS)].filter((field) => field.value && names.includes(field.name));
   const title = document.title.replace(/ · [^·]*$/, ""); // without the name of the product
-  return { person, page: here(), title, to: form.getAttribute("action"), entries, names, texts: texts.map(({ value }) => value) };
+  const refused = !form.dataset.sent && form.querySelector("[data-draft-refused]") !== null; // a colleague has the task
+  return { person, refused, page: here(), title, to: form.getAttribute("action"), entries, names, texts: texts.map(({ value }) => value) };
 }
 
 function bringBack() {
@@ -109,7 +110,7 @@ function showInTask(one) {
   for (const [name, value] of [["csrf_token", token()], ["draft_keep", "look"], ...one.entries]) {
     form.append(Object.assign(document.createElement("input"), { type: "hidden", name, value }));
   }
-  returned = { ...one, returned: true };
+  returned = { ...one, returned: true, refused: false };
   document.body.append(form);
   form.submit();
 }
