@@ -45,7 +45,7 @@ from workflows.content.sums import unread_amounts
 from workflows.plans.concerning import editions_before
 from workflows.plans.copies import announced_last
 from workflows.plans.documents import find_document, find_edition, has_content
-from workflows.plans.enclosures import SENDING_STEPS, SIGNING, STEPS, SendingStep, signing_of
+from workflows.plans.enclosures import OPINING, SENDING_STEPS, SIGNING, STEPS, SendingStep, signing_of
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Document, Edition, PlanFile
 from workflows.plans.movers import REVIEW
@@ -179,11 +179,12 @@ def _found(read: Reading, task: Task, document: Document, file: PlanFile, number
     except SealBroken:
         alarm(file)
         return {"is_broken": True}
+    to_weigh = [one for one in findings if one.answer is None and one.bears_on_decision]
     aside = [one for one in findings if not one.is_open]
     return {
         "holds": (len(content.every(Project)), sum(content.money().values()), unread_amounts(content)),
         "untouched": len(left_untouched(document, number)),
-        "causes": cause_lines([one for one in findings if one.answer is None and one.bears_on_decision]),
+        "causes": cause_lines(to_weigh) if (task.process_id, task.element_id) != OPINING else (),
         "is_signed_here": task.element_id == SIGNING,
         "blocks": before_signature(read, document, findings),
         "aside": shown(read, content, aside),
