@@ -18,7 +18,7 @@ pytestmark = pytest.mark.browser
 
 PLANNER = "กลุ่มงานยุทธศาสตร์ฯ สำนักงานจังหวัดลำปาง"
 A_PDF = b"%PDF-1.7\n1 0 obj\n<<>>\nendobj\ntrailer\n<<>>\n%%EOF\n"
-TABS = ("history", "observations", "consultations", "data", "diagram", "dates")
+TABS = ("tasks", "history", "observations", "consultations", "data", "diagram", "dates")
 
 
 @pytest.fixture
@@ -91,7 +91,7 @@ def test_a_fault_of_ours_is_told_with_its_reference_until_the_upload_works(
     product: Product, site: str, desk: Page
 ) -> None:
     sign_in(desk, site, PLANNER)
-    desk.goto(f"{site}/plans/{LAMPANG}")
+    desk.goto(f"{site}/plans/{LAMPANG}?tab=documents")
     folder = product.app.extensions["saanphaen"].settings.data_dir / "files"
     folder.parent.mkdir(exist_ok=True)
     folder.write_text("in the way")  # as where the folder belongs to somebody else
@@ -107,17 +107,18 @@ def test_a_fault_of_ours_is_told_with_its_reference_until_the_upload_works(
     expect(told).to_have_count(0)
 
 
-def test_a_part_opens_without_leaving_the_place_and_has_an_address(product: Product, site: str, desk: Page) -> None:
+def test_a_part_opens_in_view_without_a_reload_and_has_an_address(product: Product, site: str, desk: Page) -> None:
     sign_in(desk, site, PLANNER)
-    desk.goto(f"{site}/plans/{LAMPANG}")
-    desk.evaluate("window.scrollTo(0, 300)")
-    before = desk.evaluate("window.scrollY")
+    desk.goto(f"{site}/plans/{LAMPANG}?tab=documents")
+    desk.evaluate("window.samePage = true")
 
     desk.get_by_role("link", name="ประวัติ").click()
 
     expect(desk.get_by_text("สำรวจความคิดเห็นประชาชน")).to_be_visible()
     assert desk.url.endswith("tab=history")
-    assert desk.evaluate("window.scrollY") == before
+    assert desk.evaluate("window.samePage")
+    expect(desk.locator(".plan-history li").first).to_be_in_viewport()
+    expect(desk.locator("#tab-history")).to_be_focused()
     desk.go_back()
     expect(desk.get_by_role("button", name="เพิ่มไฟล์", exact=True)).to_be_visible()
 
@@ -171,7 +172,7 @@ def test_an_upload_shows_how_far_it_is_and_can_be_given_up(
 ) -> None:
     desk = own_page("desk")
     sign_in(desk, site, PLANNER)
-    desk.goto(f"{site}/plans/{LAMPANG}")
+    desk.goto(f"{site}/plans/{LAMPANG}?tab=documents")
     # A line as weak as in the hills: the bar must be seen.
     line = desk.context.new_cdp_session(desk)
     slow = {"offline": False, "latency": 0, "downloadThroughput": -1, "uploadThroughput": 300_000}
@@ -189,7 +190,7 @@ def test_an_upload_shows_how_far_it_is_and_can_be_given_up(
 
 def test_what_is_too_large_is_said_before_it_is_sent(product: Product, site: str, desk: Page) -> None:
     sign_in(desk, site, PLANNER)
-    desk.goto(f"{site}/plans/{LAMPANG}")
+    desk.goto(f"{site}/plans/{LAMPANG}?tab=documents")
     desk.evaluate("document.querySelector('[data-upload]').dataset.uploadLimit = '1000'")
     requests: list[str] = []
     desk.on("request", lambda request: requests.append(request.method))

@@ -25,7 +25,7 @@ from web.plans.history import history_of
 from web.plans.rejections import open_objection, said_in_steps
 from web.plans.run_history import told_by_runs
 from web.plans.runs import chosen_run, repair_url, runs_of
-from web.plans.standing import Onlooker, Wait, owed_waits, pressing_first, sentence_of, waits_of
+from web.plans.standing import Onlooker, Wait, headline_waits, owed_waits, pressing_first, sentence_of, waits_of
 from web.plans.tabs import Tab, tabs_of
 from web.plans.uploads import UploadProblem, Wanted
 from web.plans.usual_kind import usual_kind
@@ -131,6 +131,18 @@ class PlanView:
     def usual_upload(self, step: str = "") -> Wanted:
         """Return what the upload proposes, beside the task of a step or on the plan's page."""
         return Wanted(FileRole.ATTACHMENT if self.is_answering else usual_kind(self.page, step), step=step)
+
+    @property
+    def other_waits(self) -> list[Wait]:
+        """What the plan waits for besides what `sentence` names."""
+        return [one for one in self.waits if one not in headline_waits(self.waits)]
+
+    @property
+    def newest_content(self) -> int | None:
+        """The ID of the content file in the first listed edition that has one."""
+        return next(
+            (file.id for one in self.listed_editions for file in one.files if file.role == FileRole.CONTENT), None
+        )
 
     @property
     def takes_data(self) -> bool:
@@ -259,7 +271,7 @@ def build_view(read: Reading, user: SignedIn, document: Document) -> PlanView:
         sentence=sentence_of(page, waits, now=read.now),
         waits=waits,
         dates=dates,
-        tabs=tabs_of(page),
+        tabs=tabs_of(page, len(waits)),
         lies_with=_lies_with(read, tasks) if may_draft(user, document) else None,
         is_answering=may_draft(user, document) and is_answering(session, document),
         hides_editions=len(page.editions) < len(whole.editions),
@@ -292,7 +304,7 @@ def render_page(
     closing: Closing | None = None,
     problems: Sequence[UploadProblem] = (),
 ) -> str:
-    """Return the page with one of its parts, or with all; what was refused is shown with what is wrong."""
+    """Return the page with none, one or all of its parts; what was refused is shown with what is wrong."""
     if document.is_registered:
         return render_template("registration/plan.html", view=view, problems=problems)
     shown = [entry for entry in view.tabs if tab in (ALL, entry.code)]

@@ -48,6 +48,11 @@ class Wait:
         """Tell whether its date had passed before it came; then `late_days` are those since it came."""
         return came_late(self.due, self.since)
 
+    @property
+    def is_late(self) -> bool:
+        """Whether it arrived in time and is now at least one working day overdue."""
+        return bool(self.late_days) and not self.came_late
+
 
 @dataclass(frozen=True, slots=True)
 class Onlooker:
@@ -95,11 +100,15 @@ def pressing_first(waits: Iterable[Wait], now: dt.datetime) -> list[Wait]:
     return sorted(waits, key=lambda wait: how_pressing(wait.due, wait.since, now))
 
 
+def headline_waits(waits: Sequence[Wait]) -> list[Wait]:
+    """Return the most urgent wait. During the review, also return the other side's: the committee's or the unit's."""
+    return [*waits[:1], *(one for one in waits[1:] if one.stage == REVIEW == waits[0].stage)]
+
+
 def sentence_of(page: PlanPage, waits: Sequence[Wait], *, now: dt.datetime) -> str:
     """Return the sentence that answers where the plan stands."""
     if waits:
-        beside = [one for one in waits[1:] if one.stage == REVIEW == waits[0].stage]  # a body, and the unit's answer
-        waiting = " ".join(sentence_of_wait(one, now=now) for one in (waits[0], *beside))
+        waiting = " ".join(sentence_of_wait(one, now=now) for one in headline_waits(waits))
         cabinet = last_word(page.decisions, {Body.CABINET}) if page.summary.awaits_circular else None
         if cabinet is None or not cabinet.consents:
             return waiting

@@ -21,7 +21,7 @@ class Tab:
     count: int | str | None = None
 
 
-def tabs_of(page: PlanPage) -> list[Tab]:
+def tabs_of(page: PlanPage, waits: int = 0) -> list[Tab]:
     """Return the tabs with what stands in them counted."""
     files = sum(len(edition.files) for edition in page.editions) + len(page.files)
     remarks = sum(1 for remark in page.observations if remark.state == ObservationState.OPEN)
@@ -34,6 +34,7 @@ def tabs_of(page: PlanPage) -> list[Tab]:
     sent = _("%(sent)s/%(asked)s sent", sent=sum(at is not None for at in came), asked=len(came)) if came else None
     return [
         Tab("documents", _l("Documents"), files),
+        *([Tab("tasks", _l("Open tasks"), waits)] if waits else []),
         Tab("history", _l("History")),
         Tab("observations", _l("Remarks"), remarks),
         Tab("consultations", _l("Consultation"), opinions),

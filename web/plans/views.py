@@ -5,16 +5,22 @@ from __future__ import annotations
 from flask import Blueprint, Response, make_response, render_template, request
 from flask_login import current_user
 
+from web.core.briefing import Concern, Fact, Severity
 from web.core.composition import reading
 from web.core.route_guards import signed_in
 from web.plans.list_page import STATES, Wish, read_list
 from web.plans.page import ALL, build_view, render_page, visible_document
 from web.plans.runs import chosen_run, runs_of
+from web.plans.standing import sentence_of_wait
 from web.text.ladders import diagram_for_reader
 from workflows.plans.cycles import plan_key
 from workflows.plans.errors import PlanNotFound
 
 blueprint = Blueprint("plans", __name__, url_prefix="/plans")
+blueprint.add_app_template_global(Fact)
+blueprint.add_app_template_global(Concern)
+blueprint.add_app_template_global(Severity)
+blueprint.add_app_template_global(sentence_of_wait)
 
 
 @blueprint.get("")
@@ -32,12 +38,12 @@ def index() -> str:
 @blueprint.get("/<cycle>/<unit>")
 @signed_in
 def plan(cycle: str, unit: str) -> str:
-    """Show a plan: where it stands, and one of its parts."""
+    """Show a plan: where it stands, and the part that the URL asks for."""
     with reading() as read:
         document = visible_document(read, current_user, plan_key(cycle, unit))
         view = build_view(read, current_user, document)
         asked = request.args.get("tab", "")
-        tab = asked if asked == ALL or asked in {entry.code for entry in view.tabs} else "documents"
+        tab = asked if asked == ALL or asked in {entry.code for entry in view.tabs} else ""
         return render_page(read, document, view, tab=tab, run=request.args.get("run", ""))
 
 
