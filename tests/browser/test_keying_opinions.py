@@ -28,6 +28,9 @@ def test_from_paper_and_a_list_to_receipts(product, address, desk):
 
     sign_in(desk, address, person=product.holder(WRITERS).actor.id)
     desk.goto(f"{address}{DESK}/key")
+    expect(desk.locator("#text")).to_be_focused()
+    desk.fill("#day", product.day().isoformat())  # the following opinions keep this date
+    desk.focus("#text")
     for count, text in enumerate(("ขอถังเก็บน้ำที่หมู่ 6", "<b>" + "w" * 90), 1):
         expect(desk.locator("#text")).to_be_focused()
         desk.keyboard.insert_text(text)

@@ -30,7 +30,9 @@ def kept(product, *columns):
 def test_a_keyed_opinion_counts_once_and_keeps_its_receipt_through_a_correction(product):
     desk = AtDesk(product)
     form, typed = desk.open("/key"), {"text": "ขอฝ่าย", "way": "line", "on_what": WEIR}
-    for wrong in ({"day": "31/2/2569"}, {"day": "1/1/2599"}, {"way": "public"}, {"sector": "x"}):
+    assert form.get_element_by_id("day").value == ""
+    typed["day"] = product.day().isoformat()
+    for wrong in ({"day": ""}, {"day": "31/2/2569"}, {"day": "1/1/2599"}, {"way": "public"}, {"sector": "x"}):
         refused = desk.send(form, "/key", 422, **typed | wrong)
         assert refused.get_element_by_id("text").text.strip() == "ขอฝ่าย"
     following = desk.send(form, "/key", **typed)

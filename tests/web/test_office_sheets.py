@@ -87,7 +87,7 @@ def told(bound: BoundForm) -> str:
 
 
 def attendance(sheet: str) -> BoundForm:
-    invited = [{"id": at, "name": name, "status": "attended"} for at, name in enumerate(INVITED)]
+    invited = [{"id": at, "name": name, "status": None} for at, name in enumerate(INVITED)]
     sent = {f"attendance:s{at}:status": "attended" for at in range(4)} | {"attendance:pasted": sheet.replace("|", "\t")}
     return shipped("record").submit({"meeting": {"date": TODAY}, "invited": invited}, typed(**sent))
 

@@ -19,7 +19,7 @@ HEALTH, LOCAL, CIVIL = INVITED
 
 def minutes(key: str, pasted: str) -> BoundForm:
     invited = [
-        {"id": number, "sector_name": sector, "name": name, "status": "attended"}
+        {"id": number, "sector_name": sector, "name": name, "status": None}
         for number, (name, sector) in enumerate(INVITED.items())
     ]
     came = {f"attendance:s{row}:status": "attended" for row in range(3)}

@@ -40,10 +40,8 @@ def choose(node: Node, lines: Sequence[Line], now: Typed, written: Written, *, f
         _answer(node, row, answers, question, now, put=put)
     put.remarks += [_as_one(row, [*names], question) for row, names in sorted(people.items()) if len(names) > 1]
     if any(answer.by_name_only for answers in said.values() for answer in answers):
-        label = question.asked.label
-        put.remarks.append(
-            _("The list has only names: those on it get the proposed answer for “%(label)s”.", label=label)
-        )
+        label = next((one.label for one in question.asked.options if one.code == question.usual), question.usual)
+        put.remarks.append(_("The list has only names, so everybody on it is marked “%(answer)s”.", answer=label))
     if any(meant):
         is_whole = any(entry.has(Role.SIGNATURE) for entry in entries)
         is_whole |= any(answer.code == question.usual for answers in said.values() for answer in answers)
@@ -73,7 +71,7 @@ def _question(node: Node, written: Written) -> Question:
         return "".join(written(asked, cell).get(asked.name, ())) if cell else ""
 
     proposed = {choice(str(row.base.get(asked.key) or "")) for row in node.children}
-    usual = proposed.pop() if len(proposed) == 1 else ""
+    usual = asked.mark_all.code if asked.mark_all else proposed.pop() if len(proposed) == 1 else ""
     return Question(node.field, asked, next(iter(why), None), Rows(node), choice, usual)
 
 

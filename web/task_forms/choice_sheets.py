@@ -94,7 +94,7 @@ class Question:
     reason: Field | None
     rows: Rows
     choice: Callable[[str], str]  # the code for a cell; empty where it is none
-    usual: str  # what is proposed for all, as "came": then a list of names says something
+    usual: str  # the answer that a name alone implies, such as "attended"
 
     @property
     def denial(self) -> str:
