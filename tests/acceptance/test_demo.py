@@ -116,8 +116,8 @@ def test_each_province_has_content_of_its_own_with_gaps_overlaps_and_remarks_to_
     assert {unit: {one.code for one in found} for unit, (_content, found) in plans.items()} == {
         "TH-50": {"need_without_issue", "indicator_without_project", "no_office", "alike"},
         "TH-51": {"issue_not_aligned", "no_target", "guideline_without_project", "project_without_indicator", "alike"},
-        "TH-52": {"no_baseline", "indicator_without_project", "duplicate", "alike"},
-        "TH-58": {"issue_without_indicator", "project_without_indicator", "no_place", "duplicate"},
+        "TH-52": {"no_baseline", "indicator_without_project", "duplicate", "alike", "target_surpassed"},
+        "TH-58": {"issue_without_indicator", "project_without_indicator", "no_place", "duplicate", "target_surpassed"},
     }
     for unit, (content, _found) in plans.items():
         places = [place for one in content.every(Project) for place in one.body.places]
