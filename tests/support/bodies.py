@@ -108,7 +108,11 @@ class Bodies(Story):
     def send(self, task: Task, typed: Mapping[str, str]) -> TestResponse:
         """Submit and confirm a task; stop at effects on others, and at questions except about a repeated meeting."""
         self.post(task, "/claim", {})
-        answer = self.post(task, "/complete", fields_of(self.page(task)) | dict(typed))
+        return self.submit(task, fields_of(self.page(task)) | dict(typed))
+
+    def submit(self, task: Task, sent: Mapping[str, str]) -> TestResponse:
+        """Do the same with the fields of a page that was opened earlier."""
+        answer = self.post(task, "/complete", sent)
         is_plain = answer.status_code == 200 and "effects-sums" not in answer.text
         if "data-confirmation" in answer.text and (is_plain or SAME_MEETING in answer.text):
             return self.post(task, "/complete", fields_of(answer))

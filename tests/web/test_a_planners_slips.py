@@ -16,7 +16,7 @@ import web
 from tests.support.driven_once import driven_once
 from tests.support.product import Product
 from tests.support.task_forms import form, typed
-from tests.web.test_acts_that_others_feel import LAMPHUN, PLANNER, begin, filled
+from tests.web.test_acts_that_others_feel import LAMPHUN, PLANNER, all_present, begin, filled
 from tests.web.test_date_limits import parts
 from tests.web.test_plan_files import A_PDF, fetch, files_of, send
 from tests.web.test_shown_editions import to_the_draft
@@ -38,14 +38,12 @@ def to_the_meeting(product: Product) -> str:
 
 def said_of(product: Product, key: str, element: str, day: dt.date, more: Mapping[str, str]) -> str:
     """Send a task with a day; returns whether it is refused or asked about, and why."""
-    field = "held_on" if element == "hold_meeting" else "meeting_date"
     planner, task = begin(product, key, element, PLANNER)
-    sent = filled(planner.get(f"/tasks/{task}").text) | parts(field, day) | dict(more)
+    form = planner.get(f"/tasks/{task}").text
+    sent = all_present(form, day) if element == "hold_meeting" else filled(form) | parts("meeting_date", day)
+    sent |= more
     page = html.fromstring(planner.post(f"/tasks/{task}/complete", sent).text)
-    (told,) = page.xpath("//fieldset/p[@class='field-error' or @class='field-question']")
-    for box in page.xpath("//input[@name='sure']"):
-        assert page.xpath("//*[@data-error-summary]//a[@href=$to]", to=f"#{box.get('id')}"), "the summary leads to it"
-        assert not box.xpath("preceding::*[@data-entry-table]"), "it stands at the question"
+    (told,) = page.xpath("//fieldset/p[@class='field-error' or @class='field-question'] | //*[@data-questions]//li")
     return f"{told.get('class')}: {' '.join(told.text_content().split())}"
 
 
@@ -121,7 +119,7 @@ def test_sealed_minutes_are_superseded_and_stay_as_they_were(product: Product) -
     assert ["ถูกแทนที่" in row for row in rows()] == [False]
 
     back = filled(signer.get(f"/tasks/{task}").text) | {"v:outcome": "return", "v:comment": "แก้รายงาน"}
-    after = signer.get(signer.post(f"/tasks/{task}/complete", back).headers["Location"]).text
+    after = signer.get(signer.confirm(f"/tasks/{task}/complete", back).headers["Location"]).text
     assert "“ลงนามส่งแผน (ฉบับที่ 1)”: บันทึกผล “ส่งกลับแก้ไข” แล้ว" in after
 
 

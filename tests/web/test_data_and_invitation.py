@@ -16,6 +16,7 @@ from tests.support.list_files import workbook
 from tests.support.product import Product
 from tests.support.web import Browser
 from tests.web.test_acts_that_others_feel import begin, filled, to_the_minutes
+from tests.web.test_date_limits import parts
 from tests.web.test_shown_editions import A_PDF, GOVERNOR, LAMPHUN, PLANNER, to_the_draft, upload
 from web.backups.stores import named_files
 from workflows.calendar import day_of
@@ -60,12 +61,12 @@ def test_an_agency_attaches_takes_out_and_sends_and_the_planner_opens(
     agency, other, planner = (
         at(product, one) for one in (own.candidate_groups[0], theirs.candidate_groups[0], PLANNER)
     )
-    assert attach(agency, own.id, "ก่อนรับงาน.pdf")[0] == 403
-    agency.post(f"/tasks/{own.id}/claim")
+    assert attach(planner, own.id, "ไม่ใช่งานของตน.pdf")[0] == 403
     other.post(f"/tasks/{theirs.id}/claim")
 
     sent = [attach(agency, own.id, name)[0] for name in ("ผิด.pdf", "ลำไย.pdf", "ลำไย.pdf", "เกิน.pdf")]
     assert sent == [200, 200, 200, 422]
+    assert product.engine.task(own.id).assignee == product.holder(own.candidate_groups[0]).actor.id
     assert attach(other, theirs.id, "ปลอม.pdf", b"no document")[0] == 422
     page = html.fromstring(agency.get(f"/tasks/{own.id}").text)
     wrong, right = page.xpath('//input[@name="attached"]/@value')
@@ -142,7 +143,7 @@ def test_the_signer_sees_letter_and_invited_and_minutes_without_opinions_leave_n
     assert (form.count("นายจร"), filled(form)["v:uninvited:n0:name"]) == (1, "นายจร มาเอง")
     minutes = {name: value for name, value in filled(form).items() if not name.startswith("v:opinions")}
     minutes |= {"v:summary": "สรุป", "v:attendance:s1:status": "absent", "v:uninvited:row": ["n0", "n1", "n2"]}
-    minutes |= {"v:uninvited:n1:name": "ชมรมผู้สูงอายุ", "v:uninvited:n1:sector": "civil"}
+    minutes |= {"v:uninvited:n1:name": "ชมรมผู้สูงอายุ", "v:uninvited:n1:sector": "civil"} | parts("held_on", product.day())
     assert planner.post(f"/tasks/{task}/complete", minutes).status_code == 303
     assert not {"hold_meeting", "answer", "amend_draft"} & set(product.open(key))
     done = planner.get(f"/tasks/{task}").text

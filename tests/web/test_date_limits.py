@@ -244,9 +244,7 @@ def test_a_body_resolves_after_what_came_before_and_not_in_the_future(bodies: Bo
 
     def on(element: str, day: int, key: str = "meeting_date") -> TestResponse:
         more = {"v:document_number": "นร 1/1"} | ({"v:outcomes:s0:decision": "approve"} if "cab" in element else {})
-        return bodies.post(
-            bodies.task(element), "/complete", opened(element) | said | more | parts(key, dt.date(2026, 3, day))
-        )
+        return bodies.submit(bodies.task(element), opened(element) | said | more | parts(key, dt.date(2026, 3, day)))
 
     assert "ก่อนวันที่ส่งแผน วันแรกที่ระบุได้คือ วันจันทร์ที่ 2 มีนาคม 2569" in marked(on("regional_review", 1))
     assert "หลังวันนี้ วันสุดท้ายที่ระบุได้คือ วันจันทร์ที่ 23 มีนาคม 2569" in marked(on("regional_review", 24))

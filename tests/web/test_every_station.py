@@ -113,7 +113,7 @@ class Way:
         again = fields_of(refused)
         assert [name for name in typed if name != "v:outcome" and again[name].strip() != typed[name]] == []
         assert [(one.edition, one.hash) for one in read_shown(again["shown"])] == [(number, self.stands(number)[0])]
-        assert story.post(task, "/complete", again | {"v:outcome": typed["v:outcome"]}).status_code == 303
+        assert story.submit(task, again | {"v:outcome": typed["v:outcome"]}).status_code == 303
 
 
 @pytest.fixture

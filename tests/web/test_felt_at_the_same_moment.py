@@ -14,7 +14,7 @@ from engine import Task
 from tests.acceptance.story import LETTER
 from tests.support.bodies import Bodies, fields_of
 from tests.support.product import NESDC, Product
-from tests.web.test_acts_that_others_feel import filled, mark_of, names_in
+from tests.web.test_acts_that_others_feel import all_present, filled, mark_of, names_in
 from workflows.plans import commands
 from workflows.plans.models import Opinion
 
@@ -51,7 +51,8 @@ def test_a_consultation_is_not_ended_over_an_opinion_that_is_just_given(story: B
     story.pass_days(7)
     task = story.task("hold_meeting", LAMPANG)
     story.post(task, "/claim", {})
-    asked = story.post(task, "/complete", filled(story.page(task).text) | {"v:summary": "สรุป"}).text
+    minutes = all_present(story.page(task).text, story.product.day()) | {"v:summary": "สรุป"}
+    asked = story.post(task, "/complete", minutes).text
     opinion = {"opinions": [{"on_what": "แหล่งน้ำ", "text": "ขอให้เร่ง"}]}
 
     again = meets(
@@ -68,12 +69,11 @@ def test_a_consultation_is_not_ended_over_an_opinion_that_is_just_given(story: B
 def test_an_intake_is_not_closed_as_if_a_plan_were_missing_that_is_just_passed(story: Bodies) -> None:
     story.to_review(LAMPANG)
     task = story.task("close_intake")
-    asked = story.send(task, {"v:outcome": "close"})
-    assert "2 แผน" in asked.text
+    sent = fields_of(story.page(task)) | {"v:outcome": "close"}
 
     again = meets(
         story,
-        lambda: story.post(task, "/complete", fields_of(asked)),
+        lambda: story.post(task, "/complete", sent),
         story.task("screen", plan=LAMPANG),
         {"outcome": "approve"},
     )

@@ -86,7 +86,7 @@ def test_a_draft_begun_meanwhile_is_told_to_writer_signer_and_auditor(story: Bod
     assert asked.status_code == 409
     assert "มีร่างที่ใหม่กว่าคือฉบับที่ 2" in refusal(asked)
     assert fields_of(asked)["v:document_number"] == SIGN["v:document_number"]
-    assert story.post(task, "/complete", {**fields_of(asked), **SIGN}).status_code == 303
+    assert story.submit(task, {**fields_of(asked), **SIGN}).status_code == 303
     confirmed = words(story.browser(task.candidate_groups[0]).get(f"/tasks/{task.id}"), "//main")
     assert f"เลขอ้างอิง {task.id} ขั้นต่อไป:" in confirmed
     assert report('//*[@id="unresolved"]') == ""

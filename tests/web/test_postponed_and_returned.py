@@ -181,10 +181,8 @@ def test_only_the_body_that_the_cycle_names_ends_a_plan_whatever_a_form_offers(b
     said = {"v:outcomes:s0:decision": "approve", f"{ROW}:decision": "reject", f"{ROW}:comment": "ขัดกับแผนชาติ"}
 
     task = bodies.task("cabinet_resolution")
-    asked = bodies.send(task, MEETING | said)
-    (sure,) = html.fromstring(asked.text).xpath("//input[@name='sure']")
 
-    refused = bodies.post(task, "/complete", fields_of(asked) | {sure.name: sure.get("value")})
+    refused = bodies.send(task, MEETING | said)
 
     assert refused.status_code == 422
     assert "ในรอบนี้ เฉพาะ ก.น.บ. เท่านั้น" in text_of(refused.text, "//*[@data-error-summary]")

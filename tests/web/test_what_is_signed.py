@@ -134,7 +134,7 @@ def test_no_file_of_the_plan_as_a_whole_goes_out_unseen_under_a_signature(story:
     assert "มีไฟล์ “สำรวจ.pdf” เพิ่มเข้ามา" in refusal(refused)
     assert "ถูกนำออก 1 ไฟล์" in refusal(refused)
     assert fields_of(refused)["v:document_number"] == SIGN["v:document_number"]
-    assert story.post(task, "/complete", fields_of(refused) | SIGN).status_code == 303
+    assert story.submit(task, fields_of(refused) | SIGN).status_code == 303
 
     add(story, "ประชุม.pdf", "minutes", keep="plan")
     screening = story.task("screen", plan=LAMPANG)

@@ -89,7 +89,7 @@ TABLES: Final = (
     ),
     table(
         "web_kept_page",
-        Way.NONE,
+        Way.DELETED,
         "plain:token secret:sealed",
         ("showing the answer to a form after Back or Reload", OFFICE, "the same browser session", "one hour"),
     ),
