@@ -36,7 +36,7 @@ from web.text.names import translated
 from workflows.content.blocking import blocking, comments_block, examined, rules_at
 from workflows.content.comments import open_comments
 from workflows.content.errors import SealBroken
-from workflows.content.findings import OF_THE_PLAN
+from workflows.content.findings import OF_THE_PLAN, Finding
 from workflows.content.kinds import Project
 from workflows.content.old_books import old_books
 from workflows.content.queries import working_copy
@@ -111,7 +111,7 @@ def findings_in_the_way(task: Task, number: int | None) -> InTheWay | None:
         rules = rules_at(read.session, step)
         now = blocking(findings, rules)
         blocked = set(now)
-        warning = [one for one in findings if one.answer is None and one not in blocked]
+        warning = [one for one in _to_weigh(findings) if one not in blocked]
         is_sealed = edition.state != EditionState.DRAFT
         parts = () if is_sealed else working_copy(read, document.plan_key).beside_projects
         return InTheWay(
@@ -173,18 +173,21 @@ def content_slots(read: Reading, task: Task) -> Contribution | None:
     return Contribution("findings/slots/content.html", {"plans": plans})
 
 
+def _to_weigh(findings: Sequence[Finding]) -> list[Finding]:
+    return [one for one in findings if one.answer is None and one.is_reported and one.bears_on_decision]
+
+
 def _found(read: Reading, task: Task, document: Document, file: PlanFile, number: int) -> dict[str, object]:
     try:
         content, findings = examined(read.session, file)
     except SealBroken:
         alarm(file)
         return {"is_broken": True}
-    to_weigh = [one for one in findings if one.answer is None and one.bears_on_decision]
     aside = [one for one in findings if not one.is_open]
     return {
         "holds": (len(content.every(Project)), sum(content.money().values()), unread_amounts(content)),
         "untouched": len(left_untouched(document, number)),
-        "causes": cause_lines(to_weigh) if (task.process_id, task.element_id) != OPINING else (),
+        "causes": cause_lines(_to_weigh(findings)) if (task.process_id, task.element_id) != OPINING else (),
         "is_signed_here": task.element_id == SIGNING,
         "blocks": before_signature(read, document, findings),
         "aside": shown(read, content, aside),

@@ -48,7 +48,7 @@ def remarks_slots(read: Reading, task: Task) -> Contribution | None:
     context = {
         "plans": plans,
         "editions": editions_before(read.session, task) if is_pinned else {},
-        "due": sum(len(plan.that_are(RemarkStanding.OPEN, RemarkStanding.CARRIED)) for plan in plans),
+        "due": sum(len(plan.unanswered) for plan in plans),
         "matters": task.ended_at is None and (decides or (task.process_id, task.element_id) in SENDING_STEPS),
         "standings": _UNANSWERED if announces else tuple(RemarkStanding),
         "are_many": len(keys) > 1,
