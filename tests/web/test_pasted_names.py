@@ -67,7 +67,7 @@ def test_a_sign_in_list_says_who_came_and_leaves_the_others_to_be_chosen(pasted:
 
     assert table(bound, "attendance") == [["attended"], [""], [""]]
     assert remarks(bound) == [
-        "The list has only names: those on it get the proposed answer for “การมาประชุม”.",
+        "The list has only names, so everybody on it is marked “มา”.",
         *(f"No line was found for “{name}”: please choose its answer." for name in (LOCAL, CIVIL)),
     ]
 
