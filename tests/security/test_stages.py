@@ -90,7 +90,9 @@ def reads_the_draft(walls: Walls, role: str, plan: str, kind: FileRole = FileRol
     address = book_of(walls, plan, kind)
     answer = walls.ask(f"home-{role}", "GET", address)
     assert answer.status_code in {200, 404}
-    assert (address in walls.ask(f"home-{role}", "GET", f"/plans/{plan}").text) == (answer.status_code == 200)
+    assert (address in walls.ask(f"home-{role}", "GET", f"/plans/{plan}?tab=documents").text) == (
+        answer.status_code == 200
+    )
     return answer.status_code == 200
 
 

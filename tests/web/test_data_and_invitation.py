@@ -302,7 +302,9 @@ def test_who_has_not_sent_is_named_and_an_upload_proposes_what_its_step_is_about
     assert (offices("ยังไม่ส่ง"), offices("ไม่ได้ส่ง")) == ([], owing)
 
     product.act(key, "analysis", {"summary": "วิเคราะห์"})
-    pages = [planner.get(place).text for place in (f"/tasks/{product.task(key, 'survey').id}", f"/plans/{key}")]
+    pages = [
+        planner.get(place).text for place in (f"/tasks/{product.task(key, 'survey').id}", f"/plans/{key}?tab=documents")
+    ]
     assert [proposed(page) for page in (*pages, added("survey", "survey"))] == ["survey"] * 3
     product.act(key, "survey", {"respondents": 10, "summary": "สำรวจ"})
     assert proposed(planner.get(f"/tasks/{product.task(key, 'draft').id}").text) == "plan"

@@ -158,7 +158,7 @@ def test_nothing_is_exchanged_at_any_station_and_each_decision_names_what_was_se
 
 def _goes_again(way: Way, element: str, returned: int, why: str) -> None:
     """The reason stands above the draft until that is sent; the newest is proposed, the returned one needs a reason."""
-    story, task, above = way.story, way.task(element), '//*[@role="note"][following::select[@name="v:edition"]]'
+    story, task, above = way.story, way.task(element), '//*[@data-concerns][following::select[@name="v:edition"]]'
     story.post(task, "/claim", {})
     page = story.page(task)
     sent = fields_of(page)
@@ -167,7 +167,7 @@ def _goes_again(way: Way, element: str, returned: int, why: str) -> None:
     refused = story.post(task, "/complete", sent | {"v:edition": str(returned)})
     assert f"ฉบับที่ {returned} ถูกส่งกลับแก้ไข" in refusal(refused)
     story.do(element, {"edition": returned + 1, "substance_changed": False}, unit=way.unit)
-    assert why not in words(way.writer.get(f"/plans/{way.key}"), '//*[@role="note"]')
+    assert why not in words(way.writer.get(f"/plans/{way.key}"), "//*[@data-concerns]")
 
 
 @pytest.mark.parametrize("unit", UNITS)

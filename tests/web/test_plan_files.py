@@ -219,7 +219,7 @@ def test_only_those_who_write_the_plan_upload_to_it(drafting: Product, person: s
     browser = as_(drafting, person)
 
     assert send(browser).status_code == status
-    assert f'action="{LAMPANG}/files"' not in browser.get(LAMPANG).text
+    assert f'action="{LAMPANG}/files"' not in browser.get(f"{LAMPANG}?tab=documents").text
     assert files_of(drafting) == []
 
 
@@ -303,14 +303,14 @@ def test_a_frozen_edition_is_shown_so_and_the_next_file_begins_another(drafting:
     send(browser)
     close_edition(drafting, state)
 
-    before = browser.get(LAMPANG).text
+    before = browser.get(f"{LAMPANG}?tab=documents").text
     answer = send(browser, A_PDF + b"2")
 
     assert "แก้ไขไม่ได้อีก" in before
     assert "เพิ่มไฟล์ในฉบับที่ 2" in before
     assert "/remove" not in before
     assert answer.status_code == 303
-    after = browser.get(LAMPANG).text
+    after = browser.get(f"{LAMPANG}?tab=documents").text
     assert "เพิ่ม 1 ไฟล์ในฉบับที่ 2 แล้ว" in after
     assert [file.edition_id for file in files_of(drafting)] == [1, 2]
 

@@ -21,7 +21,7 @@ CYCLE = "FY2571-NEW"
 LAMPANG, LAMPHUN, NU1 = f"/plans/{CYCLE}/TH-52", f"/plans/{CYCLE}/TH-51", f"/plans/{CYCLE}/NU1"
 PLANNER = "demo-th52-planner"
 A_PDF = b"%PDF-1.7\n1 0 obj\n<<>>\nendobj\ntrailer\n<<>>\n%%EOF\n"
-TABS = ("documents", "history", "observations", "consultations", "data", "diagram", "dates")
+TABS = ("tasks", "documents", "history", "observations", "consultations", "data", "diagram", "dates")
 
 
 def as_(product: Product, person: str) -> Browser:
@@ -182,7 +182,7 @@ def test_the_present_stage_is_marked_among_stages_with_their_dates(drafting: Pro
 
 
 def test_who_may_not_do_the_task_is_not_led_to_it(drafting: Product) -> None:
-    assert "เปิดงาน" not in as_(drafting, "demo-th-nesdc").get(LAMPANG).text
+    assert "เปิดงาน" not in as_(drafting, "demo-th-nesdc").get(f"{LAMPANG}?tab=tasks").text
 
 
 @pytest.mark.parametrize(
@@ -224,14 +224,14 @@ def handed_in(product: Product, state: DocumentState, stage: ReviewStage) -> Non
 # --- its parts
 
 
-def test_every_part_has_an_address_and_an_unknown_one_shows_the_documents(drafting: Product) -> None:
+def test_every_part_has_an_address_and_an_unknown_one_shows_the_overview(drafting: Product) -> None:
     browser = as_(drafting, PLANNER)
     for tab in TABS:
         page = browser.get(f"{LAMPANG}?tab={tab}").text
         assert f'aria-labelledby="part-{tab}"' in page
         assert page.count('<section class="plan-part"') == 1
 
-    assert 'aria-labelledby="part-documents"' in browser.get(f"{LAMPANG}?tab=nonsense").text
+    assert 'aria-labelledby="part-' not in browser.get(f"{LAMPANG}?tab=nonsense").text
     assert browser.get(f"{LAMPANG}?tab=all").text.count('<section class="plan-part"') == len(TABS)
 
 

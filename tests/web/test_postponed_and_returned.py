@@ -203,7 +203,7 @@ def test_a_rejected_plan_is_revised_as_a_returned_one_and_history_has_the_units_
         assert bodies.send(task, {"v:outcome": answer, "v:comment": reason}).status_code == 303
         shown = unit.get(plan).text
         confirmed.append(text_of(shown, "//*[@id='messages']"))
-        return text_of(shown, "//*[@role='note']")
+        return text_of(shown, "//*[@data-concerns]")
 
     assert "ขัดกับแผนชาติ" not in reject_and("object", "เป็นคนละพื้นที่")
     assert "การประชุมครั้งถัดไปของคณะรัฐมนตรี" in confirmed[0]

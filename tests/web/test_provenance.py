@@ -67,14 +67,14 @@ def test_staff_pages_give_the_source_and_the_real_dates_without_lateness(databas
         (signature,) = nan.rows(Decision, Decision.body == "governor")
 
         for path in (
-            plan,
+            f"{plan}?tab=documents",
             f"{plan}?tab=history",
             f"{plan}?tab=dates",
             f"{plan}/letters",
             f"/cycles/{nan.cycle}/decisions",
         ):
             assert {CIRCULAR in (page := read(planner, path)), WET in page} == {True}, path
-        assert signature.edition_hash[:12] in read(planner, plan, "//*[@data-provenance]")
+        assert signature.edition_hash[:12] in read(planner, f"{plan}?tab=documents", "//*[@data-provenance]")
         for stage, ending in {
             "data_returns": f"23 ส.ค. 69 {EARLIER}",
             "consultation": f"20 ก.ย. 69 {EARLIER}",
@@ -155,7 +155,7 @@ def test_a_return_by_letter_shows_the_date_of_the_decision(nan):
     nan.start_after("submission")
     nan.receive(decided("central_team", "return", ago(20), reason="ตัวชี้วัดไม่ครบ"))
 
-    notice = read(nan.browser("planner"), f"/plans/{nan.key}", '//div[@role="note"]')
+    notice = read(nan.browser("planner"), f"/plans/{nan.key}", "//*[@data-returned]")
 
     assert (" 4 พฤศจิกายน 2569" in notice, CIRCULAR in notice) == (True, True)
     assert CIRCULAR in read(nan.browser("governor"), "/notifications")
@@ -173,6 +173,7 @@ def test_skipping_the_letter_does_not_read_as_approval(nan):
 
     assert "ข้ามขั้นตอนการพิจารณา รอประกาศใช้" in read(planner, f"/plans/{nan.key}")
     assert NAMES["admin"] in read(planner, f"/plans/{nan.key}", '//*[@id="stage-review"]')
+    assert NAMES["admin"] in read(planner, f"/plans/{nan.key}", "//*[@data-skipped-steps]")
     announcement = bare_text_of(planner.get(f"/plans/{nan.key}/letters/announcement.pdf").data)
     assert bare("จึงประกาศใช้") in announcement
     assert bare("คณะรัฐมนตรี") not in announcement

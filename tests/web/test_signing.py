@@ -315,9 +315,11 @@ def test_a_deputy_is_told_signs_by_an_order_without_date_and_the_governor_reads_
     (link,) = html.fromstring(governor.get("/notifications").text).xpath("//a[contains(., 'ลงนามแล้ว')]/@href")
     assert governor.get(link).location == f"/tasks/{task}"
     upload(product, key, "ร่างที่สอง.pdf")
-    card, editions = governor.get(f"/plans/{key}").text, "//section[starts-with(@id, 'edition-')]/@id"
+    card, editions = governor.get(f"/plans/{key}?tab=documents").text, "//section[starts-with(@id, 'edition-')]/@id"
     assert html.fromstring(card).xpath(editions) == ["edition-1", "edition-2"]
-    assert html.fromstring(at(product, PLANNER).get(f"/plans/{key}").text).xpath(editions)[0] == "edition-2"
+    assert (
+        html.fromstring(at(product, PLANNER).get(f"/plans/{key}?tab=documents").text).xpath(editions)[0] == "edition-2"
+    )
     for number, said in ((1, " (ฉบับที่ 1).pdf"), (2, " (ร่างฉบับที่ 2).pdf")):
         saved = governor.get(html.fromstring(card).xpath(f"//*[@id='edition-{number}']//a[@download]/@href")[0])
         saved.close()

@@ -110,7 +110,7 @@ def test_a_plan_that_every_body_reviewed_reads_as_approved(drafting):
     drafting.act(CYCLE, "circulate", {"document_number": "ว 1", "document_date": drafting.day()})
     planner = drafting.browser("demo-th52-planner")
 
-    assert SKIPPED not in planner.get(f"/plans/{LAMPANG}").text
+    assert SKIPPED not in planner.get(f"/plans/{LAMPANG}?tab=documents").text
     assert f"/plans/{LAMPANG}" in planner.get("/plans?state=approved", follow_redirects=True).text
     assert "ได้รับความเห็นชอบ" in words(planner.get(PUBLIC).text)
 

@@ -55,7 +55,7 @@ def test_messages_histories_and_the_head_of_a_plan_name_who_has_skipped(drafting
         assert agenda.xpath("normalize-space(//*[@data-missing-papers][not(ancestor::details)])").endswith(LACKS), step
         skip(drafting, CYCLE, step)
         passed_over.append(body)
-    head = words(drafting.browser("demo-th52-planner").get(f"/plans/{LAMPANG}").text)
+    head = words(drafting.browser("demo-th52-planner").get(f"/plans/{LAMPANG}?tab=documents").text)
     drafting.act(CYCLE, "circulate", {"document_number": "ว 1", "document_date": drafting.day()})
     planner = drafting.browser("demo-th52-planner")
     history = words(planner.get(f"/tasks/{drafting.task(LAMPANG, 'announce').id}").text)
@@ -68,7 +68,7 @@ def test_messages_histories_and_the_head_of_a_plan_name_who_has_skipped(drafting
     assert f"“ประกาศแผน” ของท่าน: {WHY} ({BASIS}) {BOTH}" in told
     assert "ผลคือ" not in told
     assert [body for body in NATIONAL if f"{body} · {BOTH}" not in history] == []
-    announced = words(planner.get(f"/plans/{LAMPANG}").text)
+    announced = words(planner.get(f"/plans/{LAMPANG}?tab=documents").text)
     assert f"โดยข้ามขั้นตอนการพิจารณา · ประกาศแผน: {BOTH}" in announced
     assert "มีผลใช้แล้ว" not in announced
     audited = report(drafting)

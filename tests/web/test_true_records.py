@@ -66,7 +66,7 @@ def test_a_returned_plan_shows_every_reason_its_circular_and_what_can_answer_a_r
     history = read(bodies, PLANNER, task, '//ol[@class="timeline"]')
     assert "เสนอต่อโดยไม่เห็นด้วย “ซ้ำกับแผนภาค”" in history
     assert "ได้รับคำตอบ: รอผลพิจารณา" not in history
-    assert "ขาดค่าฐาน" in read(bodies, PLANNER, plan, '//*[@role="note"][following::ol[@class="path"]]')
+    assert "ขาดค่าฐาน" in read(bodies, PLANNER, plan, '//*[@data-concerns][following::ol[@class="path"]]')
 
     bodies.do("correct", {"edition": bodies.upload("TH-52"), "substance_changed": False}, unit="TH-52")
     bodies.do("sign_submission", LETTER, "sign", unit="TH-52")

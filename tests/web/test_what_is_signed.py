@@ -357,7 +357,7 @@ def test_a_late_signature_of_the_invitation_is_told_to_signer_screener_and_audit
 def test_after_a_return_the_next_stage_is_told_and_the_same_bytes_are_no_correction(story: Bodies) -> None:
     def following() -> str:
         page = story.browser(PLANNER).get(f"/plans/{story.key(LAMPANG)}")
-        return words(page, '//section[@class="waits"]/p')
+        return words(page, "//*[@data-next-stage]")
 
     to_the_signature(story)
     story.do("sign_submission", LETTER, "sign", unit=LAMPANG, comment="ครบ")

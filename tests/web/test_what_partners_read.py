@@ -204,7 +204,9 @@ def test_a_misfiled_list_is_replaced_withheld_and_opened_again(product: Product)
     act = f"{address}/files/{first.id}/partners"
 
     def marks() -> list[str]:
-        return list(html.fromstring(planner.get(address).text).xpath("//*[@id='edition-1']//@data-partners"))
+        return list(
+            html.fromstring(planner.get(f"{address}?tab=documents").text).xpath("//*[@id='edition-1']//@data-partners")
+        )
 
     said = send(planner, A_PDF + b"1", LIST, address=address, replaces=str(first.id), role="attendance", headers=PART)
     assert files_of(product)[-1].role == "attendance"
