@@ -1,0 +1,228 @@
+"""Two continuations of the demo: one plan's statutory path, and a route through every shipped task."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from lxml import etree
+from sqlalchemy import select
+
+import workflows
+from engine import SYSTEM, DiagramSteps
+from web.processes.drafts.new_diagram import new_diagram
+from web.processes.editor.pieces import READY
+from workflows.content.copying import carry_over
+from workflows.demo import CYCLE
+from workflows.install import units_for_cycle
+from workflows.opinions.admitting import let_in
+from workflows.opinions.rounds import get_round
+from workflows.organization.scope import serve
+from workflows.plans.commands import open_cycle
+from workflows.plans.cycles import NewCycle
+from workflows.plans.models import Opinion
+from workflows.plans.states import CycleKind
+from workflows.plans.steps import usual_calendar
+from workflows.replay.answering import answer_rest, show_effects
+from workflows.replay.scenes import EVERYONE_CAME
+
+CHIANG_MAI, LAMPHUN, LAMPANG, MAE_HONG_SON, CLUSTER = (
+    f"{CYCLE}/{unit}" for unit in ("TH-50", "TH-51", "TH-52", "TH-58", "NU1")
+)
+REMARK = "ให้ระบุข้อมูลฐานและค่าเป้าหมายรายปีของตัวชี้วัดคุณภาพอากาศให้ชัดเจน"
+REPLY = "เพิ่มข้อมูลฐานและค่าเป้าหมายรายปีในบทที่ 3 แล้ว"
+SUMMARY = "ประชาชนให้ความสำคัญกับน้ำ รายได้ และคุณภาพอากาศ"
+OPINION = {"sector": "civil", "on_what": "โครงการแหล่งน้ำ", "text": "ขอให้ลำดับพื้นที่แล้งซ้ำซากก่อน"}
+_PIECE = "piece:"
+
+
+def shipped_tasks():
+    """Return the names of the user tasks in all shipped diagrams."""
+    return {
+        f"{process.get('id')}-{task.get('id')}"
+        for file in Path(workflows.__file__).with_name("definitions").rglob("*.bpmn")
+        for process in etree.parse(file).iter("{*}process")
+        for task in process.iterfind(".//{*}userTask[@id]")
+    }
+
+
+def name_of(task):
+    """Return PROCESS-ELEMENT. The task of a ready piece is named after the piece, not the process around it."""
+    key = task.business_key or ""
+    if key.startswith(_PIECE):  # inserting a piece adds a suffix to its IDs
+        return f"{key.removeprefix(_PIECE)}-{task.element_id.rpartition('_')[0]}"
+    return f"{task.process_id}-{task.element_id}"
+
+
+def reach_draft(run):
+    """Bring Mae Hong Son, the only province that has not submitted a draft, to that task."""
+    run.do(MAE_HONG_SON, "close_collection", comment="ปิดรับตามกำหนด")
+    run.do(MAE_HONG_SON, "analysis", summary=SUMMARY)
+    run.do(MAE_HONG_SON, "survey", respondents=412, summary=SUMMARY)
+
+
+def statutory_path(run):
+    """Take Mae Hong Son from its draft to the announcement, with every body agreeing."""
+    key = MAE_HONG_SON
+    run.do(key, "draft")
+    _invite(run, key)
+    run.wait(15)
+    _finish_consultation(run, key)
+    _submit(run, key)
+    run.do(CYCLE, "screen", "approve", plan=key)
+    run.do(CYCLE, "close_intake", "close", comment="ปิดรับตามกำหนด")
+    _meet(run, "regional_review", "agree")
+    _meet(run, "policy_resolution", "agree")
+    _approve_and_announce(run, [key])
+
+
+def every_task(run):
+    """Visit each shipped task. Chiang Mai has the most content and opinions, so it takes every detour."""
+    for element in ("return_data", "write_part", "answer_groups", "give_opinion"):
+        run.show(element)
+    reach_draft(run)
+    run.do(MAE_HONG_SON, "draft")
+    run.do(MAE_HONG_SON, "cluster_input", projects="ป้องกันไฟป่าแนวเขตต่อเนื่อง", summary=SUMMARY)
+    run.do(CLUSTER, "settle_addendum", "accept", comment="นำเข้าฉบับนี้ได้ทันก่อนประชุม")
+    run.write(CLUSTER, carry_over)
+    run.do(CLUSTER, "draft")
+    for key in (LAMPANG, MAE_HONG_SON, CLUSTER):
+        _invite(run, key)
+    run.wait(15)
+    plans = [CHIANG_MAI, CLUSTER]
+    for key in plans:
+        _finish_consultation(run, key)
+        run.do(key, "committee_resolution", "return", comment=REMARK, **_meeting(run))
+        run.do(key, "amend", comment=REPLY, substance_changed=False)
+        _submit(run, key)
+        run.do(CYCLE, "screen", "return", plan=key, comment=REMARK, fix_by=run.day(10))
+        run.do(key, "correct", comment=REPLY, substance_changed=False)
+        run.do(key, "sign_submission", "sign", **_letter(run))
+        run.do(CYCLE, "screen", "approve", plan=key)
+    _national_review(run, plans)
+    _finish_consultation(run, MAE_HONG_SON)  # the unfinished plan has other concerns
+    _submit(run, MAE_HONG_SON)
+    _ready_pieces(run)
+    _next_cycle(run)
+    _single_unit_installations(run)
+
+
+def _meeting(run):
+    return {"meeting_no": "1/2570", "meeting_date": run.day()}
+
+
+def _letter(run):
+    return {"document_number": "0017.2/1570", "document_date": run.day()}
+
+
+def _invite(run, key):
+    run.do(key, "plan_meeting", meeting_date=run.day(15), place="หอประชุมศาลากลาง", channel="onsite", invitations=[])
+    run.do(key, "sign_invitation", "sign", **_letter(run))
+
+
+def _finish_consultation(run, key):
+    run.do(key, "hold_meeting", held_on=run.day(), attendance=EVERYONE_CAME, opinions=[OPINION], summary=SUMMARY)
+    run.wait(1)
+    run.show("answer", key)
+    run.write(key, _answer_opinions)
+    run.do(key, "answer")
+    run.do(key, "amend_draft")
+    run.write(key, show_effects)
+    run.do(key, "publish_answers", "publish")
+
+
+def _answer_opinions(uow, key):
+    round_ = get_round(uow.session, key)
+    held = select(Opinion.id).filter_by(consultation_id=round_.id, state="held")
+    let_in(uow, round_, uow.session.scalars(held).all())
+    answer_rest(uow, key, {"disposition": "accepted", "reason": REPLY})
+
+
+def _submit(run, key):
+    run.do(key, "committee_resolution", "approve", **_meeting(run))
+    run.do(key, "sign_submission", "sign", **_letter(run))
+
+
+def _meet(run, element, decision, **remarks):
+    run.wait(1)
+    run.do(CYCLE, element, outcomes={"*": {"decision": decision, **remarks}}, **_meeting(run))
+
+
+def _national_review(run, plans):
+    run.do(CYCLE, "close_intake", "close", comment="ปิดรับตามกำหนด")
+    _meet(run, "regional_review", "defer", comment=REMARK, observations=REMARK)
+    for key in plans:
+        run.show("answer_postponement", key)
+    _meet(run, "regional_review", "agree")
+    _meet(run, "policy_resolution", "agree")
+    _meet(run, "cabinet_resolution", "reject", comment=REMARK)
+    for key in plans:
+        run.do(key, "answer_rejection", "object", comment=REPLY)
+    for element in ("regional_review", "policy_resolution"):
+        while run.engine.tasks(business_key=CYCLE, element_id=element):
+            _meet(run, element, "agree")
+    _approve_and_announce(run, plans)
+
+
+def _approve_and_announce(run, plans):
+    while run.engine.tasks(business_key=CYCLE, element_id="cabinet_resolution"):
+        _meet(run, "cabinet_resolution", "approve")
+        run.do(CYCLE, "circulate", **_letter(run))
+    for key in plans:
+        run.do(key, "announce", announced_on=run.day(), url="https://example.go.th/plan", notified=True)
+
+
+def _ready_pieces(run):
+    """Put each piece of the editor into an empty process, and complete each of its tasks once."""
+    answers = {"units": ["province_strategy"], "question": REMARK, "outcome": "return", "comment": REMARK}
+    for name, piece in READY.items():
+        ((file, content),) = new_diagram(name).items()
+        steps = DiagramSteps(content, file)
+        steps.insert(piece.content, "start")
+        (definition,) = run.engine.deploy({file: steps.written(), **piece.forms}).definitions
+        run.engine.start(definition.key, {"unit": "TH-52"}, _PIECE + name)
+    for working_days in (0, 25):  # the consultation piece waits for opinions
+        run.wait(working_days)
+        for name in READY:
+            for task in run.engine.tasks(business_key=_PIECE + name):
+                run.visit(task, None)
+                if run.is_open(task):
+                    run.engine.complete(task.id, answers, run.actor(task.candidate_groups[0]))
+
+
+def _open_cycle(run, year, units, serves="TH"):
+    with run.engine.unit_of_work(SYSTEM) as uow:
+        serve(uow.session, serves, actor=SYSTEM, now=uow.now)
+        found = units_for_cycle(uow.session, units, uow.now)
+        new = NewCycle(fiscal_year=year, kind=CycleKind.REVISION, plan_from=2571, plan_to=2575, units=found)
+        return open_cycle(uow, new)
+
+
+def _next_cycle(run):
+    cycle = _open_cycle(run, 2572, ["TH-50", "TH-51", "NU1"])
+    run.do(cycle, "draft_criteria", basis="หลักเกณฑ์การทบทวนแผน", calendar=usual_calendar(run.day()))
+    run.do(cycle, "criteria_resolution", "approve", **_meeting(run))
+    run.do(cycle, "cabinet_criteria", "approve", **_meeting(run))
+    run.do(cycle, "circular", **_letter(run))
+    for key in (f"{cycle}/TH-50", f"{cycle}/NU1"):
+        run.do(key, "decide_review", "no_change", comment="แผนยังสอดคล้องกับสถานการณ์", **_meeting(run))
+        run.do(key, "sign_unchanged", **_letter(run))
+
+
+def _single_unit_installations(run):
+    """Visit the tasks that exist only where the other bodies work on paper."""
+    for year, unit in ((2573, "NU1"), (2574, "TH-50")):
+        cycle = _open_cycle(run, year, [unit], serves=unit)
+        run.do(cycle, "adopt_criteria", basis="มติ ก.น.บ.", calendar=usual_calendar(run.day()), **_letter(run))
+        key = f"{cycle}/{unit}"
+        run.do(key, "decide_review", "revise", **_meeting(run))
+        if unit == "NU1":
+            run.show("record_member_input", key)
+            run.do(key, "close_gathering", comment="ปิดรับตามกำหนด")
+            run.show("consolidate", key)
+        else:
+            run.show("record_cluster_letter", key)
+            run.show("work_plan", key)
+    with run.engine.unit_of_work(SYSTEM) as uow:
+        serve(uow.session, "TH-51", actor=SYSTEM, now=uow.now)
+    _submit(run, LAMPHUN)
+    run.show("record_letter")
