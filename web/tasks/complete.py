@@ -224,6 +224,8 @@ def _not_finished(
     with reading() as read:
         page = _page(read, task_id, bound, version)
         page.in_the_way = in_the_way
+        if tells_change:
+            page.slots.opened.add("documents")
         page.looked_at = "" if tells_change else request.form.get("shown", "")
         return _render_whole(read, page)
 
