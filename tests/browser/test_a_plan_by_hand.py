@@ -151,6 +151,7 @@ def _consult(product: Product, desk: Desk) -> None:
     desk.send("เสนอลงนามหนังสือเชิญ")
 
     form = desk.sit_down(GOVERNOR).take("ลงนามหนังสือเชิญประชุม")
+    form.locator(".fields-fold > summary").click()
     form.get_by_label("เลขที่หนังสือเชิญ").fill("ลพ 0017.2/ว 812")
     write_date(form, "ลงวันที่", product.day())
     desk.send("ลงนาม")
@@ -162,6 +163,9 @@ def _consult(product: Product, desk: Desk) -> None:
 
     product.clock.advance(days=10)
     form = desk.sit_down(PLANNER).take("บันทึกผลการประชุม")
+    write_date(form, "วันที่ประชุม", product.day())
+    with desk.page.expect_navigation():
+        form.get_by_role("button", name="ระบุว่ามาประชุมทุกราย").click()
     form.get_by_label("สรุปผลการประชุม").fill("ที่ประชุมเห็นพ้องกับประเด็นการพัฒนา")
     desk.send("บันทึกและปิดรับความเห็น")
 
@@ -200,6 +204,7 @@ def _return(product: Product, desk: Desk) -> None:
     expect(form).to_contain_text("เล่มแผนมากกว่าหนึ่งไฟล์: ร่างแผนพัฒนาจังหวัดลำพูน.pdf, ร่างที่ปรับแล้ว.pdf")
     form.get_by_label("ประชุมครั้งที่").fill("1/2569")
     write_date(form, "วันที่มีมติ", product.day())
+    form.locator(".fields-fold > summary").click()
     form.get_by_label("เหตุผลหรือความเห็น").fill("ตัวชี้วัดไม่มีข้อมูลฐาน")
     form.get_by_label("ข้อสังเกต").fill("เพิ่มพื้นที่เป้าหมาย")
     desk.send("ส่งกลับแก้ไข")
@@ -237,6 +242,7 @@ def _submit(product: Product, desk: Desk) -> None:
     form = desk.sit_down(GOVERNOR).take("ลงนามส่งแผน")
     expect(form).to_contain_text("ท่านกำลังพิจารณาฉบับที่ 3")
     expect(form).to_contain_text("ยังขาด: รายงานการประชุม, รายงานผลการสำรวจ")
+    form.locator(".fields-fold > summary").click()
     form.get_by_label("เลขที่หนังสือนำส่ง").fill("ลพ 0017.2/1570")
     write_date(form, "ลงวันที่", product.day())
     form.get_by_label("เหตุผลหรือความเห็น").fill("รายงานอยู่ในภาคผนวกของเล่มแผน")
@@ -275,7 +281,7 @@ def _check_records(product: Product, key: str) -> None:
 
 
 def _check_plan_page(desk: Desk, key: str) -> None:
-    desk.page.goto(f"{desk._address}/plans/{key}")
+    desk.page.goto(f"{desk._address}/plans/{key}?tab=documents")
 
     expect(desk.page.get_by_role("heading", level=1)).to_contain_text("ลำพูน")
     expect(desk.page.get_by_role("link", name="ร่างหลังมติ.pdf").first).to_be_visible()

@@ -165,6 +165,7 @@ def test_from_the_plan_in_force_to_the_next_announcement(sqlite_url, tmp_path, o
         secretary.fill(meeting_no="4/2569", meeting_date=ADOPTED)
         secretary.finish("approve")
         governor.take("ลงนามส่งแผน")
+        governor.page.click(".fields-fold > summary")
         governor.fill(document_number="นน 0017.2/901", document_date=ADOPTED, comment="แบบ จ.1 อยู่ในเล่ม")
         governor.finish("sign")
         planner.record_letter(

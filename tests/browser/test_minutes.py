@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import Page, expect
 
+from tests.browser.test_a_plan_by_hand import write_date
 from tests.support.answers import in_one_form
 from tests.support.browser import Complaints, flaws, look, served, sign_in
 from tests.support.clipboards import Flavours, from_excel, from_word, press_paste
@@ -68,6 +69,11 @@ def test_twelve_opinions_are_pasted_typed_and_answered_by_keyboard(product: Prod
         page.emulate_media(media="screen")
         take(product, page, address, key, "hold_meeting")
 
+        expect(came.locator(":checked")).to_have_count(0)
+        write_date(page.locator("form[data-draft]"), "วันที่ประชุม", product.day())
+        with page.expect_navigation():
+            page.get_by_role("button", name="ระบุว่ามาประชุมทุกราย").click()
+        look(page, "all-present")
         came.first.locator(":checked").focus()
         paste(page, from_excel([[INVITED[4], "ไม่มา"], [INVITED[2], "ผู้แทน"], ["นายจร มาเอง", "มา"]]))
         expect(page.locator("[name='v:uninvited:n0:name']")).to_have_value("นายจร มาเอง")

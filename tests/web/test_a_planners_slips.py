@@ -38,7 +38,7 @@ def to_the_meeting(product: Product) -> str:
 
 def said_of(product: Product, key: str, element: str, day: dt.date, more: Mapping[str, str]) -> str:
     """Send a task with a day; returns whether it is refused or asked about, and why."""
-    planner, task = begin(product, key, element, PLANNER)
+    planner, task = begin(product, key, element, product.task(key, element).candidate_groups[0])
     form = planner.get(f"/tasks/{task}").text
     sent = all_present(form, day) if element == "hold_meeting" else filled(form) | parts("meeting_date", day)
     sent |= more

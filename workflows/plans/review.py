@@ -93,9 +93,7 @@ def intake_now(session: Session, cycle: Cycle) -> list[dict[str, object]]:
     for skip in skipped_decisions(session, list(submitted)):
         if skip.document_id and skip.body in NATIONAL and skip.at >= (submitted[skip.document_id] or skip.at):
             standings[skip.document_id] = Outcome.SKIPPED
-    return [
-        {"plan_key": one.plan_key, "name": one.title, "status": _status(one, standings[one.id])} for one in documents
-    ]
+    return [{**awaited_plan(one), "status": _status(one, standings[one.id])} for one in documents]
 
 
 def _came_unsigned(session: Session, document: Document, edition: int | None) -> bool:
