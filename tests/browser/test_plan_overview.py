@@ -17,7 +17,7 @@ CONTROLS = "main :is(a[href], button, input, select, textarea, summary):visible"
 
 
 def test_plan_pages_are_short_and_accessible(tmp_path_factory, desk):
-    sizes = []
+    sizes, comparisons = [], set()
     with demo_app(tmp_path_factory) as app, served(app) as address:
         for person in ("demo-th52-planner", "demo-th52-governor", "demo-th-nesdc"):
             desk.context.clear_cookies()
@@ -30,12 +30,15 @@ def test_plan_pages_are_short_and_accessible(tmp_path_factory, desk):
                 name = "-".join([person, *url.split("/")[-2:]])
                 assert desk.locator("[data-facts] > li").count() <= MAX_FACTS
                 assert desk.locator("main .btn:visible").count() <= 1
+                for link in desk.locator("[data-comparison]").all():
+                    comparisons.add(desk.request.get(address + link.get_attribute("href")).status)
                 for width in MAX_HEIGHTS:
                     desk.set_viewport_size({"width": width, "height": 740})
                     height = desk.evaluate("document.documentElement.scrollHeight")
                     sizes.append((name, width, height, desk.locator(CONTROLS).count()))
                     look(desk, name)
 
+    assert comparisons == {200}
     assert [size for size in sizes if size[2] > MAX_HEIGHTS[size[1]] or size[3] > MAX_CONTROLS] == []
 
 
