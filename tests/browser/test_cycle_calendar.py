@@ -70,8 +70,7 @@ def test_a_calendar_is_pasted_asked_about_sent_back_and_kept(phone: Page, produc
         send.click()
         expect(phone.get_by_role("heading", name="โปรดยืนยันข้อมูล 1 รายการ")).to_be_visible()
         look(phone, "asked")
-        phone.get_by_label("ตรวจสอบรายการที่ถามข้างต้นแล้ว").check()
-        send.click()
+        phone.locator("[data-confirm]").click()
         expect(done).to_be_visible()
 
         take(phone, address, product, COMMITTEE, "criteria_resolution")

@@ -32,6 +32,7 @@ def test_dates_refusals_and_text_at_the_form_of_a_meeting(product: Product, desk
         other = page.context.new_page()
         for window in (other, page):
             window.goto(f"{address}/tasks/{task}")
+        page.locator("#open-documents").click()
 
         page.get_by_label("เดือน").first.select_option("3")
         page.get_by_label("พ.ศ.").first.fill("69")

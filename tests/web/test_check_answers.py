@@ -7,6 +7,7 @@ from sqlalchemy import select
 
 from tests.support.bodies import fields_of
 from tests.support.signatures import LAMPANG, returned_twice
+from tests.web.test_holiday_pages import ADMIN, a_day, as_
 from tests.web.test_what_is_signed import story
 from web.core.models import KeptPage
 
@@ -47,6 +48,18 @@ def test_a_reversible_step_asks_nothing_and_opens_the_next_unclaimed_task(produc
     assert answer.location == f"/tasks/{product.task(key, 'analysis').id}"
     assert f'<a href="/tasks/{task.id}/take-back" data-undo>' in browser.get(answer.location).text
     assert (product.engine.task(task.id).assignee, product.task(key, "analysis").assignee) == (planner, None)
+
+
+def test_other_forms_ask_on_the_same_page_and_going_back_accepts_nothing(drafting):
+    admin, url = as_(drafting, ADMIN), "/holidays/new"
+
+    asked = admin.post(url, a_day(drafting, after=6 * 365))
+    back = admin.post(url, fields_of(asked, url) | {"effects_leave": "1"})
+    accepted = admin.post(url, fields_of(asked, url))
+
+    assert (asked.status_code, "data-questions" in asked.text) == (422, True)
+    assert ("has-question" in back.text, 'name="sure' in back.text) == (True, False)
+    assert (accepted.status_code, 'name="sure_before"' in accepted.text) == (200, True)
 
 
 @pytest.mark.parametrize("then", ["next post", "an hour", "another session"])
