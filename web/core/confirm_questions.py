@@ -84,9 +84,10 @@ def confirming(form: BoundForm, questions: Questions) -> dict[str, object]:
 
 def register(app: Flask) -> None:
     """Answer open questions with the confirmation page."""
-    app.register_error_handler(OpenQuestions, _ask)
+    app.register_error_handler(OpenQuestions, ask)
 
 
-def _ask(asked: OpenQuestions) -> tuple[str, int]:
+def ask(asked: OpenQuestions) -> tuple[str, int]:
+    """Render the confirmation page for open questions."""
     question = Question(_("Nothing has been saved yet."), _("Confirm and continue"))
     return render_template("confirm.html", question=question, **confirming(asked.form, asked.questions)), 422

@@ -18,6 +18,7 @@ from werkzeug.wrappers import Response
 
 from engine import Actor, ConcurrentUpdate, UnitOfWork
 from web.core.composition import Reading, composition, directory, only_tries, reading, transact, trying
+from web.core.confirm_questions import OpenQuestions, ask
 from web.core.ending_orders import orders_ended_by
 from web.core.inner_requests import inner_request
 from web.core.route_guards import opens
@@ -201,6 +202,8 @@ def do_as_sent(asked: ActAsked) -> ResponseReturnValue:
         with inner_request(path, form):
             answer: ResponseReturnValue = current_app.ensure_sync(view)(**sent.arguments)
             return answer
+    except OpenQuestions as questions:  # they arose after the request, so its sender has not confirmed them
+        return ask(questions)
     finally:
         g.pop(_APPROVES)
 

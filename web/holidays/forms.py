@@ -9,6 +9,7 @@ from functools import cache
 from flask_babel import gettext as _
 
 from web.core.composition import Reading, evaluate
+from web.core.confirm_questions import PageForm
 from web.core.page_forms import ON_A_PAPER, choice_field, date_field, years_away
 from web.core.preferences import select_locale
 from web.core.scope import served_choices
@@ -47,7 +48,7 @@ def announced_form(read: Reading) -> TaskForm:
 
 
 def _form(read: Reading, schema: FormSchema) -> TaskForm:
-    return TaskForm(schema, evaluate=evaluate, today=bangkok_date(read.now))
+    return PageForm(schema, evaluate=evaluate, today=bangkok_date(read.now))
 
 
 @cache

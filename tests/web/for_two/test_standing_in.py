@@ -230,7 +230,7 @@ def test_who_is_said_to_have_left_hears_of_it_and_of_its_undoing(two, second) ->
         uow.session.get_one(Person, person).email = "officer@example.go.th"
     assert "มีผลเมื่อผู้ดูแลระบบอนุมัติแล้ว" in head.get(f"/people/{person}").text
     form = {"act": "leave", "v:reason": "ลาออก", **day("end", TODAY - DAY)}
-    (sure,) = html.fromstring(head.post(f"/people/{person}", form).text).xpath('//input[starts-with(@id, "sure-")]')
+    (sure,) = html.fromstring(head.post(f"/people/{person}", form).text).xpath('//input[@name="sure"]')
     mails = select(Delivery.id).where(Delivery.person_id == person)
     assert head.post(f"/people/{person}", form | {sure.name: sure.get("value")}).status_code == 303
     assert kept(two, mails) == []

@@ -11,9 +11,10 @@ from typing import TypedDict
 from flask_babel import gettext as _
 
 from web.core.composition import Reading, evaluate
+from web.core.confirm_questions import PageForm
 from web.core.page_forms import years_away
 from web.core.preferences import select_locale
-from web.task_forms import BoundForm, TaskForm, parse_form
+from web.task_forms import BoundForm, parse_form
 from web.task_forms.date_limits import TODAY
 from web.task_forms.schema import FormSchema
 from web.text.formatting import bangkok_date
@@ -31,7 +32,7 @@ class Said(TypedDict):
 
 def proposal_form(read: Reading, typed: Mapping[str, list[str]] | None = None, *, grounds: bool = False) -> BoundForm:
     """Return the form, empty or with what was typed and what is wrong with it; `grounds` asks for a change of law."""
-    form = TaskForm(_schema(select_locale(), grounds=grounds), evaluate=evaluate, today=bangkok_date(read.now))
+    form = PageForm(_schema(select_locale(), grounds=grounds), evaluate=evaluate, today=bangkok_date(read.now))
     return form.open({}) if typed is None else form.submit({}, typed)
 
 
