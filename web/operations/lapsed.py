@@ -69,5 +69,7 @@ def _objections(context: Mapping[str, object]) -> Iterator[str]:
     for name, value in context.items():
         if isinstance(value, BoundForm):
             yield from (error.message for error in value.errors)
+        elif name == "questions" and isinstance(value, list):  # of the confirmation page
+            yield from value
         elif problem := getattr(value, "problem", "") if name == "typed" else value if name == "problem" else "":
             yield str(problem)
