@@ -166,7 +166,7 @@ def _draft(year: Year, unit: str) -> None:
     year.upload(unit, "draft", "แผน.pdf", role="plan")
     if unit == RETURNED:
         year.upload(unit, "draft", "แบบ จ.1.pdf", role="forms")
-    year.unit(unit, "draft")
+    year.unit(unit, "draft", substance_changed=False)
 
 
 def _answer_remarks(year: Year) -> None:
@@ -190,7 +190,7 @@ def _the_first_bundle(year: Year) -> None:
     year.nation("screen", RETURNED, "return", comment="ตัวชี้วัดไม่ครบ")
     _send_a_copy(year)
     year.upload(RETURNED, "correct", "แผน แก้ไข.pdf", replaces="แผน.pdf", role="attachment")
-    year.unit(RETURNED, "correct")
+    year.unit(RETURNED, "correct", substance_changed=False)
     _sign(year, RETURNED)
     for unit in (RETURNED, REJECTED, POSTPONED):
         year.nation("screen", unit, "approve")
@@ -211,7 +211,7 @@ def _send_a_copy(year: Year) -> None:
 def _those_on_their_own_way(year: Year) -> None:
     _to_the_announcement(year, POSTPONED, "policy_resolution")
     year.upload(RETURNED, "correct", "แบบ จ.1 แก้ไข.pdf", replaces="แบบ จ.1.pdf")
-    year.unit(RETURNED, "correct")
+    year.unit(RETURNED, "correct", substance_changed=False)
     _sign(year, RETURNED)
     year.nation("screen", RETURNED, "approve")
     _to_the_announcement(year, RETURNED, "regional_review", "policy_resolution", remark=OF_CABINET)

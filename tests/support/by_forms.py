@@ -96,6 +96,9 @@ def _fill(part: Page, answers: Answers) -> None:
             _fill(row, value)
         elif isinstance(value, dt.date):
             _fill(part, {f"{name}:day": value.day, f"{name}:month": value.month, f"{name}:year": value.year + 543})
+        elif isinstance(value, bool) and (radios := part.xpath(".//*[@type='radio'][@name=$name]", name=f"v:{name}")):
+            for radio in radios:
+                radio.checked = radio.get("value") == str(value).lower()
         else:
             (field,) = [
                 one for one in part.xpath(".//*[@name]") if f":{one.get('name')}".endswith((f":{name}", f".{name}"))

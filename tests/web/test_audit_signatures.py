@@ -200,7 +200,7 @@ def test_each_signature_lists_its_own_files_and_a_correction_says_why_no_committ
         assert sorted(re.findall(r"แผน.pdf · ฉบับที่ (\d)", listed)) == ["1", "2"]
     assert "ก.บ.จ. เห็นชอบฉบับที่ 1 ไว้แล้ว" in why
     assert re.search(
-        rf"ส่งฉบับที่ 2 โดยไม่ได้ทำเครื่องหมายในช่อง “มีการแก้ไขสาระสำคัญของแผน .*”: 2 มี.ค. 69 [^·]+· {re.escape(name(product, 'demo-th52-planner'))}",
+        rf"ส่งฉบับที่ 2 โดยไม่ได้ระบุว่ามีการแก้ไขสาระสำคัญของแผน: 2 มี.ค. 69 [^·]+· {re.escape(name(product, 'demo-th52-planner'))}",
         why,
     )
 

@@ -380,6 +380,8 @@ def _too_many_rows(entry: Field, count: int) -> str:
 def _missing_message(entry: Field) -> str:
     if entry.outcome:
         return str(_("Choose a decision."))
+    if entry.is_declaration:
+        return str(_("Answer yes or no: “%(label)s”.", label=entry.label))
     if entry.type is FieldType.CHECKBOX:
         return str(_("Tick “%(label)s” to continue.", label=entry.label))
     if entry.type in {FieldType.RADIO, FieldType.SELECT, FieldType.CHECKLIST, FieldType.REFERENCE, FieldType.SEARCH}:

@@ -108,6 +108,7 @@ class Field:
     table: bool = False  # of a list: one line for a row
     several: bool = False  # of a table: several rows can be answered at once
     mark_all: Option | None = None  # of a choice in a list: the label and value of a button for all unanswered rows
+    is_declaration: bool = False  # a yes or no that never starts with an earlier answer
     checks: tuple[Check, ...] = ()  # what is asked about the answer, or refused
     shown: bool = False  # shown as text, not asked; in a list also handed back unchanged
     folded: bool = False  # behind a fold, for what is rarely needed

@@ -121,8 +121,8 @@ class Tree:
         return shown
 
     def _begins_filled(self, entry: Field) -> bool:
-        """Tell whether a field may show something before anything is typed. Outcomes and marks start empty."""
-        return self._answered or not (entry.outcome or is_decision(entry) or entry.mark_all)
+        """Tell whether a field may show something before anything is typed. Decisions and claims start empty."""
+        return self._answered or not (entry.outcome or is_decision(entry) or entry.mark_all or entry.is_declaration)
 
     def first_value(self, entry: Field, scope: Mapping[str, object]) -> object:
         """Return what a field holds before anything is typed."""

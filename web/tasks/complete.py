@@ -34,7 +34,7 @@ from web.core.visibility import visible_task
 from web.task_forms import BoundForm, TaskForm
 from web.task_forms.descriptions import told_by_row
 from web.tasks import drafts
-from web.tasks.check_answers import complete_if_confirmed, confirmation_page
+from web.tasks.check_answers import FROM_PAGE, complete_if_confirmed, confirmation_page
 from web.tasks.confirmation import LOOKED_AT, confirmation, with_effects
 from web.tasks.draft_rows import rows_of
 from web.tasks.enclosures import chosen_edition
@@ -80,7 +80,7 @@ def _submit(task_id: str) -> str | tuple[str, int] | AnyResponse:
     with reading() as read:
         task = visible_task(read, present_user(), task_id)
         decides = shown_by(read.session, task)
-        form = read_form(read, task)
+        form = read_form(read, task, for_page=FROM_PAGE in sent)
         if sent.get("draft_keep") == "ask":  # a page that has missed the answer to its form; nothing changes
             is_mine = task.completed_by == current_user.person_id
             has_arrived = form is not None and is_mine and went_with_it(read, task, form, form.keep_declared(typed))

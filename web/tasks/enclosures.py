@@ -13,6 +13,7 @@ from web.core.composition import Reading
 from web.task_forms import BoundForm
 from web.task_forms.bound import Control
 from web.tasks.newer_drafts import newer_than
+from web.tasks.substance_question import SUBSTANCE
 from web.text import labels
 from web.text.minutes import minutes_advice
 from workflows.errors import DomainError
@@ -65,7 +66,7 @@ def lacking_of(read: Reading, task: Task, form: BoundForm | None) -> Lacking | N
     step = SendingStep(task.process_id, task.element_id)
     unamended = unamended_in(read.session, task.instance_id).get(number, 0) if step == AMENDING and number else 0
     seals = step in (*SENDING_STEPS, MEETING)
-    substance = next((one for one in form.controls if one.field.key == "substance_changed" and not one.hidden), None)
+    substance = next((one for one in form.controls if one.field.key == SUBSTANCE and not one.hidden), None)
     amends = step == AMENDING and substance is None
     return Lacking(
         concerns, choice.field.name, choice.first_input_id, reason, seals, number, unamended, substance, amends

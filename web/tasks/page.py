@@ -42,6 +42,7 @@ from web.tasks.other_signers import before_own_work, own_work_elsewhere, who_els
 from web.tasks.others_drafts import OthersDraft, is_anothers, offer_of
 from web.tasks.panels import without_answers_beside, without_words_of_others
 from web.tasks.recorded import RecordedInTask, recorded_of
+from web.tasks.substance_question import with_substance_question
 from web.tasks.withdrawn import after_a_skip, why_withdrawn
 from web.text.formatting import bangkok_date
 from workflows.calendar import late_from
@@ -134,18 +135,20 @@ class TaskPageView:
         return base_of_form(self.form) if self.sent_base is None else self.sent_base
 
 
-def read_form(read: Reading, task: Task) -> TaskForm | None:
+def read_form(read: Reading, task: Task, *, for_page: bool = True) -> TaskForm | None:
     """Return the form of a task, None when its step has none.
+
+    Without `for_page`, the question about the substance stays the checkbox that other clients submit.
 
     Raises:
         FormSchemaError: The stored form cannot be shown.
     """
     if not task.form_id:
         return None
-    schema = schema_of(task.form_id, read.deployments.form(task.definition_id, task.form_id))
+    schema = translated_form(schema_of(task.form_id, read.deployments.form(task.definition_id, task.form_id)))
     panels = composition().panels
     return TaskForm(
-        translated_form(schema),
+        with_substance_question(schema) if for_page else schema,
         evaluate=evaluate,
         today=bangkok_date(read.now),
         references=lambda kind: panels.references(read, task, kind),

@@ -102,7 +102,8 @@ class Clicks:
     def _enter_field(self, field, value):
         kind = field.first.evaluate("field => field.type")
         if kind == "radio":
-            field, value = field.and_(self._page.locator(f"[value='{value}']")), True
+            code = str(value).lower() if isinstance(value, bool) else value
+            field, value = field.and_(self._page.locator(f"[value='{code}']")), True
         is_choice = kind in {"radio", "checkbox"}
         if field.is_checked() == value if is_choice else field.input_value() == str(value):
             return
