@@ -75,6 +75,7 @@ def test_a_calendar_is_pasted_asked_about_sent_back_and_kept(phone: Page, produc
 
         take(phone, address, product, COMMITTEE, "criteria_resolution")
         expect(phone.get_by_text("มติ ก.น.บ. ครั้งที่ 3/2569")).to_be_visible()
+        phone.locator("summary", has_text="ปฏิทินของรอบ").click()
         expect(phone.get_by_role("row", name="ยกร่างแผนจังหวัด 25 กุมภาพันธ์ 2570")).to_be_visible()
         look(phone, "approver")
         back = {"meeting_no": "3/2569", "meeting_date": product.day(), "comment": "โปรดเลื่อนการยกร่างให้เร็วขึ้น"}
