@@ -9,7 +9,7 @@ from playwright.sync_api import Page, expect
 
 from engine import SYSTEM
 from tests.support.bpmn import process
-from tests.support.browser import HOME, Complaints, flaws, overflow, sign_in
+from tests.support.browser import HOME, Complaints, flaws, open_detail, overflow, sign_in
 from tests.support.product import Product
 from workflows.organization.appointments import appoint, register_person
 
@@ -80,7 +80,7 @@ def test_a_task_is_handed_over_in_its_dialog_and_without_script(
     first, second = product.engine.tasks(assignee=PLANNER)
     sign_in(desk, address, person=PLANNER)
     desk.goto(f"{address}/tasks/{first.id}")
-    desk.get_by_role("button", name="โอนงาน").click()
+    open_detail(desk, "about").get_by_role("button", name="โอนงาน").click()
     desk.get_by_role("combobox", name="ผู้รับงาน").click()
     desk.get_by_role("option", name="อรทัย").click()
     desk.get_by_label("เหตุผล").fill("ลาพักผ่อน")
@@ -90,6 +90,9 @@ def test_a_task_is_handed_over_in_its_dialog_and_without_script(
     plain = own_page("phone", java_script_enabled=False)
     sign_in(plain, address, person=PLANNER)
     plain.goto(f"{address}/tasks/{second.id}")
+    with plain.context.expect_page() as opened:
+        plain.click("#open-about")
+    plain = opened.value
     plain.get_by_role("button", name="โอนงาน").click()
     plain.get_by_label("เหตุผล").fill("ลาพักผ่อน")
     plain.get_by_label("ผู้รับงาน").first.fill("สมมติ อรทัย")

@@ -173,6 +173,14 @@ def submit_task(page: Page, button: Locator) -> None:
             page.locator("[data-confirm]").click()
 
 
+def open_detail(page: Page, name: str) -> Locator:
+    """Open a closed detail of the task page, and return it once it has loaded."""
+    page.click(f"#open-{name}")
+    detail = page.locator(f"details#detail-{name}[open]:not(.htmx-added, .htmx-settling)")
+    detail.wait_for()
+    return detail
+
+
 def open_editor(page: Page, address: str, draft: int) -> None:
     """Open the editor of a draft, and wait until one can draw."""
     page.goto(f"{address}/processes/drafts/{draft}/edit")
