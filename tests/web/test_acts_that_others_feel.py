@@ -165,7 +165,7 @@ def test_ending_a_consultation_names_the_silent_and_its_minutes_go_with_it(produ
     given = {name: text.strip() for name, text in filled(page).items() if name.startswith("v:answers:s")}
     assert given == {"v:answers:s0:reason": "", "v:answers:s1:disposition": "partly", "v:answers:s1:reason": "งบน้อย"}
     assert html.fromstring(page).xpath("//*[@data-earlier]//a/@href") == [f"/tasks/{old}"]
-    assert html.fromstring(page).xpath("//div[@data-earlier]/div/ul/li/text()") == ["ภาคประชาสังคม · ขอฝาย"]
+    assert html.fromstring(page).xpath("//div[@data-earlier]/ul/li/text()") == ["ภาคประชาสังคม · ขอฝาย"]
     step, history = product.engine.task(task).name, html.fromstring(planner.get(f"/plans/{key}?tab=history").text)
     lines = [" ".join(one.text_content().split()) for one in history.xpath("//ol/li[time]")]
     second, undone, first = (line for line in lines if step in line)
@@ -178,7 +178,7 @@ def test_ending_a_consultation_names_the_silent_and_its_minutes_go_with_it(produ
     ]})  # fmt: skip
     planner, amending = begin(product, key, "amend_draft", PLANNER)
     amended, form = product.engine.task(amending), html.fromstring(planner.get(f"/tasks/{amending}").text)
-    (warning,) = form.xpath("//form//*[@data-unamended]")
+    (warning,) = form.xpath("//*[@data-concerns]//*[@data-unamended]")
     assert "2 ข้อ" in warning.text_content()
     assert "ปรับแผนในระบบ" in warning.text_content()
     assert not form.xpath("//*[@data-correct-minutes]"), "the answers have come of them"
@@ -191,7 +191,7 @@ def test_ending_a_consultation_names_the_silent_and_its_minutes_go_with_it(produ
     before_them = html.fromstring(secretary.get(f"/tasks/{resolving}").text)
     assert [one.text_content() for one in before_them.xpath("//*[@data-unamended]")] == [
         "มีความเห็นที่รับหรือรับบางส่วน 2 ข้อ แต่ร่างแผนในฉบับนี้เหมือนกับที่ใช้รับฟังความคิดเห็น ยังไม่ได้แก้ไข"
-    ] * 2
+    ]
     assert "อ่านความเห็นและคำชี้แจง" in before_them.text_content()
 
 

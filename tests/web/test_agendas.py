@@ -167,10 +167,10 @@ def test_remarks_are_answered_in_the_correction_and_the_screener_reads_each_deci
     bodies.do("sign_submission", LETTER, "sign", unit="TH-52", comment="ส่งตามที่มี")
     before = text_of(
         bodies.page(bodies.task("screen")).text,
-        "//*[@data-dossier or contains(@class, 'edition-before')]//*[self::li or self::p][not(ancestor::li)]",
+        "//*[@data-dossier or @data-decided or @data-concerns]//*[self::li or self::p][not(ancestor::li)]",
     )
     assert before.count("ผู้ว่าราชการจังหวัด ลงนาม") + before.count("ผู้ว่าราชการจังหวัด: ลงนาม") == 2  # one for each edition
-    assert before.count("ส่งตามที่มี") == 2  # beside the files, and with the signature
+    assert before.count("ส่งตามที่มี") == 2  # as a concern, and with the signature
 
 
 def test_a_rejected_plan_is_called_so_and_editions_are_listed_newest_first(bodies: Bodies) -> None:

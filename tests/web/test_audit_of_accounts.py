@@ -73,7 +73,7 @@ def test_a_slip_an_unsigned_edition_and_a_late_file_are_told_and_hashed(story: B
     story.post(task, "/claim", {})
     form = story.page(task)
     assert "ฉบับที่ 2 ยังขาด: หนังสือนำส่งที่ลงนามแล้ว" in words(form, "//form")
-    assert words(form, "//*[contains(@class, 'outcome')]/*[@data-unsigned]").endswith(f"ผู้ว่าราชการจังหวัด: {BOTH}")
+    assert words(form, "//*[@data-severity='blocking']/*[@data-unsigned]").endswith(f"ผู้ว่าราชการจังหวัด: {BOTH}")
     assert story.send(task, {"v:outcome": "approve"}).status_code == 303
     (first,) = kept(product, select(PlanFile).filter_by(role="survey"))
     add(story, "สำรวจ.pdf", "survey", text="ใหม่", replaces=str(first.id))

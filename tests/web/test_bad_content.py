@@ -210,7 +210,10 @@ def test_a_broken_seal_stops_every_consent_and_alarms_the_administrator(drafting
         with pytest.raises(SealBroken):
             sign(drafting)
         governor, task = taken(drafting, PLAN, "sign_submission")
-        assert (len(at(governor, f"/tasks/{task}", "//*[@data-seal-broken]")), alarmed(drafting)) == (2, told)
+        assert (
+            len(at(governor, f"/tasks/{task}", "//*[@data-severity='blocking']/*[@data-seal-broken]")),
+            alarmed(drafting),
+        ) == (1, told)
     sign(drafting)
 
     screener, task = taken(drafting, CYCLE, "screen")

@@ -100,6 +100,26 @@ def test_a_colleagues_edits_are_never_overwritten(drafting) -> None:
     assert saved == [("งาน 0", "ของเพื่อน"), ("ชื่อใหม่", "แล้ง"), ("งาน 2", "")]
 
 
+def test_an_amount_that_a_colleague_has_changed_is_not_removed(drafting) -> None:
+    activity = Item(uid="work", parent="p0", body=Activity(name="งาน", money=(Money(year=2040, satang=10**8),)))
+    fill(drafting, [*projects(1), activity])
+    save = open_form(drafting.browser(PLANNER), "year_outside")
+    do(drafting, commands.change, "work", replace(activity.body, money=(Money(year=2040, satang=10**9),)), revision=1)
+
+    stale = save({"p0:money.2040": "remove"})
+
+    assert (stale.status_code, "10,000,000" in stale.text) == (409, True)
+    assert do(drafting, queries.working_copy).money("p0") == {2040: 10**9}
+
+
+def test_one_project_cannot_fill_two_sets(drafting) -> None:
+    fill(drafting, [*projects(1), *(Item(uid=uid, body=ProjectSet(name=uid)) for uid in "ab")])
+    save = open_form(drafting.browser(PLANNER), "set_without_project")
+
+    assert save({"a:project": "p0", "b:project": "p0"}).status_code == 422
+    assert save({"a:project": "p0"}).status_code == 303
+
+
 def test_each_table_repairs_its_cause(drafting) -> None:
     links = (Link(kind=Kind.ISSUE, uid="water"), Link(kind=Kind.GUIDELINE, uid="guideline"), Link(kind=Kind.PROGRAMME, uid="gone"))  # fmt: skip
     point = Place(area="5206", latitude=Decimal("99.5"), longitude=Decimal("18.7"))

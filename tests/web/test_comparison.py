@@ -216,7 +216,8 @@ def test_substance_that_is_amended_after_the_meeting_is_told_to_all_who_pass_it_
             (told,) = at(decider, address, changed)
             assert "ร้อยละ 38 เกินเกณฑ์" in told, address
             assert "โปรดส่งกลับแก้ไข" in told, address
-        assert at(decider, f"/tasks/{task}", "//form//*[@data-substance-note]") == ["ระบบเสนอว่า สาระสำคัญเปลี่ยน"]
+        (concern,) = at(decider, f"/tasks/{task}", "//*[@data-concerns]//*[@data-substance-note]")
+        assert concern.startswith("ระบบเสนอว่า สาระสำคัญเปลี่ยน")
         drafting.act(PLAN, step, said, outcome)
     assert "ร้อยละ 38 เกินเกณฑ์" in planner.get(page, headers={"HX-Request": "true"}).text, "as an agenda unfolds it"
 

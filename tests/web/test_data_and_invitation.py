@@ -125,9 +125,9 @@ def test_the_signer_sees_letter_and_invited_and_minutes_without_opinions_leave_n
         "ณ หอประชุม",
         "ฉบับที่ 1",
         "ผู้ว่าราชการจังหวัดลำพูน",
-        "โปรดลงนามวันนี้",
     ):
         assert said in letter
+    assert "โปรดลงนามวันนี้" in words(page, "//*[@data-facts]/*[@data-signer-note]")[0]
     assert words(page, "//*[@data-letter]//li") == ["เทศบาล", "กลุ่มผู้ใช้น้ำ"]
     assert ("ยังไม่ได้จัดประชุม" in page, "ผู้เข้าร่วม 0 ราย" in page) == (True, False)
 
@@ -157,7 +157,9 @@ def test_the_signer_sees_letter_and_invited_and_minutes_without_opinions_leave_n
 
     for shown in (page, done, planner.get(f"/plans/{key}?tab=history").text):
         hashes = html.fromstring(shown).xpath('//*[@class="hash"]')
-        assert {one.xpath("string(ancestor::details[1][not(@open)]/summary/text())") for one in hashes} <= {
+        assert {
+            one.xpath("string(ancestor::details[1][not(@open) or @data-detail]/summary/text())") for one in hashes
+        } <= {
             "หลักฐาน",
             "หลักฐานของทั้งฉบับ",
         }
@@ -226,14 +228,14 @@ def test_time_contact_and_date_of_the_letter_are_told_alike_and_minutes_show_wha
             flat=False
         )
         asked = browser.post(f"/tasks/{task}/complete", sent | typed).text
-        sure = {"sure": html.fromstring(asked).xpath("//input[@name='sure']/@value")}
+        sure = {name: html.fromstring(asked).xpath(f"//input[@name='{name}']/@value") for name in ("sure", "effects")}
         assert browser.post(f"/tasks/{task}/complete", sent | typed | sure).status_code == 303
         return " ".join(words(asked, "//*[contains(@class, 'field-question')]"))
 
     upload(product, key, "ร่างใหม่.pdf")
     page = planner.get(f"/tasks/{task}").text
     assert words(page, "//select[@name='v:edition']/option[@value='2']") == ["ฉบับที่ 2 · ร่าง"]
-    assert "มีร่างที่ใหม่กว่าคือฉบับที่ 2" in " ".join(words(page, "//form//*[contains(@class, 'notice-due')]"))
+    assert "มีร่างที่ใหม่กว่าคือฉบับที่ 2" in " ".join(words(page, "//*[@data-concerns]"))
     asked = send(planner, task, meeting)
     assert ("ยังไม่มีผู้รับเชิญจาก" in asked, "รับฟังความคิดเห็นต่อฉบับที่ 1 หรือไม่" in asked) == (True, True)
     product.clock.advance(days=2)
@@ -259,7 +261,7 @@ def test_time_contact_and_date_of_the_letter_are_told_alike_and_minutes_show_wha
     )
 
     page = planner.get(minutes).text
-    assert words(page, "//*[@data-written]/details[not(@open)]/summary") == ["ความเห็นที่ส่งผ่านระบบแล้ว (2)"]
+    assert words(page, "//*[@data-written-count]/strong") == ["ความเห็นที่ส่งผ่านระบบแล้ว (2)"]
     first, second = words(page, "//*[@data-written]//li")
     assert (first.endswith("ขอฝาย"), "เรื่อง" in first, second.endswith("เรื่อง ถนนขอไฟ")) == (True, False, True)
     product.clock.advance(days=2)
@@ -292,9 +294,7 @@ def test_who_has_not_sent_is_named_and_an_upload_proposes_what_its_step_is_about
         return planner.post(f"/plans/{key}/files", sent, headers=SCRIPT, content_type="multipart/form-data").text
 
     owing = offices("ยังไม่ส่ง")
-    assert (
-        sorted(words(planner.get(f"/tasks/{task}").text, "//*[contains(@aria-labelledby, 'owing')]//li")) == owing != []
-    )
+    assert sorted(words(planner.get(f"/tasks/{task}").text, "//*[@data-owing]//li")) == owing != []
     assert words(planner.get(f"/plans/{key}").text, "//a[contains(@href, 'tab=data')]/*[@class='count']") == [
         f"ส่งแล้ว 1/{len(owing) + 1}"
     ]

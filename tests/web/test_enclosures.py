@@ -8,7 +8,7 @@ from tests.support.product import Product
 from tests.web.test_shown_editions import PLANNER, mark_of, to_the_draft, upload
 
 DRAFT_FORMS = "ask:provincial-plan/draft:forms"
-MISSING = "<span>ยังขาด: แบบ"
+MISSING = "<div data-missing>ยังขาด: แบบ"
 
 
 def test_what_an_administrator_asks_for_is_listed_before_the_button_and_keeps_the_draft_back(product: Product) -> None:

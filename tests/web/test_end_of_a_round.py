@@ -66,4 +66,6 @@ def test_a_committee_is_told_which_round_holds_its_plan_up(sqlite_url: str, tmp_
 
         page = html.fromstring(secretary.get(f"/tasks/{task}").text)
 
-        assert page.xpath("//*[@data-register]//a/@href") == [f"/plans/{key}/opinions/1"]
+        assert page.xpath("//*[@data-register-step]/a/@href | //*[@data-open-register]/@href") == [
+            f"/plans/{key}/opinions/1"
+        ]

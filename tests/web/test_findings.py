@@ -97,7 +97,7 @@ def test_what_blocks_stands_before_the_button_and_who_signs_reads_why_it_was_set
     assert at(planner, f"/tasks/{task}", "//*[@data-blocking]") == []
 
     (warned,) = at(planner, f"/tasks/{task}", "//*[@data-warnings or @data-twice]")
-    assert ("คำเตือน 10 ข้อ คำเตือนเหล่านี้" in warned, "ส่งแผนได้" in warned) == (True, False), warned
+    assert ("คำเตือน 2 ข้อ คำเตือนเหล่านี้" in warned, "ส่งแผนได้" in warned) == (True, False), warned
     assert warned.startswith("แผนนี้มีโครงการแล้ว แต่ยังไม่มีเป้าหมายการพัฒนาและประเด็นการพัฒนา")
     assert "1 ข้อที่อาจทำให้ยอดรวมเปลี่ยน โครงการที่อาจซ้ำกัน 1 คู่" in warned
     assert at(planner, FINDINGS, "//@data-cause")[0] == "duplicate"
@@ -105,8 +105,8 @@ def test_what_blocks_stands_before_the_button_and_who_signs_reads_why_it_was_set
     assert "งบประมาณจึงนับซ้ำ" in planner.get(FINDINGS).text
     *ways, note = at(planner, f"{FINDINGS}?kind=duplicate", "//*[@data-remove]/@href | //*[@data-twice]")
     assert (ways, "นับซ้ำ" in note) == ([f"{LAMPANG}/projects/{one}/remove" for one in (again, uid)], True)
-    pair, warned, sends = at(planner, f"/tasks/{task}", "//*[@data-twice]//li | //*[@data-warnings or @data-sends]")
-    assert (pair, "คำเตือน 9 ข้อ" in warned) == ("โครงการ: โครงการสร้างฝาย · “สร้างฝาย”", True)
+    sends, pair, warned = at(planner, f"/tasks/{task}", "//*[@data-twice]//li | //*[@data-warnings or @data-sends]")
+    assert (pair, "คำเตือน 1 ข้อ" in warned) == ("โครงการ: โครงการสร้างฝาย · “สร้างฝาย”", True)
     assert sends == "เนื้อหาแผน: 2 โครงการ รวม 5,000,000 บาท"
     planner.post(FINDINGS, {"finding": twice, "reopen": "1"})
 
@@ -156,8 +156,8 @@ def test_written_chapters_are_the_plan_book_and_who_signs_prints_them(drafting: 
     stale = planner.post(f"/tasks/{task}/complete", dict(seen))
     assert (stale.status_code, "มีการแก้ไขเนื้อหาแผนฉบับที่ 1 เมื่อ" in stale.text) == (409, True)
     assert "โปรดตรวจดูเนื้อหาแผนล่าสุด" in stale.text
-    warns, link = at(planner, f"/tasks/{task}", "//*[@data-write]/@href | //*[@data-warnings]")
-    assert (link, "คำเตือน 6 ข้อ" in warns, "ตรวจดู 8 ส่วน" in warns) == (DESK, True, True)
+    warns, gaps, link = at(planner, f"/tasks/{task}", "//*[@data-write]/@href | //*[@data-warnings or @data-clerical]")
+    assert (link, gaps.endswith(": 6"), "ตรวจดู 8 ส่วน" in warns) == (DESK, True, True)
 
     to_signature(drafting)
     governor, task = taken(drafting, PLAN, "sign_submission")
@@ -226,7 +226,7 @@ def test_whoever_decides_again_sees_what_became_of_each_object_that_was_objected
     to_signature(drafting)
     sign(drafting)
     screener, task = taken(drafting, CYCLE, "screen")
-    first, pins, search = at(screener, f"/tasks/{task}", "//*[@data-summary or @data-pinning or @data-projects]/@href")
+    first, search, pins = at(screener, f"/tasks/{task}", "//*[@data-summary or @data-pinning or @data-projects]/@href")
     content = first.removesuffix("/summary")
     assert len(at(screener, search, "//*[@data-row-link]")) == 3
     assert at(screener, search.replace("TH-52", "TH-50"), "//*[@data-row-link]") == []
@@ -250,13 +250,13 @@ def test_whoever_decides_again_sees_what_became_of_each_object_that_was_objected
         commands.change(uow, PLAN, work.uid, less, revision=work.revision)
         commands.remove(uow, PLAN, gone, revision=1, with_parts=True)
     planner, task = taken(drafting, PLAN, "correct")
-    assert at(planner, f"/tasks/{task}", "//*[@role='note']//*[@data-became]//a/@href | //*[@data-write]/@href") == [
+    assert at(planner, f"/tasks/{task}", "//*[@data-concerns]//*[@data-became]//a/@href | //*[@data-write]/@href") == [
         f"{LAMPANG}/projects/{road.uid}", f"{LAMPANG}/projects/{left}", f"{LAMPANG}/content",
     ]  # fmt: skip
     assert "โปรดเพิ่มเล่มแผนใหม่" in at(planner, f"/tasks/{task}", "//*[@data-old-book]")[0]
     form = html.fromstring(planner.get(f"/tasks/{task}").text).get_element_by_id(f"task-form-{task}")
     typed = [(name, value) for name, value in form.form_values() if not name.endswith("proof")]
-    typed = [one for one in typed if not one[0].endswith("how")]
+    typed = [one for one in typed if not one[0].endswith("how")] + [("v:substance_changed", "false")]
     for ending, said in (("how", "answered"), ("proof", "ปรับลดแล้ว")):
         typed += [(name, said) for name in form.xpath(".//@name") if name.endswith(ending)]
     once = html.fromstring(planner.post(f"/tasks/{task}/complete", MultiDict(typed).to_dict(flat=False)).text)
@@ -272,8 +272,8 @@ def test_whoever_decides_again_sees_what_became_of_each_object_that_was_objected
     ]
     governor, task = taken(drafting, PLAN, "sign_submission")
     assert "19 มีนาคม 2569" in at(governor, f"/tasks/{task}", "//*[@data-wanted-back]")[0]
-    assert "พิจารณาแผนต่อได้ตามปกติ" in at(governor, f"/tasks/{task}", "//*[@data-open-findings]")[0]
-    second, book, code, *_files = at(governor, f"/tasks/{task}", "//*[@data-summary]/@href | //*[@data-old-book or @data-code or @data-written]")  # fmt: skip
+    assert at(governor, f"/tasks/{task}", "//*[@data-severity='blocking']") == []
+    second, book, *_files, code = at(governor, f"/tasks/{task}", "//*[@data-summary]/@href | //*[@data-old-book or @data-code or @data-written]")  # fmt: skip
     assert ("ยังเป็นไฟล์เดิม" in book, at(governor, second, "//*[@data-code]")) == (True, [code])
     assert at(governor, f"/check/{code}", "//*[@data-holds]") == ["2 โครงการ รวม 10,487,000 บาท"]
     assert all(
@@ -281,8 +281,8 @@ def test_whoever_decides_again_sees_what_became_of_each_object_that_was_objected
     )
     sign(drafting)
     screener, task = taken(drafting, CYCLE, "screen")
-    assert at(screener, f"/tasks/{task}", "//*[@data-total or @data-untouched] | //*[@data-untouched]/a/@href") == [
-        "2 โครงการ รวม 10,487,000 บาท", "ข้อสังเกตที่ยังไม่มีการแก้ไขในแผน 1 ข้อ", f"{second}#untouched",
+    assert at(screener, f"/tasks/{task}", "//*[@data-total or @data-untouched]") == [
+        "2 โครงการ รวม 10,487,000 บาท", "ข้อสังเกตที่ยังไม่มีการแก้ไขในแผน 1 ข้อ",
     ]  # fmt: skip
     assert at(screener, second, "//*[@id='returns']//li") == ["“แก้ไข” ทีมบูรณาการกลาง · ต่อฉบับที่ 1"]
     assert at(screener, f"/check/{code}", "//*[@data-standing]") == ["ฉบับนี้ลงนามแล้ว และเป็นฉบับล่าสุดของแผนนี้"]

@@ -52,7 +52,7 @@ def test_answers_reach_cabinet_with_their_files_and_each_decision_keeps_its_meet
     task = bodies.task("cabinet_resolution")
     bodies.post(task, "/claim", {})
     form = bodies.page(task).text
-    assert "หน่วยงานจะไม่ได้รับงานชี้แจง" in text_of(form, "//*[select[@name='v:outcomes:s0:decision']]")
+    assert "หน่วยงานจะไม่ได้รับงานชี้แจง" in text_of(form, "//*[textarea[@name='v:outcomes:s0:comment']]")
     assert "ส่งกลับแก้ไข, เลื่อน, ไม่เห็นชอบ" in text_of(form, "//*[textarea[@name='v:outcomes:s0:comment']]/label")
     said = {"v:outcomes:s0:decision": "defer", "v:outcomes:s1:decision": "reject", "v:meeting_no": "๓/๒๕๖๙"}
     said = MEETING | BY_19_MARCH | said | {f"v:outcomes:s{row}:comment": "แหล่งเงิน" for row in (0, 1)}
@@ -72,7 +72,9 @@ def test_answers_reach_cabinet_with_their_files_and_each_decision_keeps_its_meet
         assert bodies.insist(task, asked, answer).status_code == 303
         attach(bodies, unit, "ส่งตามมา.pdf", "attachment")
 
-        (dossier,) = html.fromstring(bodies.page(about(bodies, "cabinet_resolution", unit)).text).find_class("dossier")
+        (dossier,) = html.fromstring(bodies.page(about(bodies, "cabinet_resolution", unit)).text).xpath(
+            "//form//*[@class='dossier']"
+        )
         files = {link.text: link.get("href") for link in dossier.xpath("./dd[1]//li/a")}
         assert set(files) == {"แผน.pdf", f"หนังสือ {unit}.pdf", "ส่งตามมา.pdf"}
         assert answer["v:comment"] in dossier.text_content()

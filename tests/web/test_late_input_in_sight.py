@@ -42,17 +42,17 @@ def test_writers_and_deciders_read_what_came_since_and_the_path_what_comes_again
     day = bodies.clock.now().date().replace(day=20)
     invited = [{"sector": "civil", "name": "เครือข่าย"}]
     do("plan_meeting", {"meeting_date": day, "place": "ห้อง", "channel": "onsite", "invitations": invited})
-    assert SEALED_WITHOUT in shown("sign_invitation", "//*[@data-taken-in]")
+    assert SEALED_WITHOUT in shown("sign_invitation", "//*[@data-late-input or @data-taken-in]")
     do("sign_invitation", {}, "sign")
     opinions = [{"sector": "civil", "speaker": "เครือข่าย", "text": "ขอฝาย"}]
     do("hold_meeting", {"held_on": day, "attendance": [], "opinions": opinions, "summary": "สรุป"})
     bodies.answer(CLUSTER, ("accepted", "เพิ่มให้"))
-    amending = shown("amend_draft", "//*[@data-taken-in]")
+    amending = shown("amend_draft", "//*[@data-late-input or @data-taken-in]")
     assert (SEALED_WITHOUT in amending, INPUT["projects"] in amending) == (True, True)
 
     do("amend_draft", {"edition": bodies.upload(CLUSTER, FileRole.FORMS, FileRole.PLAN)})
     bodies.publish(CLUSTER)
-    resolving = shown("committee_resolution", "//*[@data-taken-in]")
+    resolving = shown("committee_resolution", "//*[@data-late-input or @data-taken-in]")
     assert ("หลังจากส่งฉบับ" in resolving, INPUT["projects"] in resolving) == (False, True)
     do("committee_resolution", {**MEETING}, "approve")
     bodies.clock.advance(seconds=60)

@@ -145,7 +145,7 @@ def test_provinces_offer_while_they_write_and_read_what_the_cluster_makes_of_eac
     task = cluster.product.task(LAMPANG, "cluster_input").id
     lampang.browser.post(f"/tasks/{task}/claim")
     assert at(lampang.browser, f"/tasks/{task}", "//textarea[contains(@name, 'projects')]") == [f"{FIRE} {ROAD}"]
-    assert at(lampang.browser, f"/tasks/{task}", "//*[@data-offering]//a/@href") == [lampang.offers]
+    assert at(lampang.browser, f"/tasks/{task}", "//a[@data-offer]/@href") == [lampang.offers]
     _late(cluster, lampang, lamphun, road)
 
 
@@ -362,7 +362,7 @@ def test_a_task_that_repeats_the_offers_after_the_closing_makes_no_addendum(
     assert lampang.reads(resized) == [], "it reads no edition yet"
     for element, before in cluster.to_the_meeting(lambda: cluster.ask_for(copy, 600_000), monkeypatch):
         waiting = at(before, f"/tasks/{cluster.product.task(CLUSTER, element).id}", "//*[@data-offers-waiting]")
-        assert waiting == ["ข้อเสนอที่รอพิจารณา 1 โครงการ"] * 2, "above the form, and beside its button"
+        assert waiting == ["ข้อเสนอที่รอพิจารณา 1 โครงการ"]
     cluster.ask_for(copy, 500_000)
     assert [lampang.reads(resized, one) for one in ("", first)] == [[both("", "ฉบับที่ 2 ", 600)]] * 2
     marks = (at(cluster.browser, f"/plans/{CLUSTER}?tab=documents", f"//*[@id='edition-{n}']//@data-partners") for n in (1, 2))  # fmt: skip

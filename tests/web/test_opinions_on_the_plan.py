@@ -34,5 +34,5 @@ def test_partners_page_through_the_meeting_and_tasks_lead_to_the_register(tmp_pa
         product.act(LAMPANG, "hold_meeting", {"held_on": product.day(), "summary": "สรุป"})
         (asked,) = product.engine.tasks(process_id="opinion-answers")
         for browser, task, count in ((clerk, asked, 1), (planner, product.task(LAMPANG, "answer"), 3)):
-            steps = html.fromstring(browser.get(f"/tasks/{task.id}").text).xpath("//*[@data-register]//li/a/@href")
+            steps = html.fromstring(browser.get(f"/tasks/{task.id}").text).xpath("//*[@data-register-step]/a/@href")
             assert [browser.get(one).status_code for one in steps] == [200] * count

@@ -40,9 +40,7 @@ def test_what_was_typed_is_read_in_the_analysis_and_in_print(story: Bodies) -> N
     story.do("work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"}, unit=LAMPANG)
     story.do("return_data", returned, unit=LAMPANG)
     story.do("close_collection", unit=LAMPANG, comment="ปิดรับ")
-    beside = words(
-        story.page(story.task("analysis", LAMPANG)), '//details[@open][starts-with(@id, "panel-sent-files")]'
-    )
+    beside = words(story.page(story.task("analysis", LAMPANG)), "//*[@data-sent-files]")
     story.do("analysis", {"summary": "จุดแข็งคือเซรามิก"}, unit=LAMPANG)
     story.do("survey", {"respondents": 1200, "summary": "ประชาชนห่วงฝุ่น"}, unit=LAMPANG)
     add(story, "หนึ่ง.pdf")

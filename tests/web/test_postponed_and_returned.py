@@ -217,6 +217,6 @@ def test_a_rejected_plan_is_revised_as_a_returned_one_and_history_has_the_units_
     assert "ยังขาด: เล่มแผน" not in bodies.page(task).text, "the next edition begins as a copy"
     refused = bodies.send(task, {"v:edition": "1"})
     assert "ฉบับที่ 1" in text_of(refused.text, "//*[@data-error-summary]")
-    assert "ขัดกับแผนชาติ" in text_of(refused.text, "//*[@role='note']")
+    assert "ขัดกับแผนชาติ" in text_of(refused.text, "//*[@data-concerns]")
     history = text_of(unit.get(f"{plan}?tab=history").text, "//main//ol")
     assert [one in history for one in ("ขอให้ทบทวนมติ", "เป็นคนละพื้นที่", "แก้ไขแล้วเสนอใหม่")] == [True] * 3

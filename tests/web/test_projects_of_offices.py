@@ -125,7 +125,7 @@ def test_an_office_adds_and_changes_its_own_projects_and_nothing_else(drafting: 
     assert "ในส่วนที่ได้รับมอบหมาย: " in said(office.get(f"/tasks/{tasks[1].id}"), "//*[@data-part-holds]")[0].replace(
         " :", ":"
     )
-    assert name in said(planner.get(f"/tasks/{draft}"), "//form//*[@data-open-parts]")[0]
+    assert name in said(planner.get(f"/tasks/{draft}"), "//*[@data-concerns]//*[@data-open-parts]")[0]
     window.save({f"{activity}:money.2029/0": "2.5 ล้าน"})
     first, third = (f"{activity}:money.{year}/0" for year in (2028, 2030))
     Window(planner).save({first: "5 แสน", third: "2 แสน", "outcome": "มีน้ำ"})

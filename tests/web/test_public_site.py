@@ -176,7 +176,7 @@ def test_of_an_uploaded_plan_only_the_book_is_public_and_nothing_that_is_for_the
     product.engine.claim(product.task(LAMPANG, "sign_invitation").id, product.holder("governor@TH-52").actor)
     signer = product.browser(product.holder("governor@TH-52").actor.id, "governor@TH-52")
     assert (
-        "<strong>somchai-plan.pdf</strong></span>"
+        "<strong>somchai-plan.pdf</strong></div></li>"
         in signer.get(f"/tasks/{product.task(LAMPANG, 'sign_invitation').id}").text
     )
 

@@ -54,4 +54,5 @@ def test_what_is_read_after_an_act_shows_the_act(office: Office, readings: Readi
     browser = office.browser("somchai")
     answer = browser.post(f"/tasks/{task.id}/claim", follow_redirects=True)
     assert readings.opened == readings.closed
-    assert f"/tasks/{task.id}/release" in answer.text
+    assert f"/tasks/{task.id}/complete" in answer.text
+    assert f"/tasks/{task.id}/claim" not in answer.text

@@ -80,17 +80,17 @@ def test_an_invitation_is_due_in_time_for_its_notice_and_stays_on_its_task(produ
     governor = at(product, GOVERNOR)
     governor.post(f"/tasks/{task}/claim")
     page = governor.get(f"/tasks/{task}").text
-    (warning,) = words(page, "//form//*[@data-warning]")
+    (warning,) = words(page, "//*[@data-concerns]//*[@data-notice]")
     assert "2 วัน" in warning
     sent = {"v:outcome": "sign", "shown": mark_of(page)}
     assert governor.post(f"/tasks/{task}/complete", sent | {"once": "a"}).status_code == 303
     again = governor.post(f"/tasks/{task}/complete", sent | {"once": "b"})
     assert again.status_code == 409
-    for shown in (again.text, governor.get(f"/tasks/{task}").text):
-        assert words(shown, "//*[@data-kept]") == []
-        (letter,) = words(shown, "//*[@data-letter]")
-        assert [said for said in ("6 มีนาคม 2569 เวลา ...", "ณ หอประชุม", "ฉบับที่ 1", "เทศบาล") if said not in letter] == []
-        assert words(shown, "//*[@class='letter-sheet']//dd")[0] == long_date(product.engine.task(task).ended_at)
+    shown = governor.get(f"/tasks/{task}").text
+    assert words(again.text, "//*[@data-kept]") == words(shown, "//*[@data-kept]") == []
+    (letter,) = words(shown, "//*[@data-letter]")
+    assert [said for said in ("6 มีนาคม 2569 เวลา ...", "ณ หอประชุม", "ฉบับที่ 1", "เทศบาล") if said not in letter] == []
+    assert words(shown, "//*[@class='letter-sheet']//dd")[0] == long_date(product.engine.task(task).ended_at)
     assert "22 มีนาคม 2569 เวลา ..." in words(governor.get(f"/tasks/{returned}").text, "//*[@data-letter]")[0]
     other = governor.post(f"/tasks/{task}/complete", sent | {"once": "c", "v:comment": "ข้อความใหม่"})
     assert words(other.text, "//*[@data-kept]//dd") == ["ข้อความใหม่"]
@@ -107,7 +107,8 @@ def test_the_date_of_the_screeners_holds_up_to_the_next_submission(product: Prod
     signer, above = at(product, GOVERNOR), "//ul[@aria-labelledby='group-above']//a"
     beside_it = html.fromstring(signer.get(f"/tasks/{product.task(key, 'sign_submission').id}").text)
     covering = beside_it.xpath("normalize-space(//*[@data-covering])")
-    assert ("ลงนามแผนฉบับที่ 1" in covering, "ระบบจะจัดทำหนังสือ" in covering) == (True, True)
+    assert "ระบบจะจัดทำหนังสือ" in covering
+    assert "ฉบับที่ 1" in beside_it.xpath("string(//*[@data-facts]/*[@data-edition])")
     assert beside_it.xpath("//*[@data-part]/a/@href") == [f"/plans/{key}?tab=history"]
     product.act(key, "sign_submission", LETTER | {"document_date": product.day()}, "sign")
     for reader in (signer, at(product, PLANNER)):
@@ -128,7 +129,7 @@ def test_the_date_of_the_screeners_holds_up_to_the_next_submission(product: Prod
 
     governor.post(f"/tasks/{task}/claim")
     page = governor.get(f"/tasks/{task}").text
-    (beside,) = words(page, "//form//div[contains(@class, 'outcome ')]")
+    (beside,) = words(page, "//*[@data-briefing]")
     assert "ฉบับที่ 2" in beside
     assert "ฉบับนี้ไม่ใช่ฉบับที่ ก.บ.จ. มีมติครั้งล่าสุด" in beside
     sent = {"v:outcome": "sign", "shown": mark_of(page), **TYPED, **on("document_date", 2)}

@@ -58,8 +58,8 @@ def test_administrators_secretary_governor_and_auditor_read_of_the_return_and_th
     assert f"บันทึกมติ ก.บ.จ.: {BOTH} · เหตุผล: {WHY}" in words(governor.get("/notifications").text)
     signing = f"/tasks/{drafting.task(LAMPANG, 'sign_submission').id}"
     governor.post(f"{signing}/claim")
-    above, beside = said(governor.get(signing).text, "//*[@data-unapproved]")
-    assert above == beside == f"ก.บ.จ. ไม่ได้มีมติเห็นชอบฉบับนี้ ({BOTH}) มติครั้งล่าสุดคือ {RETURNED}"
+    (concern,) = said(governor.get(signing).text, "//*[@data-unapproved]")
+    assert concern == f"ก.บ.จ. ไม่ได้มีมติเห็นชอบฉบับนี้ ({BOTH}) มติครั้งล่าสุดคือ {RETURNED}"
     drafting.clock.advance(minutes=1)
     drafting.act(LAMPANG, "sign_submission", LETTER | {"document_date": drafting.day(), "comment": "ด่วน"}, "sign")
 

@@ -41,12 +41,14 @@ def test_a_feature_gets_five_facts_and_no_panel(office):
 
 def test_concerns_are_ordered_and_only_notes_collapse(office):
     source = "{% for one in context.all %}{% call concern(one, 'c') %}{{ loop.index }}{% endcall %}{% endfor %}"
-    contribute(office, source, all=["note", "warning", "blocking", "warning", "blocking", "blocking", "blocking"])
+    contribute(
+        office, source, all=["note", "warning", "blocking", "warning", "blocking", "blocking", "blocking", "note"]
+    )
 
     (concerns,) = opened(office, office.start()).xpath("//*[@data-concerns][following::*[@name='v:title']]")
 
     assert concerns.xpath("ul/li/div/text()") == ["3", "5", "6", "7", "2", "4"]
-    assert concerns.xpath("details//li/div/text()") == ["1"]
+    assert concerns.xpath("details//li/div/text()") == ["1", "8"]
 
 
 def test_a_detail_is_computed_on_demand_and_opens_with_or_without_scripts(office):

@@ -53,7 +53,9 @@ def test_the_desk_reads_whose_turn_and_line_it_is_and_that_the_intake_has_closed
     assert [sum(line.startswith(act) for line in own) for act in ("ได้รับคำตอบ: รับแผน", "เสร็จแล้ว")] == [2, 1]
     arrivals = [line for line in history(closing) if line.startswith("ได้รับคำตอบ: รับแผน")]
     assert [("ลำปาง" in line, "เชียงใหม่" in line) for line in arrivals] == [(True, False)] * 2 + [(False, True)]
-    assert "แม้มีข้อสังเกตแล้ว" in text_of(bodies.page(screening).text, "//*[label[contains(., 'เหตุผลหรือความเห็น')]]")
+    assert "ต้องระบุเมื่อเลือก: ขอให้แก้ไข" in text_of(
+        bodies.page(screening).text, "//*[label[contains(., 'เหตุผลหรือความเห็น')]]"
+    )
 
     bodies.clock.advance(minutes=1)
     bodies.do("screen", {}, "approve", plan="TH-52")

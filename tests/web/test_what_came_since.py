@@ -29,6 +29,7 @@ def test_the_signer_reads_of_other_minutes_and_every_answer_and_the_centre_keeps
         "“มีเล่มเก่าค้าง” คำชี้แจงของหน่วยงานพร้อมฉบับที่ 3: “นำเล่มเก่าออกแล้ว”"
     )
     assert "ลงนาม: ลงนามและส่งแผนให้ทีมบูรณาการกลางกลั่นกรอง" in words(page, "//ul[@class='outcome-note']")
+    assert "“แก้คำผิดและตรวจยอด”" in words(page, "//*[@data-facts]"), "the signer is reminded why the plan went back"
     assert words(page, "//*[@data-seals]") == ""
 
     assert story.send(task, SIGN).status_code == 303

@@ -42,7 +42,7 @@ def test_amounts_left_out_doubles_and_a_skipped_signature_are_told_where_they_co
         "โครงการที่ไม่มีงบประมาณในปีใดเลย",
         "แผนนี้มีโครงการแล้ว แต่ยังไม่มีเป้าหมายการพัฒนาและประเด็นการพัฒนา",
     ]
-    assert at(governor, f"/tasks/{task}", "//details[not(@open)][*[@data-set-aside]]/summary")[0].startswith("และอีก 1")
+    assert len(at(governor, f"/tasks/{task}", "//*[@data-detail='remarks']//*[@data-set-aside]/li")) == 3
     sought = {"/projects": 2, "/projects?q=ฝาย": 0, "/projects/map": 2}
     assert {page: at(governor, page, NOTES).count(one) for page in sought} == sought
     pair = ["โครงการ: โครงการสร้างฝาย · “สร้างฝาย”"]

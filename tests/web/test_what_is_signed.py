@@ -66,7 +66,7 @@ def words(page: TestResponse, path: str) -> str:
 
 
 def decided(page: TestResponse) -> str:
-    return words(page, '//section[contains(@class, "edition-before")]')
+    return words(page, "//*[@data-concerns or @data-decided or @data-hashes]")
 
 
 def refusal(page: TestResponse) -> str:
@@ -107,7 +107,7 @@ def test_an_older_edition_needs_a_reason_and_its_signer_sees_it_and_is_told(stor
     assert "ไม่ใช่ฉบับที่ ก.บ.จ. มีมติครั้งล่าสุด มติดังกล่าวเป็นมติต่อฉบับที่ 2" in decided(page)
     assert "ฉบับแรกถูกต้องกว่า" in decided(page)
     finished = story.page(first)
-    assert decided(finished).startswith("ฉบับที่พิจารณาในงานนี้: ฉบับที่ 2")
+    assert words(finished, "//*[@data-decided]").startswith("ฉบับที่พิจารณาในงานนี้: ฉบับที่ 2")
     assert set(files(finished)) == {"หนึ่ง.pdf", "แผน.pdf"}
     assert "สำเนาจากฉบับก่อน" in files(finished)["หนึ่ง.pdf"]
 
@@ -217,7 +217,7 @@ def test_a_returned_invitation_says_why_and_takes_another_edition(story: Bodies)
     again = story.task("plan_meeting", LAMPANG)
 
     page = story.page(again)
-    assert "ให้ใช้ฉบับที่ 2" in words(page, '//*[@role="note"][following::select[@name="v:edition"]]')
+    assert "ให้ใช้ฉบับที่ 2" in words(page, '//*[@data-returned][following::select[@name="v:edition"]]')
     story.post(again, "/claim", {})
     (form,) = (one for one in html.fromstring(story.page(again).text).forms if one.action.endswith("/complete"))
     typed: dict[str, list[str]] = {}
@@ -239,7 +239,7 @@ def test_a_returned_invitation_says_why_and_takes_another_edition(story: Bodies)
     told = words(story.page(signing), "//*[@data-left-out]")
     asked = re.search(r"some one in (\[.*?\])", str(definitions.form("consultation-meeting")))
     assert re.findall(r"\w+", asked[1]) == uninvited(()), "the organiser is asked about the same sectors"
-    assert told.count("ยังไม่มีผู้รับเชิญจาก ราชการส่วนกลาง, หน่วยงานอื่นของรัฐ") == 2, "also beside the button"
+    assert told.count("ยังไม่มีผู้รับเชิญจาก ราชการส่วนกลาง, หน่วยงานอื่นของรัฐ") == 1
     story.do("sign_invitation", LETTER, "sign", unit=LAMPANG)
     opinion = story.page(story.task("give_opinion", LAMPANG))
     assert "สอง.pdf" in decided(opinion)
@@ -287,7 +287,7 @@ def reason_label(page: TestResponse) -> str:
 
 
 def before_the_button(page: TestResponse) -> str:
-    return words(page, '//form//*[@aria-live]/p[contains(@class, "notice-due")]')
+    return words(page, "//*[@data-concerns]//*[@data-missing or @data-edition-choice or @data-doubles]")
 
 
 @pytest.mark.parametrize("opinions", [1, 0])

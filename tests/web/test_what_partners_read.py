@@ -190,7 +190,7 @@ def test_a_partner_is_led_to_the_text_and_an_attachment_amends_no_draft(drafting
     with_effects(drafting.engine, PLAN)
     drafting.act(PLAN, "publish_answers", {}, "publish")
     secretary, task = taken(drafting, PLAN, "committee_resolution")
-    assert len(at(secretary, f"/tasks/{task}", "//*[@data-unamended]")) == 2
+    assert len(at(secretary, f"/tasks/{task}", "//*[@data-unamended]")) == 1
     write(drafting, "สร้างถนน")
     with drafting.engine.reading() as read:
         run = str(read.session.scalar(select(Consultation.process_instance_id)))

@@ -97,7 +97,8 @@ def _show() -> Response | None:
         kept = read.session.get(KeptPage, token)
         if kept is not None and kept.created_at >= read.now - LIFETIME:
             page = Sealer(session["csrf_token"]).unseal(kept.sealed, purpose=reader)
-            session[_KEY] = token
+            if kept.status != HTTPStatus.CONFLICT:  # a conflict page may hold the only copy of what was typed
+                session[_KEY] = token
             return make_response(page, kept.status)
     return None
 

@@ -65,6 +65,7 @@ class InTheWay:
     lacks: Sequence[str] = ()  # those of them that are about the whole plan
     on_total: int = 0  # those of them that can change the total
     doubles: int = 0  # and of these, pairs of projects
+    clerical: Sequence[str] = ()  # one line for each cause that deciders do not see
     projects: int = 0
     satang: int = 0
     unread: int = 0  # amounts that it leaves out
@@ -122,6 +123,9 @@ def findings_in_the_way(task: Task, number: int | None) -> InTheWay | None:
             lacks=[gap_words(one) for one in warning if one.code in OF_THE_PLAN],
             on_total=sum(one.bears_on_total for one in warning),
             doubles=sum(one.other is not None for one in warning),
+            clerical=cause_lines(
+                one for one in findings if one.is_reported and not one.bears_on_decision and one not in blocked
+            ),
             projects=len(content.every(Project)),
             satang=sum(content.money().values()),
             unread=unread_amounts(content),

@@ -5,6 +5,8 @@ from __future__ import annotations
 from engine import Task
 from web.core.composition import Reading
 from web.core.task_slots import Contribution
+from workflows.organization.geography import NATION
+from workflows.organization.scope import served
 from workflows.plans.documents import find_document
 from workflows.plans.enclosures import SIGNINGS
 
@@ -13,4 +15,6 @@ def covering_letter_slots(read: Reading, task: Task) -> Contribution | None:
     """Return the explanation for an open signature task."""
     is_asked = task.element_id in SIGNINGS and task.ended_at is None
     document = find_document(read.session, task.business_key or "") if is_asked else None
-    return Contribution("plans/slots/covering.html") if document is not None else None
+    if document is None:
+        return None
+    return Contribution("plans/slots/covering.html", {"is_on_paper": served(read.session) != NATION})

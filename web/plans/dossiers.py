@@ -30,7 +30,7 @@ def dossier_slots(read: Reading, task: Task) -> Contribution | None:
     if not deciding_body(task) or _has_rows(task):
         return None
     for dossier in _dossiers(read, task):
-        return Contribution(_TEMPLATE, {"plan": dossier, "answer": _answer(read, dossier)})
+        return Contribution(_TEMPLATE, {"plan": dossier, "answer": _answer(read, dossier), "body": deciding_body(task)})
     own = find_document(read.session, task.business_key or "")
     in_force = plan_in_force(read.session, own) if own is not None else None
     if in_force is not None and seen_plans(read.session, sight(), [in_force.plan_key]):

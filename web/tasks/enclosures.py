@@ -170,9 +170,8 @@ def _lacks(read: Reading, task: Task, chosen: str, form: BoundForm) -> tuple[lis
         words = told_reason(asked, form) if asked else _newer(read, document, edition)
         found += [Concern(Severity.WARNING, words, code="edition-choice"), _doubles(read, edition)]
         if ahead := [role for role in missing_ahead(read.session, step, document, edition) if role not in missing]:
-            severity = Severity.NOTE if set(ahead) <= set(ALSO_OF_THE_PLAN) else Severity.WARNING
             words = f"{_ahead(step, ahead, document.level)} {minutes_advice(ahead)}"
-            found.append(Concern(severity, words, code="missing-later"))
+            found.append(Concern(Severity.WARNING, words, code="missing-later"))
     return [one for one in found if one.text], asked is not None or Demand.REASON in missing.values()
 
 

@@ -121,6 +121,9 @@ def set_link(replaced: frozenset[str | None], editor: Editor, choice: str) -> No
 def assign_project(editor: Editor, project: str) -> None:
     """Move a project into this set, or link it to this guideline or indicator."""
     if editor.item.body.kind is Kind.PROJECT_SET:
+        parent = editor.at(project).item.parent
+        if parent and editor.at(parent).item.body.kind is Kind.PROJECT_SET:  # an earlier row has chosen it
+            raise InvalidValue(Problem.CHOICE)
         editor.copy.move(project, editor.uid)
     else:
         set_link(frozenset(), editor.at(project), editor.uid)

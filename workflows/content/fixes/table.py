@@ -5,6 +5,7 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
+from decimal import Decimal
 from functools import cache, partial
 from typing import Final
 
@@ -20,6 +21,8 @@ from workflows.content.targets import surpassed_targets
 from workflows.content.tree import Content
 from workflows.content.typed_names import OFFICE, PLACE
 from workflows.content.values import Kind, Likeness, Stage
+from workflows.lists.amounts import SATANG
+from workflows.thai import BUDDHIST_ERA
 
 CORRECTION, DISMISSAL, LIKENESS = "correction", "dismissal", "likeness"
 """The columns that are not a field of the item."""
@@ -35,7 +38,7 @@ _MISSING_PARTS: Final = {
     Gap.ISSUE_WITHOUT_INDICATOR: Kind.INDICATOR,
     Gap.PROJECT_WITHOUT_ACTIVITY: Kind.ACTIVITY,
 }
-_UNSERVED: Final = (Gap.GUIDELINE_WITHOUT_PROJECT, Gap.INDICATOR_WITHOUT_PROJECT, Gap.SET_WITHOUT_PROJECT)
+_UNSERVED: Final = (Gap.GUIDELINE_WITHOUT_PROJECT, Gap.INDICATOR_WITHOUT_PROJECT)
 _NUMBERS: Final = (Gap.UNREADABLE, Gap.SMALL_AMOUNT, Gap.NO_BASELINE, Gap.NO_TARGET, Gap.TARGET_GOES_BACK)
 
 
@@ -98,6 +101,12 @@ class Tables:
         content, item = self._content, self._content.items[finding.uid]
         if kind := _MISSING_LINKS.get(finding.code):
             yield Cell(kind, partial(edits.set_link, frozenset()), self._items(kind))
+        elif finding.code is Gap.SET_WITHOUT_PROJECT:
+            sets = {one.uid for one in content.every(BODIES[Kind.PROJECT_SET])}
+            free = {
+                uid: name for uid, name in self._items(Kind.PROJECT).items() if content.items[uid].parent not in sets
+            }
+            yield Cell(Kind.PROJECT, edits.assign_project, free)
         elif finding.code in _UNSERVED:
             yield Cell(Kind.PROJECT, edits.assign_project, self._items(Kind.PROJECT))
         elif finding.code is Gap.LINK_BROKEN:
@@ -112,7 +121,9 @@ class Tables:
             }
             edit = partial(edits.reconcile_issue, frozenset(misplaced_guidelines(content, item)))
             present = ", ".join(name for uid, name in self._items(Kind.ISSUE).items() if uid in issues)
-            yield Cell(CORRECTION, edit, _options(Action.FOLLOW_GUIDELINE) | fit, present)
+            above = (one for part in content.around(item) if part.uid != item.uid for one in part.body.links)
+            is_inherited = any(one.kind is Kind.ISSUE for one in above)  # the project's own links cannot change that
+            yield Cell(CORRECTION, edit, fit if is_inherited else _options(Action.FOLLOW_GUIDELINE) | fit, present)
 
     def _locations(self, finding: Finding) -> Iterator[Cell]:
         if finding.code in {Gap.NO_PLACE, Gap.ONE_PROVINCE}:
@@ -157,16 +168,18 @@ class Tables:
             yield Cell(field, edits.set_total if name == "total" else partial(edits.set_year, field))
 
     def _years(self, finding: Finding) -> Iterator[Cell]:
-        name, _, year = finding.field.partition(".")
+        body, (name, _, year) = self._content.items[finding.uid].body, finding.field.partition(".")
         if finding.code is Gap.PERIOD_REVERSED:
             yield Cell(CORRECTION, edits.swap_period, _options(Action.SWAP))
         elif finding.code is Gap.YEAR_OUTSIDE and name == "money":
             choices = _options(*self._content.frame.years, Action.REMOVE)
-            yield Cell(finding.field, partial(edits.move_amounts, int(year)), choices)
-        elif finding.code is Gap.YEAR_OUTSIDE and name == "targets":
-            yield Cell(finding.field, partial(edits.remove_target, finding.field), _options(Action.REMOVE))
-        elif finding.code is Gap.YEAR_OUTSIDE:
-            yield from self._number(finding.uid, finding.field)
+            baht = Decimal(self._content.money(finding.uid)[int(year)]) / SATANG
+            yield Cell(finding.field, partial(edits.move_amounts, int(year)), choices, f"{baht:,f}")
+        elif finding.code is Gap.YEAR_OUTSIDE and isinstance(body, Indicator):
+            present = "".join(f"{one.target or 0:,f}" for one in body.values if one.year == int(year))
+            yield Cell(finding.field, partial(edits.remove_target, finding.field), _options(Action.REMOVE), present)
+        elif finding.code is Gap.YEAR_OUTSIDE and isinstance(body, Project) and body.last_year:
+            yield Cell(name, partial(edits.set_year, name), present=str(body.last_year + BUDDHIST_ERA))
 
     def _answers(self, finding: Finding) -> Iterator[Cell]:
         """Offer dismissal only for what writers cannot edit: the registers of offices and areas, and an offer."""
