@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass
 
@@ -20,8 +20,8 @@ from web.task_forms.values import clean_text
 from web.text.typed_text import whole
 from workflows.content import answers
 from workflows.content.alignment import judgements_for, trees_of
-from workflows.content.findings import served_by
 from workflows.content.kinds import Body, Guideline, Indicator, Issue, Need, Project, ProjectSet
+from workflows.content.project_issues import issue_ids_of
 from workflows.content.tree import Content, Item
 from workflows.content.values import Alignment
 from workflows.plans.errors import ReasonRequired
@@ -86,11 +86,11 @@ def align(cycle: str, unit: str) -> Response:
 
 
 def _chains(content: Content, items: Sequence[Item[Body]]) -> list[Chain]:
-    serving = [served_by(content, project) for project in content.every(Project)]
+    serving = Counter(uid for project in content.every(Project) for uid in issue_ids_of(content, project))
     return [Chain(item, name_of(item), _links(content, item, serving)) for item in items]
 
 
-def _links(content: Content, issue: Item[Body], serving: Sequence[set[str]]) -> list[tuple[str, int]]:
+def _links(content: Content, issue: Item[Body], serving: Counter[str]) -> list[tuple[str, int]]:
     if not isinstance(issue.body, Issue):
         return []
     within, own = content.within(issue.uid), {link.uid for link in issue.body.links}
@@ -99,5 +99,5 @@ def _links(content: Content, issue: Item[Body], serving: Sequence[set[str]]) -> 
         (_("Problem or need"), len(needs)),
         (_("Development guideline"), len(content.parts(issue.uid, Guideline))),
         (_("Indicator"), sum(isinstance(one.body, Indicator) for one in within)),
-        (_("Project"), sum(any(one.uid in served for one in within) for served in serving)),
+        (_("Project"), serving[issue.uid]),
     ]

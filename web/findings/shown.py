@@ -157,6 +157,15 @@ def kinds_among(lines: Sequence[Shown]) -> list[OfKind[Shown]]:
 
 
 @blueprint.app_template_global()
+def answer_groups(lines: Sequence[Shown]) -> list[OfKind[Shown]]:
+    """Group answered findings by cause, verdict and reason."""
+    groups: defaultdict[tuple[str, str, str], list[Shown]] = defaultdict(list)
+    for one in lines:
+        groups[one.finding.cause, one.verdict, one.finding.answer.reason if one.finding.answer else ""].append(one)
+    return [OfKind(group[0].finding, group) for group in groups.values()]
+
+
+@blueprint.app_template_global()
 def remarks_at(content: Content, uid: str | None = None) -> list[ObservationView]:
     """Return to a plan's unit its open remarks, or those pinned to one item, without promises for later years."""
     known: dict[Content, dict[str | None, list[ObservationView]]] = g.setdefault("remarks_of_contents", {})

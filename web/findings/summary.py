@@ -56,6 +56,8 @@ def summary(cycle: str, unit: str, file_id: int) -> Response:
         blocked = set(blocking(findings, rules_at(read.session, signing_of(document))) if is_own(document) else ())
         waiting = [one for one in findings if one.is_open and one.bears_on_decision and one not in blocked]
         remarks = remarks_in(read.session, [document.plan_key])[0].unanswered if is_own(document) else []
+        indicators = [one.body for one in content.every(Indicator) if is_of_the_plan(content, one)]
+        targeted = [one for one in indicators if any(year.target is not None for year in one.values)]
         page = render_template(
             "findings/summary.html", document=document, edition=edition, file=file, most=MOST, earlier=earlier,
             whole=url_for("plans.content.show", cycle=cycle, unit=unit, file_id=file_id), name_of=name_of,
@@ -70,7 +72,7 @@ def summary(cycle: str, unit: str, file_id: int) -> Response:
             proposed=None if replacing(document, edition) else proposed_of(read, document, edition),
             returns=returns_before(read, document, edition.number),
             shortfalls=shortfalls_of(read, document, edition.number, deciding),
-            indicators=[one.body for one in content.every(Indicator) if is_of_the_plan(content, one)],
+            indicators=targeted, untargeted=len(indicators) - len(targeted),
             waiting=[*causes_of(blocked), *causes_of(waiting)],
             aside=shown(read, content, [one for one in findings if not one.is_open]),
             remarks=remarks,

@@ -153,6 +153,13 @@ class Review:
         """Return the money that the list names in its years, but for rows that ask for removal."""
         return sum(cell.new for cell in self._of_years() if isinstance(cell.new, int))
 
+    def totals_without_year(self) -> list[int]:
+        """Return the totals of the rows that have no amount in any year, which `satang` therefore excludes."""
+        rows = (line.cells for line in self.proposal.lines if not line.is_struck)
+        undated = (row for row in rows if not any(cell.new for cell in row if cell.field.startswith(f"{MONEY}.")))
+        totals = (cell.new for row in undated for cell in row if cell.field == TOTAL)
+        return [total for total in totals if isinstance(total, int) and total > 0]
+
     def unread(self) -> int:
         """Count the cells of its years that hold something else than a number."""
         return sum(isinstance(cell.new, str) for cell in self._of_years())

@@ -18,8 +18,8 @@ from engine import fold, sought_words
 from web.public.plain_words import money_words
 from web.text.formatting import number
 from workflows.content.kinds import Activity, Body, Indicator, Issue, Need, Project, ProjectSet, Section
+from workflows.content.project_issues import issue_ids_of
 from workflows.content.redline import words_of
-from workflows.content.sums import issue_behind
 from workflows.content.tree import Content, Item
 from workflows.content.values import Kind
 from workflows.lists.areas import DISTRICT
@@ -110,8 +110,7 @@ class Outline:
     def _issues(self, content: Content) -> Iterator[Topic]:
         serving: defaultdict[str, list[Item[Project]]] = defaultdict(list)
         for project in content.every(Project):
-            links = (link for one in content.around(project) for link in one.body.links)
-            for uid in {found.uid for link in links if (found := issue_behind(content, link))}:
+            for uid in issue_ids_of(content, project):
                 serving[uid].append(project)
         for issue in content.every(Issue):
             own, projects = self.entries(content.within(issue.uid)), self.entries(serving[issue.uid])

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from workflows.content.kinds import BODIES, Issue
 from workflows.content.matching import Names, Surroundings
-from workflows.content.sums import issue_behind
+from workflows.content.project_issues import issue_ids_of
 from workflows.content.tree import Content, Item
 from workflows.content.typed_names import (
     MEANT,
@@ -58,6 +58,8 @@ def same_names(session: Session, content: Content, typed: Sequence[TypedName]) -
     found = {}
     for one in typed:
         meant, is_guessed = objects[one.field].find(one.text)
+        if meant is None or is_guessed:
+            meant, is_guessed = objects[one.field].find(one.stem)
         if meant is not None and not is_guessed:
             found[one.key] = meant.uid
         elif around is not None and one.field == OFFICE and (code := around.office(one.text)):
@@ -76,8 +78,7 @@ def default_addition(content: Content, typed: TypedName) -> str | None:
     """Return the choice that adds a name to the plan; a guideline or indicator goes under its projects' main issue."""
     if typed.field not in (Kind.GUIDELINE, Kind.INDICATOR):
         return NEW if MEANT[typed.field] else None
-    links = (link for uid in typed.uids for item in content.around(content.items[uid]) for link in item.body.links)
-    issues = Counter(issue.uid for link in links if (issue := issue_behind(content, link)))
+    issues = Counter(issue for uid in typed.uids for issue in issue_ids_of(content, content.items[uid]))
     return f"{NEW}{issues.most_common(1)[0][0]}" if issues else None
 
 

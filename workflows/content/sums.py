@@ -12,11 +12,12 @@ import orjson
 from sqlalchemy.orm import Session
 
 from workflows.content.errors import SealBroken
-from workflows.content.kinds import Activity, Body, Issue, Project, ProjectSet
+from workflows.content.kinds import Activity, Body, Project, ProjectSet
+from workflows.content.project_issues import issues_of
 from workflows.content.rows import from_file
 from workflows.content.sealing import bytes_of
 from workflows.content.tree import Content, Item
-from workflows.content.values import Kind, Link, Stage
+from workflows.content.values import Kind, Stage
 from workflows.plans.models import PlanFile
 
 _MOST_KNOWN: Final = 2_000
@@ -122,7 +123,8 @@ def money_by_issues(content: Content, typed: Callable[[str], str]) -> list[tuple
     """
     sums: Counter[str] = Counter()
     for project in content.every(Project):
-        sums[" + ".join(_issues_of(content, project, typed))] += sum(content.money(project.uid).values())
+        names = {typed(one) if isinstance(one, str) else one.body.name for one in issues_of(content, project)}
+        sums[" + ".join(sorted(names - {""}))] += sum(content.money(project.uid).values())
     return [(name or None, sums[name]) for name in sorted(sums, key=lambda name: not name)]
 
 
@@ -133,24 +135,3 @@ def money_by_source(content: Content) -> list[tuple[str | None, int]]:
         if amount.stage is Stage.ASKED:
             sums[amount.source.strip()] += amount.satang
     return [(name or None, satang) for name, satang in sorted(sums.most_common(), key=lambda one: not one[0])]
-
-
-def issue_behind(content: Content, link: Link) -> Item[Body] | None:
-    """Return the issue that a link leads to or into."""
-    item = content.linked(link)
-    while item is not None and not isinstance(item.body, Issue):
-        item = content.above(item)
-    return item
-
-
-def _issues_of(content: Content, project: Item[Project], typed: Callable[[str], str]) -> list[str]:
-    items = content.around(project)
-    return sorted({_issue_of(content, link, typed) for item in items for link in item.body.links} - {""})
-
-
-def _issue_of(content: Content, link: Link, typed: Callable[[str], str]) -> str:
-    """Return the name of the issue that a link leads to or into; as it was typed where it is not matched yet."""
-    if content.linked(link) is None:
-        return typed(link.typed) if link.kind is Kind.ISSUE and link.typed else ""
-    item = issue_behind(content, link)
-    return item.body.name if item is not None else ""

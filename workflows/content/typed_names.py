@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import hashlib
 import re
+from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from difflib import SequenceMatcher
@@ -25,6 +26,8 @@ MEANT: Final[Mapping[str, tuple[Kind, ...]]] = {
 }
 """The fields in which names are typed, with the objects that they may mean."""
 _FIGURE: Final = re.compile(r"(?: ?(?:ไม่น้อยกว่า|ไม่เกิน|อย่างน้อย))?(?: ?ร้อยละ ?| )\d[\d,.]*\D{0,20}$")
+_UNFINISHED: Final = re.compile(r"\([^)]*$|ร้อยละ ?\d|(?:ในปี| ปี|พ\.ศ\.)$")
+"""After an open bracket, a percentage or the word for a year, the last number is not the indicator's figure."""
 _LIKELY: Final = 0.75
 
 
@@ -34,7 +37,8 @@ class TypedName:
 
     key: str  # what a form calls it
     field: str
-    text: str
+    text: str  # what the page shows, and what an added item is called
+    stem: str  # without an indicator's figure
     uids: list[str]  # of the objects that have it
 
 
@@ -44,13 +48,23 @@ def typed_names(content: Content) -> list[TypedName]:
 
 
 def as_named(content: Content) -> list[TypedName]:
-    """Return them in the order in which the plan first has them."""
+    """Return them in the order in which the plan first has them.
+
+    An indicator has the full wording that most of its projects use. Without a majority, it has their common stem.
+    """
+    wordings: defaultdict[str, list[str]] = defaultdict(list)
     found: dict[str, TypedName] = {}
     for item in content.items.values():
         for name, text in _typed_in(item.body):
             key = _key(name, text)
-            one = found.setdefault(key, TypedName(key, name, _bare(name, text), []))
+            one = found.setdefault(key, TypedName(key, name, text, _bare(name, text), []))
+            wordings[key].append(text)
             one.uids += [] if one.uids[-1:] == [item.uid] else [item.uid]
+    for one in found.values():
+        if one.field == Kind.INDICATOR:
+            keys = [key_of(text) for text in wordings[one.key]]
+            commonest, count = Counter(keys).most_common(1)[0]
+            one.text = wordings[one.key][keys.index(commonest)] if count > len(keys) / 2 else one.stem
     return list(found.values())
 
 
@@ -66,7 +80,7 @@ def objects_for(content: Content, name: str) -> list[Item[Body]]:
 
 def best_guess(typed: TypedName, names: Mapping[str, str]) -> str | None:
     """Return the key of the name that is most like one that was typed, if any is much like it."""
-    matcher, best, found = SequenceMatcher(None, b=key_of(typed.text), autojunk=False), _LIKELY, None
+    matcher, best, found = SequenceMatcher(None, b=key_of(typed.stem), autojunk=False), _LIKELY, None
     for key, name in names.items():
         matcher.set_seq1(key_of(_bare(typed.field, name)))
         if matcher.quick_ratio() > best and (likeness := matcher.ratio()) > best:
@@ -81,7 +95,8 @@ def with_object(body: Body, typed: TypedName, meant: Item[Body]) -> Body:
         if link.uid is not None or not _is(typed, link.kind, link.typed):
             links.append(link)
             continue
-        is_own = _bare(link.kind, link.typed) != link.typed and key_of(link.typed) != key_of(meant.body.name)
+        has_figure = link.kind is Kind.INDICATOR and _FIGURE.search(link.typed) is not None
+        is_own = has_figure and key_of(link.typed) != key_of(meant.body.name)
         links += [link] if is_own else []
         if all(one.uid != meant.uid for one in (*body.links, *links)):
             links.append(replace(link, kind=meant.body.kind, uid=meant.uid, typed="" if is_own else link.typed))
@@ -143,7 +158,8 @@ def _typed_in(body: Body) -> Iterator[tuple[str, str]]:
 
 
 def _bare(name: str, text: str) -> str:
-    return (_FIGURE.sub("", text) or text) if name == Kind.INDICATOR else text
+    stem = _FIGURE.sub("", text) if name == Kind.INDICATOR else ""
+    return stem if stem and not _UNFINISHED.search(stem) else text
 
 
 def _key(name: str, text: str) -> str:

@@ -11,6 +11,7 @@ from typing import Final
 
 from workflows.content.findings import Gap, gap_of
 from workflows.content.kinds import Activity, Body, Indicator, Programme, Project, Target
+from workflows.content.project_issues import issues_of
 from workflows.content.served import offered_by
 from workflows.content.tree import Content, Item
 from workflows.content.values import Alignment, Horizon, Kind, Part, Place, Stage, Typed
@@ -82,6 +83,8 @@ class Wording:
 
     def served(self, project: Item[Project], kind: Kind) -> list[Item[Body] | str]:
         """Return the objects of a kind that a project's links lead to or into; as typed where they are not matched."""
+        if kind is Kind.ISSUE:
+            return issues_of(self.content, project)
         if (project.uid, kind) not in self._served:
             found = self._served[project.uid, kind] = []
             for link in (link for item in self.content.around(project) for link in item.body.links):
