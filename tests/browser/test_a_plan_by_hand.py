@@ -11,7 +11,17 @@ from lxml import html
 from playwright.sync_api import Locator, Page, expect
 from sqlalchemy import select
 
-from tests.support.browser import Complaints, look, overflow, served, sign_in, submit_task, violations
+from tests.support.browser import (
+    Complaints,
+    flaws,
+    look,
+    open_detail,
+    overflow,
+    served,
+    sign_in,
+    submit_task,
+    violations,
+)
 from tests.support.product import Product
 from workflows.plans.models import Decision, Document, Edition, Opinion
 
@@ -189,10 +199,12 @@ def _consult(product: Product, desk: Desk) -> None:
 
     desk.take("เผยแพร่คำตอบต่อความเห็น")
     task = page.url
-    page.locator("[data-register]").get_by_role("link", name="ระบุผลต่อแผน").click()
-    page.get_by_role("link", name="ระบุผลต่อแผน").click()
+    page.locator("[data-concerns]").get_by_role("link", name="ผลต่อแผน").click()
     page.locator("#book").fill("หน้า 42 เพิ่มพื้นที่")
     page.get_by_role("button", name="บันทึกผลต่อแผน").first.click()
+    expect(page.locator("#messages")).to_contain_text("บันทึกผลต่อแผนแล้ว")
+    page.goto(task)
+    page.click("a[data-report]")
     expect(page.locator("[data-effect=book]")).to_contain_text("หน้า 42")
     page.goto(task)
     look(page, "publish")
@@ -201,7 +213,8 @@ def _consult(product: Product, desk: Desk) -> None:
 
 def _return(product: Product, desk: Desk) -> None:
     form = desk.sit_down(COMMITTEE).take("บันทึกมติ ก.บ.จ.")
-    expect(form).to_contain_text("เล่มแผนมากกว่าหนึ่งไฟล์: ร่างแผนพัฒนาจังหวัดลำพูน.pdf, ร่างที่ปรับแล้ว.pdf")
+    concerns = desk.page.locator("[data-concerns]")
+    expect(concerns).to_contain_text("เล่มแผนมากกว่าหนึ่งไฟล์: ร่างแผนพัฒนาจังหวัดลำพูน.pdf, ร่างที่ปรับแล้ว.pdf")
     form.get_by_label("ประชุมครั้งที่").fill("1/2569")
     write_date(form, "วันที่มีมติ", product.day())
     form.locator(".fields-fold > summary").click()
@@ -213,7 +226,7 @@ def _return(product: Product, desk: Desk) -> None:
 def _amend(desk: Desk) -> None:
     """Read why it is back; the old edition is not proposed, the new one is chosen by itself."""
     form = desk.sit_down(PLANNER).take("แก้ไขร่างแผน")
-    back = desk.page.get_by_role("note").filter(has_text="ตัวชี้วัดไม่มีข้อมูลฐาน")
+    back = desk.page.locator("[data-concerns] [data-returned]").filter(has_text="ตัวชี้วัดไม่มีข้อมูลฐาน")
     expect(back).to_contain_text("เพิ่มพื้นที่เป้าหมาย")
     expect(form.get_by_label("ฉบับของแผน")).to_have_value("")
     desk.upload("แบบ จ.1.pdf", "แบบ จ.1 และแบบ จ.1-1")
@@ -223,6 +236,8 @@ def _amend(desk: Desk) -> None:
     desk.page.get_by_label("ใช้แทนไฟล์เดิม").select_option(label="ร่างที่ปรับแล้ว.pdf (เล่มแผน)")
     desk.upload("ร่างหลังมติ.pdf")
     expect(third).to_have_text(["ร่างแผนพัฒนาจังหวัดลำพูน.pdf", "แบบ จ.1.pdf", "ร่างหลังมติ.pdf"])
+    form.get_by_role("radio", name="ไม่ใช่").check()
+    look(desk.page, "amend")
     desk.send("ส่งร่างที่แก้ไข")
 
 
@@ -240,8 +255,10 @@ def _decide(product: Product, desk: Desk) -> None:
 
 def _submit(product: Product, desk: Desk) -> None:
     form = desk.sit_down(GOVERNOR).take("ลงนามส่งแผน")
-    expect(form).to_contain_text("ท่านกำลังพิจารณาฉบับที่ 3")
-    expect(form).to_contain_text("ยังขาด: รายงานการประชุม, รายงานผลการสำรวจ")
+    expect(desk.page.locator("[data-facts]")).to_contain_text("ฉบับที่พิจารณาในงานนี้: ฉบับที่ 3")
+    expect(desk.page.locator("[data-concerns]")).to_contain_text("ยังขาด: รายงานการประชุม, รายงานผลการสำรวจ")
+    desk.page.goto(f"{desk._address}/tasks/{desk.page.get_attribute('[data-task]', 'data-task')}?detail=all")
+    assert flaws(desk.page) == []
     form.locator(".fields-fold > summary").click()
     form.get_by_label("เลขที่หนังสือนำส่ง").fill("ลพ 0017.2/1570")
     write_date(form, "ลงวันที่", product.day())
@@ -252,7 +269,7 @@ def _submit(product: Product, desk: Desk) -> None:
 def _screen(desk: Desk) -> None:
     """What was handed in is what the screener gets."""
     desk.sit_down(SCREENER).take("กลั่นกรองแผน")
-    before = desk.page.locator(".edition-before a[download]")
+    before = open_detail(desk.page, "documents").locator("[data-decided] a[download]")
     expect(before).to_have_text(["ร่างแผนพัฒนาจังหวัดลำพูน.pdf", "แบบ จ.1.pdf", "ร่างหลังมติ.pdf"])
 
 

@@ -140,6 +140,7 @@ def correct_and_sign_on_paper(planner, secretary, governor, plan):
     planner.page.locator("form[data-upload] [type=submit]").first.click()
     expect(planner.page.get_by_role("link", name="แผนที่แก้ไข.pdf", exact=True)).to_be_visible()
     planner.fill(comment="เพิ่มค่าฐานแล้ว")
+    planner.page.check("[name='v:substance_changed'][value=false]")
     planner.finish()
     governor.go(f"{plan}/from-paper")
     governor.press("button[name=allowed]")

@@ -8,7 +8,7 @@ import pytest
 from lxml import etree
 from playwright.sync_api import Page, expect
 
-from tests.support.browser import click_to_sign_in, edit_new_draft, select_element, wait_until
+from tests.support.browser import click_to_sign_in, edit_new_draft, open_detail, select_element, wait_until
 from tests.support.web import Office
 from workflows.definitions import bundle
 
@@ -139,7 +139,7 @@ def test_pages_of_ordinary_users_never_load_the_editor(desk: Page, address: str,
     click_to_sign_in(desk, address, "สมชาย ใจดี")
     for page in ("/plans", "/settings/notifications", f"/tasks/{task.id}"):
         desk.goto(f"{address}{page}")
-    desk.get_by_text("แผนภาพขั้นตอน").click()
+    open_detail(desk, "diagram")
     expect(desk.locator(".token-badge")).to_have_text("1")  # the diagram is there, by the viewer alone
     expect(desk.locator(".bjs-powered-by")).to_be_visible()
 

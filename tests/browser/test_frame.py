@@ -8,7 +8,7 @@ import time
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.support.browser import Complaints, click_to_sign_in, flaws, look, overflow, sign_in
+from tests.support.browser import Complaints, click_to_sign_in, flaws, look, open_detail, overflow, sign_in
 from tests.support.web import Office
 from web.tasks.drafts import find_draft
 
@@ -38,13 +38,13 @@ def test_every_page_is_accessible_quiet_and_within_its_width(office: Office, add
     findings["inbox"] = flaws(desk)
     desk.set_viewport_size({"width": 360, "height": 740})
     desk.goto(f"{address}/tasks/{task.id}")
-    desk.get_by_text("แผนภาพขั้นตอน").click()
+    open_detail(desk, "diagram")
     expect(desk.locator("[data-diagram]")).to_have_attribute("data-state", "ready")
     findings["task"] = flaws(desk)
     desk.get_by_role("button", name="ส่งร่าง").click()
     expect(desk.get_by_role("alert")).to_be_focused()
     findings["task with errors"] = flaws(desk)
-    for path in ("/sessions", "/nowhere"):
+    for path in (f"/tasks/{task.id}?detail=all", "/sessions", "/nowhere"):
         desk.goto(f"{address}{path}")
         findings[path] = flaws(desk)
 

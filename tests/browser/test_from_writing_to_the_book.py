@@ -9,7 +9,7 @@ import pytest
 from openpyxl import load_workbook
 from playwright.sync_api import Page, expect
 
-from tests.support.browser import Complaints, look, served, sign_in
+from tests.support.browser import Complaints, look, open_detail, served, sign_in
 from tests.support.drafting import CYCLE, LAMPANG
 from tests.support.letters import said_in
 from tests.support.offers import Side
@@ -147,7 +147,7 @@ def _the_committee_compares(stage: Stage) -> None:
     product.act(LAMPANG, "amend", {"edition": 2, "substance_changed": False})
     task = product.task(LAMPANG, "committee_resolution")
     stage.opens(desk, task.candidate_groups[0], f"/tasks/{task.id}")
-    assert desk.locator("[data-sentences] li").all_inner_texts() == [
+    assert open_detail(desk, "comparison").locator("[data-sentences] li").all_inner_texts() == [
         "งบประมาณรวมเพิ่มขึ้น 1.2 ล้านบาท เป็น 1.5 ล้านบาท",
         "เพิ่มโครงการ 2 รายการ แก้ไขโครงการ 2 รายการ",
         "แก้ไขบท “สภาพทั่วไป”",

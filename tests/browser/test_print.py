@@ -40,7 +40,7 @@ def test_lines_lists_and_tables_keep_their_shape_in_print(office: Office, addres
     with office.engine.unit_of_work(SYSTEM) as uow:
         uow.tasks.complete(done.id, {}, comment=TYPED)
     sign_in(desk, address, person="somchai")
-    desk.goto(f"{address}/tasks/{done.id}")
+    desk.goto(f"{address}/tasks/{done.id}?detail=all")
     desk.emulate_media(media="print")
 
     at = desk.locator(".typed:visible", has_text="Heading").first.evaluate(WHERE, WORDS)

@@ -221,6 +221,7 @@ def _inside(app: Flask, office: str) -> Iterator[str]:
     engine = app.extensions["saanphaen"].engine
     for task in engine.tasks(candidate_groups=[office], limit=4):
         yield f"/tasks/{task.id}"
+        yield f"/tasks/{task.id}?detail=all"
     if office == "system_admin@TH":
         for key in ("provincial-plan", "consultation", "planning-cycle"):
             (run, *_others) = engine.instances(process_id=key, limit=1)

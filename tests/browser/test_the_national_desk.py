@@ -8,7 +8,7 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from tests.support.bodies import Bodies
-from tests.support.browser import look, sign_in
+from tests.support.browser import flaws, look, sign_in
 from tests.support.product import Product
 
 pytestmark = pytest.mark.browser
@@ -47,5 +47,7 @@ def test_the_board_opens_at_the_present_step_and_terms_stay_whole(
     look(desk, "screening")
     desk.set_viewport_size({"width": 360, "height": 740})
     look(desk, "screening")
+    desk.goto(f"{address}/tasks/{screening.id}?detail=all")
+    assert flaws(desk) == []
     widths, copied = desk.evaluate(BROKEN, [".timeline li div", "บูรณาการกลาง"])
     assert (widths, copied.strip().split(" · ")[-1]) == ([], "ทีมบูรณาการกลาง")

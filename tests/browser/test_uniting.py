@@ -8,7 +8,7 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from tests.support.bodies import Bodies
-from tests.support.browser import served, sign_in
+from tests.support.browser import open_detail, served, sign_in
 from tests.support.product import Product
 
 pytestmark = pytest.mark.browser
@@ -29,6 +29,7 @@ def test_what_was_typed_a_moment_ago_goes_into_the_united_task(sqlite_url: str, 
     with served(product.app) as site:
         sign_in(desk, site, person=bodies.actor(task).id)
         desk.goto(f"{site}/tasks/{task.id}")
+        desk.click("[data-concerns] [data-other-agendas] summary")
         desk.locator("[name='v:meeting_no']").fill("7/2569")
         desk.get_by_role("button", name="รวมไว้ในงานเดียว").click()
 
@@ -36,6 +37,7 @@ def test_what_was_typed_a_moment_ago_goes_into_the_united_task(sqlite_url: str, 
         expect(desk.locator("[name='v:meeting_no']")).to_have_value("7/2569")
         assert len(bodies.task("regional_review").variables["plans"]) == 2
 
+        open_detail(desk, "about")
         desk.locator("[name='v:meeting_no']").fill("8/2569")
         saved = []
         desk.on("request", lambda sent: saved.append(sent.url.rpartition("/")[2]) if sent.method == "POST" else None)
