@@ -272,7 +272,7 @@ def test_whoever_decides_again_sees_what_became_of_each_object_that_was_objected
     ]
     governor, task = taken(drafting, PLAN, "sign_submission")
     assert "19 มีนาคม 2569" in at(governor, f"/tasks/{task}", "//*[@data-wanted-back]")[0]
-    assert at(governor, f"/tasks/{task}", "//*[@data-severity='blocking']") == []
+    assert at(governor, f"/tasks/{task}", "//*[@data-blocking or @data-open-findings]") == []
     second, book, *_files, code = at(governor, f"/tasks/{task}", "//*[@data-summary]/@href | //*[@data-old-book or @data-code or @data-written]")  # fmt: skip
     assert ("ยังเป็นไฟล์เดิม" in book, at(governor, second, "//*[@data-code]")) == (True, [code])
     assert at(governor, f"/check/{code}", "//*[@data-holds]") == ["2 โครงการ รวม 10,487,000 บาท"]

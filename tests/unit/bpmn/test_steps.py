@@ -15,7 +15,6 @@ from engine import ChangeRefused, DiagramSteps, ElementKind, EventKind, with_lay
 from engine.bpmn.reader import read
 from engine.validation import validate
 from tests.support.bpmn_xml import bpmn_file, flow, line
-from tests.support.turns import in_turn
 from tests.unit.bpmn.test_layout import SHIPPED, check, drawn, graph, is_inside
 
 ENDS = '<bpmn:startEvent id="start"/><bpmn:endEvent id="next"/>'
@@ -239,7 +238,7 @@ def test_any_changes_leave_a_legible_diagram_and_all_else_as_it_was(size, pairs,
 def test_whoever_arranged_a_diagram_by_hand_finds_it_again(path: Path):
     data = path.read_bytes()
     before, _ = drawn(data)
-    ways_between = in_turn((way.id for step in DiagramSteps(data).steps() for way in step.ways), path.stem, every=3)
+    ways_between = [way.id for step in DiagramSteps(data).steps() for way in step.ways]
     stayed = 0
 
     for way in ways_between:
