@@ -8,6 +8,7 @@ from playwright.sync_api import expect
 from tests.integration.opinions.test_report import REPORT, to_amending, write
 from tests.support.browser import look, sign_in, violations
 from tests.support.drafting import LAMPANG
+from tests.support.leaving import warns_on_reload
 from tests.support.opinion_pages import DESK, AtDesk
 from tests.support.opinions import CHAPTER, WEIR, grouped, open_hearing, said, uid_of
 from tests.support.writing import WRITERS
@@ -105,3 +106,28 @@ def test_outcomes_differ_in_colour_icon_and_words_in_both_themes(product, addres
             assert desk.evaluate(CONTRAST) == desk.locator(".disposition").count()
         assert differ("{} .bar", "one => getComputedStyle(one).fill")
     look(desk, "public-outcomes")
+
+
+def test_unsaved_input_warns_before_leaving_but_not_on_saving(product, address, desk):
+    said(product, "ขอฝาย")
+    topic = grouped(product, "ถนน", said(product, "ขอถนน"))
+    sign_in(desk, address, person=product.holder(WRITERS).actor.id)
+    desk.goto(f"{address}{DESK}/register")
+    desk.fill("main [name=q]", "ฝาย")
+    assert not warns_on_reload(desk)
+    for path, edit in (
+        ("/sort", lambda: desk.fill("[name^=topic-]", "น้ำ")),
+        ("/key", lambda: desk.select_option("#sector", index=1)),
+        (f"/topics/{topic}", lambda: desk.fill("#reason", "รับทราบ")),
+        ("/release", lambda: desk.check("[value=hide]")),
+    ):
+        desk.goto(address + DESK + path)
+        assert not warns_on_reload(desk), path
+        edit()
+        assert warns_on_reload(desk), path
+
+    desk.on("dialog", lambda dialog: dialog.dismiss())
+    desk.click("main .btn-primary")
+    desk.wait_for_url("**/sort")
+    desk.goto(f"{address}{DESK}/release?view=hidden")
+    expect(desk.locator("[data-opinion]")).to_contain_text("ขอฝาย")

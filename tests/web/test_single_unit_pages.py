@@ -132,3 +132,17 @@ def test_the_board_of_a_cluster_has_only_its_own_columns(sqlite_url, tmp_path):
     count = len(stages_of(Level.CLUSTER, reviews=False, feeds_cluster=False))
     assert len(board.xpath("//thead//th")) - 1 == len(board.find_class("cell")) == count
     assert not board.find_class("cell-none")
+
+
+def test_a_planner_without_work_is_led_to_open_a_cycle(sqlite_url, tmp_path):
+    def offers(person):
+        pages = [read(browser := nan.browser(person), "/tasks")]
+        pages.append(read(browser, nan.app.url_map.bind("").build("processes.new_matter")))
+        return [bool(page.xpath("//main//a[@href='/cycles/new']")) for page in pages]
+
+    with closing(LoneOffice(sqlite_url, tmp_path, kind=None)) as nan:
+        assert (offers("planner"), offers("governor")) == ([True, True], [False, False])
+        planner = nan.browser("planner")
+        form = dict(read(planner, "/cycles/new").find_class("cycle-new")[0].form_values())
+        assert planner.post("/cycles/new", form | {"act": "open"}).status_code == 303
+        assert offers("admin") == [False, True]

@@ -11,8 +11,8 @@ import click
 from web.staffing.import_words import option_words, question_words
 from workflows.lists.staff import StaffLine
 from workflows.organization.staff_lists.names import name_key
-from workflows.organization.staff_lists.planners import grant
 from workflows.organization.staff_lists.proposal import Choice, Proposal
+from workflows.organization.staff_lists.questions import grant
 from workflows.organization.staff_lists.secretary import SECRETARY
 
 

@@ -11,7 +11,7 @@ from flask import Blueprint, render_template, request, url_for
 from flask_babel import gettext as _
 from flask_login import current_user
 
-from web.core.composition import Reading, directory, reading
+from web.core.composition import Reading, directory, reading, reading_at_hand
 from web.core.route_guards import signed_in
 from web.core.skip_marks import skip_marks
 from web.core.visibility import sight
@@ -68,6 +68,16 @@ class Waiting:
     due: dt.datetime | None
     working_days: int
     came: dt.datetime
+
+
+@blueprint.app_template_global()
+def offers_new_cycle(*, only_if_idle: bool = False) -> bool:
+    """Tell whether the user may open a cycle and, with `only_if_idle`, none is running."""
+    with reading_at_hand() as read:
+        if not may_open_cycle(read.session, current_user.actor.groups):
+            return False
+        recent = cycles(read.session, sight=sight(), limit=MOST_LISTED) if only_if_idle else ()
+        return all(cycle.state == CycleState.CLOSED for cycle in recent)
 
 
 @blueprint.get("")

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from http import HTTPStatus
 from typing import Final
 
@@ -50,7 +50,7 @@ def fix_cause(cycle: str, unit: str) -> Response | tuple[str, int]:
     own = _entered()
     shared = own.pop(_SHARED, {})
     seen = dict(token.partition(":")[::2] for token in request.form.get("seen", "").split())
-    selected = list(seen) if "all" in request.form else request.form.getlist("row")
+    selected = _selected(seen)
     if not (selected if shared else own):
         error = _("Select the rows that get this value.") if shared else _("Enter at least one value.")
         return _page(cycle, unit, {}, error), HTTPStatus.UNPROCESSABLE_ENTITY
@@ -68,6 +68,13 @@ def fix_cause(cycle: str, unit: str) -> Response | tuple[str, int]:
         return _page(cycle, unit, problems), HTTPStatus.UNPROCESSABLE_ENTITY
     flash(_("Rows saved: %(count)s", count=number(saved)), "done")
     return redirect(url_for("findings.index", cycle=cycle, unit=unit), code=303)
+
+
+def _selected(seen: Iterable[str]) -> list[str]:
+    """Return the keys of the ticked rows. `all` adds the rows of this page, and `rest` those of the other pages."""
+    unlisted = set(request.form.get("unlisted", "").split())
+    added = [key for key in seen if ("rest" if key in unlisted else "all") in request.form]
+    return [*request.form.getlist("row"), *added]
 
 
 def _entered() -> dict[str, dict[str, str]]:
@@ -116,6 +123,7 @@ def _page(cycle: str, unit: str, problems: Mapping[str, Problem], error: str = "
             shared=shared,
             selected=selected,
             seen=[f"{row.key}:{row.version}" for row in rows if row.cells],
+            unlisted=[row.key for row in rows if row.cells and row.key not in visible],
             unsaved=[
                 names.get(text, text)
                 for key, texts in entered.items()

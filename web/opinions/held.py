@@ -147,6 +147,14 @@ def _judge(uow: UnitOfWork, round_: Round) -> str:
         count = admitting.withhold(uow, round_, ids, sent_text("ground"), sent_text("reason"), singly=singly)
         return str(_("Opinions withheld: %(count)s.", count=f"{count:,}"))
     count = admitting.let_in(uow, round_, ids)
-    read = [its[0] for tick, its in lines.items() if act == "release" and was_read(tick)]
-    public = releasing.release_as_proposed(uow, round_, read, shown).shown
-    return str(_("Opinions admitted: %(count)s. Published: %(public)s.", count=f"{count:,}", public=f"{public:,}"))
+    read = {its[0]: len(its) for tick, its in lines.items() if act == "release" and was_read(tick)}
+    done = releasing.release_as_proposed(uow, round_, list(read), shown)
+    told = [_("Opinions admitted: %(count)s. Published: %(public)s.", count=f"{count:,}", public=f"{done.shown:,}")]
+    has_unread = act == "release" and sum(read.values()) < len(ids)
+    if has_unread:
+        told.append(_("Only texts that you tick one by one are published, and never bulk submissions or threats."))
+    if done.refused:
+        told.append(_("Some texts need editing before they can be published."))
+    if has_unread or done.refused:
+        told.append(_("To read and publish the rest, open “%(page)s” in the register.", page=_("Publish texts")))
+    return " ".join(told)

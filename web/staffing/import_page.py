@@ -15,9 +15,8 @@ from web.staffing.import_words import CHANGES, option_words, position_words, que
 from web.text.formatting import period, short_date
 from workflows.lists.staff import StaffLine
 from workflows.organization.staff_lists.people import differs, written_name
-from workflows.organization.staff_lists.planners import grant
 from workflows.organization.staff_lists.proposal import Choice, Proposal, State
-from workflows.organization.staff_lists.questions import Asked, Question
+from workflows.organization.staff_lists.questions import Asked, Question, grant
 from workflows.organization.staff_lists.register import KnownTerm
 from workflows.organization.staff_lists.remarks import remark_of
 from workflows.organization.staff_lists.term import Change, Term

@@ -112,3 +112,16 @@ def test_drafters_are_told_once_a_working_day_and_of_a_threat_though_it_is_withd
     desk = AtDesk(hearing)
     assert "Opinions waiting to be read: 1." in desk.browser.get("/notifications", follow_redirects=True).text
     assert THREAT in desk.browser.get(f"/notifications/{told[2].id}", follow_redirects=True).text
+
+
+def test_admitting_says_why_texts_stay_unpublished_and_where_to_publish_them(hearing):
+    ids, desk = said(hearing, "ขอถนน", "ขอฝาย", "ขอไฟ", state="held", held_for="link"), AtDesk(hearing)
+    page = desk.open("/held")
+    page = desk.send(page, "/held", line=ticks(page, ids[0]), act="release")
+    assert page.xpath("normalize-space(//*[@id='messages'])").endswith("Published: 1.")
+
+    told = desk.send(page, "/held", all="2", act="release").xpath("string(//*[@id='messages'])")
+
+    assert "Published: 0. Only texts that you tick one by one" in told
+    assert "open “Publish texts”" in told
+    assert desk.open("/release").xpath("//@data-opinion") == [str(one) for one in ids[1:]]

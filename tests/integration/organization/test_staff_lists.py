@@ -18,9 +18,8 @@ from workflows.organization.capacities import holders_of
 from workflows.organization.corrections import correct
 from workflows.organization.models import Holding, Person, Unit
 from workflows.organization.reversals import correct_holding, take_back_appointment, take_back_end
-from workflows.organization.staff_lists.planners import grant
 from workflows.organization.staff_lists.proposal import Choice, State
-from workflows.organization.staff_lists.questions import Asked
+from workflows.organization.staff_lists.questions import Asked, grant
 from workflows.organization.staff_lists.taking import ListChanged, Seen, compare, take
 from workflows.organization.successions import move
 

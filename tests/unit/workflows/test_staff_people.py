@@ -12,9 +12,8 @@ from tests.support.staff_lists import (
     states,
 )
 from workflows.organization.staff_lists.people import differs
-from workflows.organization.staff_lists.planners import grant
 from workflows.organization.staff_lists.proposal import State
-from workflows.organization.staff_lists.questions import Asked
+from workflows.organization.staff_lists.questions import Asked, grant
 from workflows.organization.staff_lists.reasons import Reason
 from workflows.organization.staff_lists.register import KnownPerson
 from workflows.organization.staff_lists.term import Change

@@ -14,8 +14,7 @@ from tests.support.staff_lists import (
     register,
 )
 from workflows.organization.roles import UnitKind
-from workflows.organization.staff_lists.planners import grant
-from workflows.organization.staff_lists.questions import Asked
+from workflows.organization.staff_lists.questions import Asked, grant
 from workflows.organization.staff_lists.reasons import Reason
 from workflows.organization.staff_lists.register import KnownOffice, KnownPerson
 

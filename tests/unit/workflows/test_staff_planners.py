@@ -8,9 +8,8 @@ import pytest
 
 from tests.support.staff_lists import AGRICULTURE, ANALYST, asked, holds, line, proposed, register, states
 from workflows.organization.staff_lists.answers import choice_from, in_words
-from workflows.organization.staff_lists.planners import grant
 from workflows.organization.staff_lists.proposal import Choice, State
-from workflows.organization.staff_lists.questions import NOBODY, Asked
+from workflows.organization.staff_lists.questions import NOBODY, Asked, grant
 from workflows.organization.staff_lists.register import KnownPerson
 
 PLANNER, OFFICER = line("นายแผน สมมติ", ANALYST), line("นายพืช สมมติ")

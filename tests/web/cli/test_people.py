@@ -100,3 +100,15 @@ def test_vacancies_are_printed_and_at_a_terminal_asked(prepared: Command, staff:
     )
     assert (done.exit_code, f"new: {CLERK[1]}" in done.stdout) == (0, True)
     assert f"+ เลขานุการ ก.บ.จ. จังหวัดน่าน: {HEAD[1]}" in done.stdout
+
+
+def test_the_planner_flag_settles_an_unclear_title_at_the_provincial_office(prepared: Command, staff: Path) -> None:
+    job = ("นักวิเคราะห์นโยบายและแผนชำนาญการ", "สำนักงานจังหวัดน่าน", None, None, None)
+    staff.write_bytes(workbook((1, "นางสาวแผน สมมติ", *job), (2, "นายอื่น สมมติ", *job)))
+
+    def imported(name):
+        lines = json.loads(prepared("people", "import", str(staff), "--json", "--planner", name).stdout)["lines"]
+        return [(line["state"], line["role"]) for line in lines]
+
+    assert imported("แผน สมมติ") == [("new", "province_strategy"), ("back", None)]
+    assert imported("อื่น สมมติ") == [("known", "province_strategy"), ("new", "province_strategy")]

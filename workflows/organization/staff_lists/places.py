@@ -14,7 +14,7 @@ from workflows.organization.office_names import OfficeWords, key_of, read_office
 from workflows.organization.roles import IN_PROVINCES, UnitKind, group, split_group
 from workflows.organization.staff_lists.duties import is_acting, office_of, role_in, role_of_kind, roles_at
 from workflows.organization.staff_lists.names import name_key
-from workflows.organization.staff_lists.questions import LEAVE, Asked, Question
+from workflows.organization.staff_lists.questions import LEAVE, Asked, Question, grant
 from workflows.organization.staff_lists.reasons import Reason, Why
 from workflows.organization.staff_lists.register import Register
 from workflows.organization.staff_lists.terms import BETWEEN
@@ -160,6 +160,12 @@ class _Finder:
         key = f"role:{part or position}"
         options = [*(f"role:{role}" for role in roles_at(UnitKind.PROVINCE)), OWN, LEAVE]
         answer = self._answers.get(key, "") or (OWN if part else "")
+        if not answer:  # naming a person as planner answers the question for that person only
+            named = [number for number in numbers if grant(number).items() <= self._answers.items()]
+            self.found.of_line.update(dict.fromkeys(named, group("province_strategy", code)))
+            numbers = [number for number in numbers if number not in named]
+            if not numbers:
+                return
         asked = Question(key, Asked.ROLE, part or self._lines[numbers[0]].position or "", numbers, options, answer)
         self.found.questions.append(asked)
         way, _colon, role = answer.partition(":")

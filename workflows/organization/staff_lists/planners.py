@@ -13,7 +13,7 @@ from workflows.organization.roles import IN_PROVINCES, role_of, split_group
 from workflows.organization.staff_lists.job_titles import Job, job_of
 from workflows.organization.staff_lists.people import People
 from workflows.organization.staff_lists.places import Places
-from workflows.organization.staff_lists.questions import NOBODY, Asked, Question
+from workflows.organization.staff_lists.questions import NOBODY, Asked, Question, grant
 from workflows.organization.staff_lists.reasons import Reason, Why
 from workflows.organization.staff_lists.register import KnownTerm, Register
 
@@ -29,11 +29,6 @@ class Planners:
     """The position that each skipped line would get if the importer chose it."""
     wrong: dict[int, Why] = field(default_factory=dict)
     questions: list[Question] = field(default_factory=list)
-
-
-def grant(number: int) -> dict[str, str]:
-    """Return the answer that gives the person of a line the planning role, whatever the job title says."""
-    return {f"duty:{number}": "yes"}
 
 
 @dataclass(frozen=True, slots=True)

@@ -53,3 +53,8 @@ class Question:
     """Who holds the position that it is about, by id; or who is there and not in the list."""
     last_day: dt.date | None = None
     """Of whoever may be there again."""
+
+
+def grant(number: int) -> dict[str, str]:
+    """Return the answer that gives the person of a line the planning role, whatever the job title says."""
+    return {f"duty:{number}": "yes"}

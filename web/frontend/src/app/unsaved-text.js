@@ -1,11 +1,34 @@
-// Ask before leaving a page with edited text that has no autosave, unless its own form is being submitted.
-const FIELDS = "[data-warn-unsaved] textarea";
+// Ask before leaving a page with input that has no autosave, unless its own form is being submitted.
+// `data-warn-unsaved` marks one form, or an element around several.
+const FORMS = "form[method=post]:is([data-warn-unsaved], [data-warn-unsaved] *)";
+const FIELDS = ":is(textarea, select, input:not([type=hidden]))[name]:enabled";
+const BOXES = "[type=checkbox], [type=radio]";
 
 export function startUnsavedText() {
-  let submitted;
-  document.addEventListener("submit", ({ target }) => (submitted = target));
+  let submission;
+  document.addEventListener("submit", (event) => (submission = event));
   window.addEventListener("beforeunload", (event) => {
-    const isUnsaved = (field) => field.form !== submitted && field.value !== field.defaultValue;
-    if ([...document.querySelectorAll(FIELDS)].some(isUnsaved)) event.preventDefault();
+    const submitted = submission?.defaultPrevented ? null : submission?.target;
+    submission = null; // the user may stay, or return with Back
+    const isUnsaved = (form) => fieldsOf(form).some(!submitted && wasRefused(form) ? isFilled : isEdited);
+    if ([...document.querySelectorAll(FORMS)].some((form) => form !== submitted && isUnsaved(form))) event.preventDefault();
   });
+}
+
+const fieldsOf = (form) => [...form.elements].filter((field) => field.matches(FIELDS));
+const isFilled = (field) => (field.matches(BOXES) ? field.checked : field.value !== "");
+
+// The server returns a refused form with the unsaved input as its default values.
+function wasRefused(form) {
+  const target = new URL(form.getAttribute("action") ?? "", location.href);
+  return target.pathname === location.pathname && document.querySelector("[data-error-summary]") !== null;
+}
+
+function isEdited(field) {
+  if (field.matches(BOXES)) return field.checked !== field.defaultChecked;
+  if (!field.matches("select")) return field.value !== field.defaultValue;
+  const options = [...field.options];
+  if (field.multiple) return options.some((one) => one.selected !== one.defaultSelected);
+  const initial = options.findLast((one) => one.defaultSelected) ?? options.find((one) => !one.disabled);
+  return field.selectedOptions[0] !== initial;
 }
