@@ -80,6 +80,7 @@ ALLOWED = {
         "web/templates/notifications/letter.html",
         "inline style",
     ): "a mail, no page: programs for mail know no style sheets",
+    ("web/tasks/confirmation.py", "raw markup"): "the undo link: every value goes through Markup.format, which escapes",
     ("web/tasks/page.py", "raw markup"): "hidden fields: every value goes through Markup.format, which escapes",
     (
         "web/text/template_texts.py",

@@ -12,7 +12,6 @@ from typing import Any, Final, NamedTuple
 
 from flask import current_app
 from flask_babel import lazy_gettext as _l
-from markupsafe import Markup
 
 from engine import Task
 from web.core.briefing import MAX_FACTS, Concern, Fact, Severity
@@ -28,7 +27,7 @@ DETAILS: Final = {
 }
 """The parts that load on demand, in the order of the page."""
 
-Body = Callable[[], Markup]
+Body = Callable[[], str]
 
 
 @dataclass(frozen=True, slots=True)
