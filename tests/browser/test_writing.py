@@ -123,6 +123,8 @@ def test_nothing_is_lost_of_what_two_write(prepared: Path, tmp_path: Path, desk:
         target.fill("๑๒๐๐")
         desk.keyboard.press("Tab")
         expect(target).to_have_value("1,200")
+        target.fill("61")  # a target that is worse than the baseline is a finding too
+        desk.keyboard.press("Tab")
         expect(target).not_to_have_class(re.compile("has-finding"))
         desk.click("text=มอบหมายส่วนนี้ให้หน่วยงาน")
         look(desk, "writing-issue")
