@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from typing import Final
 
-from engine import Task, UnitOfWork, events
+import engine
+from engine import Task, UnitOfWork
 from workflows.plans.enclosures import SIGNINGS
 
 # A step is recognised by its form or by its ID, so that it stays protected when an office replaces one of them.
@@ -33,5 +34,5 @@ def is_irreversible(task: Task, outcome: str | None) -> bool:
 
 def opens_work_for_others(uow: UnitOfWork) -> bool:
     """Tell whether this transaction has opened a task for somebody else, whose first edit would prevent an undo."""
-    opened = uow.tasks.named([event.task_id for event in uow.happened if isinstance(event, events.TaskCreated)])
+    opened = uow.tasks.named([event.task_id for event in uow.happened if isinstance(event, engine.events.TaskCreated)])
     return not all(task.is_offered_to(uow.actor.id, uow.actor.groups) for task in opened.values())

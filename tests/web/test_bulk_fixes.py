@@ -79,7 +79,7 @@ def test_an_invalid_value_saves_nothing_and_keeps_the_input(drafting) -> None:
     page = html.fromstring(refused.text).xpath
     assert (refused.status_code, page("//*[@aria-invalid]/@value")) == (422, ["2.5", "<b>"])
     assert page("//*[@name='p0:money.2028' or (@name='row' and @checked)]/@value") == ["2 ล้าน", "p2"]
-    assert [save(one).status_code for one in ({}, {"shared:money.2028": "5000"}, {"x:y.z": "1"})] == [422, 422, 409]
+    assert [save(one).status_code for one in ({}, {"shared:money.2028": "5000"}, {"x:y.z": "1"})] == [422, 422, 422]
     assert 'data-code="invalid_choice"' in open_form(planner, "no_place")({"p0:place": "5001"}).text
     assert do(drafting, queries.working_copy).money() == {}
     with pytest.raises(NotAuthorized), drafting.engine.unit_of_work(drafting.holder("governor@TH-52").actor) as uow:

@@ -50,6 +50,7 @@ def fix_cause(cycle: str, unit: str) -> Response | tuple[str, int]:
     own = _entered()
     shared = own.pop(_SHARED, {})
     seen = dict(token.partition(":")[::2] for token in request.form.get("seen", "").split())
+    own = {key: cells for key, cells in own.items() if key in seen}
     selected = _selected(seen)
     if not (selected if shared else own):
         error = _("Select the rows that get this value.") if shared else _("Enter at least one value.")
