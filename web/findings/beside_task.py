@@ -187,11 +187,13 @@ def _found(read: Reading, task: Task, document: Document, file: PlanFile, number
     except SealBroken:
         alarm(file)
         return {"is_broken": True}
+    to_weigh = _to_weigh(findings) if (task.process_id, task.element_id) != OPINING else []
     aside = [one for one in findings if not one.is_open]
     return {
         "holds": (len(content.every(Project)), sum(content.money().values()), unread_amounts(content)),
         "untouched": len(left_untouched(document, number)),
-        "causes": cause_lines(_to_weigh(findings)) if (task.process_id, task.element_id) != OPINING else (),
+        "on_total": cause_lines(one for one in to_weigh if one.bears_on_total),
+        "causes": cause_lines(one for one in to_weigh if not one.bears_on_total),
         "is_signed_here": task.element_id == SIGNING,
         "blocks": before_signature(read, document, findings),
         "aside": shown(read, content, aside),
