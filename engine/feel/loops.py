@@ -191,8 +191,11 @@ def for_each(node: tree.For, build: Build) -> Closure:
     body, cost = build(node.body), weight(node.body)
     iterators = [_iterator(iterator, build) for iterator in node.iterators]
     looks_back = mentions(node.body, PARTIAL)
+    least_steps = cost * _known_count(node)
 
     def run(scope: Scope) -> Value:
+        if least_steps > scope.run.steps:
+            scope.run.spend(least_steps)  # refuses at once what would be refused after all steps are used
         made: list[Value] = []
         around = scope.inner(_Partial(made, scope.run)) if looks_back else scope
         for inner in _combinations(iterators, 0, around, cost):
@@ -202,6 +205,18 @@ def for_each(node: tree.For, build: Build) -> Closure:
         return made
 
     return run
+
+
+def _known_count(node: tree.For) -> int:
+    """Return how often a loop over literal ranges runs its body, or 0 if that depends on data."""
+    count = 1
+    for iterator in node.iterators:
+        first, last = iterator.source, iterator.last
+        if not (isinstance(first, tree.Literal) and isinstance(last, tree.Literal)):
+            return 0
+        ends = _places(first.value, last.value)
+        count *= abs(ends[1] - ends[0]) + 1 if ends else 0
+    return count
 
 
 def quantified(node: tree.Quantified, build: Build) -> Closure:

@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 
 from engine import EngineError, ExpressionError, ProcessEngine
+from engine.feel import environment
 from tests.support.bpmn import Builder, process
 from tests.support.bpmn_xml import bpmn_file, line
 from tests.support.driver import Driver
@@ -376,3 +377,16 @@ def test_the_watch_sees_what_it_is_there_for(tmp_path: Path) -> None:
 
     assert [event.partition("(")[0] for event in seen.events] >= ["os.system"]
     assert {"os.system", "subprocess.Popen", "compile"} <= {e.partition("(")[0] for e in seen.events}
+
+
+@pytest.mark.parametrize(("last", "is_known"), [("999", True), ("size", False)])
+def test_a_loop_is_refused_before_it_starts_only_if_its_size_is_known(engine, monkeypatch, last, is_known):
+    spent, spend = [], environment.Run.spend
+    monkeypatch.setattr(environment, "MAX_STEPS", 1_000)
+    monkeypatch.setattr(environment.Run, "spend", lambda run, steps: spent.append(steps) or spend(run, steps))
+
+    with pytest.raises(ExpressionError, match="at most 1000 steps"):
+        engine.evaluate(f"for a in 1..999, b in 1..{last} return a * b", {"size": 999})
+
+    assert len(spent) == (1 if is_known else 1_001)
+    assert len(engine.evaluate("for a in 1..30, b in 30..1 return a * b", {})) == 900
