@@ -1,0 +1,83 @@
+"""One choice of an interpretation, and the key under which a user overrides it."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from enum import StrEnum
+
+from workflows.lists.sheets import letters
+
+Choices = Mapping[str, str]
+"""The values that a user has chosen, by key. Forms, command-line options and storage all use this format."""
+
+
+class Aspect(StrEnum):
+    """What a choice decides. The comments give its subject, if it has one, and its values."""
+
+    SHEET = "sheet"  # read or skip
+    RANGE = "range"  # A3:K120
+    HEADER_ROWS = "header_rows"  # 3, 3-4 or none
+    COLUMN = "column"  # Subject: the column's letters. A field name, year:2028 or ignore.
+    ROW = "row"  # Subject: the row's number. A `RowRole`.
+    RECORD_START = "record_start"  # row, number or amount
+    MONEY_UNIT = "money_unit"  # Optional subject: the column's letters. baht, thousand or million
+    DECIMAL_MARK = "decimal_mark"  # point or comma
+    AREA = "area"  # TH, TH-52 or another area code
+    PERIOD = "period"  # 2028 or 2022-12
+    DATE_ORDER = "date_order"  # dmy or mdy
+    STRUCK_OUT = "struck_out"  # skip or read
+    MISMATCH = "mismatch"  # accept: the rows are right although a count or total of the file differs
+
+
+class Origin(StrEnum):
+    """Why a choice has its value."""
+
+    FILE = "file"  # A cell or the sheet's name states it.
+    CHECKED = "checked"  # It is the only option that agrees with the file's counts and totals.
+    ASSUMED = "assumed"  # Nothing in the file states it.
+    USER = "user"
+
+
+@dataclass(frozen=True, slots=True)
+class CellRef:
+    """A cell, a whole row (no column), or the name of a sheet (neither)."""
+
+    sheet: str | None
+    row: int | None = None  # from 1
+    column: int | None = None  # from 0
+
+    @property
+    def address(self) -> str:
+        """The address within the sheet, such as `C4`."""
+        return f"{'' if self.column is None else letters(self.column)}{self.row or ''}"
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Choice:
+    """One decision about a sheet, with the cell that it came from."""
+
+    aspect: Aspect
+    value: str
+    sheet: str | None = None
+    subject: str = ""
+    origin: Origin = Origin.FILE
+    source: CellRef | None = None
+    options: Sequence[str] = ()
+    """The values that a user can pick from. Without options, the user types the value."""
+
+    @property
+    def key(self) -> str:
+        """The key that overrides exactly this choice."""
+        return choice_key(self.aspect, self.subject, self.sheet)
+
+
+def choice_key(aspect: Aspect, subject: str = "", sheet: str | None = None) -> str:
+    """Return `aspect[:subject][@sheet]`. A key without a subject or a sheet applies to all of them."""
+    return f"{aspect}{f':{subject}' if subject else ''}{'' if sheet is None else f'@{sheet}'}"
+
+
+def chosen(choices: Choices, aspect: Aspect, subject: str = "", sheet: str | None = None) -> str | None:
+    """Return the user's value; the most specific key wins."""
+    keys = (choice_key(aspect, about, where) for about in (subject, "") for where in (sheet, None))
+    return next((choices[key] for key in keys if key in choices), None)
