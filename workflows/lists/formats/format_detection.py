@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from typing import Final
+import os
+from pathlib import Path
+from typing import IO, Final
 
 from workflows.lists.errors import FileUnreadable, Reason, not_a_list, old_format
 from workflows.lists.formats.delimited_text import read_text
@@ -23,6 +25,25 @@ _OTHERS: Final = (
     *((sign, "archive") for sign in (b"Rar!", b"7z\xbc\xaf", b"\x1f\x8b")),
 )
 _XML_OF_2003: Final = b"urn:schemas-microsoft-com:office:spreadsheet"
+
+
+def load_file(source: Path | IO[bytes]) -> bytes:
+    """Return the content of a file or an upload. The size is checked first; a pipe is read only up to the limit.
+
+    Raises:
+        FileUnreadable: The file is too large.
+    """
+    if isinstance(source, Path):
+        with source.open("rb") as stream:
+            return load_file(stream)
+    if source.seekable():
+        if source.seek(0, os.SEEK_END) > LARGEST:
+            raise too_large()
+        source.seek(0)
+    content = source.read(LARGEST + 1)
+    if len(content) > LARGEST:
+        raise too_large()
+    return content
 
 
 def open_file(content: bytes) -> Opened:
