@@ -6,6 +6,8 @@ import datetime as dt
 import re
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, field
+from decimal import Decimal
+from enum import StrEnum
 from typing import Final
 
 from workflows.lists.errors import FileUnreadable, Reason
@@ -42,6 +44,36 @@ class Area:
     last_column: int
 
 
+class MarkKind(StrEnum):
+    """How formatting affects a cell."""
+
+    STRUCK = "struck"  # The whole cell is struck out. The row still holds its value.
+    INVISIBLE = "invisible"  # The whole cell is invisible. The row still holds its value.
+    STRUCK_PART = "struck_part"  # The value lacks a part that is struck out.
+    INVISIBLE_PART = "invisible_part"  # The value lacks a part that is invisible.
+    FOOTNOTE = "footnote"  # The value lacks a footnote mark.
+
+
+@dataclass(frozen=True, slots=True)
+class Mark:
+    """A cell whose formatting affects how it is read."""
+
+    row: int
+    column: int
+    kind: MarkKind
+
+
+@dataclass(frozen=True, slots=True)
+class Scale:
+    """A cell whose number format shows thousands or millions. The row holds the number that is shown."""
+
+    row: int
+    column: int
+    factor: int
+    is_printed: bool = False
+    """The format prints the unit next to the number."""
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Sheet:
     """One sheet; empty rows are left out."""
@@ -53,6 +85,8 @@ class Sheet:
     hidden_rows: Collection[int] = field(default=frozenset())  # from 1
     uncomputed: Sequence[tuple[int, int]] = ()
     """Row and column of the formulas that were saved without their values: they are empty."""
+    marks: Sequence[Mark] = ()
+    scales: Sequence[Scale] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -115,6 +149,11 @@ def letters(column: int) -> str:
     return named
 
 
+def rescaled(number: float, multiplier: int, divisor: int) -> float:
+    """Multiply and divide in decimal arithmetic, so that no digit changes."""
+    return float(Decimal(repr(number)) * multiplier / divisor)
+
+
 def shown(value: Value) -> str:
     """Return a value as text: dates as 2027-04-13, whole numbers without a point."""
     if value is None:
@@ -124,5 +163,6 @@ def shown(value: Value) -> str:
     if isinstance(value, dt.date):
         return value.isoformat()
     if isinstance(value, float):
-        return str(int(value)) if value.is_integer() else repr(value)
+        text = str(int(value)) if value.is_integer() else repr(value)
+        return f"{Decimal(text):f}" if "e" in text else text
     return str(value)

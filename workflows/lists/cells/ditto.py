@@ -1,0 +1,35 @@
+"""Ditto marks: a cell that holds nothing else repeats the value above it."""
+
+from __future__ import annotations
+
+import re
+from typing import Final
+
+from workflows.lists.sheets import Value
+
+_SIGN: Final = r"""(?:["“”„‟″〃＂]|['‘’′`,] ?['‘’′`,])"""
+_MARK: Final = re.compile(rf"[-–—_.\s]*+(?:{_SIGN}[-–—_.\s]*+){{1,4}}|\s*(?:- ?do ?-|do\.|ditto)\s*", re.IGNORECASE)
+_WORDS: Final = re.compile(
+    r"[-–(\s]*+(?:เช่นเดียวกัน|(?:เช่นเดียวกับ|เหมือน(?:กับ)?|ตาม)(?:ข้าง|ด้าน)(?:บน|ต้น)|(?:same )?as above)[-–).\s]*",
+    re.IGNORECASE,
+)
+
+
+def is_ditto(value: Value, *, words: bool = True) -> bool:
+    """Tell whether a cell is a ditto mark. Pass `words=False` for free text, where "as above" is a statement."""
+    return isinstance(value, str) and bool(_MARK.fullmatch(value) or (words and _WORDS.fullmatch(value)))
+
+
+class Dittos:
+    """Resolves the ditto marks of one table. It must see the data rows from top to bottom, and no headings or totals."""
+
+    def __init__(self) -> None:
+        self._above: dict[int, Value] = {}
+
+    def resolve(self, column: int, value: Value, *, words: bool = True) -> Value:
+        """Return a cell's value, or the last value above it for a ditto mark. A mark with nothing above it stays."""
+        if is_ditto(value, words=words):
+            return self._above.get(column, value)
+        if value is not None and not (isinstance(value, str) and not value.strip()):
+            self._above[column] = value
+        return value

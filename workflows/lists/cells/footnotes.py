@@ -1,0 +1,31 @@
+"""Footnote marks that are typed as characters: 7.5¹, 7.5 1/ and 7.5*."""
+
+from __future__ import annotations
+
+import re
+import unicodedata
+from typing import Final
+
+from workflows.lists.formats.formatting import is_exponent
+
+POSSIBLE_MARK: Final = re.compile("[⁰¹²³⁴-⁹ᵃᵇᶜᵈᵉᵖʳ/*†‡\\]]")
+"""A quick test: text without any of these characters has no mark."""
+_RAISED: Final = re.compile("⁽?(⁻?[⁰¹²³⁴-⁹ᵃᵇᶜᵈᵉᵖʳ]++)(?:,[⁰¹²³⁴-⁹]++)*+(?:⁾|[/)ᐟ](?=\\s|$))?")
+_AFTER_NUMBER: Final = re.compile(r"(\s*+[-−(]?\d[\d,.]*+[%)]?)(?: *+(?:\*++|[†‡]|\[\d\d?\])| ++\d\d?/,?)++\s*")
+_AFTER_WORD: Final = re.compile(r"(?:(?<=[ก-๏)])|(?<=[^\s/]) )\d/(?= *(?:$|[\n(]))")
+
+
+def without_footnotes(text: str) -> str:
+    """Return a text without its footnote marks. A mark at the start stays, because that text is the footnote."""
+
+    def replace(found: re.Match[str]) -> str:
+        before = text[max(found.start() - 8, 0) : found.start()]
+        digits = unicodedata.normalize("NFKC", found[1]).replace("−", "-")
+        if not before.strip() or is_exponent(before, digits) or text.startswith("⁄", found.end()):
+            return found[0]
+        return ")" if found[0].endswith(")") and has_bracket else ""
+
+    has_bracket = "(" in text
+    bare = _RAISED.sub(replace, text)
+    number = _AFTER_NUMBER.fullmatch(bare)
+    return number[1] if number else _AFTER_WORD.sub("", bare)
