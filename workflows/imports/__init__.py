@@ -1,0 +1,1 @@
+"""Stored imports: an uploaded file from its preview until it is applied, undone or expired."""

@@ -1,0 +1,85 @@
+"""Converts the cells, the interpretation and the rows of a stored import to and from JSON.
+
+`workflows.payloads` does not fit, because a cell has no fixed type and mappings have rows or cells as keys.
+"""
+
+from __future__ import annotations
+
+import datetime as dt
+import json
+from collections.abc import Collection, Mapping
+from dataclasses import fields, is_dataclass
+from decimal import Decimal
+from functools import cache
+from typing import TYPE_CHECKING, Any, TypeVar, get_args, get_origin
+
+from workflows.lists.sheets import Value
+
+if TYPE_CHECKING:
+    from cattrs import Converter
+
+T = TypeVar("T")
+
+
+def dump(value: object) -> str:
+    """Return dataclasses, collections and cells as JSON."""
+    return json.dumps(_plain(value), ensure_ascii=False, separators=(",", ":"))
+
+
+def parse(stored: str) -> Any:  # noqa: ANN401
+    """Return JSON as dictionaries and lists, with its dates and decimals restored."""
+    return json.loads(stored, object_hook=_restore)
+
+
+def build(parsed: object, target: type[T]) -> T:
+    """Build a dataclass, or a list of them, from the result of `parse`."""
+    return _converter().structure(parsed, target)
+
+
+def _plain(value: object) -> object:
+    if value is None or isinstance(value, str | int | float):
+        return value
+    if isinstance(value, dt.date | Decimal):
+        return {"decimal": str(value)} if isinstance(value, Decimal) else {"day": value.isoformat()}
+    if is_dataclass(value):
+        return {one.name: _plain(getattr(value, one.name)) for one in fields(value)}
+    if isinstance(value, Mapping) and all(isinstance(key, str) for key in value):
+        return {key: _plain(one) for key, one in value.items()}
+    assert isinstance(value, Collection), type(value)
+    return [_plain(one) for one in (value.items() if isinstance(value, Mapping) else value)]
+
+
+def _restore(value: dict[str, Any]) -> object:
+    if len(value) == 1 and "decimal" in value:
+        return Decimal(value["decimal"])
+    return _date(value["day"]) if len(value) == 1 and "day" in value else value
+
+
+def _date(value: str | dt.date) -> dt.date:
+    if not isinstance(value, str):
+        return value
+    return dt.datetime.fromisoformat(value) if "T" in value else dt.date.fromisoformat(value)
+
+
+@cache
+def _converter() -> Converter:
+    from cattrs import Converter
+
+    converter = Converter(detailed_validation=False)
+    structure = converter.structure
+
+    def mapping(value: Any, hint: object) -> dict[object, object]:  # noqa: ANN401
+        key_type, value_type = get_args(hint)
+        pairs = value.items() if isinstance(value, dict) else value
+        return {structure(key, key_type): structure(one, value_type) for key, one in pairs}
+
+    converter.register_structure_hook(dt.date, lambda value, _hint: _date(value))
+    converter.register_structure_hook(Decimal, lambda value, _hint: Decimal(value))
+    for cell in (Value, str | int | Decimal | None):
+        converter.register_structure_hook(cell, lambda value, _hint: value)
+    converter.register_structure_hook_func(lambda hint: get_origin(hint) is Mapping, mapping)
+    converter.register_structure_hook_func(
+        lambda hint: get_origin(hint) is Collection,
+        lambda values, hint: frozenset(structure(one, get_args(hint)[0]) for one in values),
+    )
+    return converter

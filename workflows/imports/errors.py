@@ -1,0 +1,29 @@
+"""The reasons for which an import is refused."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from workflows.errors import DomainError
+from workflows.lists.interpretation.model import Interpretation, Question
+
+
+class QuestionsOpen(DomainError):
+    """Expected a file without open questions, but it has some; nothing has changed."""
+
+    code = "import_questions_open"
+    questions: Sequence[Question] = ()
+
+
+class PreviewOutdated(DomainError):
+    """Expected the import as it was previewed, but it or its target has changed; nothing was imported."""
+
+    code = "import_preview_outdated"
+
+
+def require_answered(interpretation: Interpretation) -> None:
+    """Raise `QuestionsOpen` if the reader of a file has a question. Every function that imports rows calls this."""
+    if interpretation.questions:
+        error = QuestionsOpen(keys=[one.choice.key for one in interpretation.questions])
+        error.questions = interpretation.questions
+        raise error

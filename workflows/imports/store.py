@@ -1,0 +1,128 @@
+"""Stores, finds and changes imports. A caller that changes an import must find it with `lock`."""
+
+from __future__ import annotations
+
+import datetime as dt
+import json
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any, Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.imports.codec import build, dump, parse
+from workflows.imports.errors import PreviewOutdated, require_answered
+from workflows.imports.models import ImportKind, ImportState, StoredImport
+from workflows.lists.interpretation.choices import Choices
+from workflows.lists.interpretation.model import Interpretation
+from workflows.lists.sheets import Opened
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+KEPT_FOR: Final = dt.timedelta(days=30)
+"""How long an import is kept after its last change."""
+LONGEST_NAME: Final = 200
+_RECENT: Final = 10
+
+
+@dataclass(frozen=True, slots=True)
+class Parsed:
+    """The result of reading a file, ready to be stored."""
+
+    content: str = ""
+    """The rows as JSON, or an empty string if no table was recognised."""
+    interpretation: Interpretation = field(default_factory=Interpretation)
+    source: Opened | None = None
+    """The masked cells. A file without them cannot be corrected in the preview."""
+    choices: Choices = field(default_factory=dict)
+    options: Mapping[str, Any] = field(default_factory=dict)
+
+
+def add_import(uow: UnitOfWork, kind: ImportKind, scope: str, name: str, parsed: Parsed) -> StoredImport:
+    """Store a file as a preview."""
+    stored = StoredImport(kind=kind.value, scope=scope, person_id=uow.actor.id, name=name[:LONGEST_NAME])
+    _write(stored, parsed, uow.now)
+    uow.session.add(stored)
+    uow.session.flush()
+    return stored
+
+
+def replace_reading(stored: StoredImport, parsed: Parsed, *, revision: int, now: dt.datetime) -> None:
+    """Store the result of reading a preview again. This outdates the pages and requests of its last revision."""
+    require_preview(stored, revision)
+    stored.revision += 1
+    _write(stored, parsed, now)
+
+
+def find_import(
+    session: Session, kind: ImportKind, scope: str, import_id: int, *, lock: bool = False
+) -> StoredImport | None:
+    """Return an import if it has this kind and scope."""
+    query = select(StoredImport).filter_by(kind=kind.value, scope=scope)
+    query = query.where((StoredImport.id == import_id) | (StoredImport.former_id == import_id))
+    return session.scalar(query.with_for_update().execution_options(populate_existing=True) if lock else query)
+
+
+def recent_imports(session: Session, kind: ImportKind, scope: str, *, by: str | None = None) -> Sequence[StoredImport]:
+    """Return the imports that changed last, of everybody or of one person."""
+    query = select(StoredImport).filter_by(kind=kind.value, scope=scope)
+    query = query.filter_by(person_id=by) if by else query
+    return session.scalars(query.order_by(StoredImport.changed_at.desc(), StoredImport.id.desc()).limit(_RECENT)).all()
+
+
+def require_preview(stored: StoredImport, revision: int | None = None) -> None:
+    """Raise `PreviewOutdated` if an import has been applied, or has been read again since a revision."""
+    if not stored.is_preview or revision not in (None, stored.revision):
+        raise PreviewOutdated
+
+
+def require_ready(stored: StoredImport, revision: int | None = None) -> None:
+    """Raise `PreviewOutdated` or `QuestionsOpen` unless an import can be applied."""
+    require_preview(stored, revision)
+    require_answered(interpretation_of(stored))
+    if not stored.content:
+        raise PreviewOutdated
+
+
+def mark_applied(
+    stored: StoredImport, *, outcome: Mapping[str, Any], rejected: str, now: dt.datetime, undo: str | None = None
+) -> None:
+    """Close an import, in the transaction that writes its rows. `rejected` replaces its content."""
+    require_preview(stored)
+    require_answered(interpretation_of(stored))
+    stored.state, stored.applied_at, stored.changed_at = ImportState.APPLIED.value, now, now
+    stored.source, stored.interpretation, stored.content = None, None, rejected
+    stored.outcome, stored.undo = json.dumps(outcome, ensure_ascii=False, default=str), undo
+
+
+def source_of(stored: StoredImport) -> Opened | None:
+    """Return the masked cells of a preview."""
+    return build(parse(stored.source), Opened) if stored.source else None
+
+
+def interpretation_of(stored: StoredImport) -> Interpretation:
+    """Return how a preview was read."""
+    return build(parse(stored.interpretation), Interpretation) if stored.interpretation else Interpretation()
+
+
+def choices_of(stored: StoredImport) -> dict[str, str]:
+    """Return the choices with which a file was read."""
+    return dict(json.loads(stored.choices))
+
+
+def options_of(stored: StoredImport) -> dict[str, Any]:
+    """Return the input that only this kind of import asks for."""
+    return dict(json.loads(stored.options))
+
+
+def outcome_of(stored: StoredImport) -> dict[str, Any]:
+    """Return what an import has done."""
+    return dict(json.loads(stored.outcome or "{}"))
+
+
+def _write(stored: StoredImport, parsed: Parsed, now: dt.datetime) -> None:
+    stored.content, stored.interpretation = parsed.content, dump(parsed.interpretation)
+    stored.source = dump(parsed.source) if parsed.source else None
+    stored.choices, stored.options, stored.changed_at = dump(parsed.choices), dump(parsed.options), now
