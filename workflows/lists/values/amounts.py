@@ -7,7 +7,9 @@ from decimal import Decimal
 from functools import lru_cache
 from typing import Final
 
+from workflows.lists.cells.scales import in_unit
 from workflows.lists.sheets import Value, shown
+from workflows.lists.values.number_words import SPELLED_AMOUNT, spelled_baht
 from workflows.thai import canonical
 
 SATANG: Final = 100
@@ -15,16 +17,28 @@ SATANG: Final = 100
 SMALL: Final = 1_000 * SATANG
 """Less than this is no money of a project: millions were meant."""
 
-_NUMBER: Final = re.compile(r"(?P<minus>[-\u2212(])?\s*(?P<digits>\d[\d, ]*(?:\.\d+)?|\.\d+)\s*(?:\.-|%|\))?")
+CLOSING_MARK: Final = r"(?:[.,] ?[-–—]{1,2}\.?|[-–—]\.|/-|(?:(?<=,\d{3})|(?<=\.\d\d))[-–—.](?= ?(?:บาท|$)))"
+"""The mark that ends a typed amount, as in `1,500.-` and `1,500-.`."""
+_NUMBER: Final = re.compile(
+    rf"(?P<minus>[-\u2212(])?\s*(?P<digits>\d[\d, ]*(?:\.\d+)?|\.\d+)\s*(?:{CLOSING_MARK}|%|\))?"
+)
 _GROUPS: Final = re.compile(r"\d+|\d{1,3}(?:[, ]\d{3})+")
 GROUPED_BY_POINT: Final = re.compile(r"[1-9]\d{0,2}\.\d{3}")
 """A number whose point may part the thousands."""
 _BY_POINTS: Final = re.compile(r"[1-9]\d{0,2}(?:\.\d{3}){2,}")
 _TIMES: Final = {"ร้อย": 100, "พัน": 1_000, "หมื่น": 10_000, "แสน": 100_000, "ล้าน": 1_000_000}
-_SCALE: Final = re.compile(rf"(?P<times>(?:{'|'.join(_TIMES)})+)?\s*(?:บาท|บ\.|฿|baht|thb)?(?:ถ้วน)?", re.IGNORECASE)
+_SCALE: Final = re.compile(
+    rf"(?P<times>(?:{'|'.join(_TIMES)})+)?\s*(?:บาท|บ\.|฿|baht|thb)?(?: ?ถ้วน|\.-?)?", re.IGNORECASE
+)
 _IN_HEADING: Final = re.compile(
-    rf"(?P<amount>\d[\d,.]*\s*)?(?:(?P<times>(?:{'|'.join(_TIMES)})*)\s*(?:บาท|baht|thb)"
+    rf"(?P<amount>\d[\d,.]*(?:{CLOSING_MARK})?\s*|ละ ?|กว่า ?|เกิน ?|ครึ่ง|หลาย|พระ|พุทธ|บท)?"
+    rf"(?:(?P<times>(?:{'|'.join(_TIMES)})*)\s*(?:บาท|baht|thb)"
     rf"|(?:\(|หน่วย\s*:?)\s*(?P<alone>(?:{'|'.join(_TIMES)})+)\s*(?:\)|$))",
+    re.IGNORECASE,
+)
+_DECLARATION: Final = re.compile(
+    r"(?:^|[(\[:=]|หน่วย(?:นับ|เงิน)?|เป็น|งบประมาณ|จำนวนเงิน|\bunit|\bin) ?"
+    rf"(?:(?P<times>(?:{'|'.join(_TIMES)})*) ?(?:บาท|baht|thb)(?![ก-๙])|(?P<alone>(?:{'|'.join(_TIMES)})+) ?(?:\)|$))",
     re.IGNORECASE,
 )
 _OTHERWISE: Final = (
@@ -74,7 +88,14 @@ def _is_cut(satang: Decimal) -> bool:
 
 
 def _satang(value: Value, heading: str) -> Decimal | None:
+    value = in_unit(value, scale_of(heading))
+    if isinstance(value, int | float):
+        number = read_number(value)
+        return None if number is None else number * scale_of(heading) * SATANG
     text = _in_baht(_in_one_line(value))
+    if "บาท" in text and (spelled := spelled_baht(text)) is not None:
+        figures = SPELLED_AMOUNT.sub("", text).strip("()- ")
+        return spelled * SATANG if not figures or _satang(figures, "") == spelled * SATANG else None
     text = f"{text[1:].strip()} บาท" if text.startswith("฿") else text
     found = _NUMBER.match(text) if len(text) <= _LONGEST else None
     number = _of(found) if found else None
@@ -98,10 +119,20 @@ def scale_of(heading: str) -> int:
 @lru_cache(maxsize=256)
 def named_scale(text: str) -> int | None:
     """Return how many baht the unit is that a heading or title names; `วงเงิน 50 ล้านบาท` is an amount and names none."""
-    for found in _IN_HEADING.finditer(_in_baht(canonical(text)[:_LONGEST_TITLE])):
+    for found in _IN_HEADING.finditer(_without_spelled_amounts(text)):
         if found["alone"] or not found["amount"] or _YEAR.fullmatch(found["amount"]):
             return _times(found["times"] or found["alone"] or "")
     return None
+
+
+def declared_scale(text: str) -> int | None:
+    """Return the unit, in baht, that a title or note declares: `หน่วย : ล้านบาท`. Merely mentioning money is not enough."""
+    found = _DECLARATION.search(_without_spelled_amounts(text))
+    return _times(found["times"] or found["alone"] or "") if found else None
+
+
+def _without_spelled_amounts(text: str) -> str:
+    return SPELLED_AMOUNT.sub("…", _in_baht(canonical(text)[:_LONGEST_TITLE]))
 
 
 def says_nothing(value: Value) -> bool:
