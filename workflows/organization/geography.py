@@ -8,15 +8,15 @@ in the database (`ClusterMembership`); this is what a new database starts with.
 
 from __future__ import annotations
 
-import csv
 from dataclasses import dataclass
 from functools import cache
-from importlib.resources import files
 from typing import Final
 
+from workflows import province_table
 from workflows.organization.errors import UnknownUnit
+from workflows.province_table import province_rows, region_code
 
-NATION: Final = "TH"
+NATION: Final = province_table.NATION
 CAPITAL: Final = "TH-10"
 """Bangkok makes no plan and is no unit, but offices of the centre stand there, with the nation's days off."""
 
@@ -52,10 +52,10 @@ def provinces() -> dict[str, Province]:
             name_th=row["province_th"],
             name_en=row["province_en"],
             cluster=row["cluster_code"],
-            region=_region_code(row["region_en"]),
+            region=region_code(row["region_en"]),
             leads=row["is_lead"] == "true",
         )
-        for row in _rows()
+        for row in province_rows()
     }
 
 
@@ -64,16 +64,16 @@ def clusters() -> dict[str, Area]:
     """Return the clusters by code."""
     return {
         row["cluster_code"]: Area(
-            row["cluster_code"], row["cluster_th"], row["cluster_en"], _region_code(row["region_en"])
+            row["cluster_code"], row["cluster_th"], row["cluster_en"], region_code(row["region_en"])
         )
-        for row in _rows()
+        for row in province_rows()
     }
 
 
 @cache
 def regions() -> dict[str, Area]:
     """Return the regions by code: NORTH, NORTHEAST, CENTRAL, EAST, SOUTH, SOUTHERN_BORDER."""
-    codes = {_region_code(row["region_en"]): row for row in _rows()}
+    codes = {region_code(row["region_en"]): row for row in province_rows()}
     return {code: Area(code, row["region_th"], row["region_en"], code) for code, row in codes.items()}
 
 
@@ -146,12 +146,3 @@ def lead_of(cluster: str) -> str:
         if province.cluster == cluster and province.leads:
             return province.code
     raise UnknownUnit(f"Expected the code of a cluster, but got {cluster!r}.", unit=cluster)
-
-
-def _region_code(name: str) -> str:
-    return name.upper().replace(" ", "_")
-
-
-def _rows() -> list[dict[str, str]]:
-    text = files("workflows.organization").joinpath("provinces.csv").read_text("utf-8")
-    return list(csv.DictReader(text.splitlines()))

@@ -30,6 +30,22 @@ _BETWEEN: Final = re.compile(r"[\s,;/()]+(?:และ)?|และ")
 _NUMBERED: Final = re.compile(r"^(?:[-•]|\d[\d.]*\)?)\s*(?=\D)")
 _LONGEST: Final = 1_000
 _ALIKE: Final = 0.84
+_VARIANTS: Final = {
+    "10": ("กรุงเทพ", "กรุงเทพฯ", "กทม", "Bangkok Metropolis", "Krung Thep Maha Nakhon", "BKK"),
+    "11": ("Samut Prakarn",),
+    "14": ("อยุธยา", "Ayutthaya", "Ayudhya", "Phra Nakhon Sri Ayuthaya", "Phra Nakhon Si Ayudhya"),
+    "27": ("Sa Kaew", "Sra Kaew"),
+    "30": ("โคราช", "Korat"),
+    "33": ("ศรีษะเกษ", "ศรีสะเกศ", "Sri Saket"),
+    "34": ("อุบลฯ",),
+    "38": ("Bung Kan", "Bueng Karn"),
+    "77": ("ประจวบฯ",),
+    "80": ("นครศรีฯ", "Nakhon Sri Thammarat"),
+    "84": ("สุราษฎร์ฯ", "สุราษฏร์ธานี"),
+    "93": ("Phattalung",),
+}
+"""Common short names and spellings of provinces."""
+_ENGLISH_LEVEL: Final = re.compile(r"^(?:amphoe|changwat|tambon)|(?:(?:sub)?district|province)$")
 
 Names = Mapping[str, Sequence[str]]
 
@@ -110,7 +126,7 @@ class Areas:
             return self.in_text(text)
         if called := CALLED.match(text):
             text, levels = text[called.end() :], (TAMBON,)
-        plain = plain_heading(text).removeprefix("amphoe").removesuffix("district")[:_LONGEST]
+        plain = _ENGLISH_LEVEL.sub("", plain_heading(text)[:_LONGEST])
         known = [_names(level, (within,) if within and level == TAMBON else self._provinces) for level in levels]
         for names in known:
             if len(names.get(plain, ())) == 1:
@@ -145,7 +161,12 @@ class Areas:
 
 def is_province(name: str) -> bool:
     """Tell whether a name is that of a province."""
-    return plain_heading(name) in _names(PROVINCE, ())
+    return province_code(name) is not None
+
+
+def province_code(name: str) -> str | None:
+    """Return the code of the province with exactly this name."""
+    return next((f"TH-{code}" for code in _names(PROVINCE, ()).get(plain_heading(name), ())), None)
 
 
 @lru_cache(maxsize=10_000)
@@ -194,7 +215,8 @@ def _listed(words: str, names: Names) -> tuple[list[str], Code | None]:
 def _nearly(name: str, names: Names) -> str | None:
     """Return the one area whose name is spelt nearly so."""
     close = get_close_matches(name, [other for other in names if other[0] == name[:1]], 2, _ALIKE)
-    return names[close[0]][0] if len(close) == 1 and len(names[close[0]]) == 1 and not name.isdecimal() else None
+    codes = {code for other in close for code in names[other]}
+    return codes.pop() if len(codes) == 1 and not name.isdecimal() else None
 
 
 @lru_cache(maxsize=2_048)
@@ -212,6 +234,7 @@ def _names(level: int, within: Sequence[str]) -> Names:
     names: dict[str, list[str]] = {}
     for code, thai, english in dict.fromkeys(areas):
         is_capital = level == DISTRICT and code.endswith("01")
-        for name in (thai, english, *([code] if level > PROVINCE else []), *(["เมือง"] if is_capital else [])):
-            names.setdefault(plain_heading(name), []).append(code)
+        others = [code] if level > PROVINCE else _VARIANTS.get(code, ())
+        for name in dict.fromkeys(map(plain_heading, (thai, english, *others, *(["เมือง"] if is_capital else [])))):
+            names.setdefault(name, []).append(code)
     return names

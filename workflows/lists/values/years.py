@@ -49,7 +49,8 @@ def split_years(text: str) -> tuple[list[int], str]:
         first = read_year(f"ปี{found['called'] or found['bare']}")
         if first is None:
             return found[0]
-        last = read_year(f"ปี{found['last']}") if found["last"] else None
+        century = (found["called"] or found["bare"])[: -len(found["last"] or "")]  # 2019-20 ends in 2020
+        last = read_year(f"ปี{century}{found['last']}") if found["last"] else None
         years.extend(range(first, max(first, last or first) + 1))
         return " "
 
