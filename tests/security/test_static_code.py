@@ -21,6 +21,7 @@ ALLOWED = {
     ("engine/store/database.py", "SQL from strings"): "pragmas with a number from the settings",
     ("migrations/versions/", "SQL from strings"): OUR_CONSTANTS,
     ("web/release/", "starts programs"): "auditors and listers with arguments of ours",
+    ("workflows/lists/formats/xls.py", "starts programs"): "our own parser script, without a shell",
     ("workflows/papers/pdf.py", "starts programs"): "our own typesetter, without a shell; texts go to it in a file",
     (
         "web/refused/refilling.py",

@@ -224,7 +224,7 @@ def test_a_file_of_another_kind_is_refused_in_words(drafting: Product, content: 
 
 
 def test_a_file_that_only_has_to_be_saved_anew_says_so(drafting: Product) -> None:
-    old = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1" + bytes(600)
+    old = b'<Workbook xmlns="urn:schemas-microsoft-com:office:spreadsheet">'
 
     answer = as_(drafting, ADMIN).post("/holidays/import", {"file": (io.BytesIO(old), "วันหยุด.xls")})
 

@@ -4,12 +4,10 @@ from __future__ import annotations
 
 import datetime as dt
 import json
-import sys
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import ExitStack, contextmanager
 from decimal import Decimal
 from functools import cache
-from pathlib import Path
 from typing import Any, Final, NoReturn
 
 import click
@@ -95,7 +93,8 @@ def warn(text: str) -> None:
 
 
 def _bytes_of(name: str) -> bytes:
-    data = sys.stdin.buffer.read(_LARGEST + 1) if name == STANDARD_INPUT else Path(name).read_bytes()
+    with click.open_file(name, "rb") as file:
+        data: bytes = file.read(_LARGEST + 1)
     if len(data) > _LARGEST:
         raise ValueError(f"it is larger than {_LARGEST} bytes")
     return data

@@ -19,7 +19,10 @@ from workflows.thai import BUDDHIST_ERA
 _SAVE: Final = _l("Open it in Excel or LibreOffice, save it as “Excel Workbook (.xlsx)”, and send that file.")
 _REASONS: Final[Mapping[Reason, tuple[LazyString, LazyString]]] = {
     Reason.EMPTY: (_l("“%(file)s” is empty."), _l("Check that it was saved completely, and upload it again.")),
-    Reason.OLD_FORMAT: (_l("“%(file)s” is in an old format (such as .xls), which cannot be read."), _SAVE),
+    Reason.OLD_FORMAT: (
+        _l("“%(file)s” is in an old format that cannot be read, such as .doc, .xlsb or XML Spreadsheet 2003."),
+        _l("Save it as .xlsx in Excel or as .docx in Word, and send that file."),
+    ),
     Reason.ENCRYPTED: (
         _l("“%(file)s” is locked with a password."),
         _l("Open it in Excel, save a copy without a password, and send that file."),

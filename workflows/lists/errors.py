@@ -13,7 +13,7 @@ class Reason(StrEnum):
     """Why a file cannot be read as a list; stable, for programs and for the words that people read."""
 
     EMPTY = "empty"
-    OLD_FORMAT = "old_format"  # a spreadsheet or document of a kind that is no longer read, such as .xls
+    OLD_FORMAT = "old_format"  # a spreadsheet or document of a kind that is no longer read, such as .doc
     ENCRYPTED = "encrypted"
     NOT_A_LIST = "not_a_list"  # a PDF, a letter, a picture: `kind` among the facts says which
     NOT_A_DOCUMENT = "not_a_document"  # the same where a text was asked for
@@ -42,6 +42,11 @@ def old_format(kind: str) -> FileUnreadable:
         reason=Reason.OLD_FORMAT,
         kind=kind,
     )
+
+
+def encrypted() -> FileUnreadable:
+    """Return the refusal of a file that has a password."""
+    return FileUnreadable("Expected a workbook without a password, but it has one.", reason=Reason.ENCRYPTED)
 
 
 def not_a_list(kind: str) -> FileUnreadable:

@@ -77,7 +77,7 @@ def test_people_read_a_table_and_what_is_odd(tmp_path: Path) -> None:
 
 def test_a_refusal_names_the_file_and_what_to_do(tmp_path: Path) -> None:
     file = tmp_path / "รายชื่อ.xls"
-    file.write_bytes(b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1" + bytes(600))
+    file.write_bytes(b'<Workbook xmlns="urn:schemas-microsoft-com:office:spreadsheet">')
 
     told, machine = read(file, "--language", "th"), read(file, "--json", "--language", "th")
 

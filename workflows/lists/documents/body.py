@@ -7,17 +7,36 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Final
 
-from workflows.lists.documents.elements import NONE, Element
+from workflows.lists.documents.elements import NONE, Element, tree_of
 from workflows.lists.documents.grid import Cell, Grid
 from workflows.lists.documents.numbering import Numbering
 from workflows.lists.documents.passages import MOST_CELLS, NOTHING, Odd, Passage, Seen, Shape, too_long
 from workflows.lists.documents.runs import COME, GONE, Gathered, Runs, joined
 from workflows.lists.documents.styles import LEVELS, Styles, settings
+from workflows.lists.formats.xlsx import related_parts
+from workflows.lists.formats.zip_archives import Package, broken
+from workflows.lists.sheets import LARGEST
 from workflows.thai import tidy
 
 _BLOCKS: Final = ("p", "tbl", "sdt", "altChunk", *GONE)
 _AFTER_TAB: Final = re.compile(r"\t *[^\s]{1,8}\s*$")
 _TAIL: Final = 30
+
+
+def open_body(package: Package, main: str) -> tuple[Element, Styles, Numbering]:
+    """Parse the main part of a document, with its styles and numbering.
+
+    Raises:
+        FileUnreadable: It is damaged or too large.
+    """
+    parts = dict(related_parts(package, main).values())
+    if package.size_of(main) > LARGEST:
+        raise too_long()
+    body = tree_of(package, main)["body"]
+    if not body:
+        raise broken("its text is missing")
+    styles = Styles(tree_of(package, parts.get("styles")))
+    return body, styles, Numbering(tree_of(package, parts.get("numbering")), styles)
 
 
 class Body:

@@ -7,21 +7,18 @@ from dataclasses import replace
 from itertools import groupby, islice
 from typing import Final
 
-from workflows.lists.documents.body import Body
+from workflows.lists.documents.body import Body, open_body
 from workflows.lists.documents.contents import with_typed_contents
 from workflows.lists.documents.elements import tree_of
 from workflows.lists.documents.headings import with_headings, with_styled_headings
-from workflows.lists.documents.numbering import Numbering
 from workflows.lists.documents.own_book import with_lists, without_printed
 from workflows.lists.documents.passages import MOST_HEADINGS, Note, Odd, Seen, Shape, Text, too_long
-from workflows.lists.documents.styles import Styles
 from workflows.lists.documents.totals import wrong_totals
 from workflows.lists.errors import FileUnreadable, Reason
-from workflows.lists.formats.format_detection import text_of
+from workflows.lists.formats.format_detection import is_xls, text_of
 from workflows.lists.formats.xlsx import related_parts
-from workflows.lists.formats.zip_archives import Package, broken
+from workflows.lists.formats.zip_archives import Package
 from workflows.lists.personal_numbers import find_number
-from workflows.lists.sheets import LARGEST
 from workflows.thai import shortened, tidy
 
 _ASIDES: Final = ("footnote", "endnote", "comment")
@@ -39,13 +36,7 @@ def read_text(content: bytes) -> Text:
     package = _opened(content)
     main = _main_part(package)
     parts = dict(related_parts(package, main).values())
-    if package.size_of(main) > LARGEST:
-        raise too_long()
-    body = tree_of(package, main)["body"]
-    if not body:
-        raise broken("its text is missing")
-    styles = Styles(tree_of(package, parts.get("styles")))
-    numbering = Numbering(tree_of(package, parts.get("numbering")), styles)
+    body, styles, numbering = open_body(package, main)
     seen = Body(styles, numbering, dict(_asides(package, parts))).read(body)
     kept, last = _with_text(without_printed(with_typed_contents(seen)))
     if not kept:
@@ -70,7 +61,7 @@ def is_document(content: bytes, name: str) -> bool:
 
 def _opened(content: bytes) -> Package:
     try:
-        if text_of(content) is None:
+        if text_of(content) is None and not is_xls(content):
             return Package(content)
     except FileUnreadable as error:
         kind = str(error.facts.get("kind", "text"))
@@ -79,7 +70,7 @@ def _opened(content: bytes) -> Package:
         if error.reason in {Reason.NOT_A_LIST, Reason.OLD_FORMAT, Reason.GARBLED}:
             raise _another("text" if b"MIME-Version:" in content[:100] else kind) from error
         raise too_long() if error.reason is Reason.TOO_LARGE else error from None
-    raise _another("text")
+    raise _another("spreadsheet" if is_xls(content) else "text")
 
 
 def _main_part(package: Package) -> str:

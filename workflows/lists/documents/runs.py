@@ -14,6 +14,7 @@ from workflows.lists.documents.elements import NONE, Element
 from workflows.lists.documents.marks import mark_in
 from workflows.lists.documents.passages import Odd, Piece
 from workflows.lists.documents.styles import Settings, Styles, settings
+from workflows.lists.formats.formatting import Font
 
 GONE: Final = ("del", "moveFrom")
 COME: Final = ("ins", "moveTo")
@@ -38,6 +39,7 @@ class Gathered:
     """What the runs of a paragraph hold."""
 
     pieces: list[Piece] = field(default_factory=list)
+    runs: list[tuple[str, Settings]] = field(default_factory=list)  # including hidden and struck-out ones
     sizes: Counter[int] = field(default_factory=Counter)  # letters by their size
     odd: list[tuple[Odd, str]] = field(default_factory=list)
     pictures_after: bool = False  # one follows the text
@@ -86,6 +88,7 @@ class Runs:
                 texts.append(part.text or _SIGNS.get(part.name) or self._other(part, into))
         if not (text := "".join(texts)):
             return
+        into.runs.append((text, looks))
         into.is_contents |= self._contents is not None
         if code := Odd.HIDDEN_TEXT if _is(looks, "vanish") else Odd.STRUCK if _is(looks, "strike", "dstrike") else None:
             into.odd += [(code, text)] if text.strip() else []
@@ -148,6 +151,15 @@ def joined(pieces: Sequence[Piece]) -> list[Piece]:
     while found and found[-1].text.isspace():
         found.pop()
     return [*found[:-1], found[-1]._replace(text=found[-1].text.rstrip())] if found else []
+
+
+def font_of(looks: Settings) -> Font:
+    """Return the formatting of a run that affects how a table cell is read."""
+    return Font(
+        is_struck=_is(looks, "strike", "dstrike"),
+        is_superscript=looks.get("vertAlign", NONE).said() == "superscript",
+        is_invisible=_is(looks, "vanish"),
+    )
 
 
 def _is(looks: Settings, *names: str) -> bool:

@@ -6,12 +6,14 @@ import os
 from pathlib import Path
 from typing import IO, Final
 
-from workflows.lists.errors import FileUnreadable, Reason, not_a_list, old_format
+from workflows.lists.errors import FileUnreadable, Reason, encrypted, not_a_list, old_format
 from workflows.lists.formats.delimited_text import read_text
+from workflows.lists.formats.docx_tables import read_docx_tables
 from workflows.lists.formats.encodings import decode
 from workflows.lists.formats.html_tables import is_web_page, read_web_page
 from workflows.lists.formats.ods import read_document
-from workflows.lists.formats.xlsx import read_workbook
+from workflows.lists.formats.xls import read_xls
+from workflows.lists.formats.xlsx import read_workbook, related_parts
 from workflows.lists.formats.zip_archives import Package
 from workflows.lists.sheets import LARGEST, Opened, too_large
 
@@ -54,7 +56,7 @@ def open_file(content: bytes) -> Opened:
     """
     text = text_of(content)
     if text is None:
-        return _of_package(Package(content))
+        return read_xls(content) if is_xls(content) else _of_package(Package(content))
     return Opened(read_web_page(text) if is_web_page(text) else [read_text(text)[0]])
 
 
@@ -71,23 +73,31 @@ def text_of(content: bytes) -> str | None:
     if content.startswith(_ARCHIVE):
         return None
     _refuse_others(content)
-    return decode(content)
+    return None if is_xls(content) else decode(content)
+
+
+def is_xls(content: bytes) -> bool:
+    """Tell whether a file that `text_of` accepts is a binary Excel workbook."""
+    return content.startswith((_OLD_OFFICE, *_OLDEST_SHEETS))
 
 
 def _of_package(package: Package) -> Opened:
     if "content.xml" in package:
         return read_document(package)
-    return read_workbook(package)
+    main = dict(related_parts(package, "").values()).get("officeDocument", "")
+    return read_docx_tables(package, main) if main.startswith("word/") else read_workbook(package)
 
 
 def _refuse_others(content: bytes) -> None:
     """Refuse what is known to be something else by how it begins."""
     if content.startswith(_OLD_OFFICE):
         if "EncryptedPackage".encode("utf-16-le") in content:
-            raise FileUnreadable("Expected a workbook without a password, but it has one.", reason=Reason.ENCRYPTED)
-        raise old_format("document" if "WordDocument".encode("utf-16-le") in content else "spreadsheet")
+            raise encrypted()
+        # Either kind can embed the other, and the outer one is listed first.
+        if "WordDocument".encode("utf-16-le") in content.partition("Workbook\0".encode("utf-16-le"))[0]:
+            raise old_format("document")
     start = content.removeprefix(b"\xef\xbb\xbf").lstrip()[:2_000]
-    if content.startswith(_OLDEST_SHEETS) or start.startswith(b"MIME-Version:") or _XML_OF_2003 in start:
+    if start.startswith(b"MIME-Version:") or _XML_OF_2003 in start:
         raise old_format("spreadsheet")
     kind = next((kind for sign, kind in _OTHERS if start.startswith(sign)), None)
     if kind is not None:

@@ -1,0 +1,100 @@
+"""The child process that parses an .xls file: `xls_process.py SECONDS BYTES MAX_ROWS PACKAGES`.
+
+xlrd can loop or allocate without end on a damaged file, so it runs here under operating system limits. The file comes
+on standard input and the cells leave as JSON. This module imports only xlrd, so that it starts quickly.
+"""
+
+from __future__ import annotations
+
+import io
+import json
+import resource
+import sys
+from collections.abc import Iterator
+from contextlib import suppress
+from typing import Any, Final
+
+_BOOLEAN, _ERROR = 4, 5  # xlrd's cell types
+_WHITE: Final = (255, 255, 255)
+_SUPERSCRIPT: Final = 1
+_UNICODE_SINCE: Final = 80  # Excel 97
+_WESTERN: Final = (None, 1252)
+"""Code pages that older files declare although their text is Thai."""
+
+
+def parse(content: bytes, max_rows: int) -> dict[str, Any]:
+    """Return the sheets and styles of a workbook, or the reason for refusing it."""
+    import xlrd
+
+    options: dict[str, Any] = {"formatting_info": True, "on_demand": True, "ragged_rows": True}
+    # Many web applications export workbooks whose streams overlap. Excel opens them.
+    options |= {"file_contents": content, "ignore_workbook_corruption": True, "logfile": io.StringIO()}
+    try:
+        book: Any = xlrd.open_workbook(**options)
+        if book.biff_version < _UNICODE_SINCE and book.codepage in _WESTERN:
+            book = xlrd.open_workbook(**options, encoding_override="cp874")
+        sheets = []
+        for index in range(book.nsheets):
+            sheets.append(_sheet(book.sheet_by_index(index)))
+            book.unload_sheet(index)
+            max_rows -= len(sheets[-1].get("rows", ()))
+            if max_rows < 0:
+                return {"refused": "too_large"}
+    except xlrd.XLRDError as error:
+        return {"refused": "encrypted" if "encrypted" in str(error) else "broken"}
+    return {"sheets": sheets, "since_1904": bool(book.datemode), **_styles(book)}
+
+
+def _styles(book: Any) -> dict[str, Any]:
+    colour = book.colour_map.get
+    fonts = [(one.struck_out, one.escapement == _SUPERSCRIPT, colour(one.colour_index)) for one in book.font_list]
+    styles = [
+        {
+            "font": one.font_index,
+            "format": (one.format_key, getattr(book.format_map.get(one.format_key), "format_str", None)),
+            "fill": colour(one.background.pattern_colour_index) if one.background.fill_pattern else _WHITE,
+        }
+        for one in book.xf_list
+    ]
+    return {"fonts": fonts, "styles": styles}
+
+
+def _sheet(sheet: Any) -> dict[str, Any]:
+    rows = ((row + 1, cells) for row in range(sheet.nrows) if (cells := list(_cells(sheet, row))))
+    if sheet.visibility:
+        return {"name": sheet.name, "has_content": any(rows)}
+    return {
+        "name": sheet.name,
+        "rows": list(rows),
+        "merged": sheet.merged_cells,
+        "hidden_columns": [column for column, info in sheet.colinfo_map.items() if info.hidden or not info.width],
+        "hidden_rows": [row + 1 for row, info in sheet.rowinfo_map.items() if info.hidden],
+    }
+
+
+def _cells(sheet: Any, row: int) -> Iterator[tuple[int, object, int, object]]:
+    """Yield the column, value, style and font changes of each non-empty cell."""
+    from xlrd import error_text_from_code
+
+    for column, (kind, stored) in enumerate(zip(sheet.row_types(row), sheet.row_values(row), strict=True)):
+        value = stored
+        if kind == _BOOLEAN:
+            value = "TRUE" if stored else "FALSE"
+        elif kind == _ERROR:
+            value = error_text_from_code.get(stored, "#N/A")
+        if not isinstance(value, str) or value.strip():
+            yield column, value, sheet.cell_xf_index(row, column), sheet.rich_text_runlist_map.get((row, column))
+
+
+def main(seconds: int, memory: int, max_rows: int) -> None:
+    """Parse standard input within the limits."""
+    for kind, limit in ((resource.RLIMIT_CPU, seconds), (resource.RLIMIT_CORE, 0), (resource.RLIMIT_AS, memory)):
+        with suppress(ValueError, OSError):  # A lower limit is in force, or the system has no such limit.
+            resource.setrlimit(kind, (limit, limit))
+    result = parse(sys.stdin.buffer.read(), max_rows)
+    sys.stdout.buffer.write(json.dumps(result, ensure_ascii=False, allow_nan=False).encode())
+
+
+if __name__ == "__main__":
+    sys.path.append(sys.argv[4])
+    main(*map(int, sys.argv[1:4]))
