@@ -125,6 +125,7 @@ _FINDINGS: Final[Mapping[Code, LazyString]] = {
     Code.HIDDEN: _l("Column %(column)s is hidden; it was left out."),
     Code.HIDDEN_ROWS: _l("Rows %(text)s are hidden, perhaps by a filter; they were read, too."),
     Code.HIDDEN_SHEET: _l("The sheet “%(sheet)s” is hidden and was left out; if it belongs to the list, unhide it."),
+    Code.HIDDEN_TEXT: _l("Invisible text in %(text)s was skipped."),
     Code.JOINED: _l("This row was read as a part of the project in %(other)s."),
     Code.JUMP: _l("“%(field)s” is %(text)s, many times more or less than the years beside it; check its digits."),
     Code.MISSING: _l("“%(field)s” is missing."),
@@ -141,6 +142,7 @@ _FINDINGS: Final[Mapping[Code, LazyString]] = {
     Code.SMALL_AMOUNTS: _l(
         "The amounts were read as baht, but are very small; if they are millions, say so above them."
     ),
+    Code.STRUCK_OUT: _l("Struck-out text in %(text)s was skipped."),
     Code.SUM_MISMATCH: _l("The total differs from the sum of the years by %(difference)s baht."),
     Code.TOTAL_MISMATCH: _l("This total differs from the sum of its rows by %(difference)s baht."),
     Code.UNCOMPUTED: _l(
@@ -156,6 +158,10 @@ _FINDINGS: Final[Mapping[Code, LazyString]] = {
 _TWICE: Final[Mapping[str | None, LazyString]] = {
     "project": _l("The same project seems to appear here and in %(other)s."),
     "indicator": _l("The same indicator, area and year appear here and in %(other)s."),
+}
+_STRUCK_OUT: Final[Mapping[str | None, LazyString]] = {
+    "skip_row": _l("This row is struck out and was skipped."),
+    "read": _l("The text in %(text)s is struck out, but it was read."),
 }
 _OF_YEAR: Final = _l("The total of “%(field)s” differs from the sum of its rows by %(text)s.")
 _OF_THE_READ: Final = _l(
@@ -196,7 +202,15 @@ def other_kind_words(file: str, asked: str, found: str) -> str:
 
 def notices_of(findings: Iterable[Finding]) -> list[str]:
     """Return what an import tells of the file as a whole; the rest is told at its line."""
-    of_file = (Code.HIDDEN, Code.HIDDEN_SHEET, Code.UNCOMPUTED, Code.PERSONAL_DATA, Code.VACANT)
+    of_file = (
+        Code.HIDDEN,
+        Code.HIDDEN_SHEET,
+        Code.HIDDEN_TEXT,
+        Code.STRUCK_OUT,
+        Code.UNCOMPUTED,
+        Code.PERSONAL_DATA,
+        Code.VACANT,
+    )
     return [_with_place(one) for one in findings if one.code in of_file]
 
 
@@ -218,8 +232,8 @@ def finding_words(finding: Finding) -> str:
     words = _IN_TEXT if finding.code is Code.PERSONAL_DATA and finding.field else _FINDINGS[finding.code]
     if finding.field == "text":
         words = _OF_OPINION.get(finding.code, words)
-    elif finding.code is Code.DUPLICATE:
-        words = _TWICE.get(finding.kind, words)
+    elif finding.code in (Code.DUPLICATE, Code.STRUCK_OUT):
+        words = {**_TWICE, **_STRUCK_OUT}.get(finding.kind, words)
     elif finding.code is Code.TOTAL_MISMATCH and finding.field:
         words = _OF_YEAR
     elif finding.code is Code.TOTAL_MISMATCH and finding.kind:

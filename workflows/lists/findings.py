@@ -17,6 +17,7 @@ class Code(StrEnum):
     HIDDEN = "hidden"  # a hidden column, which is not taken over
     HIDDEN_ROWS = "hidden_rows"  # rows that a filter hides: they were read; `text` names them
     HIDDEN_SHEET = "hidden_sheet"  # it has something in it, and was left out
+    HIDDEN_TEXT = "hidden_text"  # invisible text was skipped, from `at` on; `text` names its cells
     JOINED = "joined"  # a row was taken as a part of the line at `other`
     JUMP = "jump"  # a value, `text`, is many times more or less than those beside it
     MISSING = "missing"  # a line without what it cannot be without
@@ -29,6 +30,7 @@ class Code(StrEnum):
     SHARED_EMAIL = "shared_email"  # two people with one address
     SHEET_UNUSED = "sheet_unused"  # it holds no list of the kind that was asked for
     SMALL_AMOUNTS = "small_amounts"  # no unit is named, and as baht they are too small for projects
+    STRUCK_OUT = "struck_out"  # in the cells `text`; `kind` is what was done: skip_row, skip, part or read
     SUM_MISMATCH = "sum_mismatch"  # the years of a project do not add up to its total
     TOTAL_MISMATCH = "total_mismatch"  # a total is not the sum of its rows; `kind` `unreadable`: some are no number
     UNCOMPUTED = "uncomputed"  # formulas saved without their values, from `at` on; `text` names their cells

@@ -7,11 +7,10 @@ from typing import Final
 
 from workflows.lists.findings import Code, Finding, Place
 from workflows.lists.personal_numbers import find_number, kind_of_heading
-from workflows.lists.sheets import Opened, letters, shown
+from workflows.lists.sheets import Opened, letters, listed, shown
 from workflows.lists.tables import Table, plain_heading
 from workflows.personal_data.numbers import Kind
 
-_MOST_NAMED: Final = 20
 _MOST_OF: Final = 0.5
 
 
@@ -51,7 +50,7 @@ def row_findings(table: Table) -> Iterator[Finding]:
     """Yield that rows of a list are hidden, as a filter leaves them: they are read all the same."""
     hidden = [str(row.number) for row in table.rows if row.number in table.sheet.hidden_rows]
     if hidden:
-        yield Finding(code=Code.HIDDEN_ROWS, sheet=table.sheet.name, text=_listed(hidden))
+        yield Finding(code=Code.HIDDEN_ROWS, sheet=table.sheet.name, text=listed(hidden))
 
 
 def file_findings(opened: Opened) -> list[Finding]:
@@ -59,14 +58,9 @@ def file_findings(opened: Opened) -> list[Finding]:
     findings = [Finding(code=Code.HIDDEN_SHEET, sheet=name) for name in opened.hidden]
     for sheet in opened.sheets:
         if cells := [(row, at) for row, at in sheet.uncomputed if at not in sheet.hidden_columns]:
-            named = _listed([f"{letters(at)}{row}" for row, at in cells])
+            named = listed([f"{letters(at)}{row}" for row, at in cells])
             findings.append(Finding(code=Code.UNCOMPUTED, at=Place(sheet.name, cells[0][0]), text=named))
     return findings
-
-
-def _listed(names: Sequence[str]) -> str:
-    more = len(names) - _MOST_NAMED
-    return ", ".join(names[:_MOST_NAMED]) + (f" … (+{more})" if more > 0 else "")
 
 
 def _columns(table: Table) -> dict[int, list[str]]:

@@ -8,6 +8,9 @@ from dataclasses import dataclass
 from typing import Final
 
 from engine import mended
+from workflows.lists.cells.ditto import Dittos
+from workflows.lists.formats.quoting import Splitter, without_text_prefix
+from workflows.lists.sheets import shown
 from workflows.thai import canonical
 
 _NUMBERING: Final = re.compile(r"^[(\[]?\d{1,3}(?:\.\d{1,2})*[.)\]]*\s*(?=\D)")
@@ -17,8 +20,6 @@ _SHORTEST: Final = 6  # letters of a name of which another one may be a part
 DITTO_MARKS: Final = frozenset({'"', "''", "”", "“", "„", "〃", ",,"})
 DITTO: Final = DITTO_MARKS | {"เช่นเดียวกัน"}
 """A cell that holds nothing else says what the one above it says."""
-# A quotation mark that is a whole cell neither opens nor closes one.
-_CELL: Final = re.compile(r'(?:"(?! *\t)((?:[^"]|"")*+)(?<!\t)"|([^\t\n]*))(\t|\n|\Z)')
 _TOTAL: Final = re.compile(
     r"(?:รวม(?:ทั้งสิ้น|ทั้งหมด)?|ยอดรวม|total)[\s:/]*(?:จำนวน\s*)?"
     r"(?:\d[\d,.]*+\s*+(?:ข้อ|คน|รายการ|ราย|ท่าน|เรื่อง|ความเห็น|หน่วยงาน|แห่ง|โครงการ|บาท)?\s*+)++",
@@ -57,7 +58,7 @@ def read_lines(text: str) -> list[Line]:
     """Return the lines of a pasted table, without empty ones before and after it."""
     lines = [
         Line(number, [canonical(cell) for cell in cells], [mended(cell).strip() for cell in cells])
-        for number, cells in enumerate(_filled_down(_records(text)), 1)
+        for number, cells in enumerate(_records(text), 1)
     ]
     while lines and not lines[-1].text:
         lines.pop()
@@ -126,28 +127,10 @@ def without_name(line: Line, name: str) -> list[str]:
 
 
 def _records(text: str) -> Iterator[list[str]]:
-    """Cut a text into cells; a cell of several lines stands in quotation marks."""
-    text = re.sub(r"\r\n?", "\n", text)
-    cells: list[str] = []
-    at, end = 0, "\n"
-    while end and (found := _CELL.match(text, at)):
-        quoted, bare, end = found.groups()
-        at = found.end()
-        if quoted is not None and quoted.startswith("\n") and (quoted.endswith("\n") or "\t" in quoted):
-            quoted, bare, end, at = None, '"', "\n", found.start() + 2  # ditto marks on two lines
-        cells.append(bare if quoted is None else quoted.replace('""', '"'))
-        if end != "\t":
-            yield cells
-            cells = []
-
-
-def _filled_down(records: Iterator[list[str]]) -> Iterator[list[str]]:
-    """Put for each ditto mark what stands last above it; one with nothing above it stays."""
-    above: dict[int, str] = {}
-    for cells in records:
-        filled = [above.get(at, cell) if cell.strip() in DITTO_MARKS else cell for at, cell in enumerate(cells)]
-        above |= {at: cell for at, cell in enumerate(filled) if cell.strip()}
-        yield filled
+    """Yield the cells of each line, with ditto marks resolved."""
+    dittos = Dittos()
+    for cells in Splitter(text, "\t").records():
+        yield [shown(dittos.resolve(at, without_text_prefix(cell), words=False)) for at, cell in enumerate(cells)]
 
 
 def _named(line: Line, names: Sequence[str]) -> int | None:

@@ -20,6 +20,7 @@ LARGEST: Final = 60_000_000
 ERRORS: Final = frozenset({"#N/A", "#REF!", "#VALUE!", "#NAME?", "#DIV/0!", "#NULL!", "#NUM!"})
 """What a formula shows that has failed."""
 _WIDE: Final = re.compile("[\uff01-\uff5e]")
+_MAX_LISTED: Final = 20
 _WIDER_BY: Final = 0xFEE0
 
 Value = str | int | float | dt.date | None
@@ -87,6 +88,7 @@ class Sheet:
     """Row and column of the formulas that were saved without their values: they are empty."""
     marks: Sequence[Mark] = ()
     scales: Sequence[Scale] = ()
+    delimiter: str = ""  # of a CSV file
 
 
 @dataclass(frozen=True, slots=True)
@@ -147,6 +149,12 @@ def letters(column: int) -> str:
         column, rest = divmod(column - 1, 26)
         named = chr(ord("A") + rest) + named
     return named
+
+
+def listed(names: Sequence[str]) -> str:
+    """Return the first few names of cells or rows, and how many more there are."""
+    more = len(names) - _MAX_LISTED
+    return ", ".join(names[:_MAX_LISTED]) + (f" … (+{more})" if more > 0 else "")
 
 
 def rescaled(number: float, multiplier: int, divisor: int) -> float:

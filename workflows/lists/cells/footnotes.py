@@ -8,8 +8,8 @@ from typing import Final
 
 from workflows.lists.formats.formatting import is_exponent
 
-POSSIBLE_MARK: Final = re.compile("[⁰¹²³⁴-⁹ᵃᵇᶜᵈᵉᵖʳ/*†‡\\]]")
-"""A quick test: text without any of these characters has no mark."""
+POSSIBLE_MARK: Final = re.compile(r"[⁰¹²³⁴-⁹ᵃᵇᶜᵈᵉᵖʳ/*†‡\]](?<!\D/)(?!(?<=/)\d)")
+"""A quick test that finds every mark, but not the slashes of dates."""
 _RAISED: Final = re.compile("⁽?(⁻?[⁰¹²³⁴-⁹ᵃᵇᶜᵈᵉᵖʳ]++)(?:,[⁰¹²³⁴-⁹]++)*+(?:⁾|[/)ᐟ](?=\\s|$))?")
 _AFTER_NUMBER: Final = re.compile(r"(\s*+[-−(]?\d[\d,.]*+[%)]?)(?: *+(?:\*++|[†‡]|\[\d\d?\])| ++\d\d?/,?)++\s*")
 _AFTER_WORD: Final = re.compile(r"(?:(?<=[ก-๏)])|(?<=[^\s/]) )\d/(?= *(?:$|[\n(]))")
@@ -17,6 +17,8 @@ _AFTER_WORD: Final = re.compile(r"(?:(?<=[ก-๏)])|(?<=[^\s/]) )\d/(?= *(?:$|[
 
 def without_footnotes(text: str) -> str:
     """Return a text without its footnote marks. A mark at the start stays, because that text is the footnote."""
+    if not POSSIBLE_MARK.search(text):
+        return text
 
     def replace(found: re.Match[str]) -> str:
         before = text[max(found.start() - 8, 0) : found.start()]

@@ -5,7 +5,7 @@ from __future__ import annotations
 import operator
 import re
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import lru_cache
 from math import prod
 from typing import Final
@@ -70,6 +70,11 @@ class NumberFormat:
     sections: Sequence[Section] = ()
     hides_text: bool = False
 
+    @property
+    def is_plain(self) -> bool:
+        """Whether the format only rounds and decorates numbers."""
+        return all(replace(section, condition=None) == _PLAIN for section in self.sections)
+
     def section_for(self, number: float) -> Section:
         """Return the section that shows a number."""
         for section in self.sections:
@@ -120,15 +125,14 @@ def _section(parts: Sequence[str], by_sign: Condition | None) -> Section:
     if _ELAPSED.search(brackets):
         return Section(shows=Shows.TIME, condition=condition)
     if _PLACEHOLDER.search(symbols):
+        has_fixed_digits = any(len(part) > 1 and "0" in part for part in parts[1:])
         divisor = min(1000 ** len("".join(_SCALING.findall(symbols))), MAX_FACTOR)
         return Section(
             shows=Shows.PERCENT if "%" in symbols else Shows.NUMBER,
             condition=condition,
             divisor=divisor,
             unit=printed_unit(_PLACEHOLDER.sub(" ", text), divisor),
-            mask=text
-            if _DIGIT_MASK.fullmatch(text) and text.count("0") <= symbols.count("0") + (parts[0] != "0")
-            else "",
+            mask=text if _DIGIT_MASK.fullmatch(text) and not has_fixed_digits else "",
         )
     if _TIME.search(symbols) and not _DATE.search(symbols):
         return Section(shows=Shows.TIME, condition=condition)

@@ -31,6 +31,8 @@ class Font:
 
 
 PLAIN: Final = Font()
+WHITE: Final = "#ffffff"
+"""The background of a cell without a fill."""
 Run = tuple[str, Font]
 
 
@@ -47,7 +49,9 @@ def visible_text(runs: Iterable[Run]) -> tuple[str, list[MarkKind]]:
 
     A cell that is invisible or struck out as a whole keeps its text, because the user can choose to read it.
     """
-    kept, kinds = list(runs), []
+    kept, kinds = list(runs), list[MarkKind]()
+    if all(font is PLAIN for _text, font in kept):
+        return "".join([text for text, _font in kept]), []
     for attribute, whole, part in (
         ("is_invisible", MarkKind.INVISIBLE, MarkKind.INVISIBLE_PART),
         ("is_struck", MarkKind.STRUCK, MarkKind.STRUCK_PART),

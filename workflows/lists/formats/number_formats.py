@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import datetime as dt
-import re
 from enum import Enum
 from typing import Final
 
@@ -19,39 +18,10 @@ class Shows(Enum):
     PERCENT = "percent"
 
 
-# Built into Excel by number (ECMA-376, 18.8.30); 27 to 36 and 50 to 58 are dates of the far east, 59 to 81 Thai ones.
-_BUILT_IN: Final = {
-    **dict.fromkeys((*range(14, 18), 22, *range(27, 37), *range(50, 59), *range(71, 75), 77, 81), Shows.DATE),
-    **dict.fromkeys((*range(18, 22), 45, 46, 47, 75, 76, 78, 79, 80), Shows.TIME),
-    **dict.fromkeys((9, 10, 67, 68), Shows.PERCENT),
-}
-_ELAPSED: Final = re.compile(r"\[(h+|m+|s+|ช+|น+|ท+)\]", re.IGNORECASE)
-_SAID: Final = re.compile(r'"[^"]*"|\\.|_.|\*.|\[[^\]]*\]|general|am/pm|a/p|e[+-]', re.IGNORECASE)
-"""What stands in a format and is no sign of a date: text, colours, locales."""
-_OF_DATES: Final = re.compile(r"[ydbeปวด]", re.IGNORECASE)
-_OF_TIMES: Final = re.compile(r"[hsชนท]", re.IGNORECASE)
-_MONTHS: Final = re.compile(r"m", re.IGNORECASE)
-
 _BEGINS: Final = dt.datetime(1899, 12, 30)  # noqa: DTZ001 (a sheet knows no zones)
 _BEGINS_1904: Final = dt.datetime(1904, 1, 1)  # noqa: DTZ001
 _NO_LEAP_DAY: Final = 60  # Excel counts 29 February 1900, which never was
 _A_DAY: Final = 86_400
-
-
-def shows(number: int, code: str | None) -> Shows:
-    """Return how a format shows numbers; `code` is None for those that are built in."""
-    if code is None:
-        return _BUILT_IN.get(number, Shows.NUMBER)
-    if _ELAPSED.search(code):
-        return Shows.TIME
-    plain = _SAID.sub("", code).partition(";")[0]
-    if _OF_DATES.search(plain):
-        return Shows.DATE
-    if _OF_TIMES.search(plain):
-        return Shows.TIME
-    if "%" in plain:
-        return Shows.PERCENT
-    return Shows.DATE if _MONTHS.search(plain) else Shows.NUMBER
 
 
 def as_shown(number: float, how: Shows, *, since_1904: bool = False) -> Value:

@@ -2,19 +2,27 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import Final
 
 from workflows.files.watching import Attributes
 from workflows.lists.errors import FileUnreadable, Reason, not_a_list
-from workflows.lists.formats.number_formats import Shows, as_shown, written_moment
+from workflows.lists.formats.format_codes import GENERAL
+from workflows.lists.formats.formatting import Formatting, Run
+from workflows.lists.formats.number_formats import written_moment
+from workflows.lists.formats.ods_styles import PERCENT, Styles
 from workflows.lists.formats.zip_archives import LocalNames, Package
-from workflows.lists.sheets import MOST_COLUMNS, MOST_ROWS, Area, Collector, Opened, Row, Sheet, Value
+from workflows.lists.sheets import MOST_COLUMNS, MOST_ROWS, Area, Collector, Opened, Row, Sheet, Value, too_large
 
 _CONTENT: Final = "content.xml"
+_STYLES: Final = "styles.xml"
 _MANIFEST: Final = "META-INF/manifest.xml"
 _OTHERS: Final = {"text": "document", "presentation": "slides", "graphics": "picture"}
 _HIDDEN: Final = ("collapse", "filter")
 _LONGEST_NUMBER: Final = 9
+_MAX_NESTING: Final = 8  # text styles within each other
+_FLOATING: Final = ("annotation", "frame", "custom-shape", "ruby-text")
+"""Comments, text boxes and phonetic guides are stored in a cell but are not its text."""
 _BREAKS: Final = {"line-break": "\n", "tab": "\t"}
 
 
@@ -25,7 +33,10 @@ def read_document(package: Package) -> Opened:
         FileUnreadable: It is locked by a password, broken or too large.
     """
     _refuse_others(package)
-    parser = _Parser()
+    styles = Styles()
+    if _STYLES in package:
+        package.parse(_STYLES, styles.start, styles.end, styles.text)
+    parser = _Parser(styles)
     package.parse(_CONTENT, parser.start, parser.end, parser.text)
     return Opened(parser.sheets, list(parser.hidden))
 
@@ -45,12 +56,11 @@ def _refuse_others(package: Package) -> None:
 
 
 class _Parser:
-    def __init__(self) -> None:
+    def __init__(self, styles: Styles) -> None:
         self.sheets: list[Sheet] = []
         self.hidden: dict[str, None] = {}
         self._names, self._collector = LocalNames(), Collector()
-        self._invisible: set[str] = set()  # styles of hidden sheets
-        self._style = ""
+        self._styles = styles
         self._begin("")
         self._begins = {
             "table": self._begin_table,
@@ -60,9 +70,8 @@ class _Parser:
             "covered-table-cell": self._begin_cell,
             "p": self._begin_paragraph,
             "s": self._begin_spaces,
-            "annotation": self._begin_note,
-            "style": self._begin_style,
-            "table-properties": self._begin_look,
+            "span": self._begin_span,
+            **dict.fromkeys(_FLOATING, self._begin_note),
         }
 
     def _begin(self, name: str) -> None:
@@ -70,9 +79,15 @@ class _Parser:
         self._hidden_columns, self._hidden_rows = set[int](), set[int]()
         self._uncomputed: list[tuple[int, int]] = []
         self._number, self._column = 1, 0
-        self._values: list[Value] = []
+        self._formatting = Formatting()
+        self._column_styles: dict[int, str] = {}
+        self._filled: list[tuple[range, Attributes, list[Run]]] = []  # the non-empty cells of the row
+        self._row: Attributes = {}
         self._cell: Attributes = {}
-        self._paragraphs: list[str] = []
+        self._style = ""
+        self._spans: list[str] = []
+        self._runs: list[Run] = []
+        self._paragraphs = 0
         self._notes = self._depth = 0  # how deep inside remarks, and inside a paragraph
         self._is_visible = True
 
@@ -83,9 +98,18 @@ class _Parser:
             begin({self._names[key]: value for key, value in attributes.items()})
         elif kind in _BREAKS:
             self.text(_BREAKS[kind])
+        else:
+            self._styles.start(name, attributes)
 
     def _begin_cell(self, said: Attributes) -> None:
-        self._cell, self._paragraphs = said, []
+        self._cell, self._runs, self._paragraphs = said, [], 0
+        self._style = self._style_of(said, self._column)
+
+    def _style_of(self, said: Attributes, column: int) -> str:
+        return said.get("style-name") or self._row.get("default-cell-style-name") or self._column_styles.get(column, "")
+
+    def _begin_span(self, said: Attributes) -> None:
+        self._spans.append(said.get("style-name", ""))
 
     def _begin_note(self, _said: Attributes) -> None:
         self._notes += 1
@@ -93,36 +117,38 @@ class _Parser:
     def _begin_paragraph(self, _said: Attributes) -> None:
         self._depth += 1
         if not self._notes:
-            self._paragraphs.append("")
+            if self._paragraphs:
+                self.text("\n")
+            self._paragraphs += 1
 
     def _begin_spaces(self, said: Attributes) -> None:
         self.text(" " * min(_count(said.get("c")), MOST_COLUMNS))
 
     def _begin_row(self, said: Attributes) -> None:
-        self._values, self._column, self._row = [], 0, said
+        self._filled, self._column, self._row = [], 0, said
 
     def _begin_column(self, said: Attributes) -> None:
         count = _count(said.get("number-columns-repeated"))
-        if said.get("visibility") in _HIDDEN:
-            self._hidden_columns.update(range(self._column, min(self._column + count, MOST_COLUMNS)))
+        columns = range(self._column, min(self._column + count, MOST_COLUMNS))
+        self._column_styles.update(dict.fromkeys(columns, said.get("default-cell-style-name", "")))
+        if self._is_hidden(said):
+            self._hidden_columns.update(columns)
         self._column += count
 
     def _begin_table(self, said: Attributes) -> None:
         self._begin(said.get("name", ""))
-        self._is_visible = said.get("style-name") not in self._invisible
+        self._is_visible = not self._is_hidden(said)
 
-    def _begin_style(self, said: Attributes) -> None:
-        self._style = said.get("name", "")
-
-    def _begin_look(self, said: Attributes) -> None:
-        if said.get("display") == "false":
-            self._invisible.add(self._style)
+    def _is_hidden(self, said: Attributes) -> bool:
+        return said.get("visibility") in _HIDDEN or self._styles.hides(said.get("style-name", ""))
 
     def end(self, name: str) -> None:
         kind = self._names[name]
         if kind in ("table-cell", "covered-table-cell"):
             self._end_of_cell()
-        elif kind == "annotation":
+        elif kind == "span":
+            del self._spans[-1:]
+        elif kind in _FLOATING:
             self._notes -= 1
         elif kind == "p":
             self._depth -= 1
@@ -137,23 +163,28 @@ class _Parser:
                     hidden_columns=self._hidden_columns,
                     hidden_rows=self._hidden_rows,
                     uncomputed=self._uncomputed,
+                    marks=self._formatting.marks,
+                    scales=self._formatting.scales,
                 )
             )
+        else:
+            self._styles.end(name)
 
     def text(self, piece: str) -> None:
-        if self._depth and not self._notes and self._paragraphs:
-            self._paragraphs[-1] += piece
+        if not self._depth:
+            self._styles.text(piece)
+        elif not self._notes:
+            self._runs.append((piece, self._styles.font(self._style, *self._spans[-_MAX_NESTING:])))
 
     def _end_of_cell(self) -> None:
         said = self._cell
         times = _count(said.get("number-columns-repeated"))
-        value = _value(said, "\n".join(self._paragraphs))
-        if value is not None and value != "":
-            self._values.extend([None] * (self._column - len(self._values)))
-            self._values.extend([value] * min(times, MOST_COLUMNS + 1))
+        has_value = said.get("value") or said.get("date-value")
+        if has_value or any(text.strip() for text, _font in self._runs):
+            self._filled.append((range(self._column, self._column + times), said, self._runs))
         elif "formula" in said and "value-type" not in said and not self._paragraphs:
             self._uncomputed.append((self._number, self._column))
-        if not self._is_visible and (self._values or self._uncomputed):
+        if not self._is_visible and (self._filled or self._uncomputed):
             self.hidden[self._name] = None
         wide, high = _count(said.get("number-columns-spanned")), _count(said.get("number-rows-spanned"))
         if wide > 1 or high > 1:
@@ -162,25 +193,40 @@ class _Parser:
 
     def _end_of_row(self) -> None:
         times = _count(self._row.get("number-rows-repeated"))
-        if self._is_visible and any(value is not None for value in self._values):
+        if self._is_visible and self._filled:
             numbers = range(self._number, self._number + min(times, MOST_ROWS + 1))
             for number in numbers:
-                self._collector.row(number, list(self._values), self._rows)
-            if self._row.get("visibility") in _HIDDEN:
+                self._collector.row(number, self._values(number), self._rows)
+            if self._is_hidden(self._row):
                 self._hidden_rows.update(numbers)
         self._number += times
 
+    def _values(self, row: int) -> list[Value]:
+        width = max(columns.stop for columns, _said, _runs in self._filled)
+        if width > MOST_COLUMNS:
+            raise too_large()
+        values = {at: self._value(row, at, said, runs) for columns, said, runs in self._filled for at in columns}
+        return [values.get(at) for at in range(width)]
 
-def _value(said: Attributes, text: str) -> Value:
-    kind, number = said.get("value-type"), said.get("value")
-    if kind == "date":
-        return written_moment(said.get("date-value", "")) or text
-    if kind in ("float", "currency", "percentage") and number:
-        try:
-            return as_shown(float(number), Shows.PERCENT if kind == "percentage" else Shows.NUMBER)
-        except ValueError:
-            return text
-    return text
+    def _value(self, row: int, column: int, said: Attributes, runs: list[Run]) -> Value:
+        style = self._style_of(said, column)
+        kind, code, font = said.get("value-type"), self._styles.number_format(style), self._styles.font(style)
+        if kind == "date" and (moment := written_moment(said.get("date-value", ""))):
+            self._formatting.font(row, column, font)
+            return moment
+        if kind in ("float", "currency", "percentage") and (number := _number(said.get("value", ""))) is not None:
+            code = PERCENT if kind == "percentage" and code is GENERAL else code
+            return self._formatting.number(row, column, number, code, font)
+        if code.hides_text:
+            runs = [(text, replace(font, is_invisible=True)) for text, font in runs]
+        return self._formatting.text(row, column, runs) or None
+
+
+def _number(text: str) -> float | None:
+    try:
+        return float(text)
+    except ValueError:
+        return None
 
 
 def _count(text: str | None) -> int:

@@ -8,12 +8,12 @@ from typing import Final
 
 from workflows.files.watching import Attributes
 from workflows.lists.errors import FileUnreadable, not_a_list, old_format
-from workflows.lists.formats.number_formats import Shows, shows
-from workflows.lists.formats.xlsx_cells import TRUE, Book, SheetParser, small_number, unescaped
+from workflows.lists.formats.xlsx_cells import Book, SheetParser
+from workflows.lists.formats.xlsx_styles import TRUE, read_shared_strings, read_styles
 from workflows.lists.formats.zip_archives import LocalNames, Package, broken, local
 from workflows.lists.sheets import Collector, Opened
 
-_OTHERS: Final = {"word": "document", "ppt": "slides", "visio": "picture"}
+_OTHERS: Final = {"ppt": "slides", "visio": "picture"}
 
 
 def read_workbook(package: Package) -> Opened:
@@ -33,9 +33,9 @@ def read_workbook(package: Package) -> Opened:
     related = related_parts(package, main)
     for kind, target in related.values():
         if kind == "sharedStrings" and target in package:
-            book.texts = _texts(package, target)
+            book.texts = read_shared_strings(package, target)
         elif kind == "styles" and target in package:
-            book.formats = _formats(package, target)
+            book.styles = read_styles(package, target)
     book.since_1904, book.is_to_compute = named.since_1904, named.is_to_compute
     return _opened(package, book, named, related)
 
@@ -110,51 +110,3 @@ def related_parts(package: Package, part: str) -> dict[str, tuple[str, str]]:
 
     package.parse(posixpath.join(folder, "_rels", f"{file}.rels"), start)
     return found
-
-
-def _texts(package: Package, part: str) -> list[str]:
-    names, texts, pieces = LocalNames(), list[str](), list[str]()
-    inside = {"t": False, "rPh": False}  # the second holds how Japanese is read aloud
-
-    def start(name: str, _said: Attributes) -> None:
-        kind = names[name]
-        if kind in inside:
-            inside[kind] = True
-
-    def end(name: str) -> None:
-        kind = names[name]
-        if kind in inside:
-            inside[kind] = False
-        elif kind == "si":
-            texts.append(unescaped("".join(pieces)))
-            pieces.clear()
-
-    def text(piece: str) -> None:
-        if inside["t"] and not inside["rPh"]:
-            pieces.append(piece)
-
-    package.parse(part, start, end, text)
-    return texts
-
-
-def _formats(package: Package, part: str) -> list[Shows]:
-    """Return how each style of cells shows numbers."""
-    names, codes, formats = LocalNames(), dict[int, str](), list[Shows]()
-    within = {"cellXfs": False}
-
-    def start(name: str, said: Attributes) -> None:
-        kind = names[name]
-        if kind in within:
-            within[kind] = True
-        elif kind == "numFmt":
-            codes[small_number(said.get("numFmtId")) or 0] = said.get("formatCode", "")
-        elif kind == "xf" and within["cellXfs"]:
-            number = small_number(said.get("numFmtId")) or 0
-            formats.append(shows(number, codes.get(number)))
-
-    def end(name: str) -> None:
-        if names[name] in within:
-            within[names[name]] = False
-
-    package.parse(part, start, end)
-    return formats

@@ -8,25 +8,26 @@ from dataclasses import dataclass, field
 from typing import Final
 
 from workflows.files.watching import Attributes
-from workflows.lists.formats.number_formats import Shows, as_shown, written_moment
+from workflows.lists.formats.formatting import Formatting
+from workflows.lists.formats.number_formats import written_moment
+from workflows.lists.formats.xlsx_styles import DEFAULT_STYLE, TRUE, StoredText, Style, TextParser, small_number
 from workflows.lists.formats.zip_archives import LocalNames, Package
-from workflows.lists.sheets import MOST_COLUMNS, Area, Collector, Row, Sheet, Value, too_large
+from workflows.lists.sheets import MOST_COLUMNS, Area, Collector, Mark, MarkKind, Row, Sheet, Value, too_large
 
-TRUE: Final = ("1", "true", "on")
 _DIGITS: Final = "0123456789"
 _AREA: Final = re.compile(r"\$?([A-Z]{1,3})\$?(\d+):\$?([A-Z]{1,3})\$?(\d+)")
 _LAST_COLUMN: Final = 16_384
 _MOST_AREAS: Final = 100_000
-_LONGEST_NUMBER: Final = 9  # digits of rows, columns and references
-_ESCAPED: Final = re.compile("_x([0-9A-Fa-f]{4})_")
+_MAX_CONDITIONAL: Final = 100  # areas that are checked one by one
+_NO_SIZE: Final = re.compile(r"0(?:\.0*)?")
 
 
 @dataclass(slots=True)
 class Book:
     """What the cells of all sheets refer to."""
 
-    texts: list[str] = field(default_factory=list)
-    formats: list[Shows] = field(default_factory=list)
+    texts: list[StoredText] = field(default_factory=list)
+    styles: dict[str, Style] = field(default_factory=dict)
     since_1904: bool = False
     is_to_compute: bool = False
     """It asks Excel to compute it when it is opened, as programs do that write 0 for the value of each formula."""
@@ -45,9 +46,13 @@ class SheetParser:
         self._hidden_rows: set[int] = set()
         self._number, self._column = 0, -1
         self._values: list[Value] = []
-        self._is_hidden = self._takes = self._reads_aloud = False
+        self._is_hidden = False
         self._type, self._style = "n", "0"
-        self._pieces: list[str] = []
+        self._content = TextParser()
+        self._formatting = Formatting(since_1904=book.since_1904)
+        self._conditional: list[Area] = []
+        self._has_table_style = False
+        self._hidden_by_format: set[tuple[int, int]] = set()
         self._is_formula = self._has_value = False
         self._uncomputed: list[tuple[int, int]] = []
         self._zeros: set[tuple[int, int]] = set()  # formulas, as long as none has another value
@@ -59,7 +64,7 @@ class SheetParser:
         Raises:
             FileUnreadable: It is broken or too large.
         """
-        package.parse(part, self._start, self._end, self._text)
+        package.parse(part, self._start, self._end, self._content.add)
         zeros = self._zeros if self._may_be_zeros else set()
         rows = _without(self._rows, zeros) if zeros else self._rows
         return Sheet(
@@ -69,6 +74,19 @@ class SheetParser:
             hidden_columns=self._hidden_columns,
             hidden_rows=self._hidden_rows,
             uncomputed=sorted([*self._uncomputed, *zeros]),
+            marks=[mark for mark in self._formatting.marks if not self._may_be_visible(mark)],
+            scales=self._formatting.scales,
+        )
+
+    def _may_be_visible(self, mark: Mark) -> bool:
+        """Tell whether a table style or conditional formatting may give white text a background."""
+        if mark.kind is not MarkKind.INVISIBLE or (mark.row, mark.column) in self._hidden_by_format:
+            return False
+        if self._has_table_style or len(self._conditional) > _MAX_CONDITIONAL:
+            return True
+        return any(
+            area.first_row <= mark.row <= area.last_row and area.first_column <= mark.column <= area.last_column
+            for area in self._conditional
         )
 
     def _start(self, name: str, said: Attributes) -> None:
@@ -79,29 +97,38 @@ class SheetParser:
             self._type, self._style = said.get("t", "n"), said.get("s", "0")
             self._is_formula = self._has_value = False
         elif kind in ("v", "t"):
-            self._takes, self._has_value = not self._reads_aloud, True
+            self._content.is_open, self._has_value = not self._content.is_phonetic, True
         elif kind == "f":
             self._is_formula = True
         elif kind == "row":
             place = said.get("r")
             self._number = small_number(place) or self._number + 1
             self._column, self._values = -1, []
-            self._is_hidden = said.get("hidden") in TRUE
-        elif kind == "rPh":
-            self._reads_aloud = True
-        elif kind == "col":
+            self._is_hidden = _is_hidden(said, "ht")
+        elif kind != "is":
+            self._start_other(kind, said)
+
+    def _start_other(self, kind: str, said: Attributes) -> None:
+        if kind == "col":
             self._hide(said)
         elif kind == "mergeCell":
-            self._merge(said.get("ref", ""))
+            self._add_area(said.get("ref", ""), self._merged)
+        elif kind == "conditionalFormatting":
+            for ref in said.get("sqref", "").split():
+                self._add_area(ref if ":" in ref else f"{ref}:{ref}", self._conditional)
+        elif kind == "tablePart":
+            self._has_table_style = True
+        else:
+            self._content.start(kind, said)
 
     def _end(self, name: str) -> None:
         kind = self._names[name]
         if kind == "c":
+            text = self._content.take()
             if self._is_formula:
-                self._end_of_formula("".join(self._pieces))
-            if self._pieces:
-                value = self._value("".join(self._pieces))
-                self._pieces.clear()
+                self._end_of_formula(text)
+            if text:
+                value = self._value(text)
                 missing = self._column - len(self._values)
                 if self._column >= MOST_COLUMNS and value:
                     raise too_large()
@@ -109,15 +136,15 @@ class SheetParser:
                     self._values.extend([None] * missing)
                     self._values.append(value)
         elif kind in ("v", "t"):
-            self._takes = False
+            self._content.is_open = False
         elif kind == "row" and self._values:
             self._collector.row(self._number, self._values, self._rows)
             if self._is_hidden:
                 self._hidden_rows.add(self._number)
         elif kind == "rPh":
-            self._reads_aloud = False
+            self._content.is_phonetic = False
 
-    def _end_of_formula(self, text: str) -> None:
+    def _end_of_formula(self, text: StoredText) -> None:
         """Note a formula without its value; an empty text is one."""
         if not text and not (self._has_value and self._type in ("str", "inlineStr")):
             self._uncomputed.append((self._number, self._column))
@@ -126,31 +153,37 @@ class SheetParser:
         else:
             self._may_be_zeros = False
 
-    def _text(self, piece: str) -> None:
-        if self._takes:
-            self._pieces.append(piece)
+    def _value(self, text: StoredText) -> Value:
+        kind, style = self._type, self._book.styles.get(self._style, DEFAULT_STYLE)
+        if isinstance(text, str):
+            if kind == "n":
+                return self._counted(text, style)
+            if kind == "s":
+                texts, number = self._book.texts, small_number(text)
+                text = texts[number] if number is not None and number < len(texts) else ""
+            elif kind == "d":
+                self._formatting.font(self._number, self._column, style.font)
+                return written_moment(text) or text
+            elif kind == "b":
+                text = "TRUE" if text in TRUE else "FALSE"
+        if isinstance(text, str) and not style.affects_text:
+            return text
+        if style.code.hides_text:
+            self._hidden_by_format.add((self._number, self._column))
+        return self._formatting.text(self._number, self._column, style.runs(text))
 
-    def _value(self, text: str) -> Value:
-        kind = self._type
-        if kind == "s":
-            texts, number = self._book.texts, small_number(text)
-            return texts[number] if number is not None and number < len(texts) else None
-        if kind == "n":
-            return self._counted(text)
-        if kind == "d":
-            return written_moment(text) or text
-        if kind == "b":
-            return "TRUE" if text in TRUE else "FALSE"
-        return unescaped(text)
-
-    def _counted(self, text: str) -> Value:
+    def _counted(self, text: str, style: Style) -> Value:
         try:
-            number = int(text) if text.isdecimal() else float(text)
+            number = float(text)
         except ValueError:
             return text
-        formats, style = self._book.formats, small_number(self._style)
-        how = formats[style] if style is not None and style < len(formats) else Shows.NUMBER
-        return as_shown(number, how, since_1904=self._book.since_1904)
+        if number.is_integer():
+            number = int(text.lstrip("0") or 0) if text.isdecimal() else int(number)
+        if not style.affects_numbers:
+            return number
+        if style.code.section_for(number).literal == "":
+            self._hidden_by_format.add((self._number, self._column))
+        return self._formatting.number(self._number, self._column, number, style.code, style.font)
 
     def _column_of(self, named: str) -> int:
         if named not in self._columns:
@@ -161,17 +194,15 @@ class SheetParser:
         return self._columns[named]
 
     def _hide(self, said: Attributes) -> None:
-        if said.get("hidden") in TRUE or said.get("width") == "0":
+        if _is_hidden(said, "width"):
             first, last = small_number(said.get("min")), small_number(said.get("max"))
             if first and last:
                 self._hidden_columns.update(range(first - 1, min(last, _LAST_COLUMN)))
 
-    def _merge(self, ref: str) -> None:
+    def _add_area(self, ref: str, areas: list[Area]) -> None:
         found = _AREA.fullmatch(ref)
-        if found and len(self._merged) < _MOST_AREAS:
-            self._merged.append(
-                Area(int(found[2]), self._column_of(found[1]), int(found[4]), self._column_of(found[3]))
-            )
+        if found and len(areas) < _MOST_AREAS:
+            areas.append(Area(int(found[2]), self._column_of(found[1]), int(found[4]), self._column_of(found[3])))
 
 
 def _without(rows: Iterable[Row], cells: Collection[tuple[int, int]]) -> list[Row]:
@@ -182,11 +213,5 @@ def _without(rows: Iterable[Row], cells: Collection[tuple[int, int]]) -> list[Ro
     return [row for row in emptied if any(value is not None for value in row.values)]
 
 
-def small_number(text: str | None) -> int | None:
-    """Return a number by which parts of a workbook refer to each other; None where it is none."""
-    return int(text) if text and text.isdecimal() and len(text) <= _LONGEST_NUMBER else None
-
-
-def unescaped(text: str) -> str:
-    """Return a text with the signs that XML cannot hold, which Excel writes as `_x000D_`."""
-    return _ESCAPED.sub(lambda found: chr(int(found[1], 16)), text) if "_x" in text else text
+def _is_hidden(attributes: Attributes, size: str) -> bool:
+    return attributes.get("hidden") in TRUE or _NO_SIZE.fullmatch(attributes.get(size, "")) is not None

@@ -26,7 +26,8 @@ class Aspect(StrEnum):
     AREA = "area"  # TH, TH-52 or another area code
     PERIOD = "period"  # 2028 or 2022-12
     DATE_ORDER = "date_order"  # dmy or mdy
-    STRUCK_OUT = "struck_out"  # skip or read
+    STRUCK_OUT = "struck_out"  # skip or read. With a column's letters as its subject, also skip_row.
+    HIDDEN_TEXT = "hidden_text"  # skip or read
     MISMATCH = "mismatch"  # accept: the rows are right although a count or total of the file differs
 
 

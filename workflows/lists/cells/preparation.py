@@ -1,0 +1,68 @@
+"""The first step of reading any list: applies everything that can be decided from the cells alone."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from workflows.lists.cells.decimal_marks import with_decimal_points
+from workflows.lists.cells.editing import Cell, values_at, with_values
+from workflows.lists.cells.footnotes import POSSIBLE_MARK, without_footnotes
+from workflows.lists.cells.scales import with_scale
+from workflows.lists.cells.struck_out import READ, marked, skip_proposal, without_struck
+from workflows.lists.findings import Code, Finding, Place
+from workflows.lists.formats.quoting import without_text_prefix
+from workflows.lists.interpretation.choices import Aspect
+from workflows.lists.interpretation.interpreter import Interpreter
+from workflows.lists.interpretation.model import RowRole
+from workflows.lists.merging import covered
+from workflows.lists.sheets import MarkKind, Opened, Sheet, Value, letters, listed
+
+
+def prepare(opened: Opened, interpreter: Interpreter) -> tuple[Opened, list[Finding]]:
+    """Return the sheets as readers should see them, and findings about what was skipped."""
+    findings: list[Finding] = []
+    return replace(opened, sheets=[_prepared(sheet, interpreter, findings) for sheet in opened.sheets]), findings
+
+
+def _prepared(original: Sheet, interpreter: Interpreter, findings: list[Finding]) -> Sheet:
+    sheet = with_values(original, _scaled(original))
+    sheet = _without_invisible(sheet, interpreter, findings)
+    sheet = without_struck(sheet, interpreter, findings)
+    # One search through all text is much faster than one for each cell, and most sheets need nothing more.
+    all_text = "\n".join(["", *(value for row in sheet.rows for value in row.values if isinstance(value, str)), ""])
+    if POSSIBLE_MARK.search(all_text) or "\n'" in all_text or '\n="' in all_text:
+        sheet = with_values(sheet, _without_typed_marks(sheet))
+    sheet = with_values(sheet, with_decimal_points(sheet, all_text, interpreter))
+    if len(sheet.rows) < len(original.rows):
+        removed = {row.number for row in original.rows} - {row.number for row in sheet.rows}
+        reported = {finding.at for finding in findings}
+        for place in (Place(sheet.name, number) for number in sorted(removed)):
+            interpreter.roles[place] = RowRole.REJECTED if place in reported else RowRole.NOTE
+    return sheet
+
+
+def _scaled(sheet: Sheet) -> dict[Cell, Value]:
+    scales = {(scale.row, scale.column): scale for scale in sheet.scales}
+    values = values_at(sheet, scales)
+    return {cell: with_scale(value, scales[cell]) for cell, value in values.items() if isinstance(value, int | float)}
+
+
+def _without_invisible(sheet: Sheet, interpreter: Interpreter, findings: list[Finding]) -> Sheet:
+    """Empty the cells that nobody sees. A copy of a merged cell's own value underneath it is not worth a finding."""
+    copies, leftovers = covered(sheet)
+    cells = sorted({*marked(sheet, MarkKind.INVISIBLE), *leftovers}.difference(copies))
+    if cells and interpreter.decide(skip_proposal(Aspect.HIDDEN_TEXT, sheet, cells[0])).value == READ:
+        cells = []
+    if skipped := sorted({*cells, *marked(sheet, MarkKind.INVISIBLE_PART)}):
+        names = listed([f"{letters(at)}{row}" for row, at in skipped])
+        findings.append(Finding(code=Code.HIDDEN_TEXT, at=Place(sheet.name, skipped[0][0]), text=names))
+    return with_values(sheet, dict.fromkeys([*copies, *cells]))
+
+
+def _without_typed_marks(sheet: Sheet) -> dict[Cell, Value]:
+    return {
+        (row.number, at): bare
+        for row in sheet.rows
+        for at, value in enumerate(row.values)
+        if isinstance(value, str) and (bare := without_footnotes(without_text_prefix(value))) != value
+    }

@@ -1,0 +1,118 @@
+"""Splits CSV and pasted text into cells. A quotation mark that a person typed never swallows other cells or rows."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from itertools import islice
+from typing import Final
+
+_SAMPLE: Final = 200  # records that show how wide the table is
+_WIDE: Final = 4  # A line of prose hardly ever splits into exactly as many cells as a table this wide has.
+_TEXT_PREFIX: Final = re.compile(r"""="([^"]*)"|'([\d=+@-][^']*)""")
+
+
+def without_text_prefix(text: str) -> str:
+    """Return 0012 for `="0012"` and `'0012`, which exports write to stop Excel from converting a value."""
+    found = _TEXT_PREFIX.fullmatch(text)
+    return (found[1] or found[2] or "") if found else text
+
+
+class Splitter:
+    """Follows RFC 4180, except where the width of the table shows that a quotation mark is part of the text."""
+
+    def __init__(self, text: str, delimiter: str) -> None:
+        self._text, self._delimiter = text.replace("\r\n", "\n").replace("\r", "\n"), delimiter
+        sign = re.escape(delimiter)
+        rest = rf"|([^{sign}\n]*+))({sign}|\n|\Z)"
+        quoted = r'((?:[^"]++|"")*+)" *+'
+        self._standard = re.compile(rf'(?:=?"{quoted}{rest}')
+        self._with_dittos = re.compile(rf'(?:=?"(?! *+[{sign}\n]){quoted}{rest}')
+        self._unescaped = re.compile(rf'(?: *+"((?:[^"\n]++|(?<!{sign})(?<!{sign} )"(?![{sign}\n]|\Z))*+)"{rest}')
+        widths = Counter(len(cells) for cells in islice(self._sample(), _SAMPLE) if len(cells) > 1)
+        self.count, self.width = max(((count, width) for width, count in widths.items()), default=(0, 1))
+        """The most common number of cells among the first records, and how many of them have it."""
+
+    def records(self) -> Iterator[list[str]]:
+        """Yield the cells of each record."""
+        at = 0
+        while at < len(self._text):
+            line = self._line(at)
+            cells, at = self._record(at, line) if '"' in line else (line.split(self._delimiter), at + len(line) + 1)
+            yield cells
+
+    def _sample(self) -> Iterator[list[str]]:
+        """Yield the records, but no cells for those after the first whose quotation marks are in doubt."""
+        at, has_header = 0, False
+        while at < len(self._text):
+            cells, at = self._split(self._with_dittos, self._text, at)
+            yield [] if has_header and self._has_open_quote(cells) else cells
+            has_header = has_header or len(cells) > 1
+
+    def _line(self, at: int) -> str:
+        end = self._text.find("\n", at)
+        return self._text[at : end if end >= 0 else None]
+
+    def _split(self, pattern: re.Pattern[str], text: str, at: int = 0) -> tuple[list[str], int]:
+        cells = []
+        for found in pattern.finditer(text, at):
+            quoted, bare, end = found.groups()
+            cells.append(bare if quoted is None else quoted.replace('""', '"'))
+            if end != self._delimiter:
+                return cells, found.end()
+        return cells, len(text)
+
+    def _record(self, at: int, line: str) -> tuple[list[str], int]:
+        """Return the cells of a record that has quotation marks, and where the next record starts."""
+        next_line = at + len(line) + 1
+        cells, end = self._split(self._standard, self._text, at)
+        if end <= next_line and len(cells) == self.width:
+            return cells, end
+        other, other_end = self._split(self._with_dittos, self._text, at)
+        if other != cells and self._has_dittos(cells, other):
+            cells, end = other, other_end
+        if end > next_line:
+            first = self._split(self._with_dittos, line)[0]
+            return (first, next_line) if self._joins_rows(cells, first, self._text[next_line:end]) else (cells, end)
+        if len(cells) > self.width:
+            other = self._split(self._unescaped, line)[0]
+        elif len(cells) < self.width and self._delimiter == "\t":
+            other = line.split("\t")
+        return other if len(other) == self.width else cells, end
+
+    def _has_dittos(self, standard: Sequence[str], with_dittos: Sequence[str]) -> bool:
+        """Tell whether the quotation marks that fill a whole cell are ditto marks."""
+        if len(standard) != self.width:
+            return len(with_dittos) == self.width or self._delimiter == "\t"
+        if self.width == 1:
+            return standard[0].startswith("\n") and standard[0].endswith("\n")
+        return len(with_dittos) == self.width and any(
+            "\n" in cell and cell.rstrip(" ").endswith(self._delimiter) for cell in standard
+        )
+
+    def _joins_rows(self, cells: Sequence[str], first: Sequence[str], rest: str) -> bool:
+        """Tell whether the lines of a multi-line record are rows of their own."""
+        if not any("\n" in cell and self._delimiter in cell for cell in cells):
+            return False
+        is_ragged = self._delimiter == "\t" and 1 < len(first) < self.width and len(cells) != self.width
+        if len(first) != self.width and not is_ragged:
+            return False
+        rows = [self._split(self._with_dittos, line)[0] for line in rest.split("\n", _SAMPLE)[:_SAMPLE] if line]
+        return 2 * sum(self._is_like(first, row) for row in rows) > len(rows) - (self.width >= _WIDE)
+
+    def _is_like(self, first: Sequence[str], row: Sequence[str]) -> bool:
+        starts_alike = _kind(first[0]) == _kind(row[0])
+        if self._delimiter == "\t":
+            return (starts_alike and 1 < len(row) <= self.width) or len(row) == self.width >= _WIDE
+        is_prose = all(cell.startswith(" ") or cell[:3] == "000" for cell in row[1:])
+        return len(row) == self.width and not is_prose and (starts_alike or (not row[0] and self.width >= _WIDE))
+
+    @staticmethod
+    def _has_open_quote(cells: Sequence[str]) -> bool:
+        return any(cell.lstrip().startswith('"') and not cell.endswith('"') for cell in cells)
+
+
+def _kind(cell: str) -> tuple[bool, bool]:
+    """Return whether a cell starts with a digit and whether it has letters."""
+    return cell.lstrip('"')[:1].isdigit(), any(map(str.isalpha, cell))
