@@ -13,7 +13,8 @@ from engine.audit.anchor_series import AnchorSeries
 from engine.audit.anchors import SignedAnchor
 from engine.audit.keys import SigningKey
 from engine.audit.verification import Progress
-from engine.errors import InvalidArgument
+from engine.bpmn.rules import TOO_LARGE
+from engine.errors import DeploymentRejected, InvalidArgument
 from engine.ports import SYSTEM, Actor
 from engine.process_engine.migration_verbs import MigrationVerbs
 from engine.process_engine.repair_verbs import RepairVerbs
@@ -57,7 +58,7 @@ class Verbs(MigrationVerbs, RepairVerbs):
         Raises:
             DeploymentRejected: The files fail validation. The error's `problems` lists the reasons.
         """
-        given = _read_files(files)
+        given = _read_files(files, self._database.config.max_file_bytes)
         return self._do(actor, lambda uow: uow.deployments.deploy(given, note=note, version_tag=version_tag))
 
     # -- instances --------------------------------------------------------------------------------------------------
@@ -381,7 +382,7 @@ def as_actor(actor: Actor | str) -> Actor:
     return actor if isinstance(actor, Actor) else Actor(actor)
 
 
-def _read_files(files: str | Path | Iterable[str | Path] | Mapping[str, bytes]) -> dict[str, bytes]:
+def _read_files(files: str | Path | Iterable[str | Path] | Mapping[str, bytes], limit: int) -> dict[str, bytes]:
     if isinstance(files, Mapping):
         if wrong := [name for name, content in files.items() if not isinstance(content, bytes)]:
             raise InvalidArgument(f"Expected the bytes of each file, but {wrong[0]!r} is none.")
@@ -393,5 +394,7 @@ def _read_files(files: str | Path | Iterable[str | Path] | Mapping[str, bytes]) 
         for item in inside:
             if item.name in found:
                 raise InvalidArgument(f"Expected one file of each name, but got {item.name!r} twice.")
+            if (size := item.stat().st_size) > limit:
+                raise DeploymentRejected([TOO_LARGE.problem(file=item.name, limit=limit, size=size)])
             found[item.name] = item.read_bytes()
     return found
