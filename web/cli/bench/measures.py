@@ -36,7 +36,7 @@ MEASURES: Final = {
     "feel": "FEEL conditions evaluated per second",
     "decision": "evaluations per second of a decision table with 20 rules and three inputs",
     "public": "public site: page size with 1,000 projects, 50 opinions per second for 10 minutes, and a spam flood",
-    "lists": "reading a list of staff from a workbook: 1,000 and 10,000 people",
+    "lists": "reading workbooks of staff, projects and indicators: 1,000 and 10,000 rows",
     "opinions": "pages, bulk answers and concurrent submissions in a consultation round with 5,000 opinions",
     "content": "saving, copying, sealing, comparing, checking and printing the content of a plan",
 }
