@@ -19,8 +19,8 @@ from web.opinions.opened import Opened, open_to_work
 from web.opinions.queue import open_next
 from web.opinions.register import asked_for
 from web.opinions.topic_forms import sent_number, sent_text
+from workflows.lists.values.digests import digest_of
 from workflows.opinions import listing, releasing
-from workflows.opinions.register import digest_of
 from workflows.opinions.releasing import UNREAD, Release
 from workflows.plans.models import Opinion
 

@@ -11,8 +11,8 @@ from typing_extensions import override
 
 from workflows.jobs.models import QueuedJob
 from workflows.jobs.queue import Progress, QueueRunner
+from workflows.lists.values.digests import digest_of
 from workflows.opinions.likeness import Sets
-from workflows.opinions.register import digest_of
 from workflows.opinions.rounds import lock, round_of
 from workflows.plans.models import IS_IN, Consultation, Opinion
 

@@ -16,10 +16,11 @@ from sqlalchemy import ColumnElement, Select, func, select, update
 from sqlalchemy.orm import Session
 
 from workflows.lists.findings import Place
+from workflows.lists.values.digests import compared, digest_of
 from workflows.opinions.admitting import MISTAKE, withhold
 from workflows.opinions.keying import LISTED, Heard, as_new, begin_bringing, ensure_open
 from workflows.opinions.models import OpinionAct
-from workflows.opinions.register import LONGEST, compared, digest_of, enter
+from workflows.opinions.register import LONGEST, enter
 from workflows.opinions.rounds import Round, note
 from workflows.opinions.subjects import Subjects
 from workflows.plans.models import IS_IN, Opinion

@@ -12,10 +12,11 @@ from sqlalchemy import Select, select
 from sqlalchemy.orm import Session
 
 from workflows.calendar import OFFICE_OPENS, day_of, moment_of
+from workflows.lists.values.digests import digest_of
 from workflows.opinions import receipts
 from workflows.opinions.errors import KeyingRefused, OpinionChanged, OpinionRefused, RoundNotOpen
 from workflows.opinions.groups import regroup
-from workflows.opinions.register import LONGEST, NewOpinion, digest_of, enter
+from workflows.opinions.register import LONGEST, NewOpinion, enter
 from workflows.opinions.rounds import Round, check_drafter, lock, note
 from workflows.opinions.subjects import Subjects
 from workflows.personal_data.masking import NO_NAME, SCREENING

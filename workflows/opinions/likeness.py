@@ -12,7 +12,7 @@ from typing import Final
 
 from engine import fold, mended
 from workflows.lists.values.areas import names_within
-from workflows.opinions.register import compared
+from workflows.lists.values.digests import compared
 from workflows.organization.geography import provinces_around
 from workflows.personal_data.patterns import WORD_ENDS
 

@@ -9,8 +9,8 @@ from sqlalchemy import delete, select
 from sqlalchemy.orm import Session
 
 from workflows.errors import DomainError
+from workflows.lists.values.digests import compared
 from workflows.opinions.models import ReasonTemplate
-from workflows.opinions.register import compared
 from workflows.opinions.rounds import Round, check_drafter
 from workflows.plans.states import Disposition
 from workflows.thai import tidy

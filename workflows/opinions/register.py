@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 import datetime as dt
-import hashlib
-import unicodedata
 from collections.abc import Sequence
 from dataclasses import dataclass, fields
 from typing import Final
@@ -12,7 +10,7 @@ from typing import Final
 from sqlalchemy import case, select, update
 from sqlalchemy.orm import Session
 
-from engine import fold
+from workflows.lists.values.digests import digest_of
 from workflows.opinions.errors import OpinionRefused, RoundNotOpen
 from workflows.opinions.rounds import Round, lock
 from workflows.plans.models import Consultation, Document, Opinion
@@ -73,16 +71,3 @@ def carry_in(session: Session, round_: Round) -> None:
     once = case((Opinion.channel != "site", Opinion.once))  # the ticket of a form is that of one round
     moved = {"consultation_id": round_.id, "state": state, "passage": None, "once": once}
     session.execute(update(Opinion).where(*waiting).values(moved))
-
-
-def compared(text: str) -> str:
-    """Return a text as it is compared: letters, marks and digits alone, or all of one that has none."""
-    folded = fold(text)
-    return (
-        "".join(sign for sign in folded if sign in "/." or unicodedata.category(sign)[0] in "LMN").strip("./") or folded
-    )
-
-
-def digest_of(text: str) -> str:
-    """Return what is the same for the same words, however they were typed."""
-    return hashlib.sha256(compared(text).encode()).hexdigest()[:24]

@@ -10,13 +10,14 @@ from sqlalchemy import bindparam, exists, select
 from sqlalchemy.orm import Session
 
 from engine import Prepared
+from workflows.lists.values.digests import digest_of
 from workflows.opinions import contacts, floods, receipts
 from workflows.opinions.errors import RoundNotOpen
 from workflows.opinions.floods import Doubt, Source
 from workflows.opinions.groups import regroup
 from workflows.opinions.models import Receipt
 from workflows.opinions.public import find_plan, public_unit
-from workflows.opinions.register import NewOpinion, carry_in, digest_of, enter
+from workflows.opinions.register import NewOpinion, carry_in, enter
 from workflows.opinions.rounds import Round, lock, round_of
 from workflows.personal_data.masking import SCREENING
 from workflows.personal_data.patterns import THREAT

@@ -10,8 +10,8 @@ from sqlalchemy.orm import Session
 
 from workflows.content.kinds import Activity, Body, Indicator, Issue, Project, Section
 from workflows.content.tree import Item
+from workflows.lists.values.digests import compared
 from workflows.opinions.public import find_sealed
-from workflows.opinions.register import compared
 from workflows.opinions.rounds import Round
 from workflows.thai import canonical
 

@@ -2,10 +2,10 @@
 
 from tests.support.opinions import at_work, grouped, kept, said
 from tests.support.writing import WRITERS
+from workflows.lists.values.digests import digest_of
 from workflows.opinions import listing
 from workflows.opinions.held import Queue
 from workflows.opinions.masked_reading import read_as
-from workflows.opinions.register import digest_of
 from workflows.personal_data.masking import NO_NUMBER
 from workflows.plans.access.masked_variables import masked_history
 

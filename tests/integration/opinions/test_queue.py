@@ -5,7 +5,7 @@ from tests.support.by_forms import words
 from tests.support.drafting import LAMPANG
 from tests.support.opinion_pages import DESK, AtDesk
 from tests.support.opinions import CHAPTER, grouped, kept, said, uid_of
-from workflows.opinions.register import digest_of
+from workflows.lists.values.digests import digest_of
 from workflows.replay.cast import agency_of
 
 STAGE = "//main//*[@aria-current='step']"

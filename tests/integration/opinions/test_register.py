@@ -3,9 +3,10 @@
 import pytest
 
 from tests.support.opinions import at_work, grouped, said
+from workflows.lists.values.digests import digest_of
 from workflows.opinions import gate, groups
 from workflows.opinions.errors import OpinionsUnanswered
-from workflows.opinions.register import carry_in, digest_of
+from workflows.opinions.register import carry_in
 from workflows.plans.models import Opinion
 
 

@@ -2,9 +2,9 @@
 
 from tests.support.opinion_pages import DESK, AtDesk
 from tests.support.opinions import at_work, corrects, grouped, kept, said
+from workflows.lists.values.digests import digest_of
 from workflows.opinions import listing
 from workflows.opinions.comparing import Comparer
-from workflows.opinions.register import digest_of
 
 ROOM = "ขอห้องปลอดฝุ่นให้ศูนย์เด็กเล็กตำบล{} หมู่ {} เด็กป่วยทุกปีนาน 3 เดือน"
 
