@@ -16,7 +16,7 @@ class QuestionsOpen(DomainError):
 
 
 class PreviewOutdated(DomainError):
-    """Expected the import as it was previewed, but it or its target has changed; nothing was imported."""
+    """Expected the import as it was previewed, but it or its target has changed. The fact `target` says which."""
 
     code = "import_preview_outdated"
 

@@ -163,6 +163,8 @@ RULES: Final[Mapping[str, LazyString]] = {
     "position_taken": _l("Somebody holds this position in that period. Choose other days, or end their term first."),
     "unknown_person": _l("This person is not in the register. Search for the name again."),
     "office_exists": _l("The province has an office of this name already. Use that one, or give another name."),
+    "import_questions_open": _l("Nothing was imported. Answer the question about the file first."),
+    "import_preview_outdated": _l("This import has changed since the page was opened. Review it again."),
     "list_unreadable": _l("This file cannot be read as a list. Save it as .xlsx or .csv, and choose it again."),
     "period_too_long": _l(
         "A period is at most a hundred years long and ends within the calendar. Enter a shorter one."
