@@ -41,7 +41,7 @@ def _kind(heading: str, texts: Sequence[str], *, is_taken: bool) -> Kind | None:
     """Return which numbers of persons a column holds."""
     kind = kind_of_heading(heading)
     if kind is not None:
-        return kind if any(char.isdigit() for text in texts for char in text) else None
+        return kind if any(any(map(str.isdigit, text)) or find_number(text) for text in texts) else None
     numbers = [] if is_taken else [number[0] for text in texts if (number := find_number(text))]
     return max(set(numbers), key=numbers.count) if len(numbers) > _MOST_OF * len(texts) else None
 

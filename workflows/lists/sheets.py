@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 import re
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from decimal import Decimal
 from enum import StrEnum
@@ -97,6 +97,8 @@ class Opened:
 
     sheets: list[Sheet]
     hidden: Sequence[str] = ()
+    digests: Mapping[str, str] = field(default_factory=dict)
+    """For a masked opinion list: the hashes of the original texts, by which a repeated import is recognised."""
 
 
 class Collector:

@@ -14,6 +14,7 @@ from zipfile import ZIP_DEFLATED, ZipFile
 
 import pytest
 
+from tests.support.formatted_files import FORMATTED, STRAY_QUOTES
 from tests.support.list_files import (
     HEADS,
     INDICATORS,
@@ -76,12 +77,16 @@ PACKED = (
     workbook(*ROWS, merged=["A2:A3", "F2:G2", "A4:H4"], hidden="D", more={"อื่น": [HEADS, *PEOPLE]}),
     strict(workbook(HEADS, *PEOPLE)),
     open_document(*ROWS),
+    FORMATTED["xlsx"],
+    FORMATTED["ods"],
 )
 PLAIN = (
     separated(*HEARD).encode(),
     separated(*PLANNED).encode(),
     separated(*MEASURED, by=";").encode("cp874"),
     web_page(*ROWS),
+    FORMATTED["html"],
+    STRAY_QUOTES.encode(),
     separated(*ROWS).encode(),
     separated(*ROWS, by=";").encode("cp874"),
     separated(*ROWS, by="\t").encode("utf-16"),

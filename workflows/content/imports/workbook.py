@@ -29,6 +29,8 @@ from workflows.content.imports.stamps import stamp_of
 from workflows.content.kinds import Body, Guideline, Indicator, Issue, Programme, Project, ProjectSet
 from workflows.content.matching import is_of_the_plan
 from workflows.content.tree import Content
+from workflows.lists.cells.preparation import prepare_exported
+from workflows.lists.cells.scales import in_unit
 from workflows.lists.findings import Code, Finding, Place
 from workflows.lists.projects.headings import POINT
 from workflows.lists.sheets import Opened, Sheet, letters, shown
@@ -171,6 +173,7 @@ def _field_of(kind: ListKind, heading: str) -> str | None:
 
 
 def _lines(sheet: Sheet, kind: ListKind, findings: list[Finding]) -> Iterator[Line]:
+    sheet = prepare_exported(sheet, findings)
     columns: dict[str, int] = {}
     for at, heading in enumerate(canonical(shown(value)) for value in sheet.rows[0].values):
         if (name := _field_of(kind, heading)) and name not in columns:
@@ -184,7 +187,7 @@ def _lines(sheet: Sheet, kind: ListKind, findings: list[Finding]) -> Iterator[Li
         cells: dict[str, Value] = {}
         written: dict[str, str] = {}
         for name, at in columns.items():
-            value = row_of.values[at] if at < len(row_of.values) else None
+            value = in_unit(row_of.values[at], 1) if at < len(row_of.values) else None
             if (row_of.number, at) in unknown:
                 continue
             if name.partition(".")[0] not in (*_YEARLY, TOTAL):

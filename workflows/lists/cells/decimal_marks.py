@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 from enum import Enum, auto
 from typing import Final
 
+from workflows.lists.formats.formatting import STATUS_MARK
 from workflows.lists.interpretation.choices import Aspect, CellRef, Choice, Origin
 from workflows.lists.interpretation.interpreter import Interpreter
 from workflows.lists.sheets import Sheet, Value, letters, shown
@@ -37,8 +38,8 @@ _FORMS: Final = re.compile(
     r"|(?P<POINT>\d+\.\d+|\d{1,3}(?:[,\s]\d{3})+\.\d+|\d{1,3}(?:,\d{3}){2,})"
 )
 _NUMBER: Final = re.compile(
-    r"\s*+[-−+(฿]? ?(?P<digits>\d++(?:[.,\s]\d++)*+)(?P<dash>[.,]-)?"
-    r"\s*+(?:[%)]|ลบ\.|(?:พัน|หมื่น|แสน|ล้าน)*(?:บาท)?)\s*"
+    r"\s*+[-−+(฿]? ?(?P<digits>\d++(?>(?:[.,\s]\d++(?!/))*))(?P<dash>[.,]-)?"
+    rf"\s*+(?:[%)]|{STATUS_MARK}|ลบ\.|(?:พัน|หมื่น|แสน|ล้าน)*(?:บาท)?)\s*"
 )
 _POSSIBLE_COMMA: Final = re.compile(r",(?<=\d,)(?:(?<=\D[0๐],)|(?!\d{3}(?!\d)))\d|\.\d{3}[.,]\d")
 _YEARS: Final = re.compile(r"2[05]\d\d(?:,(?:2[05]\d\d))*")
@@ -78,12 +79,7 @@ class _Column:
             form = _Form[str(found.lastgroup)]
             self.forms[form] += 1
             self.written.append((row, form, number))
-            self.has_figures = self.has_figures or not _may_be_references(text.strip())
-
-
-def _may_be_references(text: str) -> bool:
-    first, comma, second = text.partition(",")
-    return bool(_REFERENCES.fullmatch(text)) and (not comma or int(first) < int(second))
+            self.has_figures = self.has_figures or not _REFERENCES.fullmatch(text.strip())
 
 
 def with_decimal_points(sheet: Sheet, all_text: str, interpreter: Interpreter) -> dict[tuple[int, int], Value]:
@@ -159,7 +155,7 @@ def _verdict(forms: Counter[_Form]) -> tuple[str, bool]:
     """Return the more likely mark, and whether it is certain enough not to ask."""
     commas, points = _commas(forms), forms[_Form.POINT] + forms[_Form.SUGGESTS_POINT]
     if forms[_Form.PROVES_COMMA] and not forms[_Form.POINT]:
-        return COMMA, True
+        return COMMA, points <= _ENOUGH * commas
     if points >= _ENOUGH * commas:  # The few cells with a comma are reported as unreadable.
         return POINT, True
     if commas <= points or commas * _UNCLEAR_PER_CLEAR < forms[_Form.UNCLEAR_COMMA]:

@@ -21,7 +21,7 @@ def is_ditto(value: Value, *, words: bool = True) -> bool:
 
 
 class Dittos:
-    """Resolves the ditto marks of one table. It must see the data rows from top to bottom, and no headings or totals."""
+    """Resolves the ditto marks of one table. Give it the data rows in order, and no headings or totals."""
 
     def __init__(self) -> None:
         self._above: dict[int, Value] = {}

@@ -18,27 +18,38 @@ from workflows.lists.merging import covered
 from workflows.lists.sheets import MarkKind, Opened, Sheet, Value, letters, listed
 
 
-def prepare(opened: Opened, interpreter: Interpreter) -> tuple[Opened, list[Finding]]:
-    """Return the sheets as readers should see them, and findings about what was skipped."""
+def prepare(opened: Opened, interpreter: Interpreter, *, keeps_status: bool = False) -> tuple[Opened, list[Finding]]:
+    """Return the sheets as readers should see them, and findings about what was skipped.
+
+    With `keeps_status`, figures keep the footnote marks that can mean "provisional", such as the asterisk of 7.5*.
+    """
     findings: list[Finding] = []
-    return replace(opened, sheets=[_prepared(sheet, interpreter, findings) for sheet in opened.sheets]), findings
+    sheets = []
+    for original in opened.sheets:
+        sheet = _with_formatting(original, interpreter, findings)
+        # One search through all text is much faster than one for each cell, and most sheets need nothing more.
+        text = "\n".join(["", *(value for row in sheet.rows for value in row.values if isinstance(value, str)), ""])
+        if POSSIBLE_MARK.search(text) or "\n'" in text or '\n="' in text:
+            sheet = with_values(sheet, _without_typed_marks(sheet, keeps_status=keeps_status))
+        sheets.append(with_values(sheet, with_decimal_points(sheet, text, interpreter)))
+        if len(sheet.rows) < len(original.rows):
+            removed = {row.number for row in original.rows} - {row.number for row in sheet.rows}
+            marked_rows = {mark.row for mark in sheet.marks}
+            for number in sorted(removed):
+                interpreter.roles[Place(sheet.name, number)] = (
+                    RowRole.REJECTED if number in marked_rows else RowRole.NOTE
+                )
+    return replace(opened, sheets=sheets), findings
 
 
-def _prepared(original: Sheet, interpreter: Interpreter, findings: list[Finding]) -> Sheet:
-    sheet = with_values(original, _scaled(original))
-    sheet = _without_invisible(sheet, interpreter, findings)
-    sheet = without_struck(sheet, interpreter, findings)
-    # One search through all text is much faster than one for each cell, and most sheets need nothing more.
-    all_text = "\n".join(["", *(value for row in sheet.rows for value in row.values if isinstance(value, str)), ""])
-    if POSSIBLE_MARK.search(all_text) or "\n'" in all_text or '\n="' in all_text:
-        sheet = with_values(sheet, _without_typed_marks(sheet))
-    sheet = with_values(sheet, with_decimal_points(sheet, all_text, interpreter))
-    if len(sheet.rows) < len(original.rows):
-        removed = {row.number for row in original.rows} - {row.number for row in sheet.rows}
-        reported = {finding.at for finding in findings}
-        for place in (Place(sheet.name, number) for number in sorted(removed)):
-            interpreter.roles[place] = RowRole.REJECTED if place in reported else RowRole.NOTE
-    return sheet
+def prepare_exported(sheet: Sheet, findings: list[Finding]) -> Sheet:
+    """Prepare a sheet that Saanphaen exported. No cell is skipped, because an empty cell would erase a stored value."""
+    return _with_formatting(sheet, Interpreter({Aspect.STRUCK_OUT: READ, Aspect.HIDDEN_TEXT: READ}), findings)
+
+
+def _with_formatting(sheet: Sheet, interpreter: Interpreter, findings: list[Finding]) -> Sheet:
+    sheet = _without_invisible(with_values(sheet, _scaled(sheet)), interpreter, findings)
+    return without_struck(sheet, interpreter, findings)
 
 
 def _scaled(sheet: Sheet) -> dict[Cell, Value]:
@@ -59,10 +70,11 @@ def _without_invisible(sheet: Sheet, interpreter: Interpreter, findings: list[Fi
     return with_values(sheet, dict.fromkeys([*copies, *cells]))
 
 
-def _without_typed_marks(sheet: Sheet) -> dict[Cell, Value]:
+def _without_typed_marks(sheet: Sheet, *, keeps_status: bool) -> dict[Cell, Value]:
     return {
         (row.number, at): bare
         for row in sheet.rows
         for at, value in enumerate(row.values)
-        if isinstance(value, str) and (bare := without_footnotes(without_text_prefix(value))) != value
+        if isinstance(value, str)
+        and (bare := without_footnotes(without_text_prefix(value), keeps_status=keeps_status)) != value
     }

@@ -6,12 +6,10 @@ import re
 from typing import Final
 
 from workflows.lists.errors import FileUnreadable, Reason
-from workflows.lists.formats.quoting import Splitter
+from workflows.lists.formats.quoting import Splitter, find_delimiter
 from workflows.lists.sheets import Collector, Row, Sheet
 
-_DELIMITERS: Final = ",;\t|"
 _SAID: Final = re.compile(r"\s*\"?sep=([,;\t|])\"?(?:\r\n?|\n|$)", re.IGNORECASE)
-_SAMPLE: Final = 200_000  # characters that show the delimiter
 _ONE_CELL: Final = 131_072
 
 
@@ -23,7 +21,7 @@ def read_text(text: str) -> tuple[Sheet, str]:
     """
     said = _SAID.match(text)  # by a line for Excel alone, which Excel does not show
     text = text[said.end() :] if said else text
-    delimiter = said[1] if said else _delimiter(text)
+    delimiter = said[1] if said else find_delimiter(text)
     rows: list[Row] = []
     collector = Collector()
     for number, record in enumerate(Splitter(text, delimiter).records(), 1):
@@ -33,13 +31,3 @@ def read_text(text: str) -> tuple[Sheet, str]:
             )
         collector.row(number, [cell or None for cell in record], rows)
     return Sheet(name=None, rows=rows, delimiter=delimiter), delimiter
-
-
-def _delimiter(text: str) -> str:
-    """Return what cuts most records into equally many cells; a title above the table has none."""
-
-    def fits(delimiter: str) -> tuple[int, int]:
-        splitter = Splitter(text[:_SAMPLE], delimiter)
-        return splitter.count, splitter.width
-
-    return max(_DELIMITERS, key=fits)

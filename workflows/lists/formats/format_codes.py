@@ -22,8 +22,14 @@ _MAX_LENGTH: Final = 255  # Excel's limit
 _TEXT_SECTION: Final = 3
 MAX_FACTOR: Final = 10**12
 _MULTIPLIERS: Final = {
-    **{"พัน": 10**3, "หมื่น": 10**4, "แสน": 10**5, "ล้าน": 10**6, "ลบ.": 10**6},
-    **{"thousand": 10**3, "million": 10**6, "billion": 10**9},
+    "พัน": 10**3,
+    "หมื่น": 10**4,
+    "แสน": 10**5,
+    "ล้าน": 10**6,
+    "ลบ.": 10**6,
+    "thousand": 10**3,
+    "million": 10**6,
+    "billion": 10**9,
 }
 _MULTIPLIER: Final = re.compile(r"พัน(?!ธ)|หมื่น|แสน|ล้าน|ลบ\.(?! ?[ก-ฮ])|thousand|million|billion")
 _ABBREVIATION: Final = re.compile(r"\b(?:k|m|mb|mn|b|bn)\b", re.IGNORECASE)
@@ -40,7 +46,7 @@ _COMPARE: Final = {
 }
 _DATE: Final = re.compile(r"[ydbeปวด]", re.IGNORECASE)
 _TIME: Final = re.compile(r"[hsชนท]", re.IGNORECASE)
-_FRACTION_OF_SECOND: Final = re.compile(r"(?<=[sSท])\.0+")
+_ZEROS_OF_TIME: Final = re.compile(r"(?<=[sSท])\.0+|(?:00)?:00")
 _PLACEHOLDER: Final = re.compile("[0#?@]")
 _SCALING: Final = re.compile(r"(?<=[0#?.]),++(?![0#?])")
 _DIGIT_MASK: Final = re.compile(r"0(?:[- ]?[0#])+")
@@ -119,12 +125,12 @@ def printed_unit(text: str, divisor: int) -> int:
 def _section(parts: Sequence[str], by_sign: Condition | None) -> Section:
     parts = ["#" if part.lower() == "general" else part for part in parts]
     brackets = "".join(part for part in parts if part[0] == "[")
-    symbols = _FRACTION_OF_SECOND.sub("", "".join(part for part in parts if len(part) == 1))
+    symbols = _ZEROS_OF_TIME.sub("", "".join(part for part in parts if len(part) == 1))
     text = "".join(part.strip('"').removeprefix("\\") for part in parts if part[0] not in "[_*").strip()
     condition = parse_condition(brackets) or by_sign
     if _ELAPSED.search(brackets):
         return Section(shows=Shows.TIME, condition=condition)
-    if _PLACEHOLDER.search(symbols):
+    if _PLACEHOLDER.search(symbols) and "yy" not in symbols.lower():
         has_fixed_digits = any(len(part) > 1 and "0" in part for part in parts[1:])
         divisor = min(1000 ** len("".join(_SCALING.findall(symbols))), MAX_FACTOR)
         return Section(

@@ -14,10 +14,13 @@ from workflows.lists.sheets import MOST_COLUMNS, MOST_ROWS, Mark, MarkKind, Scal
 
 _SUPERSCRIPT: Final = str.maketrans("0123456789-", "⁰¹²³⁴⁵⁶⁷⁸⁹⁻")
 _FOOTNOTE: Final = re.compile(r"(?:[(\[/]?(?:\d{1,2}+|[a-zก-ฮ](?![a-zก-๙])|[*†‡]++)[)\]/.]?[, ]*+){1,4}", re.IGNORECASE)
+STATUS_MARK: Final = r"(?:\*++|\d/|[pe])"
+"""After a figure or a year, these footnote marks can say that a statistic is provisional."""
+_FIGURE: Final = re.compile(r"^-?\d[\d,.]*+ ?$|(?<![\d/-])2[05]\d\d ?$")
 _EXPONENT: Final = re.compile(r"-?\d{1,2}")
 _LENGTH_UNIT: Final = re.compile(r"(?:(?<![a-z])(?:[kcm]?m|ft)|(?<![ก-๏])[กซม]?ม\.?|เมตร)$", re.IGNORECASE)
 _POWER_OF_TEN: Final = re.compile(r"[x×*(] ?10$")
-_CONTEXT: Final = 8  # characters before a superscript that tell what it means
+CONTEXT: Final = 8  # characters before a superscript that tell what it means
 _MAX_RECORDS: Final = MOST_ROWS * MOST_COLUMNS // 4
 
 
@@ -38,7 +41,7 @@ Run = tuple[str, Font]
 
 def is_exponent(before: str, raised: str) -> bool:
     """Tell whether superscript digits belong to the text before them, as in m² and ×10⁶."""
-    before = before[-_CONTEXT:]
+    before = before[-CONTEXT:]
     if raised in ("2", "3") and _LENGTH_UNIT.search(before):
         return True
     return bool(_EXPONENT.fullmatch(raised) and (raised[0] == "-" or _POWER_OF_TEN.search(before)))
@@ -69,7 +72,14 @@ def visible_text(runs: Iterable[Run]) -> tuple[str, list[MarkKind]]:
     pieces: list[str] = []
     for text, is_raised in groups:
         before = pieces[-1] if pieces else ""
-        pieces.append(_superscript(before, text) if is_raised and len(groups) > 1 else text)
+        if not is_raised or len(groups) == 1:
+            pieces.append(text)
+        elif not pieces and not text.strip().isdecimal() and not _FIGURE.match(groups[1][0].strip()):
+            pieces.append(f"{text.strip()} ")  # The cell is the footnote itself.
+        elif len(pieces) == len(groups) - 1 and _FIGURE.search(before) and re.fullmatch(STATUS_MARK, text.strip()):
+            pieces.append(f" {text.strip()}")
+        else:
+            pieces.append(_superscript(before, text))
         if text.strip() and not pieces[-1].strip() and MarkKind.FOOTNOTE not in kinds:
             kinds.append(MarkKind.FOOTNOTE)
     text = "".join(pieces)
@@ -84,8 +94,6 @@ def _superscript(before: str, text: str) -> str:
         return text.replace("o", "°")
     if not _FOOTNOTE.fullmatch(mark):
         return f" {text}" if mark[:1].isdigit() else text
-    if not before.strip() and not mark.isdecimal():  # The cell is the footnote itself.
-        return f"{mark} "
     return " " if text != mark else ""
 
 

@@ -11,7 +11,7 @@ from workflows.lists.formats.formatting import PLAIN, WHITE, Font
 
 _COMMENT: Final = re.compile(r"/\*.*?(?:\*/|\Z)|<!--|-->|@(?:charset|import)[^;]*;?", re.DOTALL)
 _BRACE: Final = re.compile(r"([{}])")
-_SELECTOR: Final = re.compile(r"(?:(?:html|body|table|tbody|tr|td)[\s>]++)*+(\w*+(?:[.#][\w-]++)?)")
+_SELECTOR: Final = re.compile(r"(?>(?:(?:html|body|table|tbody|tr|td)[\s>]++)*)(\w*+(?:[.#][\w-]++)?)")
 _ZERO: Final = re.compile(r"0+(?:\.0+)?(?:px|pt|em|rem|%|in|cm)?")
 _WHITES: Final = ("white", "#fff", "ffffff", "rgb(255,255,255)")
 _DEFAULTS: Final[Mapping[str, Mapping[str, str]]] = {
@@ -72,7 +72,7 @@ class StyleSheet:
                 for selector in selectors.pop().split(","):
                     if not selectors and (found := _SELECTOR.fullmatch(selector.strip())):
                         self._rules.setdefault(found[1], {}).update(rule)
-                    elif "background" in rule:
+                    elif "background" in rule and ":hover" not in selector:
                         self.knows_backgrounds = False
 
     def look(self, tag: str, attributes: Mapping[str, str], parent: Look) -> Look:

@@ -85,6 +85,8 @@ class Styles:
         elif self._style is not None and (element in _PROPERTIES or element == "map"):
             if "color" in attributes:
                 attributes.setdefault("use-window-font-color", "false")
+            if "text-line-through-type" in attributes:  # LibreOffice writes only this for text that came from Excel.
+                attributes.setdefault("text-line-through-style", attributes["text-line-through-type"])
             self._style.update(attributes)
 
     def end(self, name: str) -> None:

@@ -4,11 +4,15 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from itertools import islice
 from typing import Final
 
 _SAMPLE: Final = 200  # records that show how wide the table is
+_SAMPLE_LENGTH: Final = 500_000
+_DELIMITERS: Final = ",;\t|"
+_QUOTED: Final = re.compile(rf'(?<![^{_DELIMITERS}\r\n=])"(?>(?:[^"]++|"")*)"(?![^{_DELIMITERS}\r\n])')
+_AMOUNTS: Final = re.compile(r"(?>(?:\d{1,3}(?:,\d{3})*(?:\.\d+)?(?:\s+|$))+)")
 _WIDE: Final = 4  # A line of prose hardly ever splits into exactly as many cells as a table this wide has.
 _TEXT_PREFIX: Final = re.compile(r"""="([^"]*)"|'([\d=+@-][^']*)""")
 
@@ -19,6 +23,12 @@ def without_text_prefix(text: str) -> str:
     return (found[1] or found[2] or "") if found else text
 
 
+def find_delimiter(text: str) -> str:
+    """Return the delimiter that splits the most records into equally many cells."""
+    lines = re.split("[\r\n]+", _QUOTED.sub("", text[:_SAMPLE_LENGTH]))[:_SAMPLE]
+    return max(_DELIMITERS, key=lambda delimiter: _most_common(line.count(delimiter) + 1 for line in lines))
+
+
 class Splitter:
     """Follows RFC 4180, except where the width of the table shows that a quotation mark is part of the text."""
 
@@ -26,13 +36,13 @@ class Splitter:
         self._text, self._delimiter = text.replace("\r\n", "\n").replace("\r", "\n"), delimiter
         sign = re.escape(delimiter)
         rest = rf"|([^{sign}\n]*+))({sign}|\n|\Z)"
-        quoted = r'((?:[^"]++|"")*+)" *+'
+        quoted = r'((?>(?:[^"]++|"")*))" *+'
         self._standard = re.compile(rf'(?:=?"{quoted}{rest}')
         self._with_dittos = re.compile(rf'(?:=?"(?! *+[{sign}\n]){quoted}{rest}')
-        self._unescaped = re.compile(rf'(?: *+"((?:[^"\n]++|(?<!{sign})(?<!{sign} )"(?![{sign}\n]|\Z))*+)"{rest}')
-        widths = Counter(len(cells) for cells in islice(self._sample(), _SAMPLE) if len(cells) > 1)
-        self.count, self.width = max(((count, width) for width, count in widths.items()), default=(0, 1))
-        """The most common number of cells among the first records, and how many of them have it."""
+        self._unescaped = re.compile(rf'(?: *+"((?>(?:[^"\n]++|(?<!{sign})(?<!{sign} )"(?![{sign}\n]|\Z))*))"{rest}')
+        sample = [cells for cells in islice(self._standard_records(), _SAMPLE) if len(cells) > 1]
+        clear = [cells for cells in sample if not any(map(self._is_doubtful, cells))]
+        self._width = _most_common(map(len, clear or sample))[1]
 
     def records(self) -> Iterator[list[str]]:
         """Yield the cells of each record."""
@@ -42,13 +52,14 @@ class Splitter:
             cells, at = self._record(at, line) if '"' in line else (line.split(self._delimiter), at + len(line) + 1)
             yield cells
 
-    def _sample(self) -> Iterator[list[str]]:
-        """Yield the records, but no cells for those after the first whose quotation marks are in doubt."""
-        at, has_header = 0, False
+    def _standard_records(self) -> Iterator[list[str]]:
+        at = 0
         while at < len(self._text):
-            cells, at = self._split(self._with_dittos, self._text, at)
-            yield [] if has_header and self._has_open_quote(cells) else cells
-            has_header = has_header or len(cells) > 1
+            cells, at = self._split(self._standard, self._text, at)
+            yield cells
+
+    def _is_doubtful(self, cell: str) -> bool:
+        return '"' in cell or cell.startswith(self._delimiter) or ("\n" in cell and self._delimiter in cell)
 
     def _line(self, at: int) -> str:
         end = self._text.find("\n", at)
@@ -67,7 +78,7 @@ class Splitter:
         """Return the cells of a record that has quotation marks, and where the next record starts."""
         next_line = at + len(line) + 1
         cells, end = self._split(self._standard, self._text, at)
-        if end <= next_line and len(cells) == self.width:
+        if end <= next_line and len(cells) == self._width:
             return cells, end
         other, other_end = self._split(self._with_dittos, self._text, at)
         if other != cells and self._has_dittos(cells, other):
@@ -75,44 +86,45 @@ class Splitter:
         if end > next_line:
             first = self._split(self._with_dittos, line)[0]
             return (first, next_line) if self._joins_rows(cells, first, self._text[next_line:end]) else (cells, end)
-        if len(cells) > self.width:
+        if len(cells) > self._width:
             other = self._split(self._unescaped, line)[0]
-        elif len(cells) < self.width and self._delimiter == "\t":
+        elif len(cells) < self._width and self._delimiter == "\t":
             other = line.split("\t")
-        return other if len(other) == self.width else cells, end
+        return other if len(other) == self._width else cells, end
 
     def _has_dittos(self, standard: Sequence[str], with_dittos: Sequence[str]) -> bool:
         """Tell whether the quotation marks that fill a whole cell are ditto marks."""
-        if len(standard) != self.width:
-            return len(with_dittos) == self.width or self._delimiter == "\t"
-        if self.width == 1:
+        if len(standard) != self._width:
+            return len(with_dittos) == self._width or self._delimiter == "\t"
+        if self._width == 1:
             return standard[0].startswith("\n") and standard[0].endswith("\n")
-        return len(with_dittos) == self.width and any(
+        return len(with_dittos) == self._width and any(
             "\n" in cell and cell.rstrip(" ").endswith(self._delimiter) for cell in standard
         )
 
     def _joins_rows(self, cells: Sequence[str], first: Sequence[str], rest: str) -> bool:
         """Tell whether the lines of a multi-line record are rows of their own."""
-        if not any("\n" in cell and self._delimiter in cell for cell in cells):
+        if not any("\n" in cell and self._delimiter in cell and not _AMOUNTS.fullmatch(cell) for cell in cells):
             return False
-        is_ragged = self._delimiter == "\t" and 1 < len(first) < self.width and len(cells) != self.width
-        if len(first) != self.width and not is_ragged:
+        is_ragged = self._delimiter == "\t" and 1 < len(first) < self._width and len(cells) != self._width
+        if len(first) != self._width and not is_ragged:
             return False
         rows = [self._split(self._with_dittos, line)[0] for line in rest.split("\n", _SAMPLE)[:_SAMPLE] if line]
-        return 2 * sum(self._is_like(first, row) for row in rows) > len(rows) - (self.width >= _WIDE)
+        return 2 * sum(self._is_like(first, row) for row in rows) > len(rows)
 
     def _is_like(self, first: Sequence[str], row: Sequence[str]) -> bool:
         starts_alike = _kind(first[0]) == _kind(row[0])
         if self._delimiter == "\t":
-            return (starts_alike and 1 < len(row) <= self.width) or len(row) == self.width >= _WIDE
+            return (starts_alike and 1 < len(row) <= self._width) or len(row) == self._width >= _WIDE
         is_prose = all(cell.startswith(" ") or cell[:3] == "000" for cell in row[1:])
-        return len(row) == self.width and not is_prose and (starts_alike or (not row[0] and self.width >= _WIDE))
-
-    @staticmethod
-    def _has_open_quote(cells: Sequence[str]) -> bool:
-        return any(cell.lstrip().startswith('"') and not cell.endswith('"') for cell in cells)
+        return len(row) == self._width and not is_prose and (starts_alike or (not row[0] and self._width >= _WIDE))
 
 
-def _kind(cell: str) -> tuple[bool, bool]:
-    """Return whether a cell starts with a digit and whether it has letters."""
-    return cell.lstrip('"')[:1].isdigit(), any(map(str.isalpha, cell))
+def _most_common(widths: Iterable[int]) -> tuple[int, int]:
+    """Return how many records have the most common width, and that width. A title with one cell does not count."""
+    return max(((count, width) for width, count in Counter(widths).items() if width > 1), default=(0, 1))
+
+
+def _kind(cell: str) -> tuple[bool, bool, bool]:
+    """Return whether a cell starts with a digit, has letters, and ends like the number of a paragraph."""
+    return cell.lstrip('"')[:1].isdigit(), any(map(str.isalpha, cell)), cell.endswith((".", ")"))
