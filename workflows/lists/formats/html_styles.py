@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass
+from functools import lru_cache
 from typing import Final
 
 from workflows.lists.formats.formatting import PLAIN, WHITE, Font
@@ -38,7 +39,7 @@ _USED: Final = frozenset(
 )
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
+@dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class Look:
     """How an element looks, including what it inherits."""
 
@@ -59,9 +60,11 @@ class StyleSheet:
         self.knows_backgrounds = True
         """False if a rule that is not understood might put white text on a dark background."""
         self._rules = {selector: dict(rule) for selector, rule in _DEFAULTS.items()}
+        self._cached_look = lru_cache(maxsize=1024)(self._look)
 
     def add(self, css: str) -> None:
         """Add the content of a `<style>` element. Rules within `@media` are ignored."""
+        self._cached_look.cache_clear()
         pieces = _BRACE.split(_COMMENT.sub("", css).lower())
         selectors: list[str] = []
         for text, brace in zip(pieces[::2], pieces[1::2], strict=False):
@@ -77,7 +80,10 @@ class StyleSheet:
 
     def look(self, tag: str, attributes: Mapping[str, str], parent: Look) -> Look:
         """Return the look of an element."""
-        rule = self._rule(tag, attributes) if attributes else self._rules.get(tag, {})
+        return self._cached_look(tag, tuple(attributes.items()) if attributes else (), parent)
+
+    def _look(self, tag: str, attributes: tuple[tuple[str, str], ...], parent: Look) -> Look:
+        rule = self._rule(tag, dict(attributes))
         if not rule and not parent.is_collapsed:
             return parent
         is_collapsed = (

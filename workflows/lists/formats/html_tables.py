@@ -66,6 +66,12 @@ class _Table:
     is_hidden: bool = False
     holds_tables: bool = False
 
+    def read_span(self, attributes: Mapping[str, str]) -> None:
+        """Take the size of the current cell. A `rowspan` of 0 reaches to the end of the row group."""
+        self.wide = _span(attributes.get("colspan"), MOST_COLUMNS)
+        self.high = MOST_ROWS if attributes.get("rowspan") == "0" else _span(attributes.get("rowspan"), MOST_ROWS)
+        self.is_merged = "mso-ignore" not in attributes.get("style", "")  # Excel's way to let long text overflow
+
 
 class _Page:
     """Gathers rows from the elements of a page."""
@@ -110,10 +116,9 @@ class _Page:
             table.is_hidden = self._looks[-1].is_collapsed
         elif tag in _CELLS:
             table.pieces = []
-            table.wide, table.high = _span(said.get("colspan"), MOST_COLUMNS), _span(said.get("rowspan"), MOST_ROWS)
-            if said.get("rowspan") == "0":  # to the end of the row group
-                table.high = MOST_ROWS
-            table.is_merged = "mso-ignore" not in said.get("style", "")  # Excel's way to let long text overflow
+            table.wide = table.high = 1
+            if said:
+                table.read_span(said)
         elif tag == "col":
             wide = _span(said.get("span"), MOST_COLUMNS)
             if self._looks[-1].is_collapsed:

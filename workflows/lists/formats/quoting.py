@@ -59,7 +59,7 @@ class Splitter:
             yield cells
 
     def _is_doubtful(self, cell: str) -> bool:
-        return '"' in cell or cell.startswith(self._delimiter) or ("\n" in cell and self._delimiter in cell)
+        return '"' in cell or cell.startswith((self._delimiter, "\n")) or ("\n" in cell and self._delimiter in cell)
 
     def _line(self, at: int) -> str:
         end = self._text.find("\n", at)
