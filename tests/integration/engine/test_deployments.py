@@ -140,13 +140,13 @@ def test_text_in_place_of_bytes_is_refused_in_words(memory_driver: Driver) -> No
         memory_driver.engine.deploy(given)
 
 
-def test_an_oversized_file_is_rejected_before_it_is_loaded(engine, tmp_path, monkeypatch):
+def test_an_oversized_file_is_rejected_before_it_is_loaded(driver, tmp_path, monkeypatch):
     path = tmp_path / "large.bpmn"
     with path.open("wb") as file:
         file.truncate(600_000_000)
     monkeypatch.setattr(type(path), "read_bytes", lambda _path: pytest.fail("The file was loaded."))
 
     with pytest.raises(DeploymentRejected) as rejected:
-        engine.deploy(path)
+        driver.engine.deploy(path)
 
     assert [(one.rule, one.facts["size"]) for one in rejected.value.problems] == [("file_too_large", 600_000_000)]

@@ -1,29 +1,18 @@
 """Binary Excel workbooks (.xls), and the size check before a file is loaded."""
 
 import datetime as dt
-import io
 import random
 import struct
 
 import pytest
 import xlwt
 
+from tests.support.list_layouts import xls
 from workflows.lists.documents.reading import read_text
 from workflows.lists.errors import FileUnreadable, Reason
 from workflows.lists.formats.format_detection import load_file, open_file
 from workflows.lists.projects import read_projects
 from workflows.lists.sheets import LARGEST, MOST_ROWS, Area, MarkKind
-
-
-def xls(*rows, edit=lambda _sheet: None):
-    book, file = xlwt.Workbook(), io.BytesIO()
-    sheet = book.add_sheet("แผน")
-    for number, row in enumerate(rows):
-        for column, value in enumerate(row):
-            sheet.write(number, column, value)
-    edit(sheet)
-    book.save(file)
-    return file.getvalue()
 
 
 def reason_for(content):
