@@ -153,6 +153,7 @@ ON_A_LISTS_TOTAL: Final[Mapping[Code | Doubt, LazyString]] = {
     Code.SUM_MISMATCH: COUNTED_GAPS[Gap.SUM_MISMATCH],
     Doubt.UNREADABLE: COUNTED_GAPS[Gap.UNREADABLE],
     Code.JUMP: _l("Amounts many times more or less than the years beside them"),
+    Code.NO_YEAR: _l("Amounts without a year"),
     Code.NO_MONEY: COUNTED_GAPS[Gap.NO_MONEY],
     Code.TOTAL_MISMATCH: _l("Totals that are not the sum of their rows"),
 }

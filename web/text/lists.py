@@ -126,10 +126,14 @@ _FINDINGS: Final[Mapping[Code, LazyString]] = {
     Code.HIDDEN_ROWS: _l("Rows %(text)s are hidden, perhaps by a filter; they were read, too."),
     Code.HIDDEN_SHEET: _l("The sheet “%(sheet)s” is hidden and was left out; if it belongs to the list, unhide it."),
     Code.HIDDEN_TEXT: _l("Invisible text in %(text)s was skipped."),
+    Code.INCOMPLETE_YEAR: _l("These years are incomplete, so no sum or mean was imported for them: B.E. %(text)s."),
     Code.JOINED: _l("This row was read as a part of the project in %(other)s."),
     Code.JUMP: _l("“%(field)s” is %(text)s, many times more or less than the years beside it; check its digits."),
     Code.MISSING: _l("“%(field)s” is missing."),
     Code.NO_MONEY: _l("This project has no budget in any year."),
+    Code.OTHER_AREAS: _l(
+        "A plan stores only its own area's values. Other provinces and larger areas left out: %(text)s."
+    ),
     Code.OTHER_PROVINCE: _l(
         "Most locations in this list are in %(text)s, outside this plan's area. Check that it is the right file."
     ),
@@ -139,11 +143,13 @@ _FINDINGS: Final[Mapping[Code, LazyString]] = {
     Code.ROW_UNUSED: _l("This row was not taken as a line of the list: %(text)s"),
     Code.SHARED_EMAIL: _l("This person and the one in %(other)s have the same email address."),
     Code.SHEET_UNUSED: _l("No list of this kind was found on this sheet; it was left out."),
+    Code.NO_YEAR: _l("The amount of %(text)s baht has no year, so the yearly totals leave it out."),
     Code.SMALL_AMOUNTS: _l(
         "The amounts were read as baht, but are very small; if they are millions, say so above them."
     ),
     Code.STRUCK_OUT: _l("Struck-out text in %(text)s was skipped."),
     Code.SUM_MISMATCH: _l("The total differs from the sum of the years by %(difference)s baht."),
+    Code.SUSPECT_ZERO: _l("The 0 in “%(field)s” may mean no data (such years: %(text)s). If so, clear these cells."),
     Code.TOTAL_MISMATCH: _l("This total differs from the sum of its rows by %(difference)s baht."),
     Code.UNCOMPUTED: _l(
         "The formulas in %(text)s were saved without their values and read as empty. "
@@ -153,6 +159,9 @@ _FINDINGS: Final[Mapping[Code, LazyString]] = {
         "It is not clear which district or sub-district “%(text)s” is; check its name and the province."
     ),
     Code.UNREADABLE: _l("“%(field)s” cannot be understood: %(text)s"),
+    Code.YEARLY_TOTAL_USED: _l(
+        "A plan stores yearly values, so the file's yearly values were used instead of its months or quarters."
+    ),
     Code.VACANT: _l("Nobody is named for this position: %(text)s"),
 }
 _TWICE: Final[Mapping[str | None, LazyString]] = {

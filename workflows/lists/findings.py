@@ -18,25 +18,32 @@ class Code(StrEnum):
     HIDDEN_ROWS = "hidden_rows"  # rows that a filter hides: they were read; `text` names them
     HIDDEN_SHEET = "hidden_sheet"  # it has something in it, and was left out
     HIDDEN_TEXT = "hidden_text"  # invisible text was skipped, from `at` on; `text` names its cells
+    INCOMPLETE_YEAR = "incomplete_year"  # years, `text`, that lack months and so give no sum or mean
     JOINED = "joined"  # a row was taken as a part of the line at `other`
     JUMP = "jump"  # a value, `text`, is many times more or less than those beside it
     MISSING = "missing"  # a line without what it cannot be without
     NO_MONEY = "no_money"  # a project without money in any year
+    OTHER_AREAS = "other_areas"  # the number, `text`, of areas outside a plan whose values were left out
+    NO_YEAR = "no_year"  # an amount, `text`, has no year, so it is missing from the yearly sums
     OTHER_PROVINCE = "other_province"  # most places lie in the province `text`; of the `kind` `title`: that names it
     PERIOD_REVERSED = "period_reversed"  # it ends before it begins
     PERSONAL_DATA = "personal_data"  # phone or ID numbers, which are not taken over; `kind` says which
+    RATINGS_ONLY = "ratings_only"  # the rows `text` answer only closed questions, so they are not opinions
     REPEATED_SHEET = "repeated_sheet"  # all its lines stand on other sheets, too: it was left out
     ROW_UNUSED = "row_unused"  # nothing is taken from a row, which says `text`
+    SEVERAL_ANSWERS = "several_answers"  # a row gives the answers `text` for a `field` that takes one; none was used
     SHARED_EMAIL = "shared_email"  # two people with one address
     SHEET_UNUSED = "sheet_unused"  # it holds no list of the kind that was asked for
     SMALL_AMOUNTS = "small_amounts"  # no unit is named, and as baht they are too small for projects
     STRUCK_OUT = "struck_out"  # in the cells `text`; `kind` is what was done: skip_row, skip, part or read
     SUM_MISMATCH = "sum_mismatch"  # the years of a project do not add up to its total
+    SUSPECT_ZERO = "suspect_zero"  # the number, `text`, of zeros that probably mean no data
     TOTAL_MISMATCH = "total_mismatch"  # a total is not the sum of its rows; `kind` `unreadable`: some are no number
     UNCOMPUTED = "uncomputed"  # formulas saved without their values, from `at` on; `text` names their cells
     UNKNOWN_AREA = "unknown_area"  # a place, `text`, names what is no area here, or fits several
     UNREADABLE = "unreadable"  # a cell that cannot be what its column says; `text` is what stands there
     VACANT = "vacant"  # a position that nobody has: `text`
+    YEARLY_TOTAL_USED = "yearly_total_used"  # a plan gets the stated yearly values instead of their months
 
 
 @dataclass(frozen=True, slots=True, order=True)

@@ -22,10 +22,16 @@ class Aspect(StrEnum):
     ROW = "row"  # Subject: the row's number. A `RowRole`.
     RECORD_START = "record_start"  # row, number or amount
     MONEY_UNIT = "money_unit"  # Optional subject: the column's letters. baht, thousand or million
+    MONEY_COLUMNS = "money_columns"  # Which of several money columns of one year to read: first, last or sum
+    SEVERAL_YEARS = "several_years"  # What one amount for several years means: undivided, evenly or repeated
+    NAME_COLUMN = "name_column"  # The letters of the column that names the projects, if two could
+    OTHER_PROVINCES = "other_provinces"  # skip or read
     DECIMAL_MARK = "decimal_mark"  # point or comma
     AREA = "area"  # TH, TH-52 or another area code
     PERIOD = "period"  # 2028 or 2022-12
+    YEARLY_VALUE = "yearly_value"  # Subject: amounts or rates. How months become a year: sum, mean, last or skip
     DATE_ORDER = "date_order"  # dmy or mdy
+    CONTEXT = "context"  # Subject: a field that has no column. Its value for all rows, as text, or none
     STRUCK_OUT = "struck_out"  # skip or read. With a column's letters as its subject, also skip_row.
     HIDDEN_TEXT = "hidden_text"  # skip or read
     MISMATCH = "mismatch"  # accept: the rows are right although a count or total of the file differs

@@ -1,62 +1,167 @@
-"""Whether the subtotals and totals of a sheet of projects are the sums of their rows."""
+"""Compares the totals and counts that a file states with the projects that were read."""
 
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field
+from decimal import Decimal
+from math import isqrt
 
 from workflows.lists.figures import YEAR
 from workflows.lists.findings import Code, Finding, Place
+from workflows.lists.interpretation.choices import CellRef
+from workflows.lists.interpretation.model import Check, CheckKind
 from workflows.lists.projects.budgets import Money, sums_of
+from workflows.lists.projects.statements import Statement
+from workflows.lists.values.amounts import SATANG
 
-Sums = Counter[int | str]
+Span = tuple[int, int]
+"""A slice of the projects of a file."""
+
+
+@dataclass(slots=True, kw_only=True)
+class Total:
+    """A row or sentence that sums or counts projects. It rarely says which, so it has several candidate spans."""
+
+    source: CellRef
+    text: str
+    money: Money = field(default_factory=Money)
+    counts: dict[int | None, int] = field(default_factory=dict)
+    """The number of projects that have money in each year. The key None counts all projects."""
+    statement: Statement | None = None
+    scale: int = 1
+    spans: list[Span] = field(default_factory=list)
+    may_cover_file: bool = False
 
 
 @dataclass(frozen=True, slots=True)
-class Total:
-    """A row that sums others; which ones it seldom says."""
+class _Comparison:
+    stated: int
+    read: int
+    span: Span
+    tolerance: int = 0
+    is_one_year: bool = False
 
-    at: Place
-    text: str
-    money: Money
-    spans: Sequence[tuple[int, int]]
-    """The rows that it may mean: from which to before which, counted among those with money of their own."""
-
-
-def wrong_totals(rows: Sequence[Money], totals: Sequence[Total]) -> Iterator[Finding]:
-    """Yield each total that is the sum of none of its spans, with the difference from the nearest."""
-    running: list[Sums] = [Counter()]
-    unread = [0]
-    for money in rows:
-        running.append(running[-1].copy())
-        running[-1].update(sums_of(money))
-        unread.append(unread[-1] + any(name != YEAR for name in money.unreadable))
-    carried = 0  # a grand total may add up the subtotals as they are written
-    for total in totals:
-        spans = [(first, end) for first, end in total.spans if first < end]
-        found = [(*_difference(total.money, running[first], running[end]), first, end) for first, end in spans]
-        difference, written, first, end = min(found, key=lambda each: abs(each[0]), default=(0, 0, 0, 0))
-        if difference and not (difference == carried and first == 0):
-            carried += difference
-            kind = Code.UNREADABLE if unread[first] < unread[end] else None
-            yield Finding(
-                code=Code.TOTAL_MISMATCH,
-                at=total.at,
-                kind=kind,
-                text=total.text,
-                difference=difference,
-                computed=written - difference,
-            )
+    @property
+    def error(self) -> int:
+        return max(0, abs(self.stated - self.read) - self.tolerance)
 
 
-def _difference(written: Money, before: Mapping[int | str, int], after: Mapping[int | str, int]) -> tuple[int, int]:
-    """Return written less computed, and what is written: of the total, else of the first year that differs."""
-    if written.total is not None:
-        of_totals, of_years = (written.total - after[key] + before[key] for key in ("total", "years"))
-        if of_totals and of_years:
-            return of_totals, written.total
-    of_each = (
-        (amount - after[year] + before[year], amount) for year, amount in written.years.items() if amount is not None
-    )
-    return next((one for one in of_each if one[0]), (0, 0))
+class Ledger:
+    """Running sums of projects, which give the sum of any span in constant time."""
+
+    def __init__(self, rows: Sequence[Money], *, is_partial: bool = False) -> None:
+        self._all, self._is_partial = (0, len(rows)), is_partial
+        self._sums: list[Counter[int | str]] = [Counter()]
+        for money in rows:
+            sums = self._sums[-1].copy()
+            sums.update(sums_of(money))
+            sums.update(f"count {year}" for year, amount in money.years.items() if amount)
+            sums["unreadable"] += any(name != YEAR for name in money.unreadable)
+            self._sums.append(sums)
+
+    def verify(self, totals: Sequence[Total]) -> tuple[list[Check], list[Finding]]:
+        """Check each total against its nearest span. A wrong amount is also a finding."""
+        checks, findings = [], []
+        carried = 0  # A grand total may add up the subtotals as they are written.
+        for total in totals:
+            spans = [*([self._all] if total.may_cover_file else []), *sorted(set(total.spans))]
+            spans = [(first, end) for first, end in spans if first < end]
+            for kind, found in self._compare(total, spans) if spans else ():
+                if kind is CheckKind.MONEY and found.error:
+                    if found.stated - found.read == carried and found.span[0] == spans[0][0]:
+                        continue
+                    carried += found.stated - found.read
+                    findings.append(self._mismatch(total, found))
+                checks.append(self._check(kind, total.source, found))
+        return checks, findings
+
+    def _compare(self, total: Total, spans: Sequence[Span]) -> Iterator[tuple[CheckKind, _Comparison]]:
+        if total.money.is_told:
+            yield CheckKind.MONEY, _nearest([self._money(total, span) for span in spans])
+        for year, count in total.counts.items():
+            yield CheckKind.COUNT, self._count(count, year, spans)
+        if statement := total.statement:
+            found = [(CheckKind.COUNT, self._count(statement.count, None, spans))] if statement.count else []
+            found += [(CheckKind.MONEY, self._amount(*stated, spans)) for stated in statement.amounts.items()]
+            yield from (one for one in found if statement.is_binding or not one[1].error)
+
+    def _sum(self, key: int | str, span: Span) -> int:
+        return self._sums[span[1]][key] - self._sums[span[0]][key]
+
+    def _years(self) -> list[int]:
+        return [key for key in self._sums[-1] if isinstance(key, int)]
+
+    def _count(self, stated: int, year: int | None, spans: Sequence[Span]) -> _Comparison:
+        """Local plans count a project once for each year in which it has money."""
+        keys = [f"count {one}" for one in ([year] if year else self._years())]
+        plain = [_Comparison(stated, end - first, (first, end)) for first, end in spans]
+        yearly = [
+            _Comparison(stated, sum(self._sum(key, span) for key in keys), span, is_one_year=True) for span in spans
+        ]
+        usual, other = (yearly, plain) if year else (plain, yearly)
+        return _nearest([*usual, *(one for one in other if not one.error)])
+
+    def _amount(self, stated: int, tolerance: int, spans: Sequence[Span]) -> _Comparison:
+        """A sentence may give the total of a single year."""
+        whole = [_Comparison(stated, self._sum("total", span), span, tolerance) for span in spans]
+        yearly = (
+            _Comparison(stated, self._sum(y, span), span, tolerance, is_one_year=True)
+            for span in spans
+            for y in self._years()
+        )
+        return _nearest([*whole, *(one for one in yearly if not one.error)])
+
+    def _money(self, total: Total, span: Span) -> _Comparison:
+        """Compare a row's total, or the first of its years that differs."""
+        money, slack = total.money, _rounding(total, span)
+        years = [
+            _Comparison(amount, self._sum(year, span), span, slack, len(money.years) > 1)
+            for year, amount in money.years.items()
+            if amount is not None
+        ]
+        if money.total is None:
+            read = sum(one.read for one in years)
+            whole = _Comparison(money.of_years, read, span, slack * len(years), read != self._sum("years", span))
+        else:
+            whole, by_year = (_Comparison(money.total, self._sum(key, span), span, slack) for key in ("total", "years"))
+            if whole.error and by_year.error:
+                return whole
+            whole = _nearest([whole, by_year])
+        return next((one for one in years if one.error), whole)
+
+    def _check(self, kind: CheckKind, source: CellRef, found: _Comparison) -> Check:
+        unit = SATANG if kind is CheckKind.MONEY else 1
+        return Check(
+            kind=kind,
+            source=source,
+            stated=Decimal(found.stated) / unit,
+            read=Decimal(found.read) / unit,
+            tolerance=Decimal(found.tolerance) / unit,
+            is_partial=self._is_partial or found.is_one_year or found.span != self._all,
+        )
+
+    def _mismatch(self, total: Total, found: _Comparison) -> Finding:
+        return Finding(
+            code=Code.TOTAL_MISMATCH,
+            at=Place(total.source.sheet, total.source.row or 1),
+            kind=Code.UNREADABLE if self._sum("unreadable", found.span) else None,
+            text=total.text,
+            difference=found.stated - found.read,
+            computed=found.read,
+        )
+
+
+def _nearest(candidates: Sequence[_Comparison]) -> _Comparison:
+    return min(candidates, key=lambda one: one.error)
+
+
+def _rounding(total: Total, span: Span) -> int:
+    """Return the error of summing amounts rounded to two or more decimals of a million. Baht must add up exactly."""
+    if total.scale == 1:
+        return 0
+    step = total.scale * SATANG // 100
+    while total.money.amount % step:
+        step //= 10
+    return step * isqrt(span[1] - span[0])

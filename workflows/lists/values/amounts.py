@@ -66,20 +66,21 @@ def read_number(value: Value) -> Decimal | None:
     return _of(found_text) if found_text else None
 
 
-def read_money(value: Value, *, heading: str = "") -> int | None:
+def read_money(value: Value, *, heading: str = "", scale: int | None = None) -> int | None:
     """Return the money of a cell in satang; None of what is none, or `would_be_cut`.
 
     Args:
         value: `1,250,000`, `2.5 ล้านบาท`, `500 บาท`.
         heading: Of the column, which may say in what the amounts are: `งบประมาณ (ล้านบาท)`; what the cell says wins.
+        scale: The column's unit in baht, if it is already known.
     """
-    satang = _satang(value, heading)
+    satang = _satang(value, scale or scale_of(heading))
     return None if satang is None or _is_cut(satang) else round(satang)
 
 
 def would_be_cut(value: Value) -> bool:
     """Tell whether an amount is so small that millions may be meant, and has digits below the satang: `1.2345`."""
-    satang = _satang(value, "")
+    satang = _satang(value, 1)
     return satang is not None and _is_cut(satang)
 
 
@@ -87,22 +88,22 @@ def _is_cut(satang: Decimal) -> bool:
     return 0 < satang < SMALL and abs(satang - round(satang)) > _NOISE
 
 
-def _satang(value: Value, heading: str) -> Decimal | None:
-    value = in_unit(value, scale_of(heading))
+def _satang(value: Value, scale: int) -> Decimal | None:
+    value = in_unit(value, scale)
     if isinstance(value, int | float):
         number = read_number(value)
-        return None if number is None else number * scale_of(heading) * SATANG
+        return None if number is None else number * scale * SATANG
     text = _in_baht(_in_one_line(value))
     if "บาท" in text and (spelled := spelled_baht(text)) is not None:
         figures = SPELLED_AMOUNT.sub("", text).strip("()- ")
-        return spelled * SATANG if not figures or _satang(figures, "") == spelled * SATANG else None
+        return spelled * SATANG if not figures or _satang(figures, 1) == spelled * SATANG else None
     text = f"{text[1:].strip()} บาท" if text.startswith("฿") else text
     found = _NUMBER.match(text) if len(text) <= _LONGEST else None
     number = _of(found) if found else None
     said = _SCALE.fullmatch(text[found.end() :].strip()) if found else None
     if number is None or said is None:
         return None
-    scale = _times(said["times"]) if said["times"] else 1 if said[0] else scale_of(heading)
+    scale = _times(said["times"]) if said["times"] else 1 if said[0].strip(".-") else scale
     return number * scale * SATANG
 
 

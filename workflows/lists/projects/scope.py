@@ -1,0 +1,124 @@
+"""Completes the projects of a table with their year, office and area, and finds those of other provinces."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Mapping, Sequence
+from typing import Final
+
+from workflows.lists.figures import OF_PROVINCE, YEAR
+from workflows.lists.findings import Place
+from workflows.lists.interpretation.choices import Aspect, CellRef
+from workflows.lists.projects import headings as heads
+from workflows.lists.projects.drafts import Draft, Stated
+from workflows.lists.projects.layout import Layout
+from workflows.lists.projects.proposals import NONE
+from workflows.lists.values.amounts import SATANG
+from workflows.lists.values.areas import PROVINCE, Areas
+from workflows.lists.values.years import read_typed_year, split_years
+
+AREA, SHEET_YEAR = "area", "sheet year"
+UNDIVIDED, EVENLY, REPEATED = "undivided", "evenly", "repeated"
+_SKIP: Final = "skip"
+
+
+def assign_years(drafts: Sequence[Draft], layout: Layout) -> None:
+    """Give each amount without a year the year of its ticks, its title or the user's answer."""
+    undated = [one for one in drafts if not one.money.of_years and YEAR not in one.money.unreadable]
+    has_years = any(one.money.of_years or one.years for one in drafts)
+    for draft in (one for one in undated if len(one.years) == 1):
+        draft.money.years[draft.years[0]] = draft.money.total
+    _divide([one for one in undated if len(one.years) > 1 and one.money.total], layout)
+    by_title: defaultdict[Stated | None, list[Draft]] = defaultdict(list)
+    scheduled = _year_of_schedule(layout)
+    for draft in (one for one in undated if not one.years and (one.money.total or not one.money.years)):
+        stated = draft.context.get(YEAR) or draft.context.get(SHEET_YEAR) or scheduled
+        by_title[None if has_years and draft.money.years else stated].append(draft)
+    for stated, same in by_title.items():
+        if year := read_typed_year(_period(stated, same, layout, has_years=has_years)[:4]):
+            for draft in same:
+                draft.money.years[year] = draft.money.total
+
+
+def _period(stated: Stated | None, drafts: Sequence[Draft], layout: Layout, *, has_years: bool) -> str:
+    """If other projects have their own years, one answer is unlikely to fit the rest. Findings name those instead."""
+    proposals = layout.proposals
+    paid = next((one for one in drafts if one.money.total), None)
+    if stated is not None:
+        named = drafts[0].context.get(SHEET_YEAR, stated)
+        if paid and named[0] != stated[0]:
+            return proposals.ask("two_budget_years", Aspect.PERIOD, *named)
+        return proposals.decide(Aspect.PERIOD, *stated)
+    if paid is None:
+        return NONE
+    source = _money_cell(paid, layout)
+    if has_years:
+        return proposals.decide(Aspect.PERIOD, NONE, source)
+    return proposals.ask("no_budget_year", Aspect.PERIOD, NONE, source)
+
+
+def _year_of_schedule(layout: Layout) -> Stated | None:
+    """The months of an action plan run from October to September, so the later year is the fiscal year."""
+    years = {year: one for one in layout.money.schedule for year in split_years(one.heading)[0]}
+    if not years or max(years) - min(years) > 1:
+        return None
+    return str(max(years)), layout.proposals.heading_of(years[max(years)])
+
+
+def _divide(drafts: Sequence[Draft], layout: Layout) -> None:
+    if not drafts:
+        return
+    source, options = _money_cell(drafts[0], layout), (UNDIVIDED, EVENLY, REPEATED)
+    rule = layout.proposals.ask("one_amount_several_years", Aspect.SEVERAL_YEARS, UNDIVIDED, source, options=options)
+    for draft in () if rule == UNDIVIDED else drafts:
+        money, years = draft.money, draft.years
+        money.total = money.amount * (len(years) if rule == REPEATED else 1)
+        step = 1 if money.total % len(years) == 0 else SATANG
+        share = money.total // (len(years) * step) * step
+        money.years |= dict.fromkeys(years, share) | {years[0]: money.total - share * (len(years) - 1)}
+
+
+def _money_cell(draft: Draft, layout: Layout) -> CellRef:
+    filled = (at for at in layout.year_at if at in draft.entries[0].cells.texts)
+    return CellRef(draft.at.sheet, draft.at.row, next(filled, None))
+
+
+def assign_context(drafts: Sequence[Draft], layout: Layout) -> None:
+    """Apply the office, issue and district that only a title or the sheet's name states."""
+    for field in (heads.UNIT, heads.ISSUE, AREA):
+        by_title: defaultdict[Stated | None, list[Draft]] = defaultdict(list)
+        for draft in (one for one in drafts if field not in one.texts and field not in layout.columns):
+            by_title[draft.context.get(field)].append(draft)
+        aspect, subject = (Aspect.AREA, "") if field == AREA else (Aspect.CONTEXT, field)
+        for stated, same in by_title.items():
+            if stated is None and not layout.proposals.is_given(aspect, subject):
+                continue
+            value = layout.proposals.decide(aspect, *(stated or (NONE, None)), subject=subject)
+            for draft in same:
+                if field == AREA:
+                    draft.district = value if value.isdecimal() else None
+                elif value != NONE:
+                    draft.texts[field] = value
+
+
+def other_provinces(drafts: Sequence[Draft], layout: Layout, areas: Areas) -> Mapping[Place, str]:
+    """Return the projects to skip because a column assigns them to another province or cluster, with its name."""
+    if layout.province < 0:
+        return {}
+    owners = {one.at: one.texts.get(OF_PROVINCE) or one.entries[0].cells.texts.get(layout.province) for one in drafts}
+    foreign = {at: name for at, name in owners.items() if name and _is_foreign(name, areas)}
+    if not foreign:
+        return {}
+    at, name = next(iter(foreign.items()))
+    value = layout.proposals.ask(
+        "other_provinces", Aspect.OTHER_PROVINCES, _SKIP if len(foreign) < len(drafts) else "read",
+        CellRef(at.sheet, at.row, layout.province), options=(_SKIP, "read"), text=name, count=f"{len(foreign):,}",
+    )  # fmt: skip
+    return foreign if value == _SKIP else {}
+
+
+def _is_foreign(name: str, areas: Areas) -> bool:
+    if name.startswith("กลุ่มจังหวัด"):
+        return areas.whole.startswith("TH-")
+    area = areas.by_name(name, (PROVINCE,)).area
+    return area is not None and area.startswith("TH-") and not areas.is_own(area)
