@@ -113,6 +113,11 @@ _NUMBERS: Final[Mapping[str, LazyString]] = {
 }
 _FINDINGS: Final[Mapping[Code, LazyString]] = {
     Code.AREA_GUESSED: _l("“%(text)s” was matched to the area with the nearest name; please check it."),
+    Code.ASSUMED: _l("The file does not state the area of its values, so %(text)s was assumed."),
+    Code.CHOICE_UNUSED: _l("The choice %(text)s had no effect on this file. Correct it or remove it."),
+    Code.QUESTION: _l("A question about the file must be answered before the import."),
+    Code.ROWS_EXCLUDED: _l("Your choices exclude these rows: %(text)s."),
+    Code.SHEET_SKIPPED: _l("This sheet was skipped, as you chose."),
     Code.BESIDE_YEAR: _l(
         "“%(text)s” in column %(column)s was left out, and the values were read as ordinary ones of their year; "
         "please check them."
@@ -144,6 +149,7 @@ _FINDINGS: Final[Mapping[Code, LazyString]] = {
     Code.SHARED_EMAIL: _l("This person and the one in %(other)s have the same email address."),
     Code.SHEET_UNUSED: _l("No list of this kind was found on this sheet; it was left out."),
     Code.NO_YEAR: _l("The amount of %(text)s baht has no year, so the yearly totals leave it out."),
+    Code.TINY_AMOUNT: _l("The amount is below 1,000 baht. If millions are meant, type ล้าน after it."),
     Code.SMALL_AMOUNTS: _l(
         "The amounts were read as baht, but are very small; if they are millions, say so above them."
     ),

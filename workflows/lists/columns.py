@@ -1,4 +1,4 @@
-"""What a person has said of the columns of a list, where the reader does not know their headings or mistakes them."""
+"""Applies the meanings that a user has given the columns of a table."""
 
 from __future__ import annotations
 
@@ -7,7 +7,6 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Final
 
-from workflows.lists.sheets import shown
 from workflows.lists.tables import OF_YEAR, Column, Table, plain_heading
 from workflows.lists.values.amounts import named_scale
 from workflows.lists.values.years import split_years
@@ -16,19 +15,20 @@ from workflows.thai import BUDDHIST_ERA
 Said = Mapping[str, str]
 """The field of a column, by its key."""
 
+IGNORE: Final = "ignore"
 NOT_READ: Final = "remark"
 UNHEADED: Final = "#"
 """Begins the key of a column without a heading, which means nothing in another file."""
+_REPEATABLE: Final = (NOT_READ, "dimension", "value", "text", "rating", "contact", "other")
 _LONGEST_KEY: Final = 200
 
 
 def keyed(table: Table) -> dict[str, Column]:
     """Return the columns that people see, by what they are known by in any file: the heading, however it is spaced."""
     headed = {column.at: column for column in table.columns}
-    filled = {at for row in table.rows for at, value in enumerate(row.values) if shown(value).strip()}
     seen: Counter[str] = Counter()
     found = {}
-    for at in sorted((headed.keys() | filled) - set(table.sheet.hidden_columns)):
+    for at in table.positions():
         column = headed.get(at, Column(at, "", None))
         key = plain_heading(column.heading)[:_LONGEST_KEY] or f"{UNHEADED}{at}"
         seen[key] += 1
@@ -36,20 +36,25 @@ def keyed(table: Table) -> dict[str, Column]:
     return found
 
 
-def as_said(table: Table, said: Said) -> Table:
-    """Return a table whose columns are what was said; one that the reader took for the same gives way."""
-    told = {column.at: _as(column, said[key]) for key, column in keyed(table).items() if key in said} if said else {}
-    if not told:
-        return table
-    taken = {column.field for column in told.values()}
-    others = {one.at: replace(one, field=NOT_READ) if one.field in taken else one for one in table.columns}
-    return replace(table, columns=[column for _at, column in sorted((others | told).items())])
+def with_meanings(table: Table, meanings: Mapping[int, str], ignored: str | None) -> Table:
+    """Return a table with the chosen fields.
+
+    A column that was detected as the same field is then ignored, if it was the only one.
+    """
+    columns = {column.at: column for column in table.columns}
+    for at, field in meanings.items():
+        detected = table.of_field(field)
+        if at not in detected and field not in _REPEATABLE and len(detected) == 1:
+            columns |= {one: replace(columns[one], field=ignored) for one in detected if one not in meanings}
+        column = replace(columns.get(at, Column(at, "", None)), is_chosen=True)
+        columns[at] = replace(column, field=ignored) if field == IGNORE else _with_field(column, field)
+    return replace(table, columns=[columns[at] for at in sorted(columns)])
 
 
-def _as(column: Column, field: str) -> Column:
-    """Of the heading of figures only their unit is kept, and what stands above the year."""
-    if field == NOT_READ:
-        return replace(column, field=field)
+def _with_field(column: Column, field: str) -> Column:
+    """A column of figures keeps only its unit and the headings above its year."""
+    if field == column.field or field in _REPEATABLE:
+        return replace(column, field=field, levels=column.levels or (column.heading,))
     if not field.startswith(OF_YEAR) and field != "total":
         return replace(column, field=field, levels=(field,))
     called = field if field == "total" else str(int(field.removeprefix(OF_YEAR)) + BUDDHIST_ERA)

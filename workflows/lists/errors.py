@@ -4,9 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from enum import StrEnum
+from typing import TYPE_CHECKING
 
 from workflows.errors import DomainError
 from workflows.lists.findings import Finding
+
+if TYPE_CHECKING:
+    from workflows.lists.interpretation.model import Interpretation
 
 
 class Reason(StrEnum):
@@ -29,6 +33,8 @@ class FileUnreadable(DomainError):
     code = "list_unreadable"
     causes: Sequence[Finding] = ()
     """What the file holds that was not read, and may be the list."""
+    interpretation: Interpretation | None = None
+    """For `no_table`: the guessed tables, which a user can correct."""
 
     def __init__(self, message: str | None = None, *, reason: Reason, **facts: object) -> None:
         super().__init__(message, reason=reason, **facts)

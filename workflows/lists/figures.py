@@ -6,25 +6,25 @@ import re
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cache
-from itertools import pairwise
-from typing import Final, TypeVar
+from itertools import groupby, pairwise
+from typing import Final
 
-from workflows.lists.columns import Said, as_said
 from workflows.lists.errors import no_table
 from workflows.lists.findings import Code, Finding, Place
-from workflows.lists.formats.format_detection import open_file
-from workflows.lists.left_out import columns_left_out, file_findings, row_findings
+from workflows.lists.interpretation.driver import Line
+from workflows.lists.interpretation.interpreter import Interpreter
+from workflows.lists.interpretation.layouts import TableKind, sheet_tables
+from workflows.lists.interpretation.model import RowRole
+from workflows.lists.left_out import columns_left_out, row_findings
 from workflows.lists.merging import filled_down
 from workflows.lists.other_rows import is_note, is_signature
 from workflows.lists.pasted import DITTO
 from workflows.lists.personal_numbers import find_number, without_number
 from workflows.lists.sheets import ERRORS, Opened, Row, Sheet, Value, letters, shown
-from workflows.lists.tables import OF_YEAR, FieldOf, IsLine, Table, find_tables, guessed_tables, plain_heading
+from workflows.lists.tables import OF_YEAR, FieldOf, IsLine, Table, find_tables, plain_heading
 from workflows.lists.values.amounts import read_number, says_nothing
 from workflows.lists.values.years import split_years
 from workflows.thai import canonical, tidy
-
-Line = TypeVar("Line")
 
 NUMBER, YEAR, REMARK = "number", "year", "remark"
 PLACE, OF_TAMBON, OF_DISTRICT, OF_PROVINCE = "place", "tambon", "district", "province"
@@ -41,7 +41,7 @@ COMMON_WORDS: Final = (
     ),
     (PLACE, r"(?:หมู่บ้าน|ตำบล|อำเภอ|จังหวัด|และ){2,}|เขตการปกครอง|place|location|area"),
 )
-_FEWEST_CELLS: Final = 3  # of a row above the headings that is no title
+_FEWEST_CELLS: Final = 3  # of a row that is no title
 _SHORT_YEARS: Final = 99
 _MOST_TOLD: Final = 80  # letters of what is left out
 _ADDED: Final = re.compile(r"^\d\d?(?=[ก-๙])|(?<=[ก-๙])(?:\d\d?|(?:โปรด)?ระบุ.*|ถ้ามี|[a-z]+)$")
@@ -70,46 +70,65 @@ def field_finder(words: Sequence[tuple[str, str]]) -> FieldOf:
     return field_of
 
 
-def read_figures(
-    content: bytes | Opened,
+def figures_kind(
     field_of: FieldOf,
     is_enough: Callable[[Collection[str]], bool],
     labels: Collection[str],
+    fields: Sequence[str],
+    required: str,
+) -> TableKind:
+    """Describe a kind of table whose headings can be years."""
+    return TableKind(
+        field_of=field_of,
+        is_enough=is_enough,
+        detect=lambda sheet: tables_in(sheet, field_of, is_enough, labels)[0],
+        fields=fields,
+        required=required,
+        ignored=REMARK,
+    )
+
+
+def read_figures(
+    opened: Opened,
+    interpreter: Interpreter,
+    table_kind: TableKind,
     read: Callable[[Sheet, list[Table], list[Finding]], Iterable[Line]],
     *,
     kind: str,
-    said: Said,
 ) -> tuple[list[Line], list[Finding]]:
-    """Return what `read` takes from the tables of each sheet; other sheets and figures above all headings are told.
+    """Return what `read` finds in the tables of each sheet, and report the figures above all headings.
 
     Raises:
-        FileUnreadable: The file is none that can be read, or has nothing of this kind.
+        FileUnreadable: The file has nothing of this kind.
     """
     lines: list[Line] = []
     findings: list[Finding] = []
-    opened = open_file(content) if isinstance(content, bytes) else content
-    unread = file_findings(opened)
     for sheet in opened.sheets:
-        tables, is_line = tables_in(sheet, field_of, is_enough, labels)
-        if said and not tables:
-            guessed = (as_said(one, said) for one in guessed_tables(sheet, field_of))
-            tables = [one for one in guessed if is_enough({column.field or "" for column in one.columns})]
-        else:
-            tables = [as_said(one, said) for one in tables]
-        if tables:
-            first = next((table.rows[0].number for table in tables if table.rows), 0)
-            for row in (row for row in sheet.rows if row.number < first):
-                texts = [text for value in row.values if (text := tidy(shown(value)))]
-                is_counting = all(len(text) <= len("(10)") for text in texts)
-                if len(texts) >= _FEWEST_CELLS and not is_counting and is_line(row):
-                    findings.append(unused_row(Place(sheet.name, row.number), texts))
-        found = list(read(sheet, tables, findings)) if tables else []
+        tables = sheet_tables(sheet, interpreter, table_kind)
+        found = list(read(tables[0].sheet, tables, findings)) if tables else []
+        for line in found:
+            interpreter.roles.setdefault(line.at, RowRole.DATA)
         lines += found
-        if sheet.rows and not found:
+        if found:
+            findings += _figures_above(tables[0], interpreter)
+        elif sheet.rows:
             findings.append(Finding(code=Code.SHEET_UNUSED, sheet=sheet.name))
     if not lines:
-        raise no_table(kind, unread)
-    return lines, [*unread, *findings]
+        raise no_table(kind, ())
+    return lines, findings
+
+
+def _figures_above(table: Table, interpreter: Interpreter) -> Iterable[Finding]:
+    for number, cells in groupby(table.titles, lambda title: title[0].row or 0):
+        at, texts = Place(table.sheet.name, number), [text for _cell, text in cells if text]
+        has_figure = any(read_number(text) is not None and not split_years(text)[0] for text in texts)
+        if interpreter.chosen_role(at) or interpreter.roles.get(at) is RowRole.TOTAL:
+            continue
+        if len(texts) >= _FEWEST_CELLS and has_figure and any(len(text) > len("(10)") for text in texts):
+            interpreter.roles[at] = RowRole.REJECTED
+            yield unused_row(at, texts)
+        else:
+            interpreter.roles.setdefault(at, RowRole.HEADING)
 
 
 def tables_in(
@@ -177,8 +196,8 @@ class Cells:
 class Rows:
     """The rows of the tables of one sheet, without notes and signatures."""
 
-    def __init__(self, sheet: Sheet, findings: list[Finding]) -> None:
-        self._sheet, self._findings = sheet, findings
+    def __init__(self, sheet: Sheet, findings: list[Finding], interpreter: Interpreter) -> None:
+        self._sheet, self._findings, self._interpreter = sheet, findings, interpreter
         self._filled = filled_down(sheet)
         self._above: dict[int, str] = {}  # for ditto marks
         self.notes: list[str] = []
@@ -197,6 +216,12 @@ class Rows:
             is_signed = not has_figures and is_signature(told, is_signed=is_signed)
             goes_on = is_noted and len(told) == 1 and not told[0].startswith(("ตาราง", "ชุดโครงการ", "ประเด็น"))
             is_noted = bool(told) and not has_figures and (goes_on or is_note(told))
+            if is_noted or is_signed or not told:
+                place = Place(self._sheet.name, row.number)
+                if self._interpreter.chosen_role(place):
+                    is_noted = is_signed = False
+                else:
+                    self._interpreter.roles.setdefault(place, RowRole.NOTE)
             if is_noted:
                 self.notes.append(" ".join(told))
             elif told and not is_signed:

@@ -10,7 +10,9 @@ class Code(StrEnum):
     """What was found."""
 
     AREA_GUESSED = "area_guessed"  # a place, `text`, is spelt a little otherwise than the area it was taken for
+    ASSUMED = "assumed"  # the file does not state the aspect `kind`, so the value `text` was used
     BESIDE_YEAR = "beside_year"  # words, `text`, beside a year were left out; of the `kind` `measure`: named one
+    CHOICE_UNUSED = "choice_unused"  # the user's choice, `text`, had no effect
     COLUMN_UNUSED = "column_unused"  # nothing is taken from a column; `text` is its heading
     DUPLICATE = "duplicate"  # the same person or thing twice: `at` the first time, `other` again
     HEADING_GUESSED = "heading_guessed"  # a lone `text` was taken for the heading of the rows below it
@@ -28,16 +30,20 @@ class Code(StrEnum):
     OTHER_PROVINCE = "other_province"  # most places lie in the province `text`; of the `kind` `title`: that names it
     PERIOD_REVERSED = "period_reversed"  # it ends before it begins
     PERSONAL_DATA = "personal_data"  # phone or ID numbers, which are not taken over; `kind` says which
+    QUESTION = "question"  # it blocks the import; `field` is the key that answers it, `kind` its reason
     RATINGS_ONLY = "ratings_only"  # the rows `text` answer only closed questions, so they are not opinions
     REPEATED_SHEET = "repeated_sheet"  # all its lines stand on other sheets, too: it was left out
+    ROWS_EXCLUDED = "rows_excluded"  # the user's choices exclude the rows `text`
     ROW_UNUSED = "row_unused"  # nothing is taken from a row, which says `text`
     SEVERAL_ANSWERS = "several_answers"  # a row gives the answers `text` for a `field` that takes one; none was used
     SHARED_EMAIL = "shared_email"  # two people with one address
+    SHEET_SKIPPED = "sheet_skipped"  # by the user's choice
     SHEET_UNUSED = "sheet_unused"  # it holds no list of the kind that was asked for
     SMALL_AMOUNTS = "small_amounts"  # no unit is named, and as baht they are too small for projects
     STRUCK_OUT = "struck_out"  # in the cells `text`; `kind` is what was done: skip_row, skip, part or read
     SUM_MISMATCH = "sum_mismatch"  # the years of a project do not add up to its total
     SUSPECT_ZERO = "suspect_zero"  # the number, `text`, of zeros that probably mean no data
+    TINY_AMOUNT = "tiny_amount"  # one project costs under 100 baht, unlike the others
     TOTAL_MISMATCH = "total_mismatch"  # a total is not the sum of its rows; `kind` `unreadable`: some are no number
     UNCOMPUTED = "uncomputed"  # formulas saved without their values, from `at` on; `text` names their cells
     UNKNOWN_AREA = "unknown_area"  # a place, `text`, names what is no area here, or fits several

@@ -4,14 +4,16 @@ from __future__ import annotations
 
 import dataclasses
 import re
+from bisect import bisect_left
 from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass
 from functools import cache
 from itertools import takewhile
 from typing import Final
 
+from workflows.lists.interpretation.choices import CellRef
 from workflows.lists.merging import across, down
-from workflows.lists.sheets import Row, Sheet, shown
+from workflows.lists.sheets import Row, Sheet, letters, shown
 from workflows.thai import canonical, tidy
 
 FieldOf = Callable[[str], str | None]
@@ -41,6 +43,8 @@ class Column:
     is_hidden: bool = False
     levels: Sequence[str] = dataclasses.field(default=(), compare=False)
     """Its headings one by one, from top to bottom."""
+    is_chosen: bool = False
+    """The user has set its field."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -51,6 +55,33 @@ class Table:
     columns: Sequence[Column]
     rows: Sequence[Row]
     above: Sequence[str] = ()
+    titles: Sequence[tuple[CellRef, str]] = ()
+    """The texts of `above`, with their cells."""
+    header_rows: Sequence[int] = ()
+    repeated_rows: Sequence[int] = ()
+    """The titles, headings and column numbers that its printed pages repeat."""
+    span: range | None = None
+    """Its columns, if it shares its rows with another table."""
+    key_suffix: str = ""
+
+    def subject(self, at: int) -> str:
+        """Return how choices name a column: `C`, or `C40` in a different table whose header begins in row 40."""
+        return f"{letters(at)}{self.key_suffix}"
+
+    def heading_cell(self, at: int) -> CellRef:
+        """Return the lowest filled header cell of a column, or else its first cell."""
+        rows = self.sheet.rows
+        top = self.header_rows[0] if self.header_rows else next((row.number for row in self.rows), 1)
+        first = bisect_left(rows, top, key=lambda row: row.number)
+        filled = (row.number for row in rows[first : first + len(self.header_rows)] if any(row.values[at : at + 1]))
+        return CellRef(self.sheet.name, max(filled, default=top), at)
+
+    def positions(self) -> list[int]:
+        """Return the visible columns that have a heading or a value."""
+        headed = {column.at for column in self.columns}
+        others = set(self.span or range(max((len(row.values) for row in self.rows), default=0))) - headed
+        filled = {at for at in others if any(at < len(row.values) and row.values[at] for row in self.rows)}
+        return sorted((headed | filled).difference(self.sheet.hidden_columns))
 
     def of_field(self, field: str) -> list[int]:
         """Return the columns of a field, from left to right."""
@@ -83,21 +114,23 @@ def find_tables(
     heads = list(_Finder(sheet, field_of, is_enough, is_line, labels).heads())
     if not heads:
         return []
-    titles = [text for row in sheet.rows[: heads[0].first] for text in _texts(row)]
-    printed = set(titles)
-    blocks: list[tuple[_Head, list[Row]]] = []
-    for number, head in enumerate(heads):
-        end = heads[number + 1].first if number + 1 < len(heads) else len(sheet.rows)
-        rows = [row for row in sheet.rows[head.last + 1 : end] if not _is_printed_again(row, printed)]
+    printed = _printed(sheet.rows[: heads[0].first])
+    blocks: list[tuple[_Head, list[Row], list[int]]] = []
+    for head, end in zip(heads, [*(one.first for one in heads[1:]), len(sheet.rows)], strict=True):
+        rows, repeated = _body(sheet.rows[head.last + 1 : end], printed)
         if blocks and not labels and blocks[-1][0].columns == head.columns:  # the next printed page
             blocks[-1][1].extend(rows)
+            blocks[-1][2].extend([*repeated, *(row.number for row in sheet.rows[head.first : head.last + 1])])
         else:
-            blocks.append((head, rows))
-    return [
-        Table(sheet=sheet, columns=columns, rows=rows, above=_titles(sheet.rows[: head.first]) if number else titles)
-        for number, (head, rows) in enumerate(blocks)
-        for columns in _side_by_side(head.columns)
-    ]
+            blocks.append((head, rows, repeated))
+    tables = []
+    for head, rows, repeated in blocks:
+        table = _table(sheet, head, rows, repeated, is_first=head is heads[0])
+        parts = _side_by_side(head.columns)
+        for columns in parts:
+            span = range(columns[0].at, columns[-1].at + 1) if len(parts) > 1 else None
+            tables.append(dataclasses.replace(table, columns=columns, span=span))
+    return tables
 
 
 def guessed_tables(sheet: Sheet, field_of: FieldOf) -> list[Table]:
@@ -107,33 +140,75 @@ def guessed_tables(sheet: Sheet, field_of: FieldOf) -> list[Table]:
     first = next((index for index, count in enumerate(filled[:-1]) if count >= least), None)
     if first is None:
         return []
-    head = _Finder(sheet, field_of, bool, bool, ()).head_at(first)
-    titles = [text for row in sheet.rows[:first] for text in _texts(row)]
-    again = [row.values for row in sheet.rows[first : head.last + 1]]
-    rows = [
-        row for row in sheet.rows[head.last + 1 :] if row.values not in again and not _is_printed_again(row, titles)
+    return [_only_table(sheet, _Finder(sheet, field_of, bool, bool, ()).head_at(first))]
+
+
+def table_below(sheet: Sheet, field_of: FieldOf, header_rows: range) -> Table:
+    """Return the table with the given header rows. Without any, it begins below the titles."""
+    found = [index for index, row in enumerate(sheet.rows) if row.number in header_rows]
+    if found:
+        return _only_table(sheet, _Finder(sheet, field_of, bool, bool, ()).head(found[0], found[-1]))
+    first = next((at for at, row in enumerate(sheet.rows) if row.number >= header_rows.stop and _texts(row)[1:]), 0)
+    return _only_table(sheet, _Head(first, first - 1, ()))
+
+
+def _only_table(sheet: Sheet, head: _Head) -> Table:
+    header = {tuple(_texts(row)) for row in sheet.rows[head.first : head.last + 1]}
+    rows, repeated = _body(sheet.rows[head.last + 1 :], _printed(sheet.rows[: head.first]) | header)
+    return _table(sheet, head, rows, repeated, is_first=True)
+
+
+def _table(sheet: Sheet, head: _Head, rows: Sequence[Row], repeated: Sequence[int], *, is_first: bool) -> Table:
+    """The titles of the first table are all rows above it. Those of a further one are the lone texts above it."""
+    near = reversed(sheet.rows[max(0, head.first - _HIGHEST) : head.first])
+    above = sheet.rows[: head.first] if is_first else [*takewhile(lambda row: len(_texts(row)) == 1, near)][::-1]
+    titles = [
+        (CellRef(sheet.name, row.number, at), tidy(shown(value)))
+        for row in above
+        for at, value in enumerate(row.values)
+        if value is not None
     ]
-    return [Table(sheet=sheet, columns=head.columns, rows=rows, above=titles)]
-
-
-def _titles(rows: Sequence[Row]) -> list[str]:
-    """Return the texts that stand alone in the rows right above a further list."""
-    alone = takewhile(lambda texts: len(texts) == 1, (_texts(row) for row in rows[-1 : -_HIGHEST - 1 : -1]))
-    return [text for texts in alone for text in texts][::-1]
+    return Table(
+        sheet=sheet,
+        columns=head.columns,
+        rows=rows,
+        above=[text for _cell, text in titles],
+        titles=titles,
+        header_rows=tuple(row.number for row in sheet.rows[head.first : head.last + 1]),
+        repeated_rows=repeated,
+    )
 
 
 def _texts(row: Row) -> list[str]:
     return [tidy(shown(value)) for value in row.values if value is not None]
 
 
-def _is_printed_again(row: Row, titles: Collection[str]) -> bool:
-    """Tell whether a row is one that each printed page has: the title, or (1) (2) (3) below the headings."""
-    texts = _texts(row)
-    if all(text in titles for text in texts):
-        return True
-    numbers = [_NUMBERED.fullmatch(canonical(text)) for text in texts]
+def _printed(titles: Sequence[Row]) -> set[tuple[str, ...]]:
+    """Return the rows that a further printed page may repeat. A row with a figure could be a record."""
+    texts = (tuple(_texts(row)) for row in titles)
+    return {one for one in texts if len(one) == 1 or all(any(map(str.isalpha, text)) for text in one)}
+
+
+def _body(rows: Sequence[Row], printed: Collection[tuple[str, ...]]) -> tuple[list[Row], list[int]]:
+    """Split the rows below a header into those of the table and the numbers of those that each page repeats."""
+    widths = {len(texts) for texts in printed}
+    body, repeated = [], []
+    is_top = True
+    for row in rows:
+        is_printed = len(row.values) - row.values.count(None) in widths and tuple(_texts(row)) in printed
+        if is_printed or (is_top and _numbers_columns(row)):
+            repeated.append(row.number)
+        else:
+            body.append(row)
+        is_top = is_printed or len(body) <= 1
+    return body, repeated
+
+
+def _numbers_columns(row: Row) -> bool:
+    """Tell whether a row reads (1) (2) (3)."""
+    numbers = [_NUMBERED.fullmatch(canonical(text)) for text in _texts(row)]
     counted = [int(found[1]) if found else 0 for found in numbers]
-    return len(texts) >= _FEWEST_NUMBERED and counted == list(range(1, len(texts) + 1))
+    return len(counted) >= _FEWEST_NUMBERED and counted == list(range(1, len(counted) + 1))
 
 
 @dataclass(frozen=True, slots=True)
@@ -175,7 +250,7 @@ class _Finder:
             index += 1
 
     def head_at(self, index: int) -> _Head:
-        return self._with_all_below(self._head(index, index))
+        return self._with_all_below(self.head(index, index))
 
     def _known_in(self, row: Row) -> set[str]:
         """Return the fields that a row names; those of people or projects name hardly any."""
@@ -190,7 +265,7 @@ class _Finder:
         rows = self._sheet.rows
         lines = {at for at in range(index, min(index + 2 * _HIGHEST, len(rows))) if self._is_line(rows[at])}
         found = [
-            self._head(first, last)
+            self.head(first, last)
             for first in range(index, min(index + _HIGHEST, len(self._sheet.rows)))
             for last in range(first, min(first + _HIGHEST, len(self._sheet.rows)))
             if lines.isdisjoint(range(first, last + 1))
@@ -219,7 +294,7 @@ class _Finder:
         last = head.last
         while last + 1 < len(rows) and rows[last + 1].number <= lowest and last - head.first < _HIGHEST:
             last += 1
-        return self._head(head.first, last) if last > head.last else head
+        return self.head(head.first, last) if last > head.last else head
 
     def _with_words_of_figures(self, head: _Head, free: int) -> _Head:
         """Add the rows above and below that have words over the figures alone: measures, units, ชาย and หญิง."""
@@ -238,9 +313,9 @@ class _Finder:
             first -= 1
         while last + 1 < len(rows) and last - first < _HIGHEST and belongs(rows[last + 1]):
             last += 1
-        return self._head(first, last)
+        return self.head(first, last)
 
-    def _head(self, first: int, last: int) -> _Head:
+    def head(self, first: int, last: int) -> _Head:
         rows = self._sheet.rows[first : last + 1]
         width = max(len(row.values) for row in rows)
         levels = [self._texts(row, width, rows[number + 1 :]) for number, row in enumerate(rows)]

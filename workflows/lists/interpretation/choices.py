@@ -84,6 +84,13 @@ def choice_key(aspect: Aspect, subject: str = "", sheet: str | None = None) -> s
     return f"{aspect}{f':{subject}' if subject else ''}{'' if sheet is None else f'@{sheet}'}"
 
 
+def split_key(key: str) -> tuple[Aspect, str, str | None]:
+    """Return the aspect, subject and sheet of a key. An unknown aspect raises `ValueError`."""
+    general, has_sheet, sheet = key.partition("@")
+    aspect, _colon, subject = general.partition(":")
+    return Aspect(aspect), subject, sheet if has_sheet else None
+
+
 def chosen(choices: Choices, aspect: Aspect, subject: str = "", sheet: str | None = None) -> str | None:
     """Return the user's value; the most specific key wins."""
     keys = (choice_key(aspect, about, where) for about in (subject, "") for where in (sheet, None))

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from workflows.lists.findings import Place
-from workflows.lists.interpretation.choices import Choice, Choices, Origin, chosen
+from workflows.lists.interpretation.choices import Aspect, Choice, Choices, Origin, chosen
 from workflows.lists.interpretation.model import Check, Interpretation, Outcome, Question, RowRole, TableLayout
 
 
@@ -17,6 +17,8 @@ class Interpreter:
         self.tables: list[TableLayout] = []
         self.roles: dict[Place, RowRole] = {}
         self.checks: list[Check] = []
+        self.unrecognised: list[Question] = []
+        """Questions about tables with unknown headings. They are asked only if such a table is needed."""
         self._choices: dict[str, Choice] = {}
         self._questions: dict[str, Question] = {}
 
@@ -24,6 +26,8 @@ class Interpreter:
         """Record a proposal and return it, with the user's value if there is one."""
         value = chosen(self.given, proposal.aspect, proposal.subject, proposal.sheet)
         choice = proposal if value is None else replace(proposal, value=value, origin=Origin.USER)
+        if not choice.options and choice.key in self._choices:
+            choice = replace(choice, options=self._choices[choice.key].options)
         self._choices[choice.key] = choice
         return choice
 
@@ -31,13 +35,25 @@ class Interpreter:
         """Decide a doubtful proposal. It becomes a question unless the user has already chosen."""
         choice = self.decide(proposal)
         if choice.origin is not Origin.USER:
-            self._questions.setdefault(choice.key, Question(choice=choice, reason=reason, facts=facts))
+            self.add_question(Question(choice=choice, reason=reason, facts=facts))
         return choice
+
+    def add_question(self, question: Question) -> None:
+        """Record a question, unless its choice already has one."""
+        self._questions.setdefault(question.choice.key, question)
+
+    def chosen_role(self, at: Place) -> RowRole | None:
+        """Return the role that the user has given a row."""
+        value = chosen(self.given, Aspect.ROW, str(at.row), at.sheet) if self.given else None
+        return RowRole(value) if value else None
 
     def result(self, outcome: Outcome) -> Interpretation:
         """Return what has been collected."""
         return Interpretation(
-            tables=self.tables,
+            tables=[
+                replace(table, columns={at: self._choices.get(one.key, one) for at, one in table.columns.items()})
+                for table in self.tables
+            ],
             choices=list(self._choices.values()),
             roles=self.roles,
             checks=self.checks,

@@ -1,0 +1,167 @@
+"""Runs the reader of any kind of list, checks its result against the file, and reports what remains open."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass, field, replace
+from decimal import Decimal
+from functools import lru_cache
+from typing import Final, Generic, Protocol, TypeVar
+
+from workflows.lists.cells.preparation import prepare
+from workflows.lists.errors import FileUnreadable, Reason
+from workflows.lists.findings import Code, Finding, Place
+from workflows.lists.formats.format_detection import open_file
+from workflows.lists.interpretation.accounting import account_for_rows
+from workflows.lists.interpretation.choices import Aspect, Choices, Origin, choice_key, chosen, split_key
+from workflows.lists.interpretation.interpreter import Interpreter
+from workflows.lists.interpretation.model import Interpretation, Outcome, Question
+from workflows.lists.interpretation.search import Search
+from workflows.lists.interpretation.validation import VALUES, validated
+from workflows.lists.left_out import file_findings
+from workflows.lists.sheets import Opened
+
+_MAX_TRIALS: Final = 16
+_MAX_TRIAL_ROWS: Final = 40_000  # in all trials together
+
+
+class Located(Protocol):
+    """A record of a list."""
+
+    @property
+    def at(self) -> Place:
+        """The row where it begins."""
+
+
+Line = TypeVar("Line", bound=Located)
+
+
+@dataclass(frozen=True)
+class Reading(Generic[Line]):
+    """The result of a pass over a file. The driver adds the interpretation."""
+
+    lines: Sequence[Line]
+    findings: Sequence[Finding]
+    baht: Decimal | None = None
+    interpretation: Interpretation = field(default_factory=Interpretation)
+
+
+def interpret(
+    content: bytes | Opened,
+    choices: Choices | None,
+    read: Callable[[Opened, Interpreter], Reading[Line]],
+    *,
+    keeps_status: bool = False,
+) -> Reading[Line]:
+    """Read a file. `read` makes one pass and must keep no state, because it is repeated with other choices.
+
+    Raises:
+        FileUnreadable: The file cannot be opened, or `read` found no table in it.
+        InvalidChoice: A choice has an unknown key, sheet or value.
+    """
+    opened = open_file(content) if isinstance(content, bytes) else content
+    given = validated(choices or {}, opened)
+
+    @lru_cache(maxsize=2)
+    def run(*changes: tuple[str, str]) -> Reading[Line]:
+        return _one_pass(opened, Interpreter(given | dict(changes)), read, keeps_status=keeps_status)
+
+    def attempt(changes: Choices) -> Interpretation:
+        try:
+            return run(*changes.items()).interpretation
+        except FileUnreadable:
+            return Interpretation()
+
+    first = run()
+    passes = min(_MAX_TRIALS, _MAX_TRIAL_ROWS // max(1, len(first.interpretation.roles)))
+    search = Search(first.interpretation, given, attempt, passes)
+    result = search.run()
+    best = run(*search.settled.items()) if search.settled else first
+    findings = [
+        *best.findings,
+        *_assumptions(result),
+        *_unused(given, result),
+        *map(question_finding, result.questions),
+    ]
+    return replace(best, findings=findings, interpretation=result)
+
+
+def question_finding(question: Question) -> Finding:
+    """Return the finding of a question. Its `field` is the key that answers it."""
+    choice, source = question.choice, question.choice.source
+    at = Place(source.sheet, source.row) if source and source.row else None
+    return Finding(code=Code.QUESTION, at=at, sheet=choice.sheet, field=choice.key, kind=question.reason)
+
+
+def _one_pass(
+    opened: Opened,
+    interpreter: Interpreter,
+    read: Callable[[Opened, Interpreter], Reading[Line]],
+    *,
+    keeps_status: bool,
+) -> Reading[Line]:
+    prepared, skipped = prepare(opened, interpreter, keeps_status=keeps_status)
+    unread = [*file_findings(opened), *skipped]
+    try:
+        reading = read(prepared, interpreter)
+    except FileUnreadable as error:
+        if error.reason is Reason.NO_TABLE:
+            account_for_rows(prepared, interpreter, (), ())
+            for question in interpreter.unrecognised[:1]:
+                interpreter.add_question(question)
+            error.causes = list(dict.fromkeys([*unread, *error.causes]))
+            error.interpretation = interpreter.result(Outcome(0))
+        raise
+    findings = [*unread, *reading.findings]
+    findings += account_for_rows(prepared, interpreter, [line.at for line in reading.lines], findings)
+    result = interpreter.result(Outcome(len(reading.lines), reading.baht))
+    unused = {one.sheet for one in findings if one.sheet and one.code in (Code.SHEET_UNUSED, Code.REPEATED_SHEET)}
+    questions = [one for one in result.questions if one.choice.sheet not in unused or _can_add_rows(one)]
+    questions += [one for one in interpreter.unrecognised if _sheet_choice(interpreter, one.choice.sheet) == "read"]
+    repeated = {one.sheet for one in findings if one.code is Code.REPEATED_SHEET}
+    checks = [check for check in result.checks if check.source.sheet not in repeated]
+    findings = [
+        replace(one, code=Code.SHEET_SKIPPED)
+        if one.code is Code.SHEET_UNUSED and _sheet_choice(interpreter, one.sheet) == "skip"
+        else one
+        for one in findings
+    ]
+    return replace(reading, findings=findings, interpretation=replace(result, questions=questions, checks=checks))
+
+
+def _can_add_rows(question: Question) -> bool:
+    return question.choice.aspect in (Aspect.COLUMN, Aspect.PERIOD, Aspect.OTHER_PROVINCES, Aspect.YEARLY_VALUE)
+
+
+def _sheet_choice(interpreter: Interpreter, sheet: str | None) -> str | None:
+    return chosen(interpreter.given, Aspect.SHEET, sheet=sheet)
+
+
+def _assumptions(result: Interpretation) -> list[Finding]:
+    """Report once each area and unit of money that the file does not state."""
+    asked = {question.choice.key for question in result.questions}
+    assumed = (one for one in result.choices if one.origin is Origin.ASSUMED and one.key not in asked)
+    values = dict.fromkeys((one.aspect, one.value) for one in assumed if one.aspect in (Aspect.AREA, Aspect.MONEY_UNIT))
+    return [Finding(code=Code.ASSUMED, kind=aspect, text=value) for aspect, value in values]
+
+
+def _unused(given: Choices, result: Interpretation) -> Iterator[Finding]:
+    """Report the choices that had no effect. They are no errors, because one correction can outdate another."""
+    if not given:
+        return
+    applied = {
+        choice_key(one.aspect, subject, sheet)
+        for one in result.choices
+        if one.aspect not in VALUES or not one.options or one.value in one.options
+        for subject in (one.subject, "")
+        for sheet in (one.sheet, None)
+    }
+    sheets = {at.sheet for at in result.roles}
+    for key, value in given.items():
+        aspect, subject, sheet = split_key(key)
+        if aspect is Aspect.ROW:
+            is_used = any(result.roles.get(Place(one, int(subject))) == value for one in ([sheet] if sheet else sheets))
+        else:
+            is_used = key in applied
+        if not is_used:
+            yield Finding(code=Code.CHOICE_UNUSED, sheet=sheet, text=f"{key}={value}")
