@@ -59,7 +59,7 @@ class Draft:
         amounts = _without_breakdowns([one for one in parts if one.money.is_told or one.money.unreadable])
         of_parts = sum_of(amounts)
         is_marked = bool(parts) and is_sub_item(parts[0], head)
-        is_sum = self.money.amount == of_parts.amount and len(amounts) > 1
+        is_sum = self.money.amount == of_parts.amount and (len(amounts) > 1 or any(one.activity for one in parts))
         if not self.money.amount or not (is_marked or (is_sum and not head.activity)):
             self.money.add(of_parts)
             return [], []

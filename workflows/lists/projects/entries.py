@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from itertools import pairwise
+from itertools import pairwise, zip_longest
 from typing import Final
 
 from workflows.lists.figures import NUMBER, OF_DISTRICT, Cells, Rows, unused_row
@@ -31,7 +31,8 @@ _TOTAL_LABEL: Final = re.compile(
 _DERIVED: Final = re.compile(r"(?:คิดเป็น)?ร้อยละ|(?:งบประมาณ|เงิน|ยอด)?คงเหลือ|(?:ค่า)?เฉลี่ย|กรอบวงเงิน")
 _TITLE: Final = re.compile(r"บัญชี|\(?แบบ ?[ก-ฮ]{1,2}\.|รายละเอียดโครงการ|แผน(?:พัฒนา|การดำเนิน|ปฏิบัติ)|\(ต่อ\)$")
 _YEAR_HEADING: Final = re.compile(r"(?:โครงการ ?)?(?:ประจำ)?ปี|พ\.ศ")
-_PAGE_NUMBER: Final = re.compile(r"[-–~] ?\d{1,3} ?[-–~]")
+_PAGE_NUMBER: Final = re.compile(r"[-–~] ?\d{1,3} ?[-–~]|\d{1,3}")
+_OWNER: Final = re.compile(r"[\d.) ]*(?:อำเภอ|สำนักงาน|ที่ทำการ|เทศบาล|องค์การ) ?\S+")
 _LONGEST_DECLARATION: Final = 40
 
 
@@ -78,6 +79,11 @@ def unit_declared_by(cells: Cells) -> int | None:
     return declared_scale(text) if is_short else None
 
 
+def is_page_title(text: str) -> bool:
+    """Tell whether a text names a form, a plan or a fiscal year."""
+    return bool(_TITLE.match(text) or (_YEAR_HEADING.match(text) and year_in(text)))
+
+
 class RowClassifier:
     """Gives the rows of one table their roles."""
 
@@ -87,6 +93,7 @@ class RowClassifier:
         self._layout, self._rows, self._across, self._findings = layout, rows, across, findings
         self._is_numbered = False
         self._first_child: dict[Place, str] = {}  # the name of row 2.1, by the place of row 2
+        self._next: Entry | None = None  # the row below the current one, on the same page
         self._open_row = -1  # the last row that a project's text can continue from
 
     def classify(self, entries: Sequence[Entry]) -> None:
@@ -102,8 +109,9 @@ class RowClassifier:
             if then.number == f"{one.number}.1"
         }
         page_starts = self._layout.proposals.page_starts
-        for entry in body:
+        for entry, following in zip_longest(body, body[1:]):
             row = entry.cells.at.row
+            self._next = None if following is None or following.cells.at.row in page_starts else following
             if row in page_starts and self._open_row > 0:
                 self._open_row = row - 1
             entry.role = self._layout.proposals.chosen_role(row) or self._role(entry)
@@ -111,6 +119,25 @@ class RowClassifier:
                 self._read(entry)
             if entry.role is RowRole.DATA or self._open_row == row - 1:
                 self._open_row = -1 if entry.group and "(ต่อ)" not in entry.group[1] else row
+        self._find_sums_above(body)
+
+    def _find_sums_above(self, body: Sequence[Entry]) -> None:
+        """A bare name heads a group if its amount is the sum of the fuller project rows below it."""
+        below: list[Entry] = []
+        for entry in reversed(body):
+            if entry.role is not RowRole.DATA:
+                below = [] if entry.group else below
+            elif entry.name and entry.money.amount:
+                if entry.own_texts.keys() != {heads.NAME} or (entry.number and (not below or below[-1].number)):
+                    below.append(entry)
+                    continue
+                if _heads(entry, below) and not self._layout.proposals.chosen_role(entry.cells.at.row):
+                    entry.role, entry.group = (
+                        RowRole.HEADING,
+                        _office_or_district(entry.name) or (heads.SET, entry.name),
+                    )
+                    self._findings.append(unused_row(entry.cells.at, [entry.name], Code.HEADING_GUESSED))
+                below = []
 
     def _read(self, entry: Entry) -> None:
         cells, money, layout = entry.cells, entry.money, self._layout
@@ -133,7 +160,8 @@ class RowClassifier:
     def _role(self, entry: Entry) -> RowRole:
         cells, words = entry.cells, dict(self._words(entry.cells))
         if not words:
-            is_page = _PAGE_NUMBER.fullmatch(canonical(" ".join(cells.texts.values())))
+            text = canonical(" ".join(cells.texts.values()))
+            is_page = _PAGE_NUMBER.fullmatch(text) and (not text.isdecimal() or (entry.scale == 1 and not self._next))
             return RowRole.NOTE if is_page else RowRole.DATA
         at, text = next(iter(words.items()))
         is_alone = len({*words.values()}) == 1
@@ -180,15 +208,14 @@ class RowClassifier:
         follows_data = self._open_row == cells.at.row - 1
         is_in_margin = is_wide or (at < layout.name and not (follows_data and at in layout.texts.values()))
         if not entry.number and (is_in_margin or not follows_data or text.startswith("แบบ ")):
-            is_year = _YEAR_HEADING.match(text) and year_in(text) and at <= layout.name
-            if is_year or (_TITLE.match(text) and not entry.money.is_told):
+            is_project = entry.money.is_told and not _YEAR_HEADING.match(text)
+            if is_page_title(text) and not is_project:
                 return RowRole.HEADING
-        column = next((one for one in (*heads.GROUPS, OF_DISTRICT) if layout.columns.get(one) == at), None)
-        group = heads.group_of(text) if at <= layout.name or is_wide or not follows_data else None
-        if column and (at < layout.name or not follows_data or heads.group_of(text)):
-            group = (column, text)
+        restarts = self._next is not None and self._next.number == "1" and at == layout.name
+        may_continue = follows_data and not (is_in_margin or restarts or entry.number)
+        group = self._group(entry, at, text, may_continue=may_continue)
         if group is None and not (is_in_margin or is_parent):
-            stands_apart = self._is_numbered and not (entry.number or entry.money.is_told or follows_data)
+            stands_apart = self._is_numbered and not (entry.number or entry.money.is_told or may_continue)
             if at != layout.name or not stands_apart:
                 return RowRole.DATA
         group = group or _office_or_district(text)
@@ -200,9 +227,33 @@ class RowClassifier:
         entry.group = group or (heads.SET, text)
         return RowRole.HEADING
 
+    def _group(self, entry: Entry, at: int, text: str, *, may_continue: bool) -> tuple[str, str] | None:
+        """Return the group that a lone text names. A wrapped line can begin with the same words as a heading."""
+        layout, group, following = self._layout, heads.group_of(text), self._next
+        column = next((one for one in (*heads.GROUPS, OF_DISTRICT) if layout.columns.get(one) == at), None)
+        if column and (at < layout.name or not may_continue or group):
+            return column, text
+        if may_continue and group and not entry.money.is_told:
+            is_vague = group[0] == "other" and not re.search(r"\d|:|การพัฒนา", text)
+            return None if at > layout.name or is_vague else group
+        is_above_projects = (
+            following is not None and following.money.is_told and not (entry.number and following.number)
+        )
+        if not group and at == layout.name and is_above_projects and (entry.money.is_told or not may_continue):
+            return _office_or_district(text) if _OWNER.fullmatch(text) else None
+        return group
+
     def _unused(self, cells: Cells) -> RowRole:
         self._findings.append(unused_row(cells.at, cells.texts.values()))
         return RowRole.NOTE
+
+
+def _heads(entry: Entry, below: Sequence[Entry]) -> bool:
+    if ACTIVITY.match(entry.name) or entry.money.amount != sum(one.money.amount for one in below):
+        return False
+    if entry.number:
+        return all(CALLED_PROJECT.match(one.name) for one in below) and len(below) > 1
+    return (len(below) > 1 or below[-1].number == "1") and not below[-1].name.startswith(("กิจกรรม", "-", "•"))
 
 
 def _office_or_district(heading: str) -> tuple[str, str] | None:

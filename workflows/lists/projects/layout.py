@@ -8,7 +8,8 @@ from collections.abc import Mapping, Sequence
 from typing import Final
 
 from workflows.lists.cells.ticks import are_marks, several_answers, ticked
-from workflows.lists.figures import NUMBER, OF_PROVINCE, REMARK, YEAR, Cells, Rows
+from workflows.lists.columns import IGNORE
+from workflows.lists.figures import NUMBER, OF_PROVINCE, YEAR, Cells, Rows
 from workflows.lists.findings import Finding
 from workflows.lists.interpretation.choices import Aspect
 from workflows.lists.projects import headings as heads
@@ -24,7 +25,7 @@ from workflows.thai import canonical
 
 _NUMBER: Final = re.compile(r"(?:โครงการที่ ?)?\(?(\d{1,6}(?:[.\-/]\d{1,4}){0,5})[.)]?(?: ?\(ต่อ\)|\*+)?")
 _NUMBER_IN_NAME: Final = re.compile(r"(?:โครงการที่ ?)?(\d{1,4}(?:\.\d{1,3}){0,5})(?:[.)](?!\d)|(?<=\.\d) | (?=โครงการ))")
-_WITHOUT_BUDGET: Final = re.compile(r"\(?ไม่(?:ใช้|มี|ได้ใช้) ?งบ(?:ประมาณ|ฯ)?\)?|\(?บาท\)?")
+_WITHOUT_BUDGET: Final = re.compile(r"\(?ไม่(?:ใช้|มี|ได้ใช้) ?งบ(?:ประมาณ|ฯ)?\)?|\(?บาท\)?|\((?:งบ|เงิน|อบ[ตจ]|อุดหนุน)\D*\)")
 _TICKED: Final = (heads.SOURCE, heads.ISSUE, heads.PROGRAMME, heads.UNIT)
 
 
@@ -58,7 +59,7 @@ class Layout:
         return self.name >= 0 and 2 * sum(read_number(cell) is not None for cell in cells) <= len(cells)
 
     def _record_meanings(self, used: Mapping[int, str], marks: set[int]) -> None:
-        meanings = {one.at: REMARK for one in self.money.ignored if one.at not in marks} | dict(used)
+        meanings = {one.at: IGNORE for one in self.money.ignored if one.at not in marks} | dict(used)
         for column in self.money_columns:
             year = self.year_at[column.at]
             undated = heads.TOTAL if column.field == heads.TOTAL else heads.MONEY
@@ -70,7 +71,7 @@ class Layout:
         below: defaultdict[str, list[Column]] = defaultdict(list)
         for column in self.proposals.table.columns:
             field = heads.field_of(plain_heading(column.levels[0])) if len(column.levels) > 1 else None
-            if field and field in _TICKED and not column.is_hidden and not self.proposals.is_chosen(column):
+            if field and field in _TICKED and not column.is_hidden and not column.is_chosen:
                 below[field].append(column)
         return {
             field: same
@@ -99,7 +100,7 @@ class Layout:
     def _is_umbrella(self, name: Column, detail: Column) -> bool:
         """Tell whether a few names repeat, while another column tells the rows apart."""
         names, details = self.proposals.sample(name.at), self.proposals.sample(detail.at)
-        return 0 < 3 * len({*names}) <= 2 * min(len(names), len({*details})) and not self.proposals.is_chosen(name)
+        return 0 < 3 * len({*names}) <= 2 * min(len(names), len({*details})) and not name.is_chosen
 
     def _column_of_provinces(self, visible: Sequence[Column]) -> int:
         for column in (one for one in visible if one.field in (None, heads.UNIT)):

@@ -50,11 +50,14 @@ class MoneyColumns:
 def select_money_columns(proposals: Proposals) -> MoneyColumns:
     """Return the money columns. Enacted money is used only if there is no planned money, and payments never are."""
     candidates = [one for one in proposals.table.columns if not one.is_hidden and _may_be_money(one, proposals)]
-    schedule = [one for one in candidates if _is_schedule(one) and not proposals.is_chosen(one)]
+    if not candidates:
+        unknown = (one for one in proposals.table.columns if one.field is None and not one.is_hidden)
+        candidates = [one for one in unknown if named_scale(one.heading)]
+    schedule = [one for one in candidates if _is_schedule(one) and not one.is_chosen]
     columns = [one for one in candidates if one not in schedule]
     ticks = _year_ticks(columns, proposals)
-    columns = [one for one in columns if one.at not in ticks and (proposals.is_chosen(one) or _is_budget(one))]
-    planned = [one for one in columns if proposals.is_chosen(one) or not _is_enacted(one)]
+    columns = [one for one in columns if one.at not in ticks and (one.is_chosen or _is_budget(one))]
+    planned = [one for one in columns if one.is_chosen or not _is_enacted(one)]
     if any(proposals.sample(one.at) for one in planned):
         columns = planned
     by_year: defaultdict[int | None, list[Column]] = defaultdict(list)
@@ -76,7 +79,7 @@ def year_of(column: Column) -> int | None:
 def _may_be_money(column: Column, proposals: Proposals) -> bool:
     if column.field in (heads.MONEY, heads.TOTAL) or (column.field or "").startswith(OF_YEAR):
         return True
-    if column.field == REMARK or proposals.is_chosen(column):
+    if column.field == REMARK or column.is_chosen:
         return False
     if column.field is None:
         bare = plain_heading(split_years(column.heading)[1])
@@ -128,9 +131,14 @@ def _alternatives(columns: Sequence[Column], proposals: Proposals) -> Sequence[C
     filled = [one for one in filled if any(map(str.isdigit, "".join(proposals.sample(one.at))))] or filled
     totals = [one for one in filled if one.field == heads.TOTAL]
     grand = [one for one in totals if len(one.levels) == min(len(total.levels) for total in totals)]
-    whole = [one for one in filled if one.field != heads.SOURCE and len(one.levels) == 1]
-    is_broken_down = any(one.field == heads.SOURCE for one in filled)
-    return [one for one in columns if proposals.is_chosen(one)] or grand or (is_broken_down and whole) or filled
+    whole = [one for one in filled if not _is_share(one)]
+    is_broken_down = len(filled) - len(whole) > 1
+    return [one for one in filled if one.is_chosen] or grand or (is_broken_down and whole) or filled
+
+
+def _is_share(column: Column) -> bool:
+    heading = plain_heading(column.heading)
+    return bool(heading.startswith("แหล่ง") or _CATEGORY.search(heading))
 
 
 def _combine(by_year: ByYear, proposals: Proposals) -> ByYear:

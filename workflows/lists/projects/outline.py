@@ -16,7 +16,7 @@ from workflows.lists.projects.record_starts import CONTINUED
 from workflows.lists.projects.scope import AREA, SHEET_YEAR
 from workflows.lists.projects.statements import statement_in
 from workflows.lists.projects.totals import Span, Total
-from workflows.lists.values.amounts import read_number
+from workflows.lists.values.amounts import SMALL, read_number
 from workflows.lists.values.areas import Areas
 from workflows.thai import canonical
 
@@ -35,7 +35,7 @@ class Outline:
         self._groups: dict[str, str] = {}
         self._since = {"file": 0, _ALL: len(drafts)}  # the first project of each open group
         self._pending: list[tuple[str, Total, int]] = []  # totals above their rows: level, total, first project
-        self._running = {len(drafts): 0}  # the sum of the first amounts of the projects before each index
+        self._running = {len(drafts): 0}  # the sum of the projects before each index
         self._seen: set[str] = set()
         self._context: dict[str, Stated] = {}
         if sheet:
@@ -71,8 +71,9 @@ class Outline:
 
     def _above(self, level: str, total: Total) -> None:
         count = len(self._drafts)
-        for _level, earlier, first in self._pending[-len(_LEVELS) :]:
-            earlier.spans.append((first, count))
+        for pending, earlier, first in self._pending[-len(_LEVELS) :]:
+            if pending == level:
+                earlier.spans.append((first, count))
         total.may_cover_file = level == _ALL
         self._pending.append((level, total, count))
 
@@ -117,6 +118,8 @@ class Outline:
             total.may_cover_file = count == self._since[_ALL]
         else:
             total.spans = self.spans()
+            if count > self._since[_ALL] and total.money.amount == self._running[count] - self._running[count - 1] > 0:
+                total.spans.append((count - 1, count))
             self._totals.append(total)
         if self._since.get("total") != count:  # Several total rows in a row cover the same projects.
             self._since["previous total"], self._since["total"] = self._since.get("total", 0), count
@@ -148,7 +151,7 @@ class Outline:
         """Add a further row to the last project."""
         draft.entries.append(entry)
         count = len(self._drafts)
-        if self._running[count] == self._running[count - 1]:
+        if not draft.entries[0].money.amount:
             self._running[count] += entry.money.amount
 
     def is_sum(self, amount: int) -> bool:
@@ -173,6 +176,8 @@ class Outline:
             return total
         most = (len(self._drafts) + len(entry.layout.proposals.table.rows)) * len(year_at) * 10
         is_count = _COUNTS.fullmatch(canonical(label[:60])) or any(_COUNTED.search(cells.texts[at]) for at in numbers)
+        is_tiny = 0 < entry.money.amount < SMALL <= self._running[len(self._drafts)] // 10
+        is_count = is_count or (is_tiny and not label)
         if numbers and is_count and all(one == int(one) and one <= most for one in numbers.values()):
             total.counts, total.statement = {year_at[at]: int(one) for at, one in numbers.items()}, None
         else:

@@ -7,23 +7,24 @@ from dataclasses import replace
 from itertools import islice
 from typing import Final
 
+from workflows.lists.findings import Place
 from workflows.lists.interpretation.choices import Aspect, CellRef, Choice, Origin, chosen
 from workflows.lists.interpretation.interpreter import Interpreter
+from workflows.lists.interpretation.layouts import refine_columns
 from workflows.lists.interpretation.model import RowRole
-from workflows.lists.sheets import letters, shown
+from workflows.lists.sheets import shown
 from workflows.lists.tables import Column, Table
 from workflows.lists.values.amounts import says_nothing
 from workflows.thai import tidy
 
 SAMPLE_SIZE: Final = 60
-NONE: Final = "none"
 
 
 class Proposals:
     """Treats the printed pages of a table as one table, so that each choice is made once."""
 
     def __init__(self, pages: Sequence[Table], interpreter: Interpreter) -> None:
-        self._pages, self._interpreter = pages, interpreter
+        self._interpreter = interpreter
         self.table = replace(pages[0], rows=[row for page in pages for row in page.rows])
         self.page_starts = {page.rows[0].number for page in pages[1:] if page.rows}
         self.last_row = self.table.sheet.rows[-1].number
@@ -40,11 +41,7 @@ class Proposals:
 
     def heading_of(self, column: Column) -> CellRef:
         """Return the cell of a column's heading."""
-        return CellRef(self._sheet, self.table.rows[0].number - 1, column.at)
-
-    def is_chosen(self, column: Column) -> bool:
-        """Tell whether the user has set a column's meaning."""
-        return self.is_given(Aspect.COLUMN, letters(column.at))
+        return self.table.heading_cell(column.at) or CellRef(self._sheet)
 
     def is_given(self, aspect: Aspect, subject: str = "") -> bool:
         """Tell whether the user has made a choice."""
@@ -52,11 +49,11 @@ class Proposals:
 
     def chosen_role(self, row: int) -> RowRole | None:
         """Return the role that the user has given a row."""
-        value = chosen(self._interpreter.given, Aspect.ROW, str(row), self._sheet) if self._interpreter.given else None
-        return RowRole(value) if value else None
+        return self._interpreter.chosen_role(Place(self._sheet, row))
 
     def refine(self, meanings: Mapping[int, str]) -> None:
         """Record the meanings that the columns have after their cells were considered."""
+        refine_columns(self._interpreter, self.table, meanings)
 
     def decide(
         self,
@@ -84,12 +81,13 @@ class Proposals:
         *,
         subject: str = "",
         options: Collection[str] = (),
+        origin: Origin = Origin.ASSUMED,
         **facts: str,
     ) -> str:
         """Propose a doubtful value and return the one to use."""
         proposal = Choice(
             aspect=aspect, value=value, sheet=self._sheet, subject=subject, source=source, options=tuple(options),
-            origin=Origin.ASSUMED,
+            origin=origin,
         )  # fmt: skip
         return _usable(self._interpreter.ask(proposal, reason, **facts), value)
 

@@ -5,22 +5,27 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, field
 from decimal import Decimal
+from functools import partial
 
 from workflows.lists.columns import Said
 from workflows.lists.figures import read_figures
 from workflows.lists.findings import Finding
+from workflows.lists.formats.format_detection import open_file
 from workflows.lists.interpretation.choices import Choices
+from workflows.lists.interpretation.driver import Reading, interpret
 from workflows.lists.interpretation.interpreter import Interpreter
-from workflows.lists.interpretation.model import Interpretation, Outcome
+from workflows.lists.interpretation.layouts import with_said
+from workflows.lists.interpretation.model import Interpretation
+from workflows.lists.projects.detection import TABLE_KIND
 from workflows.lists.projects.drafts import Draft
 from workflows.lists.projects.duplicates import pairs
-from workflows.lists.projects.headings import LABELS, field_of, is_enough
 from workflows.lists.projects.outline import Outline
 from workflows.lists.projects.records import ProjectLine
 from workflows.lists.projects.rows import SheetReader
 from workflows.lists.projects.totals import Ledger, Total
 from workflows.lists.repeats import OF_ALL, repeated_sheets, without_sheets
-from workflows.lists.sheets import Opened
+from workflows.lists.sheets import Opened, Sheet
+from workflows.lists.tables import Table
 from workflows.lists.values.amounts import SATANG
 from workflows.lists.values.areas import Areas
 
@@ -57,33 +62,31 @@ def read_projects(
         FileUnreadable: It is no such list; `reason` says why.
     """
     areas = Areas(province, members)
-    interpreter = Interpreter(choices)
+    opened = open_file(content) if isinstance(content, bytes) else content
+    found = interpret(opened, with_said(opened, TABLE_KIND, said, choices), partial(_read, areas=areas))
+    return ProjectList(found.lines, [*found.findings, *pairs(found.lines, areas)], found.interpretation)
+
+
+def _read(opened: Opened, interpreter: Interpreter, *, areas: Areas) -> Reading[ProjectLine]:
+    """Make one pass. Totals are checked last, because one can cover several sheets."""
     drafts: list[Draft] = []
     totals: list[Total] = []
-    lines, findings = read_figures(
-        content,
-        field_of,
-        is_enough,
-        LABELS,
-        lambda sheet, tables, told: SheetReader(
-            sheet, Outline(sheet.name, areas, drafts, totals), areas, interpreter, told
-        ).lines(tables),
-        kind="projects",
-        said=said or {},
-    )
-    if totals:
-        checks, mismatches = Ledger([draft.money for draft in drafts]).verify(totals)
-        interpreter.checks += checks
-        findings += mismatches
+
+    def read_sheet(sheet: Sheet, tables: list[Table], findings: list[Finding]) -> list[ProjectLine]:
+        outline = Outline(sheet.name, areas, drafts, totals)
+        return SheetReader(sheet, outline, areas, interpreter, findings).lines(tables)
+
+    lines, findings = read_figures(opened, interpreter, TABLE_KIND, read_sheet, kind="projects")
     repeated = _summaries(lines) or repeated_sheets(
         (line.at, (line.name, line.place, tuple(line.money.items()) or line.total)) for line in lines
     )
+    if totals := [total for total in totals if total.source.sheet not in repeated]:
+        checks, mismatches = Ledger([None if one.at.sheet in repeated else one.money for one in drafts]).verify(totals)
+        interpreter.checks += checks
+        findings += mismatches
     lines = [line for line in lines if line.at.sheet not in repeated]
-    return ProjectList(
-        lines,
-        [*dict.fromkeys(without_sheets(findings, repeated)), *pairs(lines, areas)],
-        interpreter.result(Outcome(len(lines), Decimal(sum(d.money.amount for d in drafts)) / SATANG)),
-    )
+    satang = sum(sum(filter(None, line.money.values())) or line.total or 0 for line in lines)
+    return Reading(lines, [*dict.fromkeys(without_sheets(findings, repeated))], Decimal(satang) / SATANG)
 
 
 def _summaries(lines: Sequence[ProjectLine]) -> set[str]:

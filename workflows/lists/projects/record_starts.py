@@ -55,15 +55,20 @@ def is_sub_item(entry: Entry, project: Entry) -> bool:
     """Tell whether a row is marked as an activity of a project, by its number or by its first word."""
     if entry.number and project.number and entry.number.startswith(f"{project.number}."):
         return True
+    if entry.name.startswith("กิจกรรม") and not entry.number and entry.money.is_told:
+        return not project.name.startswith("กิจกรรม") and bool(
+            project.number or CALLED_PROJECT.match(project.name) or ACTIVITY.match(entry.name)
+        )
     return ACTIVITY.match(entry.name) is not None and ACTIVITY.match(project.name) is None
 
 
 def _candidates(entries: Sequence[Entry]) -> Iterator[Entry]:
-    """Yield the rows that can begin a project. The first one below the heading of a new group always does."""
+    """Yield the rows that can begin a project. The first complete one in a group always does."""
     head: Entry | None = None
     numbered: Entry | None = None
     groups: dict[str, str] = {}
     years: set[int] = set()
+    has_numbers = any(one.number for one in entries)
     for entry in entries:
         if entry.group and CONTINUED not in entry.group[1] and groups.get(entry.group[0]) != entry.group[1]:
             head = numbered = None
@@ -73,7 +78,7 @@ def _candidates(entries: Sequence[Entry]) -> Iterator[Entry]:
         if head and (_continues(entry, numbered or head) or _is_next_year(entry, head, years)):
             years.update(entry.years)
         elif entry.name or _lacks_name(entry, is_numbered=numbered is not None):
-            entry.starts_project = head is None and (bool(groups) or entry.money.is_told)
+            entry.starts_project = head is None and (entry.money.is_told or not has_numbers)
             head, numbered, years = entry, entry if entry.number else numbered, {*entry.years}
             yield entry
 

@@ -3,20 +3,20 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from itertools import groupby, pairwise
+from itertools import groupby, pairwise, zip_longest
 from typing import Final
 
 from workflows.lists.figures import NUMBER, Cells, Rows, unused_row
 from workflows.lists.findings import Code, Finding, Place
 from workflows.lists.interpretation.choices import Aspect, CellRef
+from workflows.lists.interpretation.counts import check_numbers
 from workflows.lists.interpretation.interpreter import Interpreter
 from workflows.lists.interpretation.model import RowRole
 from workflows.lists.merging import across
 from workflows.lists.projects import headings as heads
 from workflows.lists.projects.drafts import Draft
-from workflows.lists.projects.entries import Entry, RowClassifier, unit_declared_by
+from workflows.lists.projects.entries import Entry, RowClassifier, is_page_title, unit_declared_by
 from workflows.lists.projects.layout import Layout
-from workflows.lists.projects.numbering import check_numbering
 from workflows.lists.projects.outline import Outline
 from workflows.lists.projects.proposals import Proposals
 from workflows.lists.projects.record_starts import mark_starts
@@ -24,8 +24,8 @@ from workflows.lists.projects.records import ProjectLine
 from workflows.lists.projects.scope import assign_context, assign_years, other_provinces
 from workflows.lists.projects.units import IMPOSSIBLE_BAHT, Declared, decide_scales
 from workflows.lists.sheets import Row, Sheet, shown
-from workflows.lists.tables import Table
-from workflows.lists.values.amounts import SATANG, SMALL, declared_scale
+from workflows.lists.tables import Table, plain_heading
+from workflows.lists.values.amounts import SATANG, SMALL, declared_scale, named_scale
 from workflows.lists.values.areas import Areas
 from workflows.thai import tidy
 
@@ -34,26 +34,29 @@ _OFTEN: Final = 0.25
 
 
 class SheetReader:
-    """Reads one sheet. It appends to the projects and totals of the file, because a total can cover several sheets."""
+    """Classifies the rows of one sheet, collects them into projects and completes those."""
 
     def __init__(
         self, sheet: Sheet, outline: Outline, areas: Areas, interpreter: Interpreter, findings: list[Finding]
     ) -> None:
         self._sheet, self._outline, self._areas = sheet, outline, areas
         self._interpreter, self._findings = interpreter, findings
-        self._rows, self._across = Rows(sheet, findings), across(sheet)
+        self._rows, self._across = Rows(sheet, findings, interpreter), across(sheet)
         scale = declared_scale(sheet.name or "")
         self._unit: Declared | None = (scale, CellRef(sheet.name)) if scale else None
+        self._title_texts: set[str] = set()
         self._titles: list[Row] = []  # those still to be read, from the bottom up
 
     def lines(self, tables: Sequence[Table]) -> list[ProjectLine]:
         """Return the projects."""
-        titles = {text for table in tables for text in table.above}
+        titles = self._title_texts = {text for table in tables for text in table.above}
         in_tables = {row.number for table in tables for row in table.rows}
         others = (row for row in reversed(self._sheet.rows) if row.number not in in_tables)
         self._titles = [row for row in others if titles.issuperset(self._cells(row).texts.values())]
         lines: list[ProjectLine] = []
-        for _columns, same in groupby(tables, lambda table: table.columns):
+        for _columns, same in groupby(
+            tables, lambda table: [(one.at, plain_heading(one.heading)) for one in table.columns]
+        ):
             pages = list(same)
             layout = Layout(Proposals(pages, self._interpreter), self._rows)
             if layout.has_names:
@@ -84,15 +87,24 @@ class SheetReader:
                         Entry(cells, layout, role=RowRole.HEADING if unit_declared_by(cells) else RowRole.DATA)
                     )
                 else:
-                    entries.append(Entry(self._cells(row), layout, role=RowRole.NOTE))
+                    entries.append(self._note_or_title(self._cells(row), layout))
         return [one for one in entries if one.cells.texts]
+
+    def _note_or_title(self, cells: Cells, layout: Layout) -> Entry:
+        """The titles of the next page can follow a note or a signature directly."""
+        text = " ".join(cells.texts.values())
+        is_title = text in self._title_texts and (
+            heads.group_of(text) or unit_declared_by(cells) or is_page_title(text)
+        )
+        return Entry(cells, layout, role=RowRole.HEADING if is_title else RowRole.NOTE)
 
     def _read(self, entries: Sequence[Entry], layout: Layout) -> Iterator[ProjectLine]:
         for unit, body in self._by_unit(entries):
             scales = decide_scales(layout.money_columns, [one.cells for one in body], unit, layout.proposals)
             for entry in body:
                 entry.money, entry.scale = layout.read_money(entry.cells, scales), max(scales.values(), default=1)
-            if 0 < max(one.money.amount for one in body) < SMALL and not unit:
+            is_stated = unit or any(named_scale(one.heading) for one in layout.money_columns)
+            if 0 < max(one.money.amount for one in body) < SMALL and not is_stated:
                 self._findings.append(Finding(code=Code.SMALL_AMOUNTS, sheet=self._sheet.name))
         RowClassifier(layout, self._rows, self._across, self._findings).classify(entries)
         _ask_about_huge_amounts(entries)
@@ -103,7 +115,10 @@ class SheetReader:
             self._interpreter.checks += checks
             self._findings += findings
         if is_numbered and NUMBER in layout.columns:
-            self._interpreter.checks += check_numbering(entries, self._interpreter.roles)
+            check_numbers(
+                self._interpreter, layout.proposals.table, layout.columns[NUMBER], [one.at.row for one in drafts]
+            )
+        self._findings += _tiny_amounts(drafts)
         assign_years(drafts, layout)
         assign_context(drafts, layout)
         foreign = other_provinces(drafts, layout, self._areas)
@@ -132,7 +147,8 @@ class SheetReader:
         """Give each row to its project, or to the outline."""
         outline, drafts = self._outline, list[Draft]()
         once = [group for group in heads.GROUPS if self._is_written_once(entries, layout.columns.get(group))]
-        for entry, following in zip(entries, [*entries[1:], None], strict=False):
+        self._mark_closing_lines(entries, layout)
+        for entry, following in zip_longest(entries, entries[1:]):
             at = entry.cells.at
             if at.row in layout.proposals.page_starts:
                 outline.new_page()
@@ -156,6 +172,22 @@ class SheetReader:
             if self._interpreter.roles.get(at) not in (RowRole.DATA, RowRole.REJECTED):  # Tables can be side by side.
                 self._interpreter.roles[at] = entry.role
         return drafts
+
+    def _mark_closing_lines(self, entries: Sequence[Entry], layout: Layout) -> None:
+        """Text below a total or a signer's name does not continue the last project of the page."""
+        is_closed = False
+        for entry in entries:
+            cells = entry.cells
+            first = next(iter(cells.texts.values()))
+            if entry.starts_project or cells.at.row in layout.proposals.page_starts:
+                is_closed = False
+            elif entry.role is RowRole.TOTAL:
+                is_closed = True
+            elif entry.role is RowRole.DATA and not entry.money.is_told:
+                is_closed = is_closed or (len(cells.texts) == 1 and first.startswith(("(นาย", "(นาง")))
+                if is_closed and not layout.proposals.chosen_role(cells.at.row):
+                    entry.role = RowRole.NOTE
+                    self._findings.append(unused_row(cells.at, cells.texts.values()))
 
     def _role_without_text(self, entry: Entry, following: Entry | None, drafts: Sequence[Draft]) -> RowRole:
         """A row of bare amounts is a total, or else more money for the project above it."""
@@ -181,6 +213,13 @@ class SheetReader:
 def _declared_in(cells: Cells) -> Declared | None:
     found = ((declared_scale(text), at) for at, text in cells.texts.items())
     return next(((scale, CellRef(cells.at.sheet, cells.at.row, at)) for scale, at in found if scale), None)
+
+
+def _tiny_amounts(drafts: Sequence[Draft]) -> list[Finding]:
+    """Return the few projects that cost under 100 baht. If most do, the question about the unit covers them."""
+    tiny = [one.at for one in drafts if 0 < one.money.amount < SMALL // 10]
+    is_rare = 2 * len(tiny) <= sum(bool(one.money.amount) for one in drafts)
+    return [Finding(code=Code.TINY_AMOUNT, at=at) for at in tiny if is_rare]
 
 
 def _ask_about_huge_amounts(entries: Sequence[Entry]) -> None:

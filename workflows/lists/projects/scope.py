@@ -8,11 +8,12 @@ from typing import Final
 
 from workflows.lists.figures import OF_PROVINCE, YEAR
 from workflows.lists.findings import Place
-from workflows.lists.interpretation.choices import Aspect, CellRef
+from workflows.lists.interpretation.choices import Aspect, CellRef, Origin
+from workflows.lists.interpretation.validation import NONE
 from workflows.lists.projects import headings as heads
+from workflows.lists.projects.context import year_in
 from workflows.lists.projects.drafts import Draft, Stated
 from workflows.lists.projects.layout import Layout
-from workflows.lists.projects.proposals import NONE
 from workflows.lists.values.amounts import SATANG
 from workflows.lists.values.areas import PROVINCE, Areas
 from workflows.lists.values.years import read_typed_year, split_years
@@ -30,7 +31,7 @@ def assign_years(drafts: Sequence[Draft], layout: Layout) -> None:
         draft.money.years[draft.years[0]] = draft.money.total
     _divide([one for one in undated if len(one.years) > 1 and one.money.total], layout)
     by_title: defaultdict[Stated | None, list[Draft]] = defaultdict(list)
-    scheduled = _year_of_schedule(layout)
+    scheduled = _year_in_headings(layout)
     for draft in (one for one in undated if not one.years and (one.money.total or not one.money.years)):
         stated = draft.context.get(YEAR) or draft.context.get(SHEET_YEAR) or scheduled
         by_title[None if has_years and draft.money.years else stated].append(draft)
@@ -47,7 +48,7 @@ def _period(stated: Stated | None, drafts: Sequence[Draft], layout: Layout, *, h
     if stated is not None:
         named = drafts[0].context.get(SHEET_YEAR, stated)
         if paid and named[0] != stated[0]:
-            return proposals.ask("two_budget_years", Aspect.PERIOD, *named)
+            return proposals.ask("two_budget_years", Aspect.PERIOD, *named, origin=Origin.FILE)
         return proposals.decide(Aspect.PERIOD, *stated)
     if paid is None:
         return NONE
@@ -57,12 +58,18 @@ def _period(stated: Stated | None, drafts: Sequence[Draft], layout: Layout, *, h
     return proposals.ask("no_budget_year", Aspect.PERIOD, NONE, source)
 
 
-def _year_of_schedule(layout: Layout) -> Stated | None:
-    """The months of an action plan run from October to September, so the later year is the fiscal year."""
-    years = {year: one for one in layout.money.schedule for year in split_years(one.heading)[0]}
+def _year_in_headings(layout: Layout) -> Stated | None:
+    """The months of an action plan run from October to September, so the later year is the fiscal year.
+
+    A single heading with a year and no cells below it is a caption beside the table.
+    """
+    proposals = layout.proposals
+    captions = [one for one in proposals.table.columns if year_in(one.heading) and not proposals.sample(one.at)]
+    columns = layout.money.schedule or (captions if len(captions) == 1 else ())
+    years = {year: one for one in columns for year in split_years(one.heading)[0]}
     if not years or max(years) - min(years) > 1:
         return None
-    return str(max(years)), layout.proposals.heading_of(years[max(years)])
+    return str(max(years)), proposals.heading_of(years[max(years)])
 
 
 def _divide(drafts: Sequence[Draft], layout: Layout) -> None:

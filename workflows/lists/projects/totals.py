@@ -49,13 +49,17 @@ class _Comparison:
 
 
 class Ledger:
-    """Running sums of projects, which give the sum of any span in constant time."""
+    """Running sums of projects, which give the sum of any span in constant time. None is a project to leave out."""
 
-    def __init__(self, rows: Sequence[Money], *, is_partial: bool = False) -> None:
+    def __init__(self, rows: Sequence[Money | None], *, is_partial: bool = False) -> None:
         self._all, self._is_partial = (0, len(rows)), is_partial
         self._sums: list[Counter[int | str]] = [Counter()]
         for money in rows:
+            if money is None:
+                self._sums.append(self._sums[-1])
+                continue
             sums = self._sums[-1].copy()
+            sums["count"] += 1
             sums.update(sums_of(money))
             sums.update(f"count {year}" for year, amount in money.years.items() if amount)
             sums["unreadable"] += any(name != YEAR for name in money.unreadable)
@@ -84,7 +88,11 @@ class Ledger:
             yield CheckKind.COUNT, self._count(count, year, spans)
         if statement := total.statement:
             found = [(CheckKind.COUNT, self._count(statement.count, None, spans))] if statement.count else []
-            found += [(CheckKind.MONEY, self._amount(*stated, spans)) for stated in statement.amounts.items()]
+            found += [
+                (CheckKind.MONEY, self._amount(*stated, spans))
+                for stated in statement.amounts.items()
+                if stated[0] != total.money.amount
+            ]
             yield from (one for one in found if statement.is_binding or not one[1].error)
 
     def _sum(self, key: int | str, span: Span) -> int:
@@ -96,7 +104,7 @@ class Ledger:
     def _count(self, stated: int, year: int | None, spans: Sequence[Span]) -> _Comparison:
         """Local plans count a project once for each year in which it has money."""
         keys = [f"count {one}" for one in ([year] if year else self._years())]
-        plain = [_Comparison(stated, end - first, (first, end)) for first, end in spans]
+        plain = [_Comparison(stated, self._sum("count", span), span) for span in spans]
         yearly = [
             _Comparison(stated, sum(self._sum(key, span) for key in keys), span, is_one_year=True) for span in spans
         ]
@@ -121,6 +129,8 @@ class Ledger:
             for year, amount in money.years.items()
             if amount is not None
         ]
+        if money.total is None and len(years) == 1 and money.of_years == self._sum("total", span):
+            return _Comparison(money.of_years, money.of_years, span)  # The sum of all years is in one year's column.
         if money.total is None:
             read = sum(one.read for one in years)
             whole = _Comparison(money.of_years, read, span, slack * len(years), read != self._sum("years", span))
@@ -139,7 +149,9 @@ class Ledger:
             stated=Decimal(found.stated) / unit,
             read=Decimal(found.read) / unit,
             tolerance=Decimal(found.tolerance) / unit,
-            is_partial=self._is_partial or found.is_one_year or found.span != self._all,
+            is_partial=self._is_partial
+            or found.is_one_year
+            or self._sum("count", found.span) < self._sums[-1]["count"],
         )
 
     def _mismatch(self, total: Total, found: _Comparison) -> Finding:

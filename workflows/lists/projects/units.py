@@ -9,7 +9,7 @@ from typing import Final
 
 from workflows.lists.cells.scales import in_unit
 from workflows.lists.figures import Cells
-from workflows.lists.interpretation.choices import Aspect, CellRef
+from workflows.lists.interpretation.choices import Aspect, CellRef, Origin
 from workflows.lists.projects.proposals import SAMPLE_SIZE, Proposals
 from workflows.lists.sheets import letters
 from workflows.lists.tables import Column
@@ -70,6 +70,7 @@ def _decide(
         source or next(at for number, at in numbers if number == typical),
         subject=subject,
         options=options,
+        origin=Origin.FILE if declared else Origin.ASSUMED,
         text=f"{baht.normalize():,f}",
     )
     return options[value]
