@@ -8,7 +8,8 @@ from collections.abc import Mapping, Sequence
 from html import escape
 from zipfile import ZIP_DEFLATED, ZipFile
 
-from openpyxl import Workbook
+from openpyxl import Workbook, load_workbook
+from openpyxl.styles import Font
 
 Rows = Sequence[Sequence[object]]
 
@@ -143,3 +144,12 @@ def web_page(*rows: Sequence[object]) -> bytes:
 def separated(*rows: Sequence[object], by: str = ",", ends: str = "\r\n") -> str:
     """Return rows as lines of text."""
     return "".join(by.join("" if value is None else str(value) for value in row) + ends for row in rows)
+
+
+def struck_out(content: bytes, *, row: int) -> bytes:
+    """Return a workbook with one row of its first sheet struck out."""
+    book, file = load_workbook(io.BytesIO(content)), io.BytesIO()
+    for cell in book.worksheets[0][row]:
+        cell.font = Font(strike=True)
+    book.save(file)
+    return file.getvalue()

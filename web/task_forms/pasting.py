@@ -20,7 +20,8 @@ from web.task_forms.tree import MAX_ROWS, Node, Tree
 from web.task_forms.undo_paste import UNPASTE, go_back, way_back
 from web.task_forms.values import Raw, plain_digits, show_value
 from workflows.lists.pasted import Line, place, read_lines, without_name
-from workflows.lists.values.dates import read_cell, writes_month_first
+from workflows.lists.values.date_order import writes_month_first
+from workflows.lists.values.dates import read_cell
 from workflows.thai import canonical, tidy
 
 PASTED: Final = "pasted"

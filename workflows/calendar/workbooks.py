@@ -5,12 +5,15 @@ from __future__ import annotations
 import csv
 import io
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import Final
 
+from workflows.calendar.holiday_lists.headings import headed_tables
 from workflows.calendar.written_dates import read_days
+from workflows.lists.cells.preparation import prepare
 from workflows.lists.findings import Finding
 from workflows.lists.formats.format_detection import open_file
+from workflows.lists.interpretation.interpreter import Interpreter
 from workflows.lists.left_out import file_findings
 from workflows.lists.merging import filled_down
 from workflows.lists.sheets import Sheet, shown
@@ -18,7 +21,8 @@ from workflows.lists.values.dates import month_of
 from workflows.thai import canonical, tidy
 
 _SHEET: Final = re.compile(r"^=== (.+) ===[ \t]*\r?\n", re.MULTILINE)
-"""Stands above the lines of each sheet, where there are several."""
+"""Stands above the lines of each sheet, unless the only sheet has a default name."""
+_DEFAULT_NAME: Final = re.compile(r"(?:sheet|table|แผ่น(?:งาน)?|ชีต) ?\d?|", re.IGNORECASE)
 _IN_NUMBERS: Final = re.compile(r"(?<!\d)(?:\d{1,2}[/.-]\d{1,2}[/.-]\d{2,4}|4\d{4}$)")
 _AFTER_DAY: Final = re.compile(r"(?<!\d)\d{1,2}\s*([ก-๙][ก-๙.]*)")
 _WIDEST_GAP: Final = 1_000  # empty rows that are written, so that lines are counted as in Excel
@@ -27,23 +31,32 @@ _WIDEST_GAP: Final = 1_000  # empty rows that are written, so that lines are cou
 def text_of_workbook(content: bytes, unread: list[Finding] | None = None) -> str:
     """Return the sheets of a workbook as CSV, dates as 2027-04-13; those without a date only where none has one.
 
-    Hidden sheets and formulas without values are added to `unread`.
+    Hidden sheets, struck-out cells and formulas without values are added to `unread`.
 
     Raises:
         FileUnreadable: It is no workbook, broken, locked by a password, or too large.
     """
-    opened = open_file(content)
+    opened, skipped = prepare(open_file(content), Interpreter())
     if unread is not None:
-        unread += file_findings(opened)
-    sheets = [(sheet.name or "", _rows(sheet)) for sheet in opened.sheets if sheet.rows]
-    dated = [each for each in sheets if any(_may_be_dated(cell) for row in each[1] for cell in row)] or sheets
+        unread += [*file_findings(opened), *skipped]
+    dated = dated_sheets(opened.sheets)
     written = io.StringIO()
     table = csv.writer(written, lineterminator="\n")
-    for name, rows in dated:
-        if len(dated) > 1:
-            written.write(f"=== {name} ===\n")
-        table.writerows(rows)
+    for sheet in dated:
+        if len(dated) > 1 or not _DEFAULT_NAME.fullmatch(sheet.name or ""):
+            written.write(f"=== {sheet.name} ===\n")
+        table.writerows(_rows(sheet))
     return written.getvalue()
+
+
+def dated_sheets(sheets: Sequence[Sheet]) -> list[Sheet]:
+    """Return the sheets that seem to list days, or all non-empty sheets if none does."""
+    filled = [sheet for sheet in sheets if sheet.rows]
+    return [
+        sheet
+        for sheet in filled
+        if any(_may_be_dated(shown(value)) for row in sheet.rows for value in row.values) or headed_tables(sheet)
+    ] or filled
 
 
 def sheets_of_text(text: str) -> Iterator[tuple[str, str]]:
@@ -70,6 +83,7 @@ def _rows(sheet: Sheet) -> list[list[str]]:
     before = 0
     for row in sheet.rows:
         rows += [[]] * min(row.number - before - 1, _WIDEST_GAP)
-        rows.append([tidy(shown(value or merged.get((row.number, at)))) for at, value in enumerate(row.values)])
+        values = (value or merged.get((row.number, at)) for at, value in enumerate(row.values))
+        rows.append(["" if at in sheet.hidden_columns else tidy(shown(value)) for at, value in enumerate(values)])
         before = row.number
     return rows

@@ -4,19 +4,26 @@ from __future__ import annotations
 
 import datetime as dt
 import re
+from collections.abc import Callable
 from typing import Final
 
-from workflows.lists.values.dates import month_of, read_date, writes_month_first
+from workflows.lists.values.date_order import writes_month_first
+from workflows.lists.values.dates import month_of, read_date
 from workflows.lists.values.periods import read_days as read_days_between
-from workflows.thai import canonical, tidy
+from workflows.lists.values.weekdays import WEEKDAY, weekday_in
+from workflows.thai import MONTHS, canonical, tidy
 
 __all__ = [
     "Span",
+    "has_days",
+    "is_day_only",
     "names_another_weekday",
+    "names_day",
     "names_no_such_day",
     "read_date",
     "read_days",
     "split_sentence",
+    "with_year",
     "writes_month_first",
 ]
 
@@ -27,10 +34,12 @@ _LONGEST_SENTENCE: Final = 400
 _LISTED: Final = re.compile(
     r"(\D*?)((?:\d{1,2}\s*(?:,|และ(?:วันที่)?)\s*)+)(?=(\d{1,2})\D)"
 )  # "13, 14 และ" before "15 เมษายน"
-_WEEKDAYS: Final = ("จันทร์", "อังคาร", "พุธ", "พฤหัส", "ศุกร์", "เสาร์", "อาทิตย์")
-_WEEKDAY: Final = re.compile("|".join(_WEEKDAYS))
+_DAY_ONLY: Final = re.compile(rf"(?:{WEEKDAY}|วันที่)? ?\d\d?(?: ?(?:[-–,]|และ|ถึง) ?\d\d?)*")
+_DAY_AND_WORD: Final = re.compile(r"(?<!\d)\d\d?[ -]?([ก-๎a-z][ก-๎a-z.]*)", re.IGNORECASE)
+_DAY_AND_NUMBER: Final = re.compile(r"(\d\d?(?: ?[-–] ?\d\d?)?)/(0?[1-9]|1[0-2])")
+_YEAR_FOLLOWS: Final = re.compile(r"[\s/-]*(?:\d\d|[พค]\.? ?ศ|พุทธ|คริสต์)")
 _NUMBERED: Final = re.compile(r"^(?:\(?\d{1,2}[.)]|[-–•])\s+")
-_BEGINS: Final = re.compile(rf"(?:วัน(?:{_WEEKDAY.pattern})(?:บดี)?\s*(?:ที่)?\s*|วันที่\s*)?(?<!\d)\d{{1,2}}(?!\d)")
+_BEGINS: Final = re.compile(rf"(?:(?=วัน){WEEKDAY}\s*|วันที่\s*)?(?<!\d)\d{{1,2}}(?!\d)")
 _ENDS: Final = re.compile(r"(?<!\d)(?:\d{4}|\d{2})(?!\d)")
 _LATE_DAY: Final = re.compile(r"(?<!\d)(?:29|3\d)(?!\d)")
 _FIRST_WORD: Final = re.compile(r"\D*\d{1,2}\s*([^\d\s,–-]*)")
@@ -68,17 +77,39 @@ def split_sentence(text: str) -> tuple[str, str] | None:
 def names_no_such_day(text: str) -> bool:
     """Tell whether a text would name days only if its month were longer: `31 มิถุนายน 2570`."""
     earlier = _LATE_DAY.sub("28", canonical(text))
-    return not _has_days(text) and _has_days(earlier)
+    return not has_days(text) and has_days(earlier)
 
 
-def _has_days(text: str) -> bool:
+def is_day_only(text: str) -> bool:
+    """Tell whether a text names days without their month: `13`, `13-15`."""
+    return _DAY_ONLY.fullmatch(text) is not None
+
+
+def names_day(text: str) -> bool:
+    """Tell whether a text contains a date, with or without its year."""
+    return any(map(month_of, _DAY_AND_WORD.findall(text))) or bool(_DAY_AND_NUMBER.fullmatch(text)) or has_days(text)
+
+
+def with_year(text: str, year_of: Callable[[int], int | None]) -> str:
+    """Add the year to a date that lacks it. `year_of` gets its first month, and is only called for such a date."""
+    if numeric := _DAY_AND_NUMBER.fullmatch(canonical(text)):
+        text = f"{numeric[1]} {MONTHS[int(numeric[2]) - 1]}"
+    months = [(month, found.end()) for found in _DAY_AND_WORD.finditer(text) if (month := month_of(found[1]))]
+    if not months or _YEAR_FOLLOWS.match(text, months[-1][1]) or has_days(text):
+        return text
+    (first, _end), (last, end) = months[0], months[-1]
+    year = year_of(first)
+    return f"{text[:end]} {year + (last < first)}{text[end:]}" if year else text
+
+
+def has_days(text: str) -> bool:
+    """Tell whether a text contains a complete date."""
     return bool(read_days(text) or read_date(text, month_first=True) or split_sentence(text))
 
 
 def names_another_weekday(text: str, day: dt.date) -> bool:
     """Tell whether a text begins with a day of the week that is not the one of its first day."""
-    named = _WEEKDAY.search(re.split(r"\d", canonical(text), maxsplit=1)[0])
-    return named is not None and named[0] != _WEEKDAYS[day.weekday()]
+    return weekday_in(canonical(text)) not in {None, day.weekday()}
 
 
 def _is_whole(text: str) -> bool:

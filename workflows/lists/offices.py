@@ -14,12 +14,27 @@ _OFFICE: Final = re.compile(
 _NUMBERED: Final = re.compile(r"^\(?[\d๐-๙]+(?:\.[\d๐-๙]+)*[.)]?\s+|^\(?[\d๐-๙]+(?:\.[\d๐-๙]+)*[.)]\s*")
 _CALLED: Final = re.compile(r"^(?:หน่วยงาน|ส่วนราชการ|สังกัด|ชื่อหน่วยงาน)\s*[:：]?\s+|^(?:หน่วยงาน|ส่วนราชการ|สังกัด)\s*[:：]\s*")
 _COUNTED: Final = re.compile(r"\s*(?:\(\s*)?(?:จำนวน|รวม)?\s*[\d๐-๙]+\s*(?:คน|ราย|อัตรา)\s*\)?$")
+_AFTER_OFFICE: Final = re.compile(r"\s*\(?(?:ประจำปี|ประจำเดือน|ปีงบ|ปี (?=พ\.|\d)|พ\.ศ\.|(?:ข้อมูล )?ณ (?:วันที่|\d)).*")
+_WITHIN_TITLE: Final = re.compile(
+    r"(?:สำนักงาน|สนง\.|ที่ทำการ|ที่ว่าการ|เทศบาล|องค์การบริหาร|อบ[จต]\.|โรงพยาบาล|โรงเรียน|(?:มหา)?วิทยาลัย|แขวงทางหลวง)\S.*"
+)
+_OTHER_ROLE: Final = re.compile("โดย|ณ |ที่มา|คำสั่ง|หนังสือ|ประชุม|อบรม|ส่ง|เรียน|หัวหน้า")  # the author, venue or addressee
 _OF_STAFF: Final = re.compile(r"(?:ราย|บัญชี|ทำเนียบ|ข้าราชการ|พนักงาน|ลูกจ้าง|ประเภท|ผู้บริหาร|ตำแหน่ง|ชุดที่|แผ่นที่|หน้า)")
 
 
 def is_office(text: str) -> bool:
     """Tell whether a text begins as names of offices do."""
     return _OFFICE.match(canonical(text)) is not None
+
+
+def title_office(title: str) -> str | None:
+    """Return the office that a title or a sheet name states: `บัญชีรายชื่อข้าราชการ สำนักงานจังหวัดน่าน ปี 2570`."""
+    text = _COUNTED.sub("", _AFTER_OFFICE.sub("", _NUMBERED.sub("", tidy(title))))
+    name = _CALLED.sub("", text)
+    if name != text or is_office(name):
+        return None if name.startswith("จังหวัด") else name.strip(" .:…") or None
+    found = _WITHIN_TITLE.search(text)
+    return found[0] if found and not _OTHER_ROLE.search(text, 0, found.start()) else None
 
 
 def split_office(text: str) -> tuple[str, str]:

@@ -6,7 +6,7 @@ import datetime as dt
 import hashlib
 import secrets
 from collections import Counter, defaultdict
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from enum import StrEnum
 from functools import cache
@@ -15,6 +15,9 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import ColumnElement, Select, func, select, update
 from sqlalchemy.orm import Session
 
+from workflows.imports.codec import dump
+from workflows.imports.models import ImportKind, StoredImport
+from workflows.imports.undo import UNDO_REASON, Dependency, OpinionRecord, Use, mark_undone, require_unused
 from workflows.lists.findings import Place
 from workflows.lists.values.digests import compared, digest_of
 from workflows.opinions.admitting import MISTAKE, withhold
@@ -34,6 +37,7 @@ if TYPE_CHECKING:
 LONGEST_SUBJECT: Final = 1_000
 _AT_ONCE: Final = 500
 _LATEST: Final = 10
+_EXCERPT: Final = 60
 _IMPORTED: Final = "imported"
 
 
@@ -77,7 +81,7 @@ def lines_of(read: OpinionList, way: Way) -> list[Line]:
         heard = Heard(
             text=one.nameless, way=one.way or way.value, day=day, sector=one.sector or "", on_what=tidy(one.about)
         )
-        words, cells = digest_of(one.text), (day, one.sector, subject(one.about), one.way)
+        words, cells = one.digest or digest_of(one.text), (day, one.sector, subject(one.about), one.way)
         beside = (hashlib.sha256(f"{words}{cell}".encode()).hexdigest()[:8] if cell else "-" for cell in cells)
         lines.append(Line(one.at, heard, " ".join([words, *beside]), one.mark))
     return lines
@@ -138,7 +142,7 @@ def imports_of(session: Session, round_: Round) -> list[tuple[OpinionAct, Opinio
     """Return the latest imports that are not taken back, each with its first opinion."""
     acts = select(OpinionAct).filter_by(consultation_id=round_.id, act=_IMPORTED).order_by(OpinionAct.id.desc())
     found = (
-        (one, session.scalar(_brought_by(round_, one.id).limit(1)))
+        (one, session.scalar(imported_by(round_, one.id).limit(1)))
         for one in session.scalars(acts.limit(_LATEST)).all()
     )
     return [(act, first) for act, first in found if first]
@@ -155,14 +159,42 @@ def first_entered_at(session: Session, round_: Round, which: ColumnElement[bool]
 
 
 def take_back(uow: UnitOfWork, round_: Round, act_id: int) -> int:
-    """Withhold what an import has added, as entered by mistake, and forget its lines; raises as `take` does."""
+    """Withhold what an import has added, as entered by mistake, and forget its lines.
+
+    Raises `ImportInUse` if an opinion has been grouped, answered or published, and otherwise what `take` raises.
+    """
     begin_bringing(uow, round_)
-    its = _brought_by(round_, act_id).with_only_columns(Opinion.id).correlate(None)
+    require_unused(dependencies_of(uow.session, round_, act_id))
+    imports = select(StoredImport).filter_by(kind=ImportKind.OPINIONS.value, scope=str(round_.id))
+    if stored := uow.session.scalar(imports.filter_by(undo=dump(OpinionRecord(act_id)))):
+        mark_undone(uow, stored)
+    its = imported_by(round_, act_id).with_only_columns(Opinion.id).correlate(None)
     ids = uow.session.scalars(update(Opinion).where(Opinion.id.in_(its)).values(once=None).returning(Opinion.id)).all()
-    return withhold(uow, round_, ids, MISTAKE, "ยกเลิกการนำเข้าไฟล์")
+    return withhold(uow, round_, ids, MISTAKE, UNDO_REASON)
 
 
-def _brought_by(round_: Round, act_id: int) -> Select[Opinion]:
+def undo_record(session: Session, round_: Round, taken: Sequence[Proposed]) -> OpinionRecord:
+    """Return the record of the import that `take` has just made in this transaction."""
+    newest = select(func.max(OpinionAct.id)).filter_by(consultation_id=round_.id, act=_IMPORTED)
+    return OpinionRecord(session.scalar(newest) if any(one.fate is Fate.NEW for one in taken) else None)
+
+
+def dependencies_of(session: Session, round_: Round, act_id: int) -> Iterator[Dependency]:
+    """Yield the opinions of an import that have been grouped, answered or published."""
+    used = Opinion.group_id.is_not(None) | Opinion.disposition.is_not(None) | (Opinion.public_text != "")
+    for one in session.scalars(imported_by(round_, act_id).where(IS_IN, used)):
+        use = Use.PUBLISHED if one.public_text else Use.ANSWERED if one.disposition else Use.GROUPED
+        yield Dependency(use, excerpt(round_, one))
+
+
+def excerpt(round_: Round, opinion: Opinion) -> str:
+    """Return the number of an opinion and the start of its masked text."""
+    text = tidy(round_.mask(opinion.text))
+    return f"#{opinion.id} {text[:_EXCERPT]}{'…' if len(text) > _EXCERPT else ''}"
+
+
+def imported_by(round_: Round, act_id: int) -> Select[Opinion]:
+    """Return the query for the opinions that an import has added."""
     wanted = select(Opinion).filter_by(consultation_id=round_.id, channel=LISTED).order_by(Opinion.id)
     return wanted.where(Opinion.once.contains(f":{act_id}:"))
 

@@ -6,7 +6,7 @@ import pytest
 from openpyxl import Workbook
 
 from web.text.areas import find_area
-from workflows.calendar.imports import decode, province_in_title, read_lines
+from workflows.calendar.imports import decode, read_lines
 
 
 def read(text):
@@ -92,5 +92,8 @@ def test_a_meeting_is_no_day_off(ends, doubt):
 
 
 def test_a_title_names_the_province_and_a_row_does_not():
-    assert province_in_title("ประกาศจังหวัดน่าน เรื่อง วันหยุด ๒๕๗๐,,\nวันที่,ชื่อ", find_area) == "TH-55"
-    assert province_in_title("วันที่,ชื่อ,พื้นที่\n2027-02-08,ตรุษจีน,จังหวัดยะลา", find_area) is None
+    def areas(text):
+        return [line.holiday.area for line in read_lines(text, area_of=find_area)]
+
+    assert areas("ประกาศจังหวัดน่าน เรื่อง วันหยุด ๒๕๗๐,,\nวันที่,ชื่อ\n2027-02-09,งาน") == ["TH-55"]
+    assert areas("วันที่,ชื่อ,พื้นที่\n2027-02-08,ตรุษจีน,จังหวัดยะลา\n2027-02-09,งาน,") == ["TH-95", "TH"]

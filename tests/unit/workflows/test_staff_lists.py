@@ -324,7 +324,10 @@ def test_all_sheets_are_read_and_one_that_repeats_them_is_none() -> None:
         ("คลัง", 2),
         ("คลัง", 3),
     ]
-    assert list(found.findings) == [Finding(code=Code.REPEATED_SHEET, sheet="รวม")]
+    assert list(found.findings) == [
+        Finding(code=Code.REPEATED_SHEET, sheet="รวม"),
+        Finding(code=Code.SHEET_UNUSED, sheet="จำนวน"),
+    ]
 
 
 def test_a_remark_that_speaks_of_an_office_is_no_heading():

@@ -6,21 +6,37 @@ import datetime as dt
 import re
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import replace
+from itertools import islice
 from typing import Final
 
+from workflows.lists.cells.ticks import are_marks
+from workflows.lists.opinions.ratings import is_closed_question, is_rating
 from workflows.lists.opinions.sender_names import is_full_name
 from workflows.lists.opinions.vocabulary import SECTORS, WAYS
 from workflows.lists.personal_numbers import kind_of_heading
 from workflows.lists.sheets import Row, Sheet, shown
-from workflows.lists.tables import Column, Table, find_tables, guessed_tables, plain_heading
+from workflows.lists.tables import Column, Table, find_tables, guessed_tables, plain_heading, table_below
 from workflows.lists.values.dates import read_date
 from workflows.lists.values.emails import find_addresses
+from workflows.personal_data.masking import NO_NAME
 
 RECEIVED, SECTOR, ABOUT, TEXT, WAY = "received", "sector", "about", "text", "way"
 NUMBER, MARK, COUNT, OTHER = "number", "mark", "count", "other"
 NAME, CONTACT = "name", "contact"
-TICKED: Final = {"of a sector": SECTOR, "of a way": WAY}
+RATING: Final = "rating"
+PLACEHOLDERS: Final = {NAME: NO_NAME, CONTACT: "[ไม่แสดงที่อยู่]"}
+"""What a stored sheet holds in the columns that identify a sender."""
+TICKED: Final = {f"{field}_tick": field for field in (SECTOR, WAY, ABOUT, RATING)}
 """Columns that are ticked: their heading is what a cell of that field would say."""
+FIELDS: Final = (TEXT, RECEIVED, SECTOR, ABOUT, WAY, RATING, *TICKED, NAME, CONTACT, NUMBER, MARK)
+PART: Final = re.compile(r"(?:ประเด็น(?:การพัฒนา)?|ยุทธศาสตร์|บท)\s*(?:ที่)?\s*\d[^\]]*")
+_OPTIONS: Final[Sequence[Callable[[str], object]]] = (SECTORS.named, WAYS.named, PART.match, is_rating)
+"""For each of `TICKED`, a test of its headings."""
+_OPEN_QUESTION: Final = re.compile(
+    r"(?!.*(?:ชื่อ|ติดต่อ|ที่อยู่|อาชีพ|ตำแหน่ง|หน่วยงานของ|name|address|contact|occupation))"
+    r".*(?:อย่างไร|อะไร|เหตุใด|ทำไม|\b(?:what|why|how)\b)",
+    re.IGNORECASE,
+)
 _OPINION: Final = "(?:ความ(?:คิด)?เห็น|ข้อคิดเห็น|ข้อเสนอ(?:แนะ)?|ข้อสังเกต|คำแนะนำ|ความต้องการ|ข้อกังวล)"
 _SUBJECT: Final = "เรื่อง|ประเด็น(?:การพัฒนา|ยุทธศาสตร์)?|หัวข้อ|หมวด|ด้าน|เกี่ยวกับ|(?:ชื่อ)?โครงการ|ส่วนของ(?:ร่าง)?แผน"
 _ASKED: Final = "^(?:ท่าน|คุณ|โปรด|กรุณา)"
@@ -55,16 +71,40 @@ _SENTENCE: Final = 15  # signs that opinions have on average, at least
 
 def tables_of(sheet: Sheet) -> list[Table]:
     """Return the lists of opinions in a sheet."""
-    found = find_tables(sheet, _field_of, _is_enough, _is_line) or _one_column(sheet) or _unknown(sheet)
-    return [table for table in map(_by_content, map(_with_ticks, found)) if table.of_field(TEXT)]
+    found = find_tables(sheet, field_of, is_enough, _is_line) or _one_column(sheet) or _unknown(sheet)
+    return [table for table in map(with_inferred_columns, found) if table.of_field(TEXT)]
 
 
-def _field_of(heading: str) -> str | None:
+def with_inferred_columns(table: Table) -> Table:
+    """Refine the meaning of a table's columns by their cells."""
+    return _with_open_questions(_by_content(_with_ticks(table)))
+
+
+def _with_open_questions(table: Table) -> Table:
+    """Add the free-text questions with unknown headings, and the reason for a rating if there is no other text."""
+    needs_reason = not table.of_field(TEXT) and any(
+        RATING in {one.field, TICKED.get(one.field or "")} for one in table.columns
+    )
+
+    def is_open(column: Column) -> bool:
+        if needs_reason and "เหตุผล" in column.heading:
+            return True
+        if column.field is not None or not _OPEN_QUESTION.match(column.heading):
+            return False
+        texts = _texts(table, column.at)
+        return sum(map(len, set(texts))) > _SENTENCE * sum(len(text) > 1 for text in texts) > 0
+
+    return replace(table, columns=[replace(one, field=TEXT) if is_open(one) else one for one in table.columns])
+
+
+def field_of(heading: str) -> str | None:
+    """Return what a column holds by its plain heading."""
     asked = heading.lstrip("0123456789")
     return next((field for field, words in _KNOWN if words.search(asked)), None)
 
 
-def _is_enough(fields: Collection[str]) -> bool:
+def is_enough(fields: Collection[str]) -> bool:
+    """Tell whether headings are those of an opinion list."""
     return TEXT in fields and len(set(fields) - {COUNT}) > 1
 
 
@@ -75,7 +115,9 @@ def _is_line(row: Row) -> bool:
     is_known = any(SECTORS.named(text) or WAYS.named(text) or is_full_name(text) for text in texts)
     if len(texts) == 1 or is_dated or texts[0].rstrip(".").isdecimal():
         return True
-    return is_known and len({_field_of(plain_heading(text)) for text in texts} - {None, TEXT, ABOUT, OTHER}) <= 1
+    if any(len(set(filter(None, map(words.named, texts)))) > 1 for words in (SECTORS, WAYS)):
+        return not any(field_of(plain_heading(text)) == TEXT for text in texts)  # the headings of tick columns
+    return is_known and len({field_of(plain_heading(text)) for text in texts} - {None, TEXT, ABOUT, OTHER}) <= 1
 
 
 def _one_column(sheet: Sheet) -> list[Table]:
@@ -85,21 +127,42 @@ def _one_column(sheet: Sheet) -> list[Table]:
         return []
     (at,) = filled
     texts = [shown(row.values[at]) for row in sheet.rows[:5]]
-    heads = [(len(text), index) for index, text in enumerate(texts) if _field_of(plain_heading(text)) == TEXT]
+    heads = [(len(text), index) for index, text in enumerate(texts) if field_of(plain_heading(text)) == TEXT]
     return [
-        Table(sheet=sheet, columns=[Column(at, texts[index], TEXT)], rows=sheet.rows[index + 1 :], above=texts[:index])
+        replace(
+            table_below(sheet, field_of, range(sheet.rows[index].number, sheet.rows[index].number + 1)),
+            columns=[Column(at, texts[index], TEXT)],
+        )
         for _length, index in sorted(heads)[:1]
+    ]
+
+
+def unheaded_tables(sheet: Sheet) -> list[Table]:
+    """Return the table of a sheet whose headings are missing or unknown, whether or not it holds opinions."""
+    first = next((row for row in sheet.rows if sum(value is not None for value in row.values) > 1), None)
+    if first is None:
+        return []
+    bare = table_below(sheet, field_of, range(0))
+    return [*map(with_inferred_columns, [bare] if _is_line(first) else guessed_tables(sheet, field_of))]
+
+
+def sender_tables(sheet: Sheet) -> list[Table]:
+    """Return every table that may identify senders, such as an attendance list."""
+    named = find_tables(sheet, field_of, lambda fields: not PLACEHOLDERS.keys().isdisjoint(fields), _is_line)
+    found = [*tables_of(sheet), *map(with_inferred_columns, named)] or unheaded_tables(sheet)
+    if found or not sheet.rows:
+        return found
+    heads = (index for index, row in enumerate(sheet.rows) if field_of(plain_heading(shown(row.values[-1]))) == NAME)
+    return [
+        Table(sheet=sheet, columns=[Column(len(sheet.rows[index].values) - 1, "", NAME)], rows=sheet.rows[index + 1 :])
+        for index in islice(heads, 1)
     ]
 
 
 def _unknown(sheet: Sheet) -> list[Table]:
     """Return a list with other headings, or none: beside sectors or ways the longest texts are the opinions."""
-    first = next((row for row in sheet.rows if sum(value is not None for value in row.values) > 1), None)
-    if first is None:
-        return []
-    bare = Table(sheet=sheet, columns=[], rows=sheet.rows[sheet.rows.index(first) :])
     found = []
-    for table in map(_by_content, [bare] if _is_line(first) else guessed_tables(sheet, _field_of)):
+    for table in unheaded_tables(sheet):
         free = [one for one in table.columns if one.field is None and not one.is_hidden]
         sizes = {one.at: sum(map(len, set(_texts(table, one.at)))) for one in free}
         longest = max(sizes, key=sizes.__getitem__, default=-1)
@@ -118,18 +181,21 @@ def _with_ticks(table: Table) -> Table:
     if table.rows and _offers_choices(table.rows[0]):
         below = {at: text for at, value in enumerate(table.rows[0].values) if (text := shown(value).strip())}
         headed |= {at: Column(at, text, None, levels=(text,)) for at, text in below.items()}
-        table = replace(table, rows=table.rows[1:])
-    for field, words in zip(TICKED, (SECTORS, WAYS), strict=True):
-        for at, column in headed.items():
-            if column.levels and words.named(column.levels[-1]) and not _most(_texts(table, at), lambda one: one[1:]):
-                headed[at] = replace(column, heading=column.levels[-1], field=field)
+        table = replace(table, rows=table.rows[1:], header_rows=[*table.header_rows, table.rows[0].number])
+    for at, column in headed.items():
+        option = column.levels[-1].rpartition("[")[2].removesuffix("]") if column.levels else ""
+        field = next((field for field, fits in zip(TICKED, _OPTIONS, strict=True) if fits(option)), None)
+        texts = _texts(table, at) if field else []
+        if field and are_marks(texts) and (texts or column.field != TEXT):
+            headed[at] = replace(column, heading=option, field=field)
     return replace(table, columns=list(headed.values()))
 
 
 def _offers_choices(row: Row) -> bool:
     texts = [text for value in row.values if (text := shown(value).strip())]
-    is_all_known = all(SECTORS.named(text) or WAYS.named(text) or text.startswith("อื่น") for text in texts)
-    return is_all_known and any(len([*filter(words.named, texts)]) > 1 for words in (SECTORS, WAYS))
+    is_all_known = all(any(fits(text) for fits in _OPTIONS) or text.startswith("อื่น") for text in texts)
+    is_distinct = len(set(texts)) == len(texts) and row.values[0] is None
+    return is_all_known and any(len([*filter(fits, texts)]) > 1 for fits in _OPTIONS[: None if is_distinct else 2])
 
 
 def _by_content(table: Table) -> Table:
@@ -139,8 +205,17 @@ def _by_content(table: Table) -> Table:
     for at in sorted({*headed, *range(max((len(row.values) for row in table.rows), default=0))}):
         column = headed.get(at, Column(at, "", None, is_hidden=at in table.sheet.hidden_columns))
         field, texts = column.field, _texts(table, at)
-        if field == TEXT and _most(texts, lambda text: text.replace(".", "").isdecimal()):
-            field = COUNT
+        is_numeric = _most(texts, lambda text: text.replace(".", "").isdecimal())
+        if masked := next((one for one, mark in PLACEHOLDERS.items() if _most(texts, mark.__eq__)), None):
+            field = masked
+        elif field == TEXT and is_numeric:
+            field = RATING if _most(texts, re.compile(r"\d|10").fullmatch) else COUNT
+        elif (
+            field in {TEXT, ABOUT, OTHER, None}
+            and not (is_numeric and (field == ABOUT or at == 0 or not column.heading))
+            and is_closed_question(column.heading, _texts(table, at, None))
+        ):
+            field = RATING
         elif field == NAME and SECTOR not in taken and _most(texts, SECTORS.named):
             field = SECTOR
         elif field is None and kind_of_heading(plain_heading(column.heading)) is None:
@@ -149,8 +224,8 @@ def _by_content(table: Table) -> Table:
     return replace(table, columns=columns)
 
 
-def _texts(table: Table, at: int) -> list[str]:
-    return [text for row in table.rows[:_TRIED] if at < len(row.values) and (text := shown(row.values[at]).strip())]
+def _texts(table: Table, at: int, limit: int | None = _TRIED) -> list[str]:
+    return [text for row in table.rows[:limit] if at < len(row.values) and (text := shown(row.values[at]).strip())]
 
 
 def _most(texts: Sequence[str], fits: Callable[[str], object]) -> bool:

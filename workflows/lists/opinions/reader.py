@@ -4,21 +4,43 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field, replace
 from typing import Final
 
 from workflows.lists.errors import no_table
-from workflows.lists.findings import Code, Finding
-from workflows.lists.formats.format_detection import open_file
-from workflows.lists.left_out import file_findings
-from workflows.lists.opinions.headings import tables_of
+from workflows.lists.findings import Finding, Place
+from workflows.lists.interpretation.choices import Aspect, Choices, chosen
+from workflows.lists.interpretation.driver import Reading, interpret
+from workflows.lists.interpretation.interpreter import Interpreter
+from workflows.lists.interpretation.layouts import TableKind, sheet_tables
+from workflows.lists.interpretation.model import Interpretation
+from workflows.lists.masking import without_chosen_numbers
+from workflows.lists.opinions.headings import (
+    FIELDS,
+    OTHER,
+    PLACEHOLDERS,
+    TEXT,
+    field_of,
+    is_enough,
+    sender_tables,
+    tables_of,
+)
 from workflows.lists.opinions.rows import OpinionLine, OpinionReader, sender_in
 from workflows.lists.opinions.sender_names import Names
 from workflows.lists.repeats import OF_ALL, repeated_sheets, without_sheets
+from workflows.lists.row_tally import RowTally
+from workflows.lists.sheets import Opened, Sheet, shown
+from workflows.lists.tables import Table
+from workflows.lists.values.digests import digest_of
 from workflows.thai import canonical
 
-__all__ = ["OpinionLine", "OpinionList", "read_opinions"]
-_JSON: Final = re.compile(rb'(?:\xef\xbb\xbf)?[\s\[]*\{\s*"')  # such as an export, whose keys pass for headings
+__all__ = ["OpinionLine", "OpinionList", "digest_key", "read_opinions"]
+_JSON: Final = re.compile(r'[\s\[]*\{\s*(?:"|\n)')  # such as an export, whose keys pass for headings
+_COUNTED: Final = "ข้อ|รายการ|ความคิดเห็น|ความเห็น"
+_COUNTED_IN_TOTAL: Final = f"{_COUNTED}|เรื่อง|คน|ราย"  # In a title, people are those who attended.
+_KIND: Final = TableKind(
+    field_of=field_of, is_enough=is_enough, detect=tables_of, fields=FIELDS, required=TEXT, ignored=OTHER
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -27,32 +49,61 @@ class OpinionList:
 
     lines: Sequence[OpinionLine]
     findings: Sequence[Finding]
+    interpretation: Interpretation = field(default_factory=Interpretation)
 
 
-def read_opinions(content: bytes) -> OpinionList:
+def read_opinions(content: bytes | Opened, *, choices: Choices | None = None) -> OpinionList:
     """Read a list of opinions.
 
     Raises:
         FileUnreadable: It is no such list; `reason` says why.
     """
-    opened = open_file(content)
-    unread = file_findings(opened)
-    if _JSON.match(content):
-        raise no_table("opinions", unread)
-    tables = [table for sheet in opened.sheets for table in tables_of(sheet)]
-    names = Names(sender_in(table, row) for table in tables for row in table.rows)
-    readers = [OpinionReader(table, names) for table in tables]
+    reading = interpret(content, choices, _read)
+    return OpinionList(reading.lines, reading.findings, reading.interpretation)
+
+
+def digest_key(at: Place, masked_text: str) -> str:
+    """Return the key of an opinion in `Opened.digests`."""
+    return f"{at.sheet}:{at.row}:{digest_of(masked_text)}"
+
+
+def _tables(sheet: Sheet, interpreter: Interpreter) -> list[Table]:
+    """Return the tables as the user chose them, except that a column of personal data stays one."""
+    if _JSON.match("\n".join(shown(row.values[0]) for row in sheet.rows[:3])):
+        return []
+    # A summary that counts opinions has the same headings as a list of them, so headings alone need a user's choice.
+    has_header = chosen(interpreter.given, Aspect.HEADER_ROWS, sheet=sheet.name)
+    tables = sheet_tables(sheet, interpreter, _KIND if has_header else replace(_KIND, is_enough=lambda _fields: False))
+    if not interpreter.given:
+        return tables
+    personal: dict[int, dict[int, str | None]] = {}
+    for detected in sender_tables(sheet):
+        fields = {one.at: one.field for one in detected.columns if one.field in PLACEHOLDERS}
+        personal |= {row.number: personal.get(row.number, {}) | fields for row in detected.rows}
+
+    def protected(table: Table) -> Table:
+        kept = next((personal[row.number] for row in table.rows if row.number in personal), {})
+        return replace(table, columns=[replace(one, field=kept.get(one.at, one.field)) for one in table.columns])
+
+    return [protected(without_chosen_numbers(table)) for table in tables]
+
+
+def _read(opened: Opened, interpreter: Interpreter) -> Reading[OpinionLine]:
+    sheets = [(RowTally(sheet, interpreter), _tables(sheet, interpreter)) for sheet in opened.sheets]
+    names = Names(sender_in(table, row) for _tally, tables in sheets for table in tables for row in table.rows)
+    readers = [OpinionReader(table, names, tally) for tally, tables in sheets for table in tables]
     lines = [line for reader in readers for line in reader.lines()]
     if not any(line.text or line.mark for line in lines):
-        raise no_table("opinions", unread)
+        raise no_table("opinions", [])
+    for tally, tables in sheets:
+        tally.check(tables, _COUNTED, _COUNTED_IN_TOTAL)
+    if opened.digests:
+        lines = [replace(line, digest=opened.digests.get(digest_key(line.at, line.text), "")) for line in lines]
     used = {line.at.sheet for line in lines}
     findings = list(dict.fromkeys(finding for reader in readers for finding in reader.findings))
-    findings += [
-        Finding(code=Code.SHEET_UNUSED, sheet=one.name) for one in opened.sheets if one.rows and one.name not in used
-    ]
     repeated = _repeated(lines) if len(used) > 1 else set()
     lines = [line for line in lines if line.at.sheet not in repeated]
-    return OpinionList(lines, [*unread, *without_sheets(findings, repeated)])
+    return Reading(lines, without_sheets(findings, repeated))
 
 
 def _repeated(lines: Sequence[OpinionLine]) -> set[str]:

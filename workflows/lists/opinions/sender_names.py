@@ -30,8 +30,8 @@ _NEAR: Final = 40
 
 
 def is_full_name(text: str) -> bool:
-    """Tell whether a text is a title, a first and a last name."""
-    return re.fullmatch(_TITLED, tidy(text)) is not None
+    """Tell whether a text is a title, a first and a last name, or the placeholder for one."""
+    return text == NO_NAME or re.fullmatch(_TITLED, tidy(text)) is not None
 
 
 def names_somebody(text: str) -> bool:
@@ -80,7 +80,9 @@ def _own_places(text: str, own: str) -> Iterator[tuple[int, int]]:
 
 def _people(cell: str) -> Iterator[list[str]]:
     """Yield first and last name of each person of a cell; คุณ and ลุง may be a title, or begin the name."""
-    for written in (part for person in people_in(cell) for part in re.split(r"[,;/]|\sและ", person)):
+    for written in (
+        part for person in people_in(cell.replace(NO_NAME, "")) for part in re.split(r"[,;/]|\sและ", person)
+    ):
         name = split_name(written)[1].partition("(")[0].lower()
         called = _CALLED.match(name)
         for one in (name, name[called.end() :] if called else ""):

@@ -5,8 +5,10 @@ from __future__ import annotations
 import datetime as dt
 import re
 from collections.abc import Collection, Sequence
+from dataclasses import replace
 from typing import Final
 
+from workflows.lists.cells.ticks import are_marks
 from workflows.lists.offices import is_office
 from workflows.lists.sheets import Row, Sheet, Value, shown
 from workflows.lists.tables import Column, Table, plain_heading
@@ -44,6 +46,13 @@ HEADINGS: Final = {
     NUMBER: "ลำดับ",
 }
 """For lines that are given back, where the heading of their file would not tell the field by itself."""
+TICKED: Final = {"position_tick": POSITION, "unit_tick": UNIT}
+"""Tick columns, each with the field for which its heading is a value."""
+FIELDS: Final = (*HEADINGS, *TICKED)
+POST: Final = re.compile(
+    "นัก|หัวหน้า|ผู้|รอง|รักษา|ปฏิบัติหน้าที่|เจ้า|นาย|ปลัด|(?:อนุ)?กรรมการ|เลขา|ประธาน|ที่ปรึกษา|พนักงาน|นิติกร|วิศวกร|คณะทำงาน|สมาชิก"
+)
+"""How the names of positions begin."""
 _OTHER: Final = "other"
 
 _WORDS: Final = (  # the first that fits tells; headings come without spaces and signs
@@ -93,20 +102,45 @@ def is_person(row: Row) -> bool:
     return len(texts) > 1 and texts[0].rstrip(".").isdecimal() and any(map(str.isalpha, texts[1]))
 
 
-def by_field(table: Table) -> dict[str, Sequence[int]]:
-    """Return the columns of each field."""
-    found: dict[str, Sequence[int]] = {
-        column.field: table.of_field(column.field) for column in table.columns if column.field
-    }
-    named = [column for column in table.columns if column.at in found.get(NAME, ())]
-    if len(named) > 1 and plain_heading(named[0].heading) == "ชื่อ":  # what is called ชื่อสกุล beside it
-        found |= {FIRST: [named[0].at], LAST: [named[1].at], NAME: []}
-    if not found.get(EMAIL):  # such as "ช่องทางติดต่อ"
-        taken = {at for columns in found.values() for at in columns} | set(table.sheet.hidden_columns)
-        found[EMAIL] = [
-            at for at, field in _fields_of(table.rows[:_TRIED]).items() if field == EMAIL and at not in taken
-        ]
-    return found
+def with_inferred_columns(table: Table) -> Table:
+    """Refine the meaning of a table's columns by their neighbours and their cells."""
+    table = _with_ticks(table)
+    columns = {column.at: column for column in table.columns}
+    named = table.of_field(NAME)
+    fields: dict[int, str | None] = {}
+    if len(named) > 1 and plain_heading(columns[named[0]].heading) == "ชื่อ":  # what is called ชื่อสกุล beside it
+        fields = {**dict.fromkeys(named), named[0]: FIRST, named[1]: LAST}
+    if not table.of_field(EMAIL):  # such as "ช่องทางติดต่อ"
+        taken = {column.at for column in table.columns if column.field} | set(table.sheet.hidden_columns)
+        found = _fields_of(table.rows[:_TRIED])
+        fields |= {at: EMAIL for at, field in found.items() if field == EMAIL and at not in taken}
+    columns |= {at: replace(columns.get(at, Column(at, "", None)), field=field) for at, field in fields.items()}
+    return replace(table, columns=[columns[at] for at in sorted(columns)])
+
+
+def _with_ticks(table: Table) -> Table:
+    """Find the tick columns of positions and offices. Their headings can be in a row below the others."""
+    if not table.rows or not table.header_rows:
+        return table
+    first = table.rows[0]
+    below = (
+        {} if is_person(first) else {at: text for at, one in enumerate(first.values) if (text := shown(one).strip())}
+    )
+    own = {one.at: one.levels[-1] for one in table.columns if one.levels}
+    for options, skipped in ((below, 1), (own, 0)):
+        rows, ticks = table.rows[skipped:_TRIED], {}
+        has_marks = False
+        for at, option in options.items():
+            field = "position_tick" if POST.match(option) else "unit_tick" if is_office(option) else None
+            texts = [shown(row.values[at]).strip() for row in rows if at < len(row.values)] if field else []
+            if field and option not in HEADINGS.values() and are_marks(texts):
+                ticks[at] = Column(at, option, field, is_hidden=at in table.sheet.hidden_columns, levels=(option,))
+                has_marks |= any(texts)
+        if has_marks and len(ticks) > 1:
+            columns = [*(one for one in table.columns if one.at not in ticks), *ticks.values()]
+            header_rows = [*table.header_rows, *[first.number] * skipped]
+            return replace(table, columns=columns, rows=table.rows[skipped:], header_rows=header_rows)
+    return table
 
 
 def by_content(sheet: Sheet) -> Table | None:

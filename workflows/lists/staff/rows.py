@@ -7,27 +7,34 @@ from dataclasses import replace
 from itertools import pairwise
 from typing import Final
 
+from workflows.lists.cells.ditto import Dittos, is_ditto
+from workflows.lists.cells.ticks import several_answers, ticked
+from workflows.lists.context import Title, decide_context, titles_of
 from workflows.lists.findings import Code, Finding, Place
+from workflows.lists.interpretation.model import RowRole
 from workflows.lists.left_out import columns_left_out, row_findings
 from workflows.lists.merging import filled_down
-from workflows.lists.offices import heading_office, is_office, split_office
+from workflows.lists.offices import heading_office, is_office, split_office, title_office
 from workflows.lists.other_rows import is_note, is_signature
-from workflows.lists.pasted import DITTO
-from workflows.lists.personal_numbers import find_number, without_number
+from workflows.lists.pasted import counts
+from workflows.lists.personal_numbers import find_number, mask_numbers, without_number
+from workflows.lists.row_tally import RowTally
 from workflows.lists.sheets import ERRORS, Row, Value, letters, shown
 from workflows.lists.staff import headings as heads
+from workflows.lists.staff.continuation import joined
 from workflows.lists.staff.records import StaffLine
 from workflows.lists.staff.row_kinds import group_heading, is_total
 from workflows.lists.tables import Table, plain_heading
-from workflows.lists.values.dates import ToldDate, read_cell, writes_month_first
+from workflows.lists.values.date_order import month_first_columns
+from workflows.lists.values.dates import ToldDate, read_cell
 from workflows.lists.values.emails import find_addresses
 from workflows.lists.values.name_titles import full_title, is_title
 from workflows.lists.values.periods import is_dash, is_open, read_period
 from workflows.lists.values.person_names import is_vacant, people_in, split_name, split_position
 from workflows.lists.values.position_levels import with_level
-from workflows.thai import tidy
+from workflows.thai import shortened, tidy
 
-_GOES_ON: Final = ("และ", "หรือ", "(")  # how a position goes on in the next row
+_QUOTED: Final = 80
 _OFTEN: Final = 0.25
 """Where so many people have no office, it stands once, above them."""
 
@@ -38,64 +45,105 @@ Said = Mapping[str, Value]
 class PeopleReader:
     """Gathers lines and findings of one list."""
 
-    def __init__(self, table: Table) -> None:
+    def __init__(self, table: Table, tally: RowTally) -> None:
         left_out, findings = columns_left_out(table)
         self._left_out = left_out | set(table.sheet.hidden_columns)
         self.findings = [*findings, *row_findings(table)]
         self._table, self._sheet = table, table.sheet
-        self._fields = heads.by_field(table)
+        self._tally = tally
+        self._fields = {one.field: table.of_field(one.field) for one in table.columns if one.field in heads.HEADINGS}
+        self._field_at = {at: field for field, columns in self._fields.items() for at in columns}
+        self._ticks = {field: found for tick, field in heads.TICKED.items() if (found := table.of_field(tick))}
         self._names = {at for field in (heads.NAME, heads.FIRST, heads.NAME_POSITION) for at in self._at(field)}
         self._headings = {column.at: column.heading for column in table.columns}
         for field, columns in self._fields.items():
             mute = (at for at in columns if heads.field_of(plain_heading(self._headings.get(at, ""))) != field)
             self._headings |= dict.fromkeys(mute, heads.HEADINGS[field])
         self._filled = filled_down(table.sheet)
-        self._above: dict[int, Value] = {}  # for ditto marks
+        self._dittos = Dittos()
+        self._resolved: dict[int, Value] = {}  # the current row, with merged cells and ditto marks filled in
         self._office = self._office_of_all()
-        dates = {at for field in (heads.START, heads.END, heads.PERIOD) for at in self._at(field)}
-        cells = (row.values[at] for row in table.rows for at in dates if at < len(row.values))
-        self._month_first = writes_month_first(cell for cell in cells if isinstance(cell, str))
+        dates = [at for field in (heads.START, heads.END, heads.PERIOD) for at in self._at(field)]
+        self._month_first = {self._field_at[at] for at in month_first_columns(table, dates, tally.interpreter)}
 
     def lines(self) -> list[StaffLine]:
         """Return the people."""
         lines: list[StaffLine] = []
-        is_signed = False
-        for row in self._table.rows:
-            texts = {
-                at: tidy(shown(value)) for at, value in enumerate(row.values) if at not in self._sheet.hidden_columns
-            }
-            texts = {at: text for at, text in texts.items() if text}
-            told = list(texts.values())
-            is_signed = is_signature(told, is_signed=is_signed)
-            if not told or is_signed or is_note(told) or is_total(told):
-                continue
-            goes_on = any((row.number, at) in self._filled for at in self._names)
-            if lines and list(texts) == list(self._at(heads.POSITION)) and told[0].startswith(_GOES_ON):
-                lines[-1] = replace(lines[-1], position=f"{lines[-1].position or ''}{told[0]}")
-                continue
-            if not goes_on and (heading := group_heading(texts, self._names, self._at(heads.NUMBER))):
-                if is_office(heading) or not self._at(heads.UNIT):
-                    self._office = heading_office(heading) or self._office
-                continue
-            lines.extend(self._lines_of(row, self._said(row), lines))
+        for record in self._records():
+            if isinstance(record, str):
+                self._office = record
+            elif found := list(self._lines_of(record, self._said(record), lines)):
+                is_same_person = bool(lines) and lines[-1].name == found[0].name
+                self._tally.count(record, len(found), distinct=len(found) - is_same_person)
+                lines += found
+            else:
+                self._tally.reject(record)
         return [self._standing_alone(line) for line in self._with_offices(lines)]
+
+    def _records(self) -> list[Row | str]:
+        """Return one row for each record, and between them the offices that group headings name."""
+        records: list[Row | str] = []
+        is_signed, next_number, hidden = False, 0, self._sheet.hidden_columns
+        for row in self._table.rows:
+            texts = {at: text for at, one in enumerate(row.values) if at not in hidden and (text := tidy(shown(one)))}
+            told, heading = list(texts.values()), None
+            is_signed = is_signature(told, is_signed=is_signed)
+            if told and is_total(told):
+                role = RowRole.TOTAL
+            elif is_signed or is_note(told) or all(at in self._at(heads.NUMBER) and counts(texts[at]) for at in texts):
+                role = RowRole.NOTE
+            elif row.number == next_number and (whole := self._joined(records[-1], row, texts)):
+                records[-1] = whole
+                next_number += 1
+                continue
+            else:
+                heading = self._heading(row, texts, follows_person=row.number == next_number)
+                role = RowRole.HEADING if heading else RowRole.DATA
+            role = self._tally.assign(row, role)
+            if role is RowRole.DATA:
+                records.append(row)
+                next_number = row.number + 1
+            elif role is RowRole.HEADING:
+                heading = heading or " ".join(told)
+                if (is_office(heading) or not self._at(heads.UNIT)) and (office := heading_office(heading)):
+                    records.append(self._without_numbers(Place(self._sheet.name, row.number), "unit", office))
+        return records
+
+    def _heading(self, row: Row, texts: Mapping[int, str], *, follows_person: bool) -> str | None:
+        heading = group_heading(texts, self._names, self._at(heads.NUMBER))
+        if heading is None or any((row.number, at) in self._filled for at in self._names):
+            return None
+        is_position = follows_person and any(at and at in texts for at in self._at(heads.POSITION))
+        return None if is_position and not is_office(heading) else heading
+
+    def _joined(self, above: Row | str, row: Row, texts: Mapping[int, str]) -> Row | None:
+        number = next(iter(self._at(heads.NUMBER)), None)
+        if isinstance(above, str) or number in texts:
+            return None
+        whole = joined(above, row, texts, self._field_at)
+        if whole is None or not self._tally.may_join(row, number):
+            return None
+        self._tally.assign(row, RowRole.DATA)
+        at, other = (Place(self._sheet.name, one.number) for one in (row, above))
+        self.findings.append(Finding(code=Code.JOINED, at=at, other=other, kind="record"))
+        return whole
 
     def _at(self, field: str) -> Sequence[int]:
         return self._fields.get(field, ())
 
     def _office_of_all(self) -> str | None:
         """Return the office of a list that names it in its title or on its sheet alone."""
-        if self._at(heads.UNIT) or self._at(heads.POSITION_UNIT):
+        if self._at(heads.UNIT) or self._at(heads.POSITION_UNIT) or heads.UNIT in self._ticks:
             return None
-        named = (*reversed(self._table.above), self._sheet.name or "")
-        return next((text for text in named if is_office(text) and not text.startswith("จังหวัด")), None)
+        named = (Title(office, source) for text, source in titles_of(self._table) if (office := title_office(text)))
+        return decide_context(self._tally.interpreter, self._table, heads.UNIT, next(named, None)) or None
 
     def _said(self, row: Row) -> Said:
         """Return what a row says by field: in its own cells, in merged ones, or by a sign for `as above`."""
         said: dict[str, Value] = {}
         for field, columns in self._fields.items():
             for at in columns:
-                value = self._meant(row, at)
+                value = self._resolved[at] = self._meant(row, at)
                 if isinstance(value, str) and value in ERRORS:
                     if field == heads.NUMBER:
                         continue  # of the line: nobody needs it
@@ -103,17 +151,20 @@ class PeopleReader:
                     self.findings.append(
                         Finding(code=Code.UNREADABLE, at=place, field=heads.TOLD_AS.get(field, field), text=value)
                     )
-                elif value is not None:
-                    self._above[at] = value
-                    if at in self._names or not is_dash(value):
-                        said.setdefault(field, value)
+                elif value is not None and (at in self._names or not is_dash(value)):
+                    said.setdefault(field, value)
+        for field, columns in self._ticks.items():
+            answers = ticked({self._headings[at]: shown(self._meant(row, at)) for at in columns})
+            if len(answers) > 1:
+                self.findings.append(several_answers(Place(self._sheet.name, row.number), field, answers))
+            elif answers:
+                said.setdefault(field, answers[0])
         return said
 
     def _meant(self, row: Row, at: int) -> Value:
-        value = self._own(row, at)
-        if value is None:
-            return self._filled.get((row.number, at))
-        return self._above.get(at) if isinstance(value, str) and value.strip() in DITTO else value
+        own = self._own(row, at)
+        value = self._dittos.resolve(at, self._filled.get((row.number, at)) if own is None else own)
+        return None if is_ditto(value) else value
 
     def _lines_of(self, row: Row, said: Said, before: Sequence[StaffLine]) -> Iterator[StaffLine]:
         """Yield the people of a row: mostly one, and none where a position is vacant."""
@@ -135,6 +186,9 @@ class PeopleReader:
             yield replace(again, title=before[-1].title, name=before[-1].name, email=before[-1].email)
         elif said.get(heads.POSITION):
             self.findings.append(Finding(code=Code.VACANT, at=at, text=tidy(shown(said[heads.POSITION]))))
+        else:
+            text = shortened(" ".join(filter(None, self._cells(row).values())), _QUOTED)
+            self.findings.append(Finding(code=Code.ROW_UNUSED, at=at, text=text))
 
     def _line(self, row: Row, at: Place, name: str, said: Said) -> StaffLine:
         position, unit = said.get(heads.POSITION), said.get(heads.UNIT) or said.get(heads.GROUP)
@@ -172,7 +226,7 @@ class PeopleReader:
     def _email(self, at: Place, value: Value) -> str | None:
         addresses = find_addresses(shown(value))
         if not addresses and not is_open(value):
-            self.findings.append(Finding(code=Code.UNREADABLE, at=at, field="email", text=shown(value)))
+            self.findings.append(Finding(code=Code.UNREADABLE, at=at, field="email", text=mask_numbers(shown(value))))
         return addresses[0] if addresses else None
 
     def _period(self, at: Place, said: Said) -> tuple[ToldDate | None, ToldDate | None]:
@@ -180,7 +234,7 @@ class PeopleReader:
         end = self._date(at, "to", said.get(heads.END))
         period = said.get(heads.PERIOD)
         if start is None and end is None and not is_open(period):
-            found = read_period(period, month_first=self._month_first)
+            found = read_period(period, month_first=heads.PERIOD in self._month_first)
             if found is None:
                 self.findings.append(Finding(code=Code.UNREADABLE, at=at, field="from", text=shown(period)))
             start, end = found or (None, None)
@@ -189,21 +243,18 @@ class PeopleReader:
         return start, end
 
     def _date(self, at: Place, field: str, value: Value) -> ToldDate | None:
-        date = read_cell(value, month_first=self._month_first) if value is not None else None
+        date = read_cell(value, month_first=field in self._month_first) if value is not None else None
         if date is None and not is_open(value):
             self.findings.append(Finding(code=Code.UNREADABLE, at=at, field=field, text=shown(value)))
         return date
 
     def _cells(self, row: Row) -> Mapping[str, str]:
         cells: dict[str, str] = {}
-        of_fields = {at for columns in self._fields.values() for at in columns}
         for at in range(max(len(row.values), *(at + 1 for at in self._headings))):
-            value = row.values[at] if at < len(row.values) else None
-            if at in of_fields:
-                value = self._meant(row, at)
+            value = self._resolved.get(at, row.values[at] if at < len(row.values) else None)
             if at not in self._left_out and (at in self._headings or value is not None):
                 heading = self._headings.get(at) or letters(at)
-                cells[f"{heading} ({letters(at)})" if heading in cells else heading] = shown(value)
+                cells[f"{heading} ({letters(at)})" if heading in cells else heading] = mask_numbers(shown(value))
         return cells
 
     def _standing_alone(self, line: StaffLine) -> StaffLine:

@@ -5,7 +5,6 @@ from __future__ import annotations
 import datetime as dt
 import re
 from calendar import monthrange
-from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Final
 
@@ -13,27 +12,34 @@ from typing_extensions import override
 
 from workflows.lists.formats.number_formats import date_of
 from workflows.lists.sheets import Value
+from workflows.lists.values.time_zones import thai_day
+from workflows.lists.values.weekdays import WEEKDAY
 from workflows.thai import BUDDHIST_ERA, MONTHS, canonical
 
 _SHORT: Final = ("มค", "กพ", "มีค", "เมย", "พค", "มิย", "กค", "สค", "กย", "ตค", "พย", "ธค")
 _ENGLISH: Final = ("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec")
-_TIME: Final = r"(?:(?:T|,? )\d{1,2}[:.]\d{2}.*)?"  # of the day, which does not matter
+_TIME: Final = r"(?P<time>(?:T|,? (?:at |เวลา ?)?)\d{1,2}[:.]\d{2}.*)?"
 _ISO: Final = re.compile(rf"(\d{{4}})(?:([-/.])(\d{{1,2}})\2(\d{{1,2}})|(\d{{2}})(\d{{2}})){_TIME}")
-_NUMBERS: Final = re.compile(rf"(\d{{1,2}})\s*[/.\- ]\s*(\d{{1,2}})\s*[/.\- ]\s*(\d{{4}}|\d{{2}}){_TIME}")
+_NUMBERS: Final = re.compile(
+    rf"(?:(?:{WEEKDAY}|วันที่),? ?)?(\d{{1,2}})\s*[/.\- ]\s*(\d{{1,2}})\s*[/.\- ]\s*(\d{{4}}|\d{{2}}){_TIME}"
+)
 _ERA: Final = r"(?:พุทธศักราช|คริสต์ศักราช|[พค]\.?\s*ศ\.?)?\s*"
 _NAME: Final = r"([ก-๙a-z][ก-๙a-z. ]*?)"
 _WORDS: Final = re.compile(
     rf"\D*?(\d{{1,2}})(?:st|nd|rd|th)?[\s\-/]*{_NAME}[\s\-/]*{_ERA}(\d{{4}}|\d{{2}}){_TIME}", re.IGNORECASE
 )
-_AMERICAN: Final = re.compile(r"(?:[a-z]+,? )?([a-z]+)\.? (\d{1,2})(?:st|nd|rd|th)?,? (\d{4})", re.IGNORECASE)
+_AMERICAN: Final = re.compile(
+    rf"(?:[a-z]+,? )?([a-z]+)\.? (\d{{1,2}})(?:st|nd|rd|th)?,? (\d{{4}}){_TIME}", re.IGNORECASE
+)
 _MONTH_ONLY: Final = re.compile(rf"(?:เดือน\s*)?{_NAME}[\s\-/]*{_ERA}(\d{{4}}|\d{{2}})", re.IGNORECASE)
 _YEAR_ONLY: Final = re.compile(rf"(?:ปี(?!งบ)\s*)?{_ERA}(\d{{4}})")
 _SERIAL: Final = re.compile(r"\d{5}(?:\.\d+)?")  # as Excel keeps days: 46447
 _SERIALS: Final = (15_000, 80_000)  # from 1941 to 2119
 _SHORTEST_NAME: Final = 4  # of a month: "เมษา"
-_REMARK: Final = re.compile(r"(?<=.)\s*\([^()]*\)$")  # "30 ก.ย. 2569 (เกษียณ)"
+_REMARK: Final = re.compile(r"(?<=.)\s*\((?!GMT|UTC)[^()]*\)$")  # "30 ก.ย. 2569 (เกษียณ)"
 _LONGEST: Final = 60  # "วันพฤหัสบดีที่ 30 กันยายน พ.ศ. 2570" and some blanks
 BUDDHIST_FROM: Final = 2400  # no day is written for such a year of the common era
+_CENTURY: Final = 100
 _SHORT_BUDDHIST_FROM: Final = 40  # "69" is 2569; "26" is 2026: the two do not meet before 2583
 
 
@@ -69,18 +75,19 @@ def read_date(text: str, *, month_first: bool = False) -> dt.date | None:
 def _read(text: str, *, month_first: bool) -> dt.date | None:
     if len(text) > _LONGEST:
         return None
+    month: int | None
     if found := _ISO.fullmatch(text):
-        return _date(int(found[1]), int(found[3] or found[5]), int(found[4] or found[6]))
-    if found := _NUMBERS.fullmatch(text):
-        first, second = int(found[1]), int(found[2])
-        return _date(int(found[3]), *((first, second) if month_first else (second, first)))
-    if found := _WORDS.fullmatch(text):
-        month = month_of(found[2])
-        return _date(int(found[3]), month, int(found[1])) if month else None
-    if found := _AMERICAN.fullmatch(text):
-        month = month_of(found[1])
-        return _date(int(found[3]), month, int(found[2])) if month else None
-    return None
+        year, month, day = found[1], int(found[3] or found[5]), found[4] or found[6]
+    elif found := _NUMBERS.fullmatch(text):
+        year, month, day = found[3], int(found[1 if month_first else 2]), found[2 if month_first else 1]
+    elif found := _WORDS.fullmatch(text):
+        year, month, day = found[3], month_of(found[2]), found[1]
+    elif found := _AMERICAN.fullmatch(text):
+        year, month, day = found[3], month_of(found[1]), found[2]
+    else:
+        return None
+    date = _date(int(year), month, int(day)) if month else None
+    return thai_day(date, found["time"]) if date and found["time"] else date
 
 
 def read_cell(value: Value, *, month_first: bool = False) -> ToldDate | None:
@@ -106,13 +113,6 @@ def _without_day(text: str) -> ToldDate | None:
     return None
 
 
-def writes_month_first(texts: Iterable[str]) -> bool:
-    """Tell whether dates in numbers can only be meant with the month first, as some programs export them."""
-    pairs = [found for text in texts if (found := _NUMBERS.fullmatch(canonical(text)))]
-    last = 12
-    return any(int(pair[2]) > last for pair in pairs) and not any(int(pair[1]) > last for pair in pairs)
-
-
 def common_era(day: dt.date) -> dt.date | None:
     """Return a day whose year may be one of the Buddhist era; None where no calendar has it."""
     return _date(day.year, day.month, day.day)
@@ -132,10 +132,14 @@ def month_of(word: str) -> int | None:
     return _ENGLISH.index(plain[:3]) + 1 if plain[:3] in _ENGLISH else None
 
 
+def is_buddhist(year: int) -> bool:
+    """Tell whether a year of two or four digits is in the Buddhist era."""
+    return year >= BUDDHIST_FROM or _SHORT_BUDDHIST_FROM <= year < _CENTURY
+
+
 def _date(year: int, month: int, day: int) -> dt.date | None:
-    if year < 100:  # noqa: PLR2004 (two digits)
-        year += 2500 if year >= _SHORT_BUDDHIST_FROM else 2000
+    whole = year + (2500 if is_buddhist(year) else 2000) if year < _CENTURY else year
     try:
-        return dt.date(year - BUDDHIST_ERA if year >= BUDDHIST_FROM else year, month, day)
+        return dt.date(whole - BUDDHIST_ERA if whole >= BUDDHIST_FROM else whole, month, day)
     except ValueError:
         return None

@@ -1,0 +1,76 @@
+"""Replaces personal data in the cells of a sheet before the sheet is stored or shown.
+
+Each placeholder names the kind of data that it replaces, so reading the masked sheet gives the same findings.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from typing import Final
+
+from workflows.lists.left_out import columns_left_out
+from workflows.lists.personal_numbers import PLACEHOLDERS, kind_of_heading, mask_numbers
+from workflows.lists.sheets import Row, Sheet, Value, shown
+from workflows.lists.tables import Table, plain_heading
+
+HIDDEN: Final = "[ซ่อน]"
+_LONGEST_HEADING: Final = 60
+_FEWEST_DIGITS: Final = 4  # A count of people in a total row is not a phone number.
+
+CellMask = Callable[[Row, int, str], str | None]
+"""Returns the final text for a row, column and text, or None to apply the common rules."""
+
+
+def mask_sheet(sheet: Sheet, tables: Sequence[Table], special: CellMask | None = None) -> Sheet:
+    """Mask hidden columns, the columns below a phone or ID heading, and such numbers in any other cell."""
+    header_rows = {number for table in tables for number in table.header_rows}
+    rows = []
+    for row, columns in _number_columns(sheet, header_rows):
+        values: list[Value] = list(row.values)
+        for at, value in enumerate(values):
+            if not (text := shown(value).strip()):
+                continue
+            masked = special(row, at, text) if special else None
+            if masked is None:
+                is_hidden = at in sheet.hidden_columns and row.number not in header_rows
+                masked = _masked(text, columns.get(at), is_hidden=is_hidden)
+            values[at] = value if masked == text else masked
+        rows.append(Row(row.number, values))
+    return replace(sheet, rows=rows)
+
+
+def without_chosen_numbers(table: Table) -> Table:
+    """Ignore a user's choice to import a column of phone or ID numbers. An email address can be taken from one."""
+    picked = {one.at for one in table.columns if one.is_chosen and one.field != "email"}
+
+    def without(columns: set[int]) -> Table:
+        return replace(table, columns=[replace(one, field=None) if one.at in columns else one for one in table.columns])
+
+    return without(picked & columns_left_out(without(picked))[0]) if picked else table
+
+
+def _number_columns(sheet: Sheet, header_rows: set[int]) -> Iterator[tuple[Row, Mapping[int, str]]]:
+    """Yield each row with the placeholders of its columns. Above the first known table, any row can hold headings."""
+    columns: dict[int, str] = {}
+    first = min(header_rows, default=None)
+    for row in sheet.rows:
+        if row.number in header_rows and row.number - 1 not in header_rows:
+            columns = {}
+        yield row, columns
+        if first is None or row.number < first or row.number in header_rows:
+            for at, text in enumerate(map(shown, row.values)):
+                is_heading = row.number in header_rows or (len(text) <= _LONGEST_HEADING and not _has_number(text))
+                if is_heading and "[" not in text[:1] and (kind := kind_of_heading(plain_heading(text))):
+                    columns[at] = PLACEHOLDERS[kind]
+
+
+def _has_number(text: str) -> bool:
+    return sum(map(str.isdigit, text)) >= _FEWEST_DIGITS
+
+
+def _masked(text: str, placeholder: str | None, *, is_hidden: bool) -> str:
+    masked = mask_numbers(text)
+    if placeholder and _has_number(masked):  # Such a column can also hold email addresses, which staff lists need.
+        masked = " ".join([placeholder, *(word for word in masked.split() if "@" in word)])
+    return next((one for one in PLACEHOLDERS.values() if one in masked), HIDDEN) if is_hidden else masked
