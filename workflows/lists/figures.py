@@ -9,6 +9,7 @@ from functools import cache
 from itertools import groupby, pairwise
 from typing import Final
 
+from workflows.lists.cells.ditto import Dittos, has_dittos, is_ditto
 from workflows.lists.errors import no_table
 from workflows.lists.findings import Code, Finding, Place
 from workflows.lists.interpretation.driver import Line
@@ -18,7 +19,6 @@ from workflows.lists.interpretation.model import RowRole
 from workflows.lists.left_out import columns_left_out, row_findings
 from workflows.lists.merging import filled_down
 from workflows.lists.other_rows import is_note, is_signature
-from workflows.lists.pasted import DITTO
 from workflows.lists.personal_numbers import find_number, without_number
 from workflows.lists.sheets import ERRORS, Opened, Row, Sheet, Value, letters, shown
 from workflows.lists.tables import OF_YEAR, FieldOf, IsLine, Table, find_tables, plain_heading
@@ -143,7 +143,7 @@ def _lines_of(sheet: Sheet, field_of: FieldOf) -> IsLine:
     """Return what knows the rows with numbers that are no headings; values may look like years, too."""
     lines: set[int] = set()
     headings: set[tuple[int, ...]] = set()
-    is_titled, has_years = True, False
+    is_titled, has_years, is_below_header = True, False, False
     for row in sheet.rows:
         years = _years_alone(row, field_of)
         if years is None:
@@ -155,12 +155,21 @@ def _lines_of(sheet: Sheet, field_of: FieldOf) -> IsLine:
             every = [int(field.removeprefix(OF_YEAR)) for field in named if field.startswith(OF_YEAR)]
             steps = [abs(after - before) == 1 or (after == before and not fields) for before, after in pairwise(every)]
             follow = 2 * sum(steps) >= len(steps) and (not fields or (bool(steps) and years[0] > _SHORT_YEARS))
-            if (is_named and follow) or ((is_named or follow) and (is_titled or not has_years)):
+            is_first = not is_below_header and not lines
+            follow = follow or (
+                is_first and len(years) > 1 and list(years) == sorted(set(years)) and years[0] > _SHORT_YEARS
+            )
+            begins_with_label = any(map(str.isalpha, shown(row.values[0]))) and not is_named
+            if min(years) <= _SHORT_YEARS < max(years) or (begins_with_label and is_below_header and not is_titled):
+                lines.add(row.number)  # values that look like years
+            elif (is_named and follow) or ((is_named or follow) and (is_titled or not has_years)):
                 headings.add(years)
             else:
                 lines.add(row.number)
         if not has_years and row.number not in lines:
             has_years = any((field_of(shown(value)) or "").startswith(OF_YEAR) for value in row.values)
+        if not is_below_header and row.number not in lines and len(row.values) - row.values.count(None) > 1:
+            is_below_header = any(field_of(value) for value in row.values if isinstance(value, str))
         is_titled = years == () and sum(value is not None for value in row.values) == 1
     return lambda row: row.number in lines
 
@@ -172,7 +181,7 @@ def _years_alone(row: Row, field_of: FieldOf) -> tuple[int, ...] | None:
         if value is not None and (number := read_number(value)) is not None:
             if number != int(number) or not (field_of(shown(value)) or "").startswith(OF_YEAR):
                 return None
-            years.append(int(number))
+            years.append(abs(int(number)))  # (2022) is not negative
     return tuple(years)
 
 
@@ -198,8 +207,8 @@ class Rows:
 
     def __init__(self, sheet: Sheet, findings: list[Finding], interpreter: Interpreter) -> None:
         self._sheet, self._findings, self._interpreter = sheet, findings, interpreter
-        self._filled = filled_down(sheet)
-        self._above: dict[int, str] = {}  # for ditto marks
+        self._filled = dict(filled_down(sheet))
+        self._dittos = Dittos() if has_dittos(sheet) else None
         self.notes: list[str] = []
 
     def of(self, table: Table, taken: Collection[int], figures: Collection[int]) -> list[Cells]:
@@ -208,7 +217,7 @@ class Rows:
         self._findings += [*findings, *row_findings(table)]
         found: list[Cells] = []
         is_signed = is_noted = False
-        for row in table.rows:
+        for row in self._without_dittos(table.rows):
             every = ((at, value) for at, value in enumerate(row.values) if value is not None and at not in left_out)
             texts = {at: text for at, value in every if (text := tidy(shown(value)))}
             told = list(texts.values())
@@ -234,25 +243,34 @@ class Rows:
         ]
         return found
 
+    def _without_dittos(self, rows: Sequence[Row]) -> Sequence[Row]:
+        if self._dittos is None:
+            return rows
+        resolved = [self._dittos.resolve_row(row) for row in rows]
+        for row, (at, value) in ((row, cell) for row in resolved for cell in enumerate(row.values)):
+            below = row.number + 1
+            while value is not None and not is_ditto(value) and is_ditto(self._filled.get((below, at))):
+                self._filled[below, at] = value  # The mark is in a merged cell.
+                below += 1
+        return resolved
+
     def is_merged(self, cells: Cells, at: int) -> bool:
         """Tell whether a cell is the lower part of one above it."""
         return (cells.at.row, at) in self._filled
 
     def text(self, cells: Cells, at: int, field: str, *, in_lines: bool = False) -> str | None:
-        """Return what a cell says: itself, as part of a merged one or by a ditto mark; without numbers of persons."""
+        """Return what a cell says: itself or as part of a merged one, without numbers of persons."""
         value = cells.values.get(at, self._filled.get((cells.at.row, at)))
         text = _in_lines(shown(value)) if in_lines else cells.texts.get(at) or tidy(shown(value))
-        text = self._above.get(at, "") if text in DITTO else text
+        if self._dittos and is_ditto(text):  # Nothing is above it.
+            return None
         if text in ERRORS:
             self._findings.append(Finding(code=Code.UNREADABLE, at=cells.at, field=field, text=text))
             return None
         while (number := find_number(text)) is not None:
             self._findings.append(Finding(code=Code.PERSONAL_DATA, at=cells.at, field=field, kind=number[0]))
             text = _without(text, number[1])
-        if says_nothing(text):
-            return None
-        self._above[at] = text
-        return text
+        return None if says_nothing(text) else text
 
 
 def _in_lines(text: str) -> str:

@@ -17,9 +17,6 @@ _NUMBERING: Final = re.compile(r"^[(\[]?\d{1,3}(?:\.\d{1,2})*[.)\]]*\s*(?=\D)")
 _BETWEEN: Final = re.compile(r"[\s.,;:/()\[\]\-–—_\"'“”]+")  # no vowel or tone, which are no letters to Python
 _BEFORE_A_NUMBER: Final = re.compile(r"\D+")
 _SHORTEST: Final = 6  # letters of a name of which another one may be a part
-DITTO_MARKS: Final = frozenset({'"', "''", "”", "“", "„", "〃", ",,"})
-DITTO: Final = DITTO_MARKS | {"เช่นเดียวกัน"}
-"""A cell that holds nothing else says what the one above it says."""
 _TOTAL: Final = re.compile(
     r"(?:รวม(?:ทั้งสิ้น|ทั้งหมด)?|ยอดรวม|total)[\s:/]*(?:จำนวน\s*)?"
     r"(?:\d[\d,.]*+\s*+(?:ข้อ|คน|รายการ|ราย|ท่าน|เรื่อง|ความเห็น|หน่วยงาน|แห่ง|โครงการ|บาท)?\s*+)++",

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from workflows.lists.sheets import Value
+from workflows.lists.sheets import Row, Sheet, Value, shown
 
 _SIGN: Final = r"""(?:["“”„‟″〃＂]|['‘’′`,] ?['‘’′`,])"""
 _MARK: Final = re.compile(rf"[-–—_.\s]*+(?:{_SIGN}[-–—_.\s]*+){{1,4}}|\s*(?:- ?do ?-|do\.|ditto)\s*", re.IGNORECASE)
@@ -13,6 +13,7 @@ _WORDS: Final = re.compile(
     r"[-–(\s]*+(?:เช่นเดียวกัน|(?:เช่นเดียวกับ|เหมือน(?:กับ)?|ตาม)(?:ข้าง|ด้าน)(?:บน|ต้น)|(?:same )?as above)[-–).\s]*",
     re.IGNORECASE,
 )
+_TOTAL: Final = re.compile(r"\s*(?:(?:ยอด|ผล)?รวม(?!พลัง|ใจ|กลุ่ม)|(?:sub|grand )?total\b)", re.IGNORECASE)
 
 
 def is_ditto(value: Value, *, words: bool = True) -> bool:
@@ -20,11 +21,23 @@ def is_ditto(value: Value, *, words: bool = True) -> bool:
     return isinstance(value, str) and bool(_MARK.fullmatch(value) or (words and _WORDS.fullmatch(value)))
 
 
+def has_dittos(sheet: Sheet) -> bool:
+    """Tell whether a sheet has any ditto mark."""
+    return any(map(is_ditto, {value for row in sheet.rows for value in row.values if isinstance(value, str)}))
+
+
 class Dittos:
-    """Resolves the ditto marks of one table. Give it the data rows in order, and no headings or totals."""
+    """Resolves the ditto marks of one table. It must see the rows from top to bottom."""
 
     def __init__(self) -> None:
         self._above: dict[int, Value] = {}
+
+    def resolve_row(self, row: Row) -> Row:
+        """Resolve the marks of any row. Totals and one-cell headings are left alone, so that no mark repeats them."""
+        texts = [text for value in row.values if (text := shown(value).strip())]
+        if not any(map(is_ditto, texts)) and (len(texts) <= 1 or _TOTAL.match(texts[0])):
+            return row
+        return Row(row.number, [self.resolve(at, value) for at, value in enumerate(row.values)])
 
     def resolve(self, column: int, value: Value, *, words: bool = True) -> Value:
         """Return a cell's value, or the last value above it for a ditto mark. A mark with nothing above it stays."""
