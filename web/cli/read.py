@@ -17,6 +17,7 @@ if TYPE_CHECKING:
     from workflows.lists.errors import FileUnreadable
     from workflows.lists.findings import Finding, Place
     from workflows.lists.indicators import IndicatorLine, IndicatorList
+    from workflows.lists.indicators.series import Figure
     from workflows.lists.opinions import OpinionLine, OpinionList
     from workflows.lists.projects import ProjectLine, ProjectList
     from workflows.lists.staff import StaffLine, StaffList
@@ -188,22 +189,23 @@ def _show_projects(lines: Sequence[ProjectLine]) -> None:
 def _show_indicators(lines: Sequence[IndicatorLine]) -> None:
     from flask_babel import gettext as _
 
-    from web.text.lists import FIELDS_OF_PLANS, year_words
+    from web.text.lists import FIELDS_OF_PLANS, period_words
 
-    def value(line: IndicatorLine, year: int) -> str:
-        number = line.values.get(year)
-        return "" if number is None else f"{number.normalize():,f}{'*' if year in line.provisional else ''}"
+    def value(figure: Figure | None) -> str:
+        if figure is None or figure.value is None:
+            return ""
+        return f"{figure.value.normalize():,f}{'*' if figure.is_provisional else ''}"
 
-    years = sorted({year for line in lines for year in line.values})
+    periods = sorted({period for line in lines for period in line.figures})
     rows = [
         [_place(line.at), line.measure or "", line.unit or "", line.area or line.place or ""]
-        + [value(line, year) for year in years]
+        + [value(line.figures.get(period)) for period in periods]
         for line in lines
     ]
-    of_years = list(map(year_words, years))
-    heads = [_("Row"), FIELDS_OF_PLANS["measure"], _("Unit of measure"), FIELDS_OF_PLANS["area"], *of_years]
-    table("", list(map(str, heads)), rows, right=of_years)
-    if any(line.provisional for line in lines):
+    labels = [period_words(period.text) for period in periods]
+    heads = [_("Row"), FIELDS_OF_PLANS["measure"], _("Unit of measure"), FIELDS_OF_PLANS["area"], *labels]
+    table("", list(map(str, heads)), rows, right=labels)
+    if any(figure.is_provisional for line in lines for figure in line.figures.values()):
         say(_("* provisional"))
 
 
@@ -254,8 +256,15 @@ def _project(line: ProjectLine) -> Mapping[str, object]:
 def _indicator(line: IndicatorLine) -> Mapping[str, object]:
     return {
         **_compared({"measure": line.measure, "unit": line.unit, "area": line.area, "place": line.place}),
-        "values": {str(year): _number(value) for year, value in line.values.items()},
-        "status": {str(year): "provisional" for year in line.provisional},
+        "values": {one.period.text: _number(one.value) for one in line.in_order()},
+        "status": {one.period.text: "provisional" for one in line.in_order() if one.is_provisional},
+        **_compared({"name": line.name, "source": line.source}),
+        "dimensions": _compared(line.dimensions),
+        "level": line.location.level,
+        "within": line.location.within,
+        "frequency": line.frequency,
+        "fiscal": line.is_fiscal,
+        "is_total": line.is_total,
     }
 
 

@@ -283,11 +283,19 @@ def year_words(year: int) -> str:
     return str(_("B.E. %(year)s", year=year + BUDDHIST_ERA))
 
 
+def period_words(period: str) -> str:
+    """Return a period such as `2022`, `2022-12` or `2022-Q4` in the Buddhist era."""
+    year, *parts = period.split("-")
+    if year.isdecimal() and not parts:
+        return year_words(int(year))
+    return "/".join([*reversed(parts), str(int(year) + BUDDHIST_ERA) if year.isdecimal() else _("Year not stated")])
+
+
 def field_words(field: str) -> str:
     """Return what a column is called."""
     year = field.partition(".")[2]  # of money.2028
     called = FIELDS.get(field) or FIELDS_OF_PLANS.get(field) or FIELDS_OF_OPINIONS.get(field, field)
-    return year_words(int(year)) if year.isdecimal() else str(called)
+    return period_words(year) if year.isdecimal() or field.startswith("values.") else str(called)
 
 
 def place_words(place: Place) -> str:

@@ -187,9 +187,9 @@ def test_values_that_look_like_years_are_no_headings() -> None:
 def test_points_beside_decimal_commas_are_not_guessed() -> None:
     found = read(quoted(NAMED[:1], YEARS, ("งาว", "17.776", "12,5")))
 
-    assert odd(found) == ["unreadable 3 values.2025", "unreadable 3 values.2026"]
+    assert odd(found) == ["question 3 decimal_mark"]
 
 
-def test_a_table_without_any_year_is_refused() -> None:
+def test_a_table_without_any_value_is_refused() -> None:
     with pytest.raises(FileUnreadable, match="indicators"):
-        read(quoted(("อำเภอ", "รายได้"), ("งาว", 5)))
+        read(quoted(("อำเภอ", "พืช"), ("งาว", "ข้าว")))

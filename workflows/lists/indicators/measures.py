@@ -5,12 +5,16 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
+from functools import lru_cache
 from typing import Final
 
+from workflows.lists.indicators.locations import locate
+from workflows.lists.indicators.periods import FISCAL, NO_PERIOD, Period, combined, split_period
 from workflows.lists.offices import is_office
 from workflows.lists.other_rows import is_note
 from workflows.lists.sheets import narrow
-from workflows.lists.values.areas import is_province
+from workflows.lists.values.amounts import scale_of
+from workflows.lists.values.areas import PROVINCE, is_province
 from workflows.lists.values.years import split_years
 from workflows.thai import canonical
 
@@ -19,7 +23,8 @@ _UNITS: Final = (
     r"|ตาราง[ก-๙]+|ตร\.[ก-๙.]+"
     r"|ลูกบาศก์เมตร|ลบ\.[ก-๙.]*|จุด|ครั้ง|วัน|คืน|ปี|ตัว|คัน|คดี|เรื่อง|หมู่บ้าน|ชุมชน|กลุ่ม|แปลง|ห้อง|หลัง|เตียง|คะแนน|เท่า|ระดับ|หน่วย|ชิ้น|เครื่อง"
     r"|เลขหมาย|เที่ยว|โครงการ|ผลิตภัณฑ์|มิลลิ[ก-๙]+|มม\.|ไมโคร[ก-๙]+|องศา[ก-๙]*|เมกะวัตต์|ดอลลาร์[ก-๙]*)"
-    r"|ร้อยละ|เปอร์เซ็นต์|%|percent|(?:million )?baht|persons?|kg|tons?|rai)(?:(?: ?/|-| ?ต่อ).{1,30})?|(?:อัตรา)?ต่อ.{1,30}"
+    r"|ร้อยละ|เปอร์เซ็นต์|%|percent|(?:(?:million|thousand)s? (?:of )?|1,?000 )?(?:baht|persons?|คน|บาท|ไร่|ตัน)"
+    r"|kg|tons?|rai)(?:(?: ?/|-| ?ต่อ).{1,30})?|(?:อัตรา)?ต่อ.{1,30}"
 )
 _UNIT: Final = re.compile(
     r"\(? ?(?:หน่วย(?:นับ|วัด)?|unit) ?(?::|=|เป็น| ) ?(?P<called>[^():]{1,40}?) ?(?:\)"
@@ -36,9 +41,15 @@ _MARK: Final = re.compile(
 )
 _IN_NOTE: Final = re.compile(r"(\*+|(?<![\d/])\d/(?!\d))")
 _TABLE: Final = re.compile(r"(?:ตาราง(?:ที่)?|table|ตัวชี้วัด(?=ที่| ?[:\d])(?:ที่)?) ?[\d.-]* ?:? ?(?:แสดง)?", re.IGNORECASE)
-_DIVIDED: Final = re.compile(r" ?(?:(?:จำแนก|แยก)(?:ตาม|เป็น|ราย)|ราย(?:อำเภอ|ตำบล|ปี)|\(ต่อ\)|ข้อมูล ณ).*")
+_DIVIDED: Final = re.compile(
+    r" ?(?:(?:จำแนก|แยก)(?:ตาม|เป็น|ราย)|(?:เป็น)?ราย(?:ภาค|จังหวัด|อำเภอ|ตำบล|ปี|เดือน(?![ก-๙])|ไตรมาส)|\(ต่อ\)|เรียงลำดับ).*"
+)
+_AS_OF: Final = re.compile(r"(?:ข้อมูล ?ณ|(?<![ก-๙])ณ (?:วันที่|สิ้น|\d)|ตั้งแต่ต้นปี|as of ).*", re.IGNORECASE)
 _OF_AREA: Final = re.compile(r"(?:^| |ของ|ใน)(?:(?:อำเภอ|อ\.)[ก-๙]+|(?:จังหวัด|จ\.) ?(?P<province>[ก-๙]+))")
 _UNNAMED: Final = re.compile(r"(?:sheet|แผ่น(?:งาน)?|ชีต|data|ข้อมูล|ตัวชี้วัด)? ?[\d.]*", re.IGNORECASE)
+_TIMES: Final = re.compile(r"(?:พัน|หมื่น|แสน|ล้าน)+|million|thousand", re.IGNORECASE)
+_PERCENT: Final = re.compile(r"ร้อยละ(?! ?\d)|(?<!\d)(?<!\d )%|เปอร์เซ็นต์|percent", re.IGNORECASE)
+_RATIO: Final = re.compile(r"อัตรา|สัดส่วน|ดัชนี|ต่อหัว|growth|share|per capita", re.IGNORECASE)
 _LONGEST: Final = 500
 ALWAYS: Final = "p"
 """The mark that needs no note to mean provisional."""
@@ -50,7 +61,12 @@ class Title:
 
     measure: str | None = None
     unit: str | None = None
-    year: int | None = None
+    period: Period = NO_PERIOD
+
+    def over(self, other: Title) -> Title:
+        """Return this title, with its missing parts taken from another."""
+        period = self.period if any(self.period) else other.period
+        return Title(self.measure or other.measure, self.unit or other.unit, period)
 
 
 def split_unit(text: str) -> tuple[str, str | None]:
@@ -59,6 +75,24 @@ def split_unit(text: str) -> tuple[str, str | None]:
     if found is None:
         return text, None
     return " ".join(f"{text[: found.start()]} {text[found.end() :]}".split()), found["called"] or found["known"]
+
+
+@lru_cache(maxsize=256)
+def multiplier(unit: str | None) -> int:
+    """Return the factor that a unit includes, such as 1,000 for `พันคน`."""
+    found = _TIMES.match(unit or "")
+    return scale_of(f"({found[0]} baht)") if found else 1
+
+
+@lru_cache(maxsize=1_024)
+def own_unit(name: str, inherited: str | None) -> str | None:
+    """Return the unit of a measure in a table that states one. Percentages and ratios do not share it."""
+    if inherited and not _PERCENT.search(inherited):
+        if _PERCENT.search(name):
+            return "ร้อยละ"
+        if _RATIO.search(name) and multiplier(inherited) > 1:
+            return None
+    return inherited
 
 
 def is_unit(text: str) -> bool:
@@ -89,20 +123,27 @@ def provisional(notes: Iterable[str]) -> set[str | int]:
 
 def read_titles(texts: Sequence[str]) -> Title:
     """Return what titles say; of several the measure is that of the table's own, else of the lowest."""
-    measures: list[tuple[bool, int, str]] = []
-    unit = year = None
+    measures: list[tuple[bool, bool, int, str]] = []
+    unit, period, as_of = None, NO_PERIOD, NO_PERIOD
     for number, text in enumerate(canonical(text)[:_LONGEST] for text in texts):
         rest, named = split_unit(text)
         unit = named or (text if is_unit(text) else unit)
+        if date := _AS_OF.search(text):
+            as_of = Period(split_period(date[0])[0].year)
         if is_note([text]) or is_unit(text):
             continue
         called = _TABLE.match(rest)
-        years, rest = split_years(rest[called.end() :] if called else rest)
-        year = years[0] if len(years) == 1 else year
+        rest = rest[called.end() :] if called else rest
+        stated, rest = split_period(_AS_OF.sub("", rest))
+        period = combined(stated, period, is_fiscal=any(map(FISCAL.search, texts)))
         rest = _OF_AREA.sub(_without_area, _DIVIDED.sub("", rest)).strip(" :,-")
-        if not _UNNAMED.fullmatch(rest) and any(map(str.isalpha, rest)) and not is_office(rest):
-            measures.append((bool(called or named), number, " ".join(rest.split())))
-    return Title(max(measures)[2] if measures else None, unit, year)
+        if not _UNNAMED.fullmatch(rest) and any(map(str.isalpha, rest)) and not is_office(rest) and not _is_area(rest):
+            measures.append((not rest.isascii(), bool(called or named), number, " ".join(rest.split())))
+    return Title(max(measures)[-1] if measures else None, unit, period if period.year else combined(period, as_of))
+
+
+def _is_area(text: str) -> bool:
+    return locate(text, (PROVINCE,), ()).is_certain
 
 
 def _without_area(found: re.Match[str]) -> str:

@@ -1,236 +1,326 @@
-"""Reads the figures of one sheet: each has its measure, unit, area and year from its row, its column or a title."""
+"""Reads the values of one sheet. Each gets its measure, unit, area and period from its row, its column or a title."""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from decimal import Context, Decimal
-from typing import Final
+from typing import Final, NamedTuple
 
-from workflows.lists.figures import NUMBER, OF_DISTRICT, OF_PROVINCE, OF_TAMBON, PLACE, YEAR, Cells, Rows, unused_row
-from workflows.lists.findings import Code, Finding, Place
-from workflows.lists.indicators.headings import MEASURE, OF_AREAS, STATUS, UNIT, Figures, Layout
-from workflows.lists.indicators.measures import Title, provisional, read_titles, split_mark, split_unit
+from workflows.lists.cells.scales import in_unit
+from workflows.lists.figures import NUMBER, YEAR, Cells, Rows, unused_row
+from workflows.lists.findings import Code, Finding
+from workflows.lists.indicators.context import UNSTATED, FileContext, SheetContext
+from workflows.lists.indicators.headings import (
+    DIMENSION,
+    LOCAL,
+    MEASURE,
+    OF_PROJECTS,
+    PART,
+    SOURCE,
+    STATUS,
+    UNIT,
+    Figures,
+)
+from workflows.lists.indicators.layout import Layout
+from workflows.lists.indicators.locations import Level, Location, in_title, locate
+from workflows.lists.indicators.measures import (
+    Title,
+    multiplier,
+    own_unit,
+    provisional,
+    read_titles,
+    split_mark,
+    split_unit,
+)
+from workflows.lists.indicators.periods import NO_PERIOD, Period, combined, split_period
+from workflows.lists.indicators.row_areas import RowArea, RowAreas
+from workflows.lists.indicators.series import Figure, Run, Subject
+from workflows.lists.interpretation.model import RowRole
 from workflows.lists.other_rows import TOTAL, is_note
 from workflows.lists.sheets import Sheet, letters
 from workflows.lists.tables import Table
-from workflows.lists.values.amounts import GROUPED_BY_POINT, read_number, says_nothing
-from workflows.lists.values.areas import DISTRICT, PROVINCE, TAMBON, Areas, Named
-from workflows.lists.values.years import split_years
+from workflows.lists.values.amounts import read_number, says_nothing
+from workflows.lists.values.areas import DISTRICT, PROVINCE
 from workflows.thai import canonical
 
-_PART: Final = re.compile(r"(?:เพศ)?(?:ชาย|หญิง)|รวม|เป้าหมาย|ค่าเป้าหมาย|ผล|ผลการดำเนินงาน|(?:ใน|นอก)เขต.*|อื่น ?ๆ")
-"""Words that name no measure without the title above them."""
-_DECIMAL_COMMA: Final = re.compile(r"[\d.]+,\d\d?")
 _AS_SHOWN: Final = Context(prec=15)
 """The digits that Excel keeps: those behind them are the noise of its arithmetic."""
-_WHOLE: Final = re.compile(r"(?:ค่า)?เฉลี่ย(?P<of>.*)|ภาพรวม.*|ทั้ง(?:จังหวัด|อำเภอ).*|จังหวัด")
-_ELSEWHERE: Final = re.compile("ประเทศ|ภาค(?!รวม)")
+_WHOLE_YEAR: Final = re.compile(r"(?:ทั้ง|ตลอด|ราย)ปี|(?:ค่า)?เฉลี่ย.*|annual|average", re.IGNORECASE)
+_OF_COLUMN, _OF_AREA = "column", "area_part"
+"""The names of dimensions that have no heading."""
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class Figure:
-    """One cell of figures with all that is said of it."""
+class _Row(NamedTuple):
+    """What the labels of a row say."""
 
-    at: Place
-    measure: str | None
+    words: tuple[tuple[str | None, str], ...]
+    """The parts of the measure's full name, each with its dimension if it has one."""
     unit: str | None
-    area: str | None
-    place: str | None
-    """As typed, where it names no known area."""
-    guessed_from: str | None
-    year: int
-    value: Decimal | None
+    location: Location
     is_total: bool
-    is_provisional: bool
+    source: str | None
 
 
-class FigureReader:
-    """Gathers figures and findings of one sheet."""
+class SheetReader:
+    """Reads the tables of one sheet from top to bottom."""
 
-    def __init__(self, sheet: Sheet, areas: Areas, findings: list[Finding]) -> None:
-        self._sheet, self._areas, self._findings = sheet, areas, findings
-        self._rows = Rows(sheet, findings)
-        self._title = self._group = Title()
-        self._whole = areas.whole  # of the table
-        self._district: str | None = None  # in whose tambons the rows are
-        self._has_decimal_commas = False  # then 17.776 may be thousands
-        self._last: dict[int, str] = {}  # what is written once, beside the first of its rows
+    def __init__(self, sheet: Sheet, file: FileContext, findings: list[Finding], *, is_only_table: bool) -> None:
+        self._sheet, self._file, self._findings = sheet, file, findings
+        self._context = SheetContext(sheet, file, is_only_table=is_only_table)
+        self._roles = file.interpreter.roles
+        self._rows = Rows(sheet, findings, file.interpreter)
+        self._of_sheet = self._title = self._group = read_titles([sheet.name or ""])
+        self._last: dict[int, str] = {}  # labels that are written once, beside the first of their rows
+        self._parent = ""  # the last measure, of which rows such as ชาย are parts
+        self._year = 0  # of the last row, for the months below it
+        self._row_area: Location | None = None  # named in the column of the measures
+        self._period: Period | None = None
+        self._marks: set[str | int] = set()
 
-    def figures(self, tables: Sequence[Table]) -> Iterator[Figure]:
-        """Yield the figures."""
+    def runs(self, tables: Sequence[Table]) -> Iterator[Run]:
+        """Yield the values of each row."""
         read = []
-        for table in tables:
-            layout = Layout(table, self._areas)
+        for table in (one for one in tables if not one.of_field(OF_PROJECTS)):
+            layout = Layout(table, self._file.provinces, self._file.interpreter)
             if layout.figures:
-                taken = {*layout.figures, *(at for columns in layout.labels.values() for at in columns)}
-                read.append((table, layout, self._rows.of(table, taken, layout.counts)))
+                read.append((table, layout, self._rows.of(table, {*layout.figures, *layout.labels}, layout.counts)))
         notes = [*self._rows.notes, *(text for table in tables for text in table.above if is_note([text]))]
-        marks = provisional(notes)
-        of_sheet = read_titles([self._sheet.name or ""])
-        self._title = replace(of_sheet, unit=of_sheet.unit or read_titles(notes).unit)
-        self._whole = self._areas.by_name(self._sheet.name or "", (DISTRICT,)).area or self._whole
-        first = self._title
+        self._file.notes += notes
+        self._marks = provisional(notes)
+        self._title = self._of_sheet = self._of_sheet.over(Title(unit=read_titles(notes).unit))
+        self._group = Title()
         titles = {text for table in tables for text in table.above}
+        areas = None
         for table, layout, rows in read:
-            self._begin(table, first)
+            areas = self._begin(table, layout, areas)
             self._findings += layout.findings
-            texts = (cells.texts.get(at, "") for cells in rows for at in layout.figures)
-            self._has_decimal_commas = any(map(_DECIMAL_COMMA.fullmatch, texts))
             for cells in rows:
-                if not self._is_heading(cells, layout, titles):
-                    yield from self._of_row(cells, layout, marks)
+                role = self._file.interpreter.chosen_role(cells.at)
+                if role is RowRole.HEADING:
+                    self._is_heading(replace(cells, texts=dict([min(cells.texts.items())])), areas, titles)
+                if role is RowRole.HEADING or (role is None and self._is_heading(cells, areas, titles)):
+                    self._roles[cells.at] = RowRole.HEADING
+                else:
+                    yield from self._of_row(cells, table, areas, role)
 
-    def _begin(self, table: Table, of_sheet: Title) -> None:
-        """Take the titles of a table; without a measure of its own it goes on from the page before."""
-        title = read_titles(table.above)
-        known = self._title
-        if title.measure and title.measure != known.measure:
-            known, self._group, self._last = of_sheet, Title(), {}
-        elif self._group.measure == known.measure:
+    def _begin(self, table: Table, layout: Layout, before: RowAreas | None) -> RowAreas:
+        """Read the titles of a table. Without a measure of its own, it continues the printed page before it."""
+        title, known = read_titles(table.above), self._title
+        continues = title.measure in (None, known.measure)
+        if not continues:
+            known, self._group, self._last, self._parent = self._of_sheet, Title(), {}, ""
+        elif self._group.measure == known.measure or any(title.period):
             self._group = Title()
-        self._title = Title(title.measure or known.measure, title.unit or known.unit, title.year or known.year)
-        for text in table.above:
-            named = self._areas.in_text(text, may_be_bare=False)
-            if named.area and not named.doubt and not is_note([text]) and "กลุ่มจังหวัด" not in text:
-                self._whole = named.area if named.area.isdecimal() or self._areas.is_own(named.area) else self._whole
-        self._district = self._whole if len(self._whole) == DISTRICT else self._district
+        self._title, self._period = title.over(known), None
+        whole = self._context.whole(layout, self._context.stated_area(table, continues=continues))
+        if before and continues and before.whole == whole:
+            before.layout = layout
+            return before
+        return RowAreas(layout, whole, self._file.provinces)
 
-    def _is_heading(self, cells: Cells, layout: Layout, titles: Collection[str]) -> bool:
-        """Take a row that only names the district, year, measure or unit of those below; tell whether it was one."""
-        texts = {at: text for at, text in cells.texts.items() if at not in layout.labels.get(NUMBER, ())}
-        texts = texts or dict(cells.texts)
-        if len({*texts.values()}) > 1:
-            return False
+    def _is_heading(self, cells: Cells, areas: RowAreas, titles: Collection[str]) -> bool:
+        """Apply a row that only names the area, period, measure or unit of those below. Return whether it is one."""
+        layout = areas.layout
+        texts = {at: text for at, text in cells.texts.items() if layout.labels.get(at) != NUMBER} or cells.texts
         at, text = next(iter(texts.items()))
+        # A further label to the right of the values may be a translation.
+        others = (other for other, said in texts.items() if other != at and (said != text or text[0].isdigit()))
+        if any(other in layout.figures or other < max(layout.figures) for other in others):
+            return _repeats_years(texts, layout)
         title = read_titles([text])
-        if at in layout.figures and not (title.unit or (title.measure and len(cells.texts) == 1)):
+        named = locate(text, (DISTRICT, PROVINCE), self._file.provinces) if at not in layout.areas else areas.find(text)
+        is_area = named.is_certain and not text.isdecimal()
+        if at in layout.figures and not (is_area or title.unit or (title.measure and len(cells.texts) == 1)):
             return False
-        named = self._areas.by_name(text, (DISTRICT,))
-        is_among_areas = any(at in layout.labels.get(field, ()) for field in OF_AREAS)
-        if named.area and not named.doubt:
-            is_row = not layout.has_tambons and is_among_areas
-            self._district = self._district if is_row or len(named.area) != DISTRICT else named.area
-            return not is_row and len(named.area) != TAMBON
-        if layout.has_tambons and self._areas.by_name(text, (TAMBON,), self._district).doubt is None:
-            return False
-        if at in layout.labels.get(MEASURE, ()):
-            self._last[at] = text
-        known = Title(year=self._group.year) if title.measure else self._group
-        self._group = Title(title.measure or known.measure, title.unit or known.unit, title.year or known.year)
-        if title.measure and MEASURE in layout.labels and any(map(str.isalpha, text)):
-            self._findings.append(unused_row(cells.at, [text]))
-        elif title.measure and not title.unit and is_among_areas and text not in titles:
-            self._findings.append(unused_row(cells.at, [text], Code.HEADING_GUESSED))
+        if is_area:
+            is_district_row = named.level is Level.DISTRICT and not layout.has_tambons and at in layout.areas
+            if is_district_row or named.level in (Level.TAMBON, Level.LOCAL_GOVERNMENT):
+                return False
+            areas.begin_block(named)
+            return True
+        if (
+            (mentioned := in_title(text, self._file.provinces))
+            and mentioned.level is Level.PROVINCE
+            and text not in titles
+        ):
+            areas.begin_block(mentioned)
+        if layout.labels.get(at) == MEASURE and title.measure:
+            self._last[at] = self._parent = text
+        self._year = 0 if title.period.year else self._year
+        self._group = title.over(Title(period=self._group.period) if title.measure else self._group)
+        if title.measure and text not in titles:
+            if layout.of(MEASURE):
+                self._findings.append(unused_row(cells.at, [text]))
+            elif not title.unit and at in layout.areas:
+                self._findings.append(unused_row(cells.at, [text], Code.HEADING_GUESSED))
         return True
 
-    def _said(self, cells: Cells, layout: Layout) -> dict[str, str]:
-        """Return the labels of a row by field; an empty one says what stands above, if none before it is new."""
-        said: dict[str, str] = {}
-        columns = sorted((at, field) for field, columns in layout.labels.items() for at in columns if field != NUMBER)
-        is_new = False
-        for number, (at, field) in enumerate(columns):
+    def _labels(self, cells: Cells, layout: Layout) -> dict[int, str]:
+        """Return the labels of a row by column. An empty cell repeats the one above it while the group continues."""
+        labels: dict[int, str] = {}
+        is_new = is_typed = False
+        last = max((at for at in cells.texts if layout.labels.get(at, SOURCE) not in (SOURCE, STATUS)), default=-1)
+        for at, field in layout.labels.items():
+            if field == NUMBER:
+                continue
             text = self._rows.text(cells, at, field)
-            is_needed = field in (MEASURE, YEAR) or (not is_new and field != STATUS and number < len(columns) - 1)
-            if text is None and at not in cells.texts and (is_needed or (field == UNIT and not is_new)):
-                text = self._last.get(at)
-            is_new = is_new or (text != self._last.get(at) and (field == MEASURE or field in OF_AREAS))
+            if text is None and at not in cells.texts and field != STATUS:
+                continues = not is_new and (field in (UNIT, SOURCE) or (at < last and not is_typed))
+                text = self._last.get(at) if continues or field in (MEASURE, YEAR) else None
+            if field in (MEASURE, DIMENSION) or at in layout.areas:
+                is_new = is_new or (text or "") != self._last.get(at)
+                is_typed = is_typed or at in cells.texts
             self._last[at] = text or ""
             if text:
-                said[field] = f"{said[field]} {text}" if field == MEASURE and field in said else said.get(field, text)
-        number_text = next((cells.texts[at] for at in layout.labels.get(NUMBER, ()) if at in cells.texts), "")
-        if TOTAL.fullmatch(number_text):  # merged over the labels
-            said = {field: text for field, text in said.items() if field not in OF_AREAS} | {PLACE: number_text}
-        return said
+                labels[at] = text
+        return labels
 
-    def _of_row(self, cells: Cells, layout: Layout, marks: set[str | int]) -> Iterator[Figure]:
-        said = self._said(cells, layout)
-        has_areas = any(field in layout.labels for field in OF_AREAS)
-        typed, row_mark = split_mark(canonical(said.get(YEAR, "")))
-        years, beside = split_years(typed)
-        is_named = any(field in said for field in OF_AREAS) or not has_areas
-        if not said or not is_named or (YEAR in layout.labels and len(years) != 1):
-            if any(not says_nothing(cells.values.get(at)) for at in layout.figures) or said:
-                self._findings.append(unused_row(cells.at, cells.texts.values()))
+    def _of_row(self, cells: Cells, table: Table, areas: RowAreas, role: RowRole | None) -> Iterator[Run]:
+        layout = areas.layout
+        labels = self._labels(cells, layout)
+        total = next((text for at in layout.of(NUMBER) if TOTAL.fullmatch(text := cells.texts.get(at, ""))), "")
+        if total and not layout.areas:  # merged over the labels
+            labels |= dict.fromkeys(layout.of(MEASURE, DIMENSION), "") | dict.fromkeys(
+                layout.of(MEASURE, DIMENSION)[:1], total
+            )
+        area = areas.of_total(total) if total and layout.areas else areas.of_row(labels)
+        if role is RowRole.TOTAL and (area is None or area.location.level is None):
+            area = areas.of_total("รวม")
+        when = self._row_period(cells, labels, layout)
+        if area is None or when is None or not (labels or total or not layout.labels):
+            is_total = any(map(TOTAL.fullmatch, labels.values()))
+            self._roles[cells.at] = RowRole.TOTAL if is_total else RowRole.REJECTED
+            self._findings.append(unused_row(cells.at, cells.texts.values()))
             return
-        if any(map(str.isalpha, beside)):
-            of_years = letters(layout.labels[YEAR][0])
-            self._findings.append(replace(unused_row(cells.at, [beside], Code.BESIDE_YEAR), column=of_years))
-        place, named, is_total = self._area(said, layout)
-        if named.doubt:
-            self._findings.append(Finding(code=named.doubt, at=cells.at, field="area", text=place))
-        of_row, unit = (said.get(MEASURE, ""), None) if UNIT in said else split_unit(said.get(MEASURE, ""))
-        row_mark = row_mark or split_mark(said.get(STATUS, ""))[1]
-        for at, column in layout.figures.items():
-            year = years[0] if years else column.year or self._group.year or self._title.year
-            if year is None:
-                self._findings.append(unused_row(cells.at, cells.texts.values()))
-                return
-            in_unit = column.unit or said.get(UNIT) or unit or self._group.unit or self._title.unit
-            value, mark = self._value(cells, at, year, in_unit)
-            yield Figure(
-                at=cells.at,
-                measure=self._measure(of_row, column),
-                unit=in_unit,
-                area=column.area or named.area,
-                place=None if column.area or named.area else place,
-                guessed_from=column.guessed_from if column.area else place if named.area and named.doubt else None,
-                year=year,
-                value=value,
-                is_total=is_total,
-                is_provisional=not marks.isdisjoint((year, mark, row_mark, column.mark)),
-            )
-
-    def _measure(self, of_row: str, column: Figures) -> str | None:
-        own = [words for words in (of_row, column.measure) if words]
-        above = self._group.measure or self._title.measure
-        return " ".join([above, *own] if above and all(map(_PART.fullmatch, own)) else own) or None
-
-    def _area(self, said: Mapping[str, str], layout: Layout) -> tuple[str, Named, bool]:
-        """Return how a row names its area, which that is, and whether the row is its total."""
-        found: tuple[str, Named, bool] = ("", Named(self._district or self._whole), False)
-        for field in (field for field in OF_AREAS if field in said):
-            text = canonical(said[field])
-            total = TOTAL.fullmatch(text)
-            whole = total or _WHOLE.fullmatch(text)
-            if whole and self._areas.by_name(text, (TAMBON,)).doubt:  # one tambon is รวมไทยพัฒนา
-                return text, self._of_total(text, (whole["of"] or "").strip(), field), total is not None
-            if field == OF_PROVINCE:
-                named = self._areas.by_name(text, (PROVINCE,))
-            elif field == OF_TAMBON or (self._district and layout.has_tambons and field == PLACE):
-                levels = (TAMBON,) if field == OF_TAMBON and OF_DISTRICT in said else (TAMBON, DISTRICT, PROVINCE)
-                named = self._areas.by_name(text, levels, self._district)
-            else:
-                named = self._areas.by_name(text, (DISTRICT, PROVINCE, *([TAMBON] if field == PLACE else [])))
-            if layout.has_tambons and (len(named.area or "") == DISTRICT or field == OF_DISTRICT):
-                self._district = named.area if len(named.area or "") == DISTRICT else None
-            found = text, named, False
-        return found
-
-    def _of_total(self, text: str, of: str, field: str) -> Named:
-        """Return the area of a total: the one it names, else the district of the tambons above it, else the whole."""
-        if _ELSEWHERE.search(text):
-            return Named(None, Code.UNKNOWN_AREA)
-        named = self._areas.by_name(of.removeprefix("ทั้ง"), (DISTRICT, PROVINCE))
-        district, self._district = self._district, None
-        if named.area and not named.doubt:
-            return named
-        if "จังหวัด" in text:
-            return Named(self._areas.whole if self._whole.isdecimal() else self._whole)
-        is_of_all = re.search("สิ้น|หมด|ทุก", text) or field in (OF_DISTRICT, OF_PROVINCE)
-        return Named(district if district and not is_of_all else self._whole)
-
-    def _value(self, cells: Cells, at: int, year: int, unit: str | None) -> tuple[Decimal | None, str | None]:
-        """Return the number of a cell and its mark; it may have the unit of its line behind it, but no other."""
-        value, mark = cells.values.get(at), None
-        if isinstance(value, str):
-            value, mark = split_mark(value.strip())
-            value = value.removesuffix(unit or "").removeprefix("ร้อยละ")
-        is_unclear = self._has_decimal_commas and isinstance(value, str) and GROUPED_BY_POINT.fullmatch(value)
-        number = None if is_unclear else read_number(value)
-        if number is None and not says_nothing(cells.values.get(at)):
+        of_row, is_year_total, row_mark = when
+        row = self._row(labels, layout, area._replace(is_total=area.is_total or is_year_total))
+        row = row._replace(is_total=role is RowRole.TOTAL) if role else row
+        where = row.location
+        if not where.is_certain and where != UNSTATED and (where.place or where.guessed_from) and not area.is_total:
+            code = Code.AREA_GUESSED if where.area else Code.UNKNOWN_AREA
             self._findings.append(
-                Finding(code=Code.UNREADABLE, at=cells.at, field=f"values.{year}", text=cells.texts[at])
+                Finding(code=code, at=cells.at, field="area", text=where.guessed_from or where.place or "")
             )
+        self._roles[cells.at] = RowRole.TOTAL if row.is_total else RowRole.DATA
+        runs: dict[object, Run] = {}
+        for group in layout.groups:
+            column = layout.figures[group[0]]
+            key = (column.measure, column.unit, column.location, column.is_total)
+            if key not in runs:
+                runs[key] = Run(self._subject(row, column, layout), [])
+            subject, figures = runs[key]
+            period = combined(of_row, column.period, self._group.period, is_fiscal=layout.is_fiscal)
+            if not period.year:
+                self._period = self._period or self._context.period(table, self._title.period)
+                period = combined(period, self._period, is_fiscal=layout.is_fiscal)
+            for at in [at for at in group if at in cells.values] or group[:1]:
+                value, mark = self._value(cells, at, period, subject.unit)
+                is_provisional = not self._marks.isdisjoint((period.year, mark, row_mark, column.mark))
+                figures.append(Figure(cells.at, at, period, value, is_provisional))
+        yield from runs.values()
+
+    def _row_period(
+        self, cells: Cells, labels: Mapping[int, str], layout: Layout
+    ) -> tuple[Period, bool, str | None] | None:
+        """Return the period of a row, whether it is the total of a year, and its mark. None means it is unreadable."""
+        parts, is_total = [], False
+        mark = next((split_mark(labels[at])[1] for at in layout.of(STATUS) if at in labels), None)
+        for at, known in layout.periods.items():
+            text = canonical(labels.get(at, ""))
+            period, rest, own_mark = known.get(text) or (*split_period(text), None)
+            is_whole = bool(TOTAL.fullmatch(rest) or _WHOLE_YEAR.fullmatch(rest))
+            if not any(period) and (layout.labels[at] == YEAR or (text and not is_whole)):
+                return None
+            if any(map(str.isalpha, rest)) and not is_whole:
+                self._findings.append(replace(unused_row(cells.at, [rest], Code.BESIDE_YEAR), column=letters(at)))
+            parts.append(period)
+            is_total, mark = is_total or is_whole, mark or own_mark
+        if not parts:
+            return NO_PERIOD, False, mark
+        self._year = next((one.year for one in parts if one.year and not any(one[1:])), self._year)
+        period = combined(*parts, Period(self._year), is_fiscal=layout.is_fiscal)
+        return None if layout.has_dated_rows and not period.year else (period, is_total, mark)
+
+    def _row(self, labels: Mapping[int, str], layout: Layout, area: RowArea) -> _Row:
+        words: list[tuple[str | None, str]] = []
+        location = area.location
+        unit = stated_unit = next((labels[at] for at in layout.of(UNIT) if at in labels), None)
+        for at, text in labels.items():
+            field = layout.labels[at]
+            if field not in (MEASURE, DIMENSION, LOCAL) or at in layout.areas or not text:
+                continue
+            name = text
+            if field == MEASURE and not layout.areas:
+                name = self._without_area(text)
+                location = self._row_area or location
+            if field == MEASURE and not _is_part(name):
+                self._parent = name
+            if field == LOCAL and locate(text, (PROVINCE,), ()).level is Level.LOCAL_GOVERNMENT:
+                location = location._replace(level=Level.LOCAL_GOVERNMENT) if location.area else location
+            name, named_unit = (name, None) if stated_unit else split_unit(name)
+            unit = named_unit or unit
+            if name:
+                words.append((None if field == MEASURE and not _is_part(name) else layout.names[at], name))
+        words += [(_OF_AREA, area.part)] if area.part else []
+        is_total = area.is_total or any(dimension and TOTAL.fullmatch(text) for dimension, text in words)
+        source = next((labels[at] for at in layout.of(SOURCE) if at in labels), None)
+        return _Row(tuple(words), unit, location, is_total, source)
+
+    def _without_area(self, text: str) -> str:
+        """Note the area that a cell among the measures names. If it names only an area, return the measure above."""
+        named = locate(text, (PROVINCE,), self._file.provinces)
+        if named.is_certain and named.level is not Level.LOCAL_GOVERNMENT and not text.isdecimal():
+            self._row_area = named
+            return self._parent
+        if not _is_part(text):
+            mentioned = in_title(text, self._file.provinces) if "จังหวัด" in text else None
+            self._row_area = mentioned if mentioned and self._file.is_elsewhere(mentioned) else None
+        return text
+
+    def _subject(self, row: _Row, column: Figures, layout: Layout) -> Subject:
+        of_column = ((None, column.measure.removesuffix(column.part).strip()), (_OF_COLUMN, column.part))
+        words = [*row.words, *(one for one in of_column if one[1])]
+        name = " ".join(text for dimension, text in words if dimension is None)
+        above = "" if name else self._group.measure or self._title.measure or ""
+        measure = " ".join([above, *(text for _dimension, text in words)]).strip()
+        headings = (self._group.measure, self._title.measure, self._of_sheet.measure)
+        return Subject(
+            measure=measure or None,
+            name=name or above or None,
+            dimensions=tuple((dimension, text) for dimension, text in words if dimension),
+            unit=column.unit
+            or own_unit(column.measure, row.unit or own_unit(name, self._group.unit or self._title.unit)),
+            location=column.location or row.location,
+            sections=("" if name else self._parent, *(text or "" for text in headings)),
+            is_total=row.is_total or column.is_total or bool(column.part and TOTAL.fullmatch(column.part)),
+            is_fiscal=layout.is_fiscal,
+            source=row.source,
+        )
+
+    def _value(self, cells: Cells, at: int, period: Period, unit: str | None) -> tuple[Decimal | None, str | None]:
+        """Return the number of a cell and its mark. The unit of its series may follow the number, but no other."""
+        value, mark = in_unit(cells.values.get(at), multiplier(unit)), None
+        if type(value) is int:
+            return Decimal(value), None
+        number = read_number(value)
+        if number is None and isinstance(value, str):
+            value, mark = split_mark(value.strip())
+            number = read_number(value.removesuffix(unit or "").removeprefix("ร้อยละ"))
+        if number is None and not says_nothing(cells.values.get(at)):
+            field = f"values.{period.text}"
+            self._findings.append(Finding(code=Code.UNREADABLE, at=cells.at, field=field, text=cells.texts[at]))
         return number and _AS_SHOWN.plus(number), mark
+
+
+def _repeats_years(texts: Mapping[int, str], layout: Layout) -> bool:
+    """Return whether a row gives the years of the header again, as `(2022)` below `2565`."""
+    return all(
+        at in layout.figures and split_period(text)[0].year == layout.figures[at].period.year > 0
+        for at, text in texts.items()
+    )
+
+
+def _is_part(text: str) -> bool:
+    return PART.fullmatch(text) is not None

@@ -1,0 +1,192 @@
+"""Proposes the meaning of each column of an indicator table from its heading and its cells."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Callable, Mapping, Sequence
+from typing import Final
+
+from workflows.lists.columns import IGNORE
+from workflows.lists.figures import NUMBER, OF_PROVINCE, PLACE, REMARK, YEAR
+from workflows.lists.indicators.headings import (
+    AREA_CODE,
+    DIMENSION,
+    FIELDS,
+    LOCAL,
+    MEASURE,
+    MONTH,
+    OF_AREAS,
+    OF_PERIODS,
+    OTHER,
+    PART,
+    REGION,
+    REVISED,
+    SOURCE,
+    STATUS,
+    UNIT,
+    VALUE,
+    Figures,
+    field_of,
+)
+from workflows.lists.indicators.locations import Level, locate
+from workflows.lists.indicators.measures import is_unit, split_mark
+from workflows.lists.indicators.periods import period_in_column, split_period
+from workflows.lists.other_rows import TOTAL
+from workflows.lists.sheets import shown
+from workflows.lists.tables import Column, Table, plain_heading
+from workflows.lists.values.amounts import read_number, says_nothing
+from workflows.lists.values.areas import DISTRICT, PROVINCE, TAMBON
+from workflows.thai import canonical
+
+_SAMPLE: Final = 60  # different cells by which a column is recognized
+_SMALLEST_CODE: Final = 1_000
+_FINAL: Final = re.compile(r"จริง|ยืนยัน|สมบูรณ์|ทางการ|ปรับปรุง|final|actual|revised|normal", re.IGNORECASE)
+_OF_YEARS: Final = re.compile(r"^ปี|year|^yr", re.IGNORECASE)
+
+
+class ColumnMeanings:
+    """Holds the visible columns of a table, and proposes a field for each."""
+
+    def __init__(self, table: Table, provinces: tuple[str, ...]) -> None:
+        self._provinces = provinces
+        self._rows = [row.values for row in table.rows if len(row.values) - row.values.count(None) > 1]
+        headed = {column.at: column for column in table.columns}
+        visible = (at for at in range(max(headed, default=-1) + 1) if at not in table.sheet.hidden_columns)
+        self.columns = {at: headed.get(at, Column(at, "", None)) for at in visible}
+        self.samples = {at: self.texts(at, _SAMPLE) for at in self.columns}
+
+    def texts(self, at: int, limit: int | None = None) -> list[str]:
+        """Return the different texts of a column, in the order of the rows."""
+        cells = list(dict.fromkeys(row[at] for row in self._rows if at < len(row)))[:limit]
+        return [canonical(shown(cell)) for cell in cells if not says_nothing(cell)]
+
+    def propose(self, headings: Mapping[int, Figures]) -> dict[int, str]:
+        """Return a field for each column."""
+        fields: dict[int, str] = {}
+        for at, column in self.columns.items():
+            fields[at] = self._by_heading(column, headings[at]) or self._by_cells(column, fields)
+        self._add_separating_columns(fields, headings)
+        values = [headings[at] for at, field in fields.items() if field == VALUE]
+        if MEASURE not in fields.values() and not all(one.measure != one.part for one in values):
+            names = (at for at, field in fields.items() if field == DIMENSION and self.columns[at].field is None)
+            if (first := next((at for at in names if not self._has_numbers(at)), None)) is not None:
+                fields[first] = MEASURE
+        if any(one.period.year for one in values) and YEAR not in fields.values():  # sums and means of the years
+            fields |= {at: IGNORE for at, field in fields.items() if field == VALUE and not headings[at].period.year}
+        return fields
+
+    def _most(self, at: int, fits: Callable[[str], object]) -> bool:
+        texts = [text for text in self.samples[at] if not TOTAL.fullmatch(text)]
+        return 2 * sum(bool(fits(text)) for text in texts) > len(texts)
+
+    def _has_numbers(self, at: int) -> bool:
+        return not self._most(at, lambda text: read_number(split_mark(text)[0]) is None)
+
+    def _by_heading(self, column: Column, heading: Figures) -> str | None:
+        at, field = column.at, column.field
+        if column.is_chosen and field in FIELDS:
+            return field
+        if field in (REMARK, OTHER):
+            return LOCAL if self._level(at) is Level.LOCAL_GOVERNMENT else IGNORE
+        if any(heading.period) and field not in (UNIT, STATUS, SOURCE):
+            return PLACE if not self._has_numbers(at) and self._level(at) else VALUE
+        if field is None or field not in FIELDS:
+            return None
+        return None if self._is_misleading(column) else self._confirmed(column, field)
+
+    def _is_misleading(self, column: Column) -> bool:
+        """Return whether a column holds values although its heading suggests labels, as in a count of districts."""
+        at, field = column.at, column.field
+        if not self.samples[at] or not self._has_numbers(at) or field == NUMBER:
+            return False
+        if len(column.levels) > 1 and field_of(plain_heading(column.levels[-1])) is None:
+            return True
+        numbers = [number for text in self.samples[at] if (number := read_number(text)) is not None]
+        is_size = any(number != int(number) or number < _SMALLEST_CODE for number in numbers)
+        return is_size and field in (*OF_AREAS, LOCAL) and field not in (REGION, OF_PROVINCE)
+
+    def _confirmed(self, column: Column, field: str) -> str:
+        at = column.at
+        if not self.samples[at]:
+            return field
+        is_dimension = False
+        if field == STATUS:
+            is_dimension = not any(split_mark(text)[1] or _FINAL.search(text) for text in self.samples[at])
+        elif field == MONTH:
+            is_dimension = not self._most(at, lambda text: any(period_in_column(text, column.heading)[0]))
+        elif field == PLACE:  # ในเขตเทศบาล, นอกเขตเทศบาล
+            is_dimension = all(map(PART.fullmatch, self.samples[at])) and len(self.samples[at]) > 1
+        elif field == MEASURE and not self._has_numbers(at) and self._is_repeated(at):
+            return IGNORE
+        return DIMENSION if is_dimension else field
+
+    def _is_repeated(self, at: int) -> bool:
+        """Return whether a column repeats the Thai names of the measures in English."""
+        before = (one.at for one in self.columns.values() if one.at < at and one.field == MEASURE)
+        return self._most(at, str.isascii) and any(not self._most(other, str.isascii) for other in before)
+
+    def _by_cells(self, column: Column, before: Mapping[int, str]) -> str:
+        at = column.at
+        is_leading = VALUE not in before.values()
+        if self._has_numbers(at):
+            has_years = YEAR in before.values() or any(one.field == YEAR for one in self.columns.values())
+            may_be_years = is_leading and not has_years and (not column.heading or _OF_YEARS.search(column.heading))
+            return YEAR if may_be_years and self._most(at, _is_period) else VALUE if column.heading else IGNORE
+        if level := self._level(at):
+            return (
+                LOCAL if level is Level.LOCAL_GOVERNMENT else DIMENSION if self._is_second_area(at, before) else PLACE
+            )
+        if all(map(is_unit, self.samples[at])) and not any(one.field == UNIT for one in self.columns.values()):
+            return UNIT
+        if not is_leading:
+            return IGNORE
+        return MONTH if self._most(at, _is_period) else DIMENSION
+
+    def _is_second_area(self, at: int, before: Mapping[int, str]) -> bool:
+        """Return whether another column already gives areas of this level, as with origin and destination."""
+        others = (one.at for one in self.columns.values() if before.get(one.at, one.field) in OF_AREAS and one.at != at)
+        kind = (self._level(at), self._most(at, str.isascii))
+        return any((self._level(other), self._most(other, str.isascii)) == kind for other in others)
+
+    def _level(self, at: int) -> Level | None:
+        """Return the most frequent level in a column that mainly names areas."""
+        texts = [text for text in self.samples[at] if not TOTAL.fullmatch(text) and not text.isdecimal()]
+        found = (locate(text, (DISTRICT, PROVINCE, TAMBON), self._provinces) for text in texts)
+        levels = Counter(one.level for one in found if one.is_certain)
+        return levels.most_common(1)[0][0] if levels and 2 * levels.total() >= len(texts) else None
+
+    def _add_separating_columns(self, fields: dict[int, str], headings: Mapping[int, Figures]) -> None:
+        """Make a dimension of each column without which several rows would have the same labels."""
+        labels = [
+            at
+            for at, field in fields.items()
+            if field in (MEASURE, DIMENSION, UNIT, LOCAL, AREA_CODE, *OF_AREAS, *OF_PERIODS)
+        ]
+        values = [at for at, field in fields.items() if field == VALUE]
+        texts = [at for at, field in fields.items() if field in (IGNORE, SOURCE) and self.columns[at].field != REMARK]
+        codes = [at for at in values[:-1] if not any(headings[at].period) and not headings[at].location]
+        count = self._distinct(labels)
+        for at in (*sorted(texts, key=self._has_numbers), *codes):
+            if count == len(self._rows):
+                break
+            is_number = self._has_numbers(at)
+            if is_number and (not labels or 2 * self._distinct([at]) > len(self._rows)):
+                continue
+            with_it = self._distinct([*labels, at])
+            if with_it >= 2 * count or (not is_number and 2 * (with_it - count) >= len(self._rows) - count):
+                fields[at], count = DIMENSION, with_it
+                labels.append(at)
+
+    def _distinct(self, columns: Sequence[int]) -> int:
+        """Count the combinations of cells in some columns. An empty cell repeats the one above it."""
+        seen, last = set(), dict.fromkeys(columns, "")
+        for row in self._rows:
+            last.update((at, str(row[at])) for at in columns if at < len(row) and row[at] is not None)
+            seen.add(tuple(last.values()))
+        return len(seen)
+
+
+def _is_period(text: str) -> bool:
+    period, rest = split_period(split_mark(REVISED.sub("", text))[0])
+    return any(period) and not rest

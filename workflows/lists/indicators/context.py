@@ -1,0 +1,212 @@
+"""Decides the area and the period of values whose rows and columns do not state them."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from dataclasses import replace
+from typing import Final
+
+from workflows.lists.figures import OF_PROVINCE, OF_TAMBON
+from workflows.lists.indicators.headings import AREA_CODE
+from workflows.lists.indicators.layout import Layout
+from workflows.lists.indicators.locations import (
+    ABOVE_PROVINCE,
+    Level,
+    Location,
+    in_title,
+    locate,
+    made_of,
+    members_of,
+    of_code,
+)
+from workflows.lists.indicators.periods import Period, combined, split_period
+from workflows.lists.indicators.series import Run
+from workflows.lists.interpretation.choices import Aspect, CellRef, Choice, Origin
+from workflows.lists.interpretation.interpreter import Interpreter
+from workflows.lists.interpretation.model import Question
+from workflows.lists.interpretation.validation import EXAMPLES, InvalidChoice
+from workflows.lists.offices import is_office
+from workflows.lists.other_rows import TOTAL, is_note
+from workflows.lists.sheets import Sheet
+from workflows.lists.tables import Table
+from workflows.lists.values.areas import DISTRICT, PROVINCE, TAMBON, Areas
+from workflows.province_table import NATION
+
+UNSTATED: Final = Location(place="?")
+"""The area of values until the whole file has been read, if their table names none."""
+_NATIONAL: Final = re.compile(
+    r"(?:ทั่ว|ทั้ง)ประเทศ|ราชอาณาจักร|(?<!แห่ง)ประเทศไทย|มวลรวมในประเทศ|\bgdp\b|whole kingdom|nationwide", re.IGNORECASE
+)
+_BEYOND_A_PROVINCE: Final = {
+    "บาท": 2e12,
+    "ล้านบาท": 2e6,
+    "ครัวเรือน": 2e6,
+    "คน": 4e7,
+    "พันคน": 4e4,
+    "ล้านคน": 40,
+    "ไร่": 1.3e7,
+}
+"""By unit, the values that are implausible for one province."""
+
+
+class FileContext:
+    """The unit that imports a file, and what the file says about its areas."""
+
+    def __init__(self, unit: str, provinces: tuple[str, ...], interpreter: Interpreter) -> None:
+        self.unit, self.provinces, self.interpreter = unit, provinces, interpreter
+        self.notes: list[str] = []
+
+    def is_own(self, location: Location) -> bool:
+        """Return whether an area is the importing unit or lies in it."""
+        members = members_of(location.area or "")
+        return {*(members or [location.province])} <= {*self.provinces} or location.area == self.unit
+
+    def is_elsewhere(self, location: Location) -> bool:
+        """Return whether an area is known to be larger than the importing unit, or outside it."""
+        return bool(location.province or location.level in ABOVE_PROVINCE) and not self.is_own(location)
+
+    def location(self, code: str) -> Location:
+        """Return the area of a chosen code."""
+        found = of_code(code)
+        if found.area is None and code != self.unit:
+            raise InvalidChoice(Aspect.AREA, code, EXAMPLES[Aspect.AREA])
+        return found if found.area else Location(code)
+
+    def with_default_area(self, runs: list[Run]) -> list[Run]:
+        """Give an area to the values without one. Ask if anything in the file speaks against the importing unit."""
+        unstated = [run for run in runs if run.subject.location == UNSTATED]
+        if not unstated:
+            return runs
+        others = dict.fromkeys(filter(self.is_elsewhere, dict.fromkeys(subject.location for subject, _ in runs)))
+        texts = [*self.notes, *dict.fromkeys(subject.measure or "" for subject, _ in unstated)]
+        noted = (in_title(note, self.provinces) for note in self.notes)
+        provinces = [one for one in noted if one and one.province]
+        code = None
+        if others := others or dict.fromkeys(filter(self.is_elsewhere, provinces)):
+            code = (made_of(others) or of_code(NATION)).area
+        elif not provinces and any(map(_NATIONAL.search, texts)):
+            code = self.unit if any("จังหวัด" in text for text in texts) else NATION
+        elif len(self.provinces) == 1 and any(map(_is_too_large, unstated)):
+            code = NATION
+        first = unstated[0].at
+        proposal = Choice(
+            aspect=Aspect.AREA, value=code or self.unit, origin=Origin.ASSUMED, source=CellRef(first.sheet, first.row)
+        )
+        default = self.interpreter.ask(proposal, "area_unstated") if code else self.interpreter.decide(proposal)
+        by_sheet = {}
+        for sheet in dict.fromkeys(figures[0].at.sheet for _subject, figures in unstated):
+            own = replace(proposal, sheet=sheet)
+            by_sheet[sheet] = self.location(
+                (self.interpreter.decide(own) if own.key in self.interpreter.given else default).value
+            )
+        return [
+            Run(
+                subject._replace(location=by_sheet[figures[0].at.sheet]) if subject.location == UNSTATED else subject,
+                figures,
+            )
+            for subject, figures in runs
+        ]
+
+
+def _is_too_large(run: Run) -> bool:
+    limit = _BEYOND_A_PROVINCE.get(run.subject.unit or "")
+    return limit is not None and any(one.value and one.value > limit for one in run.figures)
+
+
+class SheetContext:
+    """Finds the area and period of each table in its titles, the name of its sheet or its rows."""
+
+    def __init__(self, sheet: Sheet, file: FileContext, *, is_only_table: bool) -> None:
+        self._sheet, self._file, self._is_only_table = sheet, file, is_only_table
+        self._before: Location | None = None
+
+    def stated_area(self, table: Table, *, continues: bool) -> Location | None:
+        """Return the area that the titles of a table state, or that carries over from the table above it."""
+        named = list(self._named(table))
+        if not named and self._before and (continues or self._file.is_own(self._before)):
+            return self._before
+        of_sheet = in_title(self._sheet.name or "", self._file.provinces)
+        named += [(of_sheet, CellRef(self._sheet.name))] if of_sheet else []
+        if not named:
+            return None
+        found, source = max(named, key=lambda one: [*Level].index(one[0].level or Level.NATION))
+        if found.area:
+            found = self._file.location(self._stated(Aspect.AREA, found.area, table, source))
+        self._before = found
+        return found
+
+    def whole(self, layout: Layout, stated: Location | None) -> Location:
+        """Return the area that a table covers. It is empty if its rows are a selection that makes up no area."""
+        provinces = (stated.province,) if stated and stated.province else self._file.provinces
+        parts = {one.location for one in layout.figures.values() if one.location}
+        for at in layout.areas:
+            if any(one.level is Level.PROVINCE for one in parts):
+                break
+            field = layout.labels[at]
+            texts = [text for text in layout.cells.texts(at) if not TOTAL.fullmatch(text)]
+            levels = {OF_PROVINCE: (PROVINCE,), AREA_CODE: (PROVINCE,), OF_TAMBON: (TAMBON,)}.get(
+                field, (DISTRICT, PROVINCE)
+            )
+            found = [locate(text, levels, provinces) for text in texts]
+            is_unknown = 2 * sum(one.is_certain for one in found) <= len(found) and field != OF_TAMBON
+            if is_unknown and (other := Areas(self._file.unit, provinces).other_province(texts)):
+                return of_code(other)
+            parts.update(one for one in found if one.province or one.level in ABOVE_PROVINCE)
+        in_rows = {one.province for one in parts if one.province}
+        if stated and (stated.province or len(in_rows) > 1 or not in_rows):
+            covered = {stated.province} if stated.province else {*members_of(stated.area or "")}
+            if in_rows <= covered or not stated.province:
+                return stated
+        if not parts:
+            return UNSTATED
+        if len(in_rows) == 1 and any(one.district for one in parts):
+            return of_code(in_rows.pop())
+        is_own = all(map(self._file.is_own, parts))
+        return made_of(parts) or (self._file.location(self._file.unit) if is_own else Location())
+
+    def period(self, table: Table, stated: Period) -> Period:
+        """Return the period for values that have no year in their row or column. Ask if no title states one."""
+        if stated.year:
+            titles = (text for text in table.above if split_period(text)[0].year)
+            period = split_period(self._stated(Aspect.PERIOD, stated.text, table, _cell(table, next(titles, ""))))[0]
+            return period if period.year else stated
+        source = CellRef(self._sheet.name, _header_row(table))
+        proposal = replace(self._choice(Aspect.PERIOD, "", table, source), origin=Origin.ASSUMED)
+        period = split_period(self._file.interpreter.decide(proposal).value)[0]
+        if not period.year:
+            self._file.interpreter.add_question(Question(choice=proposal, reason="period_unstated"))
+        return combined(period, stated)
+
+    def _named(self, table: Table) -> Iterator[tuple[Location, CellRef]]:
+        provinces = self._file.provinces
+        for text in reversed(table.above):
+            found = None if is_note([text]) else in_title(text, provinces)
+            if found and (found.province or not is_office(text)):
+                yield found, _cell(table, text)
+        corner = table.columns[0]
+        if (
+            corner.at == 0
+            and corner.field is None
+            and (found := locate(corner.heading, (PROVINCE,), provinces)).is_certain
+        ):
+            yield found, CellRef(self._sheet.name, _header_row(table), corner.at)
+
+    def _choice(self, aspect: Aspect, value: str, table: Table, source: CellRef) -> Choice:
+        subject = "" if self._is_only_table else str(_header_row(table))
+        return Choice(aspect=aspect, value=value, sheet=self._sheet.name, subject=subject, source=source)
+
+    def _stated(self, aspect: Aspect, value: str, table: Table, source: CellRef) -> str:
+        """Decide what a title states. Among several tables, a choice for the whole file only fills the gaps."""
+        proposal, interpreter = self._choice(aspect, value, table, source), self._file.interpreter
+        for_sheet = self._sheet.name is not None and replace(proposal, subject="").key in interpreter.given
+        is_overridden = self._is_only_table or for_sheet or proposal.key in interpreter.given
+        return interpreter.decide(proposal).value if is_overridden or aspect not in interpreter.given else value
+
+
+def _cell(table: Table, title: str) -> CellRef:
+    return next((cell for cell, text in table.titles if text == title), CellRef(table.sheet.name))
+
+
+def _header_row(table: Table) -> int:
+    return min(table.header_rows, default=1)
