@@ -9,7 +9,9 @@ from typing import Final
 from workflows.thai import canonical
 
 _NOTE: Final = re.compile(
-    r"(?:หมายเหตุ|ที่มา|แหล่งข้อมูล|ข้อมูล\s*(?:ณ|จาก)|\*|note\b|source\b|remark|จัดทำโดย|หน้า(?:ที่)?\s*\d|\.{3})", re.IGNORECASE
+    r"(?:หมายเหตุ|ที่มา(?:ของ|ข้อมูล|จาก|(?![ก-๙]))|แหล่งข้อมูล|ข้อมูล\s*(?:ณ|จาก)|\*|note\b|source\b|remark|จัดทำโดย"
+    r"|หน้า(?:ที่)?\s*\d(?![\d. ]*(?:เมตร|ม\.|นิ้ว))|\.{3})",
+    re.IGNORECASE,
 )
 _SIGNATURE: Final = re.compile(r"\(?\s*(?:ลงชื่อ|ลงนาม|ผู้จัดทำ|ผู้รายงาน|ผู้รับรอง|ผู้ตรวจ|ผู้ให้ข้อมูล|ขอรับรอง)")
 _FEW: Final = 2  # texts of a row that is no line

@@ -7,7 +7,7 @@ import pytest
 from tests.support.list_files import PROJECT_HEADS as HEADS
 from tests.support.list_files import PROJECTS, open_document, quoted, web_page, workbook
 from workflows.lists.errors import FileUnreadable, Reason
-from workflows.lists.findings import Place
+from workflows.lists.findings import Code, Finding, Place
 from workflows.lists.projects import ProjectLine, ProjectList, read_projects
 
 SET, WEIR, ROAD, OFFICE = "ชุดโครงการน้ำ", "ก่อสร้างฝายน้ำล้นคอนกรีต", "รวมพลังขุดลอกลำห้วย", "โครงการชลประทาน"
@@ -44,6 +44,7 @@ def odd(found: ProjectList) -> list[str]:
             if part
         )
         for one in found.findings
+        if one.code != "assumed"  # test_project_interpretation.py covers the notice about the unit.
     ]  # fmt: skip
 
 
@@ -60,7 +61,7 @@ def test_a_line_holds_all_that_is_said_of_a_project() -> None:
                 source="งบจังหวัด",
             )
         ],
-        [],
+        [Finding(code=Code.ASSUMED, kind="money_unit", text="baht")],
     )  # fmt: skip
 
 
@@ -122,9 +123,9 @@ def test_every_form_gives_the_same_projects(form: str) -> None:
         ("5,000,000\n(ปี 2571 = 1,000,000\nปี 2572-2573 ปีละ 2,000,000)", {2028: 1, 2029: 2, 2030: 2}, 5, []),
         ("รวม 4 ล้านบาท ปี 71: 1 ล้านบาท, ปี 72: 2 ล้านบาท", {2028: 1, 2029: 2}, 4, ["sum_mismatch 2 100000000"]),
         ("1,000,000 (ปี 2571) 2,000,000 (ปี 2572)", {2028: 1, 2029: 2}, None, []),
-        ("3,000,000", {}, 3, []),
+        ("3,000,000", {}, 3, ["no_year 2", "question 2 period"]),
         ("500\n300", {}, None, ["unreadable 2 total"]),
-        ("2.500", {}, None, ["unreadable 2 total"]),
+        ("2.500", {}, None, ["unreadable 2 total", "question 2 money_unit"]),
         ("ปีละ 1,000,000", {}, None, ["unreadable 2 total"]),
         ("รอจัดสรร", {}, None, ["unreadable 2 total"]),
         ("-", {}, None, ["no_money 2"]),
@@ -144,10 +145,11 @@ def test_sums_that_do_not_add_up_name_the_difference_once() -> None:
 
     rows = [(SET,), (*UNSET[0][:6], 2_400_000), total("รวม", 2_400_000), ("ชุดโครงการป่า",), UNSET[1], total("รวม", 1_200_000.5)]  # fmt: skip
 
-    for grand in (3_600_000, 3_600_000.5):
+    for grand, questions in ((3_600_000, []), (3_600_000.5, ["question 7 mismatch"])):
         assert odd(read(quoted(SHORT, *rows, total("รวมทั้งสิ้น", grand)))) == [
             "sum_mismatch 3 -10000000",
             "total_mismatch 7 50",
+            *questions,
         ]
 
 
@@ -249,7 +251,7 @@ def test_nothing_is_left_out_in_silence() -> None:
         "sheet_unused ปก",
         "unreadable 3 money.2028",
     ]
-    assert odd(read(quoted(HEADS, *MILLIONS))) == ["small_amounts"]
+    assert odd(read(quoted(HEADS, *MILLIONS))) == ["small_amounts", "question 3 money_unit"]
     years = ("ชื่อโครงการ", "ปี 2571", "ปี 2572", "ปี 2573")
     assert odd(read(quoted(years, ("ฝาย", "12000000", "1200000", "1200000")))) == ["jump 2 money.2028"]
 

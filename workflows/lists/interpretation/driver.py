@@ -119,6 +119,7 @@ def _one_pass(
     questions = [one for one in result.questions if one.choice.sheet not in unused or _can_add_rows(one)]
     questions += [one for one in interpreter.unrecognised if _sheet_choice(interpreter, one.choice.sheet) == "read"]
     repeated = {one.sheet for one in findings if one.code is Code.REPEATED_SHEET}
+    questions = [one for one in questions if one.choice.sheet not in repeated]
     checks = [check for check in result.checks if check.source.sheet not in repeated]
     findings = [
         replace(one, code=Code.SHEET_SKIPPED)

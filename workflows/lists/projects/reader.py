@@ -23,6 +23,7 @@ from workflows.lists.projects.outline import Outline
 from workflows.lists.projects.records import ProjectLine
 from workflows.lists.projects.rows import SheetReader
 from workflows.lists.projects.totals import Ledger, Total
+from workflows.lists.projects.units import confirm_units
 from workflows.lists.repeats import OF_ALL, repeated_sheets, without_sheets
 from workflows.lists.sheets import Opened, Sheet
 from workflows.lists.tables import Table
@@ -84,6 +85,7 @@ def _read(opened: Opened, interpreter: Interpreter, *, areas: Areas) -> Reading[
         checks, mismatches = Ledger([None if one.at.sheet in repeated else one.money for one in drafts]).verify(totals)
         interpreter.checks += checks
         findings += mismatches
+        confirm_units(totals, interpreter)
     lines = [line for line in lines if line.at.sheet not in repeated]
     satang = sum(sum(filter(None, line.money.values())) or line.total or 0 for line in lines)
     return Reading(lines, [*dict.fromkeys(without_sheets(findings, repeated))], Decimal(satang) / SATANG)

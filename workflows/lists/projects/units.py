@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from itertools import islice
 from statistics import median_high
 from typing import Final
@@ -10,7 +11,10 @@ from typing import Final
 from workflows.lists.cells.scales import in_unit
 from workflows.lists.figures import Cells
 from workflows.lists.interpretation.choices import Aspect, CellRef, Origin
+from workflows.lists.interpretation.interpreter import Interpreter
+from workflows.lists.interpretation.model import CheckKind, Outcome
 from workflows.lists.projects.proposals import SAMPLE_SIZE, Proposals
+from workflows.lists.projects.totals import Total
 from workflows.lists.sheets import letters
 from workflows.lists.tables import Column
 from workflows.lists.values.amounts import SATANG, SMALL, named_scale, read_number
@@ -21,6 +25,7 @@ Declared = tuple[int, CellRef]
 IMPOSSIBLE_BAHT: Final = 10_000_000_000
 """A province's own yearly budget is a few hundred million baht, so no project of its plan is likely to cost this."""
 _UNUSUAL_BAHT: Final = 200_000_000  # for the median project
+_LEAST_UNDECLARED: Final = 10_000  # Smaller figures are as likely to be thousands.
 _SCALES: Final = {"baht": 1, "thousand": 1_000, "million": 1_000_000}
 
 
@@ -35,6 +40,17 @@ def decide_scales(
     shared = [one.at for one in columns if one.at not in others]
     scales = dict.fromkeys(shared, _decide(shared, rows, common, "", proposals)) if shared else {}
     return scales | {at: _decide([at], rows, unit, letters(at), proposals) for at, unit in others.items()}
+
+
+def confirm_units(totals: Sequence[Total], interpreter: Interpreter) -> None:
+    """An assumed unit is confirmed by a matching total that names its own, as in เป็นเงิน 60,000 บาท."""
+    stated = {total.source for total in totals if total.statement and total.statement.amounts}
+    checks = [one for one in interpreter.checks if one.kind is CheckKind.MONEY and one.source in stated]
+    failed = {one.source.sheet for one in checks if not one.agrees}
+    proofs = {one.source.sheet: one.source for one in checks if one.source.sheet not in failed}
+    for choice in interpreter.result(Outcome(0)).choices if proofs else ():
+        if choice.aspect is Aspect.MONEY_UNIT and choice.origin is Origin.ASSUMED and choice.sheet in proofs:
+            interpreter.decide(replace(choice, origin=Origin.CHECKED, source=proofs[choice.sheet]))
 
 
 def _own_scale(column: Column) -> int | None:
@@ -61,7 +77,7 @@ def _decide(
     baht = typical * scale
     # A small number below a heading in millions is what a list of large projects looks like.
     is_large = baht >= IMPOSSIBLE_BAHT or (scale > 1 and baht >= _UNUSUAL_BAHT and typical * SATANG >= SMALL)
-    if not is_large and baht * SATANG >= SMALL:
+    if not is_large and baht >= (SMALL // SATANG if declared else _LEAST_UNDECLARED):
         return options[proposals.decide(Aspect.MONEY_UNIT, name, source, subject=subject, options=options)]
     value = proposals.ask(
         "amounts_too_large" if is_large else "amounts_too_small",

@@ -127,7 +127,7 @@ def named_scale(text: str) -> int | None:
 
 
 def declared_scale(text: str) -> int | None:
-    """Return the unit, in baht, that a title or note declares: `หน่วย : ล้านบาท`. Merely mentioning money is not enough."""
+    """Return the unit, in baht, that a title or note declares: `หน่วย : ล้านบาท`. Mentioning money is not enough."""
     found = _DECLARATION.search(_without_spelled_amounts(text))
     return _times(found["times"] or found["alone"] or "") if found else None
 
