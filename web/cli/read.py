@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
+from web.cli.choice_options import choice_options, question_lines
 from web.cli.language import language_option, speaking
 from web.cli.output import say, say_json, table
 
@@ -18,6 +19,8 @@ if TYPE_CHECKING:
     from workflows.lists.findings import Finding, Place
     from workflows.lists.indicators import IndicatorLine, IndicatorList
     from workflows.lists.indicators.series import Figure
+    from workflows.lists.interpretation.choices import Choices
+    from workflows.lists.interpretation.model import Interpretation
     from workflows.lists.opinions import OpinionLine, OpinionList
     from workflows.lists.projects import ProjectLine, ProjectList
     from workflows.lists.staff import StaffLine, StaffList
@@ -29,11 +32,15 @@ def command() -> None:
 
     These commands store nothing and need no database. They print warnings together with the rows. The exit status is 1
     if the file cannot be read.
+
+    They never prompt: each question is printed with the options that answer it. To limit an option to one sheet, add
+    @SHEET to its value.
     """
 
 
 def _kind(function: Callable[..., None]) -> click.Command:
     """Make the command of a kind of list."""
+    function = choice_options(function)
     for option in (
         language_option,
         click.option("--json", "as_json", is_flag=True, help="Print the result as JSON."),
@@ -49,8 +56,8 @@ def staff(*, file: Path, province: str, **how: Any) -> None:
     """Preview a staff list (Excel, LibreOffice, CSV or HTML)."""
     from workflows.lists.staff import read_staff
 
-    def read() -> StaffList:
-        return read_staff(file.read_bytes(), province=province, name=file.name)
+    def read(content: bytes, choices: Choices) -> StaffList:
+        return read_staff(content, province=province, name=file.name, choices=choices)
 
     _tell("staff", file, province, read=read, fields=_person, show=_show_people, **how)
 
@@ -61,8 +68,8 @@ def projects(*, file: Path, province: str, **how: Any) -> None:
     from workflows.lists.projects import read_projects
     from workflows.organization.geography import provinces_around
 
-    def read() -> ProjectList:
-        return read_projects(file.read_bytes(), province=province, members=provinces_around(province))
+    def read(content: bytes, choices: Choices) -> ProjectList:
+        return read_projects(content, province=province, members=provinces_around(province), choices=choices)
 
     _tell("projects", file, province, read=read, fields=_project, show=_show_projects, **how)
 
@@ -73,8 +80,8 @@ def indicators(*, file: Path, province: str, **how: Any) -> None:
     from workflows.lists.indicators import read_indicators
     from workflows.organization.geography import provinces_around
 
-    def read() -> IndicatorList:
-        return read_indicators(file.read_bytes(), province=province, members=provinces_around(province))
+    def read(content: bytes, choices: Choices) -> IndicatorList:
+        return read_indicators(content, province=province, members=provinces_around(province), choices=choices)
 
     _tell("indicators", file, province, read=read, fields=_indicator, show=_show_indicators, **how)
 
@@ -87,8 +94,8 @@ def opinions(*, file: Path, province: str, **how: Any) -> None:
     """
     from workflows.lists.opinions import read_opinions
 
-    def read() -> OpinionList:
-        return read_opinions(file.read_bytes())
+    def read(content: bytes, choices: Choices) -> OpinionList:
+        return read_opinions(content, choices=choices)
 
     _tell("opinions", file, province, read=read, fields=_opinion, show=_show_opinions, **how)
 
@@ -127,38 +134,61 @@ def _tell(
     file: Path,
     province: str,
     *,
-    read: Callable[[], StaffList | ProjectList | IndicatorList | OpinionList],
+    read: Callable[[bytes, Choices], StaffList | ProjectList | IndicatorList | OpinionList],
     fields: Callable[[Any], Mapping[str, object]],
     show: Callable[[Any], None],
+    choices: Choices,
     as_json: bool,
     language: str | None,
 ) -> None:
+    from web.cli.read_interpretation import show_interpretation
     from web.text.lists import refusal_words
     from workflows.lists.errors import FileUnreadable
+    from workflows.lists.formats.format_detection import load_file
     from workflows.organization.geography import areas_of_code
 
     areas_of_code(province)
     about = {"kind": kind, "province": province}
     with speaking(language):
         try:
-            found = read()
+            found = read(load_file(file), choices)
         except FileUnreadable as error:
             _refuse(error, refusal_words(error, file.name), about, as_json=as_json)
             click.get_current_context().exit(1)
         if as_json:
             rows = [{"at": _at(line.at), **fields(line)} for line in found.lines]
-            say_json({**about, "outcome": "read", "rows": rows, "findings": list(map(finding_as_json, found.findings))})
+            say_json(
+                {**about, "outcome": "read", "rows": rows, **_explained(found.findings, found.interpretation, kind)}
+            )
         else:
             show(found.lines)
             show_findings(len(found.lines), found.findings)
+            show_interpretation(found.interpretation, kind)
+
+
+def _explained(findings: Sequence[Finding], interpretation: Interpretation, kind: str) -> Mapping[str, object]:
+    """Return the JSON fields `findings` and `interpretation`."""
+    from web.cli.read_interpretation import interpretation_as_json, question_as_json
+    from workflows.lists.interpretation.driver import question_finding
+
+    questions = [
+        {**finding_as_json(question_finding(one)), **question_as_json(one, kind)} for one in interpretation.questions
+    ]
+    return {
+        "findings": [*(finding_as_json(one) for one in findings if one.code != "question"), *questions],
+        "interpretation": interpretation_as_json(interpretation, kind),
+    }
 
 
 def _refuse(error: FileUnreadable, says: Sequence[str], about: Mapping[str, object], *, as_json: bool) -> None:
+    guess, kind = error.interpretation, str(about["kind"])
     if as_json:
+        explained = _explained((), guess, kind) if guess else {"findings": []}
         refusal = {"reason": str(error.reason), "says": says}
-        say_json({**about, "outcome": "refused", "refusal": refusal, "rows": [], "findings": []})
+        say_json({**about, "outcome": "refused", "refusal": refusal, "rows": [], **explained})
     else:
-        click.echo("\n".join(says), err=True)
+        questions = [line for one in (guess.questions if guess else ()) for line in question_lines(one, kind)]
+        click.echo("\n".join([*says, *questions]), err=True)
 
 
 def _show_people(lines: Sequence[StaffLine]) -> None:
@@ -229,7 +259,7 @@ def show_findings(count: int, findings: Sequence[Finding]) -> None:
     from web.text.lists import finding_words, place_words
 
     say(_("Rows read: %(count)s", count=count))
-    for finding in findings:
+    for finding in (one for one in findings if one.code != "question"):
         at = place_words(finding.at) if finding.at else finding.sheet
         say(f"{at}: {finding_words(finding)}" if at else finding_words(finding))
 

@@ -9,10 +9,12 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
+from web.text.areas import area_name
 from workflows.lists.errors import FileUnreadable, Reason
 from workflows.lists.findings import Code, Finding, Place
 from workflows.lists.sheets import LARGEST, MOST_COLUMNS, MOST_ROWS
 from workflows.lists.values.amounts import SATANG
+from workflows.lists.values.areas import full_name
 from workflows.personal_data.numbers import Kind
 from workflows.thai import BUDDHIST_ERA
 
@@ -178,6 +180,7 @@ _STRUCK_OUT: Final[Mapping[str | None, LazyString]] = {
     "skip_row": _l("This row is struck out and was skipped."),
     "read": _l("The text in %(text)s is struck out, but it was read."),
 }
+_ASSUMED_BAHT: Final = _l("The file does not state a unit of money, so the amounts were read as baht.")
 _OF_YEAR: Final = _l("The total of “%(field)s” differs from the sum of its rows by %(text)s.")
 _OF_THE_READ: Final = _l(
     "This total differs from the sum of its rows by %(difference)s baht; "
@@ -218,6 +221,8 @@ def other_kind_words(file: str, asked: str, found: str) -> str:
 def notices_of(findings: Iterable[Finding]) -> list[str]:
     """Return what an import tells of the file as a whole; the rest is told at its line."""
     of_file = (
+        Code.CHOICE_UNUSED,
+        Code.ROWS_EXCLUDED,
         Code.HIDDEN,
         Code.HIDDEN_SHEET,
         Code.HIDDEN_TEXT,
@@ -241,14 +246,14 @@ def finding_words(finding: Finding) -> str:
         "column": finding.column or "",
         "field": field_words(finding.field or ""),
         "difference": baht(finding.difference),
-        "text": finding.text,
+        "text": area_words(finding.text) if (finding.code, finding.kind) == (Code.ASSUMED, "area") else finding.text,
         "numbers": str(_NUMBERS.get(finding.kind or "", "")),
     }
     words = _IN_TEXT if finding.code is Code.PERSONAL_DATA and finding.field else _FINDINGS[finding.code]
     if finding.field == "text":
         words = _OF_OPINION.get(finding.code, words)
-    elif finding.code in (Code.DUPLICATE, Code.STRUCK_OUT):
-        words = {**_TWICE, **_STRUCK_OUT}.get(finding.kind, words)
+    elif finding.code in (Code.ASSUMED, Code.DUPLICATE, Code.STRUCK_OUT):
+        words = {**_TWICE, **_STRUCK_OUT, "money_unit": _ASSUMED_BAHT}.get(finding.kind, words)
     elif finding.code is Code.TOTAL_MISMATCH and finding.field:
         words = _OF_YEAR
     elif finding.code is Code.TOTAL_MISMATCH and finding.kind:
@@ -276,6 +281,11 @@ def baht(satang: int | None) -> str:
         return ""
     whole, part = divmod(abs(satang), SATANG)
     return f"{'-' if satang < 0 else ''}{whole:,}{f'.{part:02}' if part else ''}"
+
+
+def area_words(code: str) -> str:
+    """Return the name of any area, from the nation to a sub-district."""
+    return full_name(code) if code.isdecimal() else area_name(code)
 
 
 def year_words(year: int) -> str:

@@ -164,7 +164,15 @@ RULES: Final[Mapping[str, LazyString]] = {
     "unknown_person": _l("This person is not in the register. Search for the name again."),
     "office_exists": _l("The province has an office of this name already. Use that one, or give another name."),
     "import_questions_open": _l("Nothing was imported. Answer the question about the file first."),
+    "import_in_use": _l("This import cannot be undone, because later work depends on it."),
+    "import_already_undone": _l("This import has already been undone. You can import the file again."),
+    "import_nothing_to_undo": _l("This import has no changes to undo."),
+    "import_undo_unavailable": _l(
+        "This import cannot be undone here. It was made with an earlier release, or the record of its changes has "
+        "been deleted. Correct the items individually."
+    ),
     "import_preview_outdated": _l("This import has changed since the page was opened. Review it again."),
+    "invalid_choice": _l("This choice does not fit the file. Open the preview again and choose one of its options."),
     "list_unreadable": _l("This file cannot be read as a list. Save it as .xlsx or .csv, and choose it again."),
     "period_too_long": _l(
         "A period is at most a hundred years long and ends within the calendar. Enter a shorter one."

@@ -1,0 +1,62 @@
+"""Describes how a file was read. The preview page and the command line share this wording."""
+
+from __future__ import annotations
+
+from flask_babel import gettext as _
+
+from web.text.interpretation_labels import ASPECTS, COLUMNS, COLUMNS_BY_KIND, COMMON_VALUES, ORIGINS, VALUES
+from web.text.interpretation_questions import QUESTIONS
+from web.text.lists import area_words, field_words, year_words
+from workflows.lists.interpretation.choices import Aspect, Choice, Origin
+from workflows.lists.interpretation.model import Question
+from workflows.lists.tables import OF_YEAR
+from workflows.thai import BUDDHIST_ERA
+
+
+def choice_label(choice: Choice) -> str:
+    """Return what a choice decides, such as `Column C`."""
+    label, subject = str(ASPECTS[choice.aspect]), choice.subject
+    if choice.aspect in (Aspect.COLUMN, Aspect.ROW):
+        return f"{label} {subject}"
+    return f"{label} ({_column_label(subject, '')})" if subject else label
+
+
+def origin_label(origin: Origin) -> str:
+    """Return why a choice has its value."""
+    return str(ORIGINS[origin])
+
+
+def value_label(aspect: Aspect, value: str, kind: str) -> str:
+    """Return the value of a choice about a kind of list, such as `projects`."""
+    if aspect is Aspect.COLUMN:
+        return _column_label(value, kind)
+    if label := VALUES.get(aspect, {}).get(value) or COMMON_VALUES.get(value):
+        return str(label)
+    if aspect is Aspect.PERIOD and value[:4].isdecimal():
+        return f"{int(value[:4]) + BUDDHIST_ERA}{value[4:]}"
+    if aspect is Aspect.MONEY_UNIT and value.isdecimal():
+        return str(_("%(amount)s baht", amount=f"{int(value):,}"))
+    return area_words(value) if aspect is Aspect.AREA else value
+
+
+def question_text(question: Question, kind: str) -> str:
+    """Return a question, without its options."""
+    choice = question.choice
+    facts = {
+        "cell": choice.source.address if choice.source else "",
+        "subject": choice.subject,
+        "label": choice_label(choice),
+        "value": value_label(choice.aspect, choice.value, kind),
+        **question.facts,
+    }
+    if question.reason in QUESTIONS:
+        return str(QUESTIONS[question.reason]) % facts
+    return str(_("Is “%(value)s” right for “%(label)s”?", **facts))
+
+
+def _column_label(field: str, kind: str) -> str:
+    if field.startswith(OF_YEAR) and (year := field.removeprefix(OF_YEAR)).isdecimal():
+        return year_words(int(year))
+    if field.endswith("_tick"):
+        return str(_("%(field)s (tick box)", field=_column_label(field.removesuffix("_tick"), kind)))
+    return str(COLUMNS_BY_KIND.get(kind, {}).get(field) or COLUMNS.get(field) or field_words(field))

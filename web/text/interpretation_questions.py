@@ -1,0 +1,49 @@
+"""The questions about a file, by their reason. Each can use its facts, and `cell`, `subject`, `label` and `value`."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Final
+
+from flask_babel import LazyString
+from flask_babel import lazy_gettext as _l
+
+QUESTIONS: Final[Mapping[str, LazyString]] = {
+    "amounts_too_large": _l(
+        "A typical project would cost %(text)s baht, which is unusually high. What unit are the amounts in?"
+    ),
+    "amounts_too_small": _l("A typical project would cost only %(text)s baht. What unit are the amounts in?"),
+    "check_differs": _l(
+        "The file says %(stated)s at %(cell)s; we read %(read)s. The difference depends on “%(label)s”. "
+        "Which option is right?"
+    ),
+    "date_order": _l("Does the day or the month come first in the dates of column %(column)s, such as %(text)s?"),
+    "decimal_mark": _l("Is the decimal mark a point or a comma in numbers such as %(text)s at %(cell)s?"),
+    "huge_amount": _l(
+        "Row %(subject)s has %(text)s baht, which is implausible for a province. Should this row be imported?"
+    ),
+    "mismatch": _l(
+        "The file says %(stated)s at %(cell)s; we read %(read)s. Are the rows right anyway? If not, correct "
+        "the file or how it is read."
+    ),
+    "missing_column": _l("The headings were not recognised. Does column %(subject)s contain “%(value)s”?"),
+    "no_budget_year": _l(
+        "The file gives no year for amounts such as the one at %(cell)s. Which fiscal year are they for?"
+    ),
+    "one_amount_several_years": _l(
+        "The project at %(cell)s has one amount for several years. What does that amount mean?"
+    ),
+    "other_provinces": _l(
+        "Some projects (%(count)s) belong to other provinces, such as %(text)s. Should they be read?"
+    ),
+    "project_start": _l(
+        "“%(text)s” at %(cell)s could be a new project or part of the one above it. Where does a project begin?"
+    ),
+    "repeated_project_names": _l(
+        "The names under “%(text)s” repeat, while those under “%(other)s” differ. Which column names the projects?"
+    ),
+    "several_money_columns": _l("Several columns have amounts for the same year: %(text)s. Which one is the budget?"),
+    "struck_name": _l("Cell %(cell)s is struck out, but the rest of its row is not. How should such cells be read?"),
+    "two_budget_years": _l("The title and the name of the sheet give different years. Which fiscal year is right?"),
+    "unknown_meaning": _l("This kind of list has no column “%(text)s”. What does column %(subject)s contain?"),
+}
