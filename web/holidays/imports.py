@@ -25,7 +25,7 @@ from workflows.approvals.lifecycle import RequestOutdated
 from workflows.approvals.stored_forms import StoredForm, converts
 from workflows.calendar import Change, SeedHoliday
 from workflows.calendar.errors import HolidayRefused
-from workflows.calendar.imports import ReadLine, Trouble, decode, province_in_title, read_lines
+from workflows.calendar.imports import ReadLine, Trouble, decode, read_lines
 from workflows.calendar.queries import holidays_of
 from workflows.configuration.holidays import ChangeCalendar
 from workflows.lists.errors import FileUnreadable, Reason
@@ -136,7 +136,6 @@ def _read_sheet(read: Reading, form: MultiDict[str, str], file: FileStorage | No
     try:
         if file is not None and file.filename:
             text, ticks = decode(_content_of(file), unread), {}
-            area = (province_in_title(text, find_area) or area) if area == NATION else area
         lines = read_lines(text, area_of=find_area, area=area)
     except FileUnreadable as error:
         why = _why(error, file.filename if file is not None else None)
