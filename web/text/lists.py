@@ -146,8 +146,10 @@ _FINDINGS: Final[Mapping[Code, LazyString]] = {
     ),
     Code.PERIOD_REVERSED: _l("The last day is before the first."),
     Code.PERSONAL_DATA: _l("Column %(column)s contains %(numbers)s; it was left out."),
+    Code.RATINGS_ONLY: _l("These rows have only ratings and no written opinion, so they were skipped: %(text)s."),
     Code.REPEATED_SHEET: _l("All rows on this sheet also appear on other sheets, so it was skipped."),
     Code.ROW_UNUSED: _l("This row was not taken as a line of the list: %(text)s"),
+    Code.SEVERAL_ANSWERS: _l("This row has several answers where one is expected, so none was used: %(text)s."),
     Code.SHARED_EMAIL: _l("This person and the one in %(other)s have the same email address."),
     Code.SHEET_UNUSED: _l("No list of this kind was found on this sheet; it was left out."),
     Code.NO_YEAR: _l("The amount of %(text)s baht has no year, so the yearly totals leave it out."),
@@ -197,6 +199,7 @@ _OF_OPINION: Final[Mapping[Code, LazyString]] = {
     Code.PERSONAL_DATA: _l("The text seems to contain %(numbers)s; it will be reviewed before it is published."),
     Code.JOINED: _l("This row was read as the rest of the opinion in %(other)s."),
 }
+_CONTINUED: Final = _l("This row was read as the continuation of %(other)s.")
 _IN_TEXT: Final = _l("“%(field)s” contained %(numbers)s; they were left out.")
 
 
@@ -254,6 +257,8 @@ def finding_words(finding: Finding) -> str:
         words = _OF_OPINION.get(finding.code, words)
     elif finding.code in (Code.ASSUMED, Code.DUPLICATE, Code.STRUCK_OUT):
         words = {**_TWICE, **_STRUCK_OUT, "money_unit": _ASSUMED_BAHT}.get(finding.kind, words)
+    elif finding.code is Code.JOINED and finding.kind == "record":
+        words = _CONTINUED
     elif finding.code is Code.TOTAL_MISMATCH and finding.field:
         words = _OF_YEAR
     elif finding.code is Code.TOTAL_MISMATCH and finding.kind:

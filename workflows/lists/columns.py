@@ -44,16 +44,20 @@ def with_meanings(table: Table, meanings: Mapping[int, str], ignored: str | None
     columns = {column.at: column for column in table.columns}
     for at, field in meanings.items():
         detected = table.of_field(field)
-        if at not in detected and field not in _REPEATABLE and len(detected) == 1:
+        if at not in detected and not _is_repeatable(field) and len(detected) == 1:
             columns |= {one: replace(columns[one], field=ignored) for one in detected if one not in meanings}
         column = replace(columns.get(at, Column(at, "", None)), is_chosen=True)
         columns[at] = replace(column, field=ignored) if field == IGNORE else _with_field(column, field)
     return replace(table, columns=[columns[at] for at in sorted(columns)])
 
 
+def _is_repeatable(field: str) -> bool:
+    return field in _REPEATABLE or field.endswith("_tick")
+
+
 def _with_field(column: Column, field: str) -> Column:
     """A column of figures keeps only its unit and the headings above its year."""
-    if field == column.field or field in _REPEATABLE:
+    if field == column.field or _is_repeatable(field):
         return replace(column, field=field, levels=column.levels or (column.heading,))
     if not field.startswith(OF_YEAR) and field != "total":
         return replace(column, field=field, levels=(field,))
