@@ -247,8 +247,8 @@ class Rows:
         if self._dittos is None:
             return rows
         resolved = [self._dittos.resolve_row(row) for row in rows]
-        for row, (at, value) in ((row, cell) for row in resolved for cell in enumerate(row.values)):
-            below = row.number + 1
+        for number, (at, value) in ((row.number, cell) for row in resolved for cell in enumerate(row.values)):
+            below = number + 1
             while value is not None and not is_ditto(value) and is_ditto(self._filled.get((below, at))):
                 self._filled[below, at] = value  # The mark is in a merged cell.
                 below += 1

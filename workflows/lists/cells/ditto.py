@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from typing import Final
 
+from workflows.lists.other_rows import TOTAL
 from workflows.lists.sheets import Row, Sheet, Value, shown
 
 _SIGN: Final = r"""(?:["“”„‟″〃＂]|['‘’′`,] ?['‘’′`,])"""
@@ -13,7 +14,6 @@ _WORDS: Final = re.compile(
     r"[-–(\s]*+(?:เช่นเดียวกัน|(?:เช่นเดียวกับ|เหมือน(?:กับ)?|ตาม)(?:ข้าง|ด้าน)(?:บน|ต้น)|(?:same )?as above)[-–).\s]*",
     re.IGNORECASE,
 )
-_TOTAL: Final = re.compile(r"\s*(?:(?:ยอด|ผล)?รวม(?!พลัง|ใจ|กลุ่ม)|(?:sub|grand )?total\b)", re.IGNORECASE)
 
 
 def is_ditto(value: Value, *, words: bool = True) -> bool:
@@ -35,7 +35,7 @@ class Dittos:
     def resolve_row(self, row: Row) -> Row:
         """Resolve the marks of any row. Totals and one-cell headings are left alone, so that no mark repeats them."""
         texts = [text for value in row.values if (text := shown(value).strip())]
-        if not any(map(is_ditto, texts)) and (len(texts) <= 1 or _TOTAL.match(texts[0])):
+        if not any(map(is_ditto, texts)) and (len(texts) <= 1 or TOTAL.match(texts[0])):
             return row
         return Row(row.number, [self.resolve(at, value) for at, value in enumerate(row.values)])
 

@@ -27,7 +27,7 @@ _A_DAY: Final = 86_400
 def as_shown(number: float, how: Shows, *, since_1904: bool = False) -> Value:
     """Return a number as its cell shows it."""
     if how is Shows.PERCENT:
-        return _whole(round(number * 100, 10))
+        return _whole(round(float(number) * 100, 10))
     if how is Shows.NUMBER:
         return _whole(number)
     if how is Shows.TIME and 0 <= number < 1:
