@@ -66,6 +66,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
     from web.core.people_picker import blueprint as picking
     from web.core.preferences import babel_locale, install_preferences, select_locale
     from web.core.route_guards import enforce_access, opens
+    from web.imports import views as imports
     from web.operations import healthz, metrics
     from web.text.formatting import install_formatting
 
@@ -112,6 +113,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
         substitutes, audit, rights, privacy, first_steps, healthz, metrics, *of_content, projects,
     ):  # fmt: skip
         app.register_blueprint(room.blueprint)
+    app.register_blueprint(imports.blueprint)
     notifications.install_notifications(app)
     for part in (changes, signers, confirm_effects, confirm_questions, refused, demo):
         part.register(app)

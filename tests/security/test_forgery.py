@@ -47,6 +47,8 @@ LEFT_BY: Final = {
     "feeds.feed": {("note_address", "used_at")},
 }
 NOT_IN_THE_WALLS: Final = {
+    "imports.show",
+    "imports.rejected",
     "opinions.list_show",
     "public.answer",
     "public.report_file",

@@ -155,6 +155,7 @@ def _parts(world: Walls, who: Identity, address: str, thing: str) -> Iterator[tu
         yield "<int:message_id>", world.messages.get(found, UNKNOWN_ID)
     yield "<int:clock_id>", world.deadlines.get(PLANS.get(thing, ""), UNKNOWN_ID)
     yield "<int:sent_id>", UNKNOWN_ID
+    yield "<int:import_id>", UNKNOWN_ID
     yield "/projects/<uid>", "/projects/none"
     yield "/p/receipt/<code>", f"/p/receipt/{world.receipt if known else UNKNOWN_ID}"
     yield "<any(correct, withdraw, tell, forget):act>", "withdraw"

@@ -24,7 +24,7 @@ from web.accounts import service
 from web.accounts.models import WebSession
 from web.core.http.cookies import NAME, SECURE_NAME
 from web.notifications.feeds import FEED, lookup_of
-from web.staffing.import_store import keep
+from web.staffing.import_store import dump_staff
 from workflows.approvals import changes
 from workflows.approvals.commands import Attachment
 from workflows.approvals.requests import submit
@@ -32,6 +32,8 @@ from workflows.clocks.models import Clock
 from workflows.configuration.step_rules import ChangeRequiredFiles, RuleChange
 from workflows.content import sealing
 from workflows.content.rows import as_file, frame_of
+from workflows.imports.models import ImportKind
+from workflows.imports.store import Parsed, add_import
 from workflows.lists.findings import Place
 from workflows.lists.staff import StaffLine, StaffList
 from workflows.notifications import MessageKind, Notice, notify
@@ -377,7 +379,7 @@ def _staff_list(world: Walls) -> None:
             start=None, end=None, cells={"ชื่อ": "นายก้อง สมมติ"},
         )  # fmt: skip
         read = StaffList([line], [])
-        kept = keep(uow.session, read, person="x", province="TH-52", name="บุคลากร.xlsx", now=uow.now)
+        kept = add_import(uow, ImportKind.STAFF, "TH-52", "บุคลากร.xlsx", Parsed(dump_staff(read)))
         world.staff_list = kept.id
 
 

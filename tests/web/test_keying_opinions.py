@@ -10,7 +10,7 @@ from werkzeug.datastructures import FileStorage
 from tests.support.list_files import workbook
 from tests.support.opinion_pages import DESK, AtDesk
 from tests.support.opinions import WEIR, at_work, grouped, open_hearing, said, uid_of
-from web.projects.models import SentList
+from workflows.imports.models import StoredImport
 from workflows.lists.formats.format_detection import open_file
 from workflows.opinions.receipts import find_opinion
 from workflows.plans.models import Opinion
@@ -69,12 +69,15 @@ def test_the_blank_list_is_filled_in_shown_and_taken_once(product):
         form, "/import", file=FileStorage(io.BytesIO(workbook((*heads, "Name"), *rows)), "a.xlsx"), way="meeting"
     )
     assert shown.xpath("//@data-fate") == ["no_text", "new"]
-    ((sent, content),) = kept(product, SentList.id, SentList.content)
+    ((sent, content),) = kept(
+        product, StoredImport.id, StoredImport.content + StoredImport.source + StoredImport.interpretation
+    )
     assert ("ขอฝาย" in content, "มานะ" in content, kept(product, Opinion.id)) == (True, False, [])
     for _click in range(2):
         done = desk.send(shown, f"/import/{sent}")
         assert (done.xpath("//*[@data-count='new']/text()"), done.xpath("//@data-fate")) == (["1"], ["no_text"])
     assert kept(product, Opinion.way, Opinion.sector, Opinion.about) == [("meeting", "civil", uid_of(product, WEIR))]
-    assert "ขอฝาย" not in kept(product, SentList.content)[0].content
+    assert "ขอฝาย" not in kept(product, StoredImport.content)[0].content
+    assert kept(product, StoredImport.source) == [(None,)]
     exported = desk.browser.get(f"{DESK}/export?format=csv").text
     assert "2026-10-01,Civil society" in exported

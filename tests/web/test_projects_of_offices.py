@@ -17,11 +17,11 @@ from tests.support.writing import form_in
 from tests.web.test_plan_pages import LAMPANG, PLANNER
 from tests.web.test_project_lists import HEADS, agency, said, take, upload
 from tests.web.test_project_page import Window, plan
-from web.projects.models import SentList
 from workflows.content.assignments.assign_parts import offices_to_ask
 from workflows.content.kinds import Guideline, Indicator, Issue, Project, ProjectSet
 from workflows.content.tree import Item
 from workflows.content.values import Kind, Link, Party, YearValue
+from workflows.imports.models import StoredImport
 
 AGRI, PROJECTS = "agency@TH-52-AGRI", f"{LAMPANG}/projects"
 DUE = {"v:position": AGRI, "v:due:day": "20", "v:due:month": "3", "v:due:year": "2569"}
@@ -193,7 +193,7 @@ def test_columns_are_said_once_and_remembered_for_the_office(drafting: Product) 
     asked = planner.get(address, follow_redirects=True)
     assert said(asked, "//*[@class='list-column']//label")[:2] == ["A: งานที่จะทำ", "B: เจ้าเรื่อง"]
     with drafting.engine.reading() as read:
-        assert "5678" not in read.session.get_one(SentList, int(address.rpartition("/")[2])).content
+        assert "5678" not in read.session.get_one(StoredImport, int(address.rpartition("/")[2])).source
     refused = planner.post(f"{address}/columns", {"column-1": "unit", "column-2": "year:x"})
     assert (refused.status_code, said(refused, "//option[@selected]")) == (422, ["หน่วยงาน"])
 

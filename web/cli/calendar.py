@@ -9,13 +9,17 @@ from typing import TYPE_CHECKING, Any, Final
 import click
 from typing_extensions import override
 
+from web.cli.choice_options import choice_options_without
 from web.cli.day_options import Day
 from web.cli.output import progress, say, say_json, table
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from collections.abc import Callable
+
+    from engine import ProcessEngine, UnitOfWork
     from workflows.calendar import Change
     from workflows.calendar.queries import HeldHoliday
+    from workflows.lists.interpretation.choices import Choices
 
 
 class _Year(click.IntRange):
@@ -128,29 +132,36 @@ def announced(*, day: dt.date, note: str) -> None:
 @click.option("--area", default="TH", show_default=True, help="The area for rows that do not specify one.")
 @_NOTE
 @_DRY
+@choice_options_without("area")
 @click.pass_context
-def import_(ctx: click.Context, *, file: Path, area: str, note: str, dry_run: bool) -> None:
+def import_(ctx: click.Context, *, file: Path, area: str, choices: Choices, note: str, dry_run: bool) -> None:
     """Import holidays from a file.
 
     The file may be in Excel, LibreOffice, CSV or iCalendar format. Holidays that already exist, and days on which the
     civil service works, are skipped. If some rows cannot be read, the others are imported and the exit status is 1.
     """
+    from web.cli.context import opened
+    from web.cli.imports import begin_import, read_rows
+    from web.cli.language import speaking
     from web.text.areas import find_area
     from web.text.lists import notices_of
     from workflows.calendar import Change
-    from workflows.calendar.imports import Trouble, decode, read_lines
-    from workflows.lists.findings import Finding
+    from workflows.calendar.imports import Trouble, open_holidays
+    from workflows.calendar.stored_imports import HolidayReader, close_import, load_holidays
+    from workflows.imports.models import ImportKind
+    from workflows.lists.formats.format_detection import load_file
     from workflows.organization.geography import areas_of_code
 
     areas_of_code(area)
-    left_out: list[Finding] = []
-    text = decode(file.read_bytes(), left_out)
-    for notice in notices_of(left_out):
+    with speaking("en"), opened() as engine, engine.reading() as read:
+        cells = open_holidays(load_file(file))
+        parsed = read_rows(read.session, HolidayReader(find_area, area), cells, choices, dry_run=dry_run)
+    listed = load_holidays(parsed.content)
+    for notice in notices_of(listed.findings):
         click.echo(notice, err=True)
-    lines = read_lines(text, area_of=find_area, area=area)
     known = _known()
     new, unread = [], 0
-    for line in lines:
+    for line in listed.lines:
         day, at = line.holiday, f"{line.sheet}, line {line.number}".lstrip(", ")
         if day is None or line.trouble is not None:
             unread += line.trouble not in {Trouble.WORKED, Trouble.REPEATED, Trouble.CANCELLED, Trouble.SOME_HOURS}
@@ -160,8 +171,14 @@ def import_(ctx: click.Context, *, file: Path, area: str, note: str, dry_run: bo
         else:
             say(f"{at}: {day.date} {day.name} ({day.area})")
             new.append(day)
+
+    def record(uow: UnitOfWork, revision: int) -> None:
+        stored = begin_import(uow, ImportKind.HOLIDAYS, "", file, parsed)
+        close_import(stored, new, revision, uow.now)
+        uow.session.add(stored)
+
     if new:
-        _change(Change(add=new), note, dry_run=dry_run)
+        _change(Change(add=new), note, dry_run=dry_run, record=record)
     else:
         say("Nothing new.")
     ctx.exit(1 if unread else 0)
@@ -187,7 +204,9 @@ def export(*, file: Path, year: int, fiscal: bool, area: str) -> None:
     say(f"{sum(day.until is None for day in found)} days off in {file}")
 
 
-def _change(change: Change, note: str, *, dry_run: bool) -> None:
+def _change(
+    change: Change, note: str, *, dry_run: bool, record: Callable[[UnitOfWork, int], None] | None = None
+) -> None:
     """Change the calendar and let open due dates follow; or only tell what would move."""
     from web.cli.context import opened
     from workflows.calendar import day_of
@@ -205,6 +224,8 @@ def _change(change: Change, note: str, *, dry_run: bool) -> None:
         with engine.unit_of_work() as uow:
             recount = announce(uow, change, note=note)
             revision, total = recount.revision_id, recount.total
+            if record is not None:
+                record(uow, revision)
         say(f"{_move(engine, revision, total)} of {total} open due dates moved.")
 
 

@@ -9,12 +9,14 @@ from typing import TYPE_CHECKING
 
 import click
 
+from web.cli.choice_options import choice_options
 from web.cli.language import language_option, speaking
 
 if TYPE_CHECKING:
     from workflows.content.imports.chapters import TextProposal
     from workflows.content.imports.proposal import Proposal
     from workflows.content.queries import EditionContent
+    from workflows.lists.interpretation.choices import Choices
     from workflows.papers.errors import NotPrinted
 
 
@@ -71,11 +73,12 @@ def command() -> None:
     metavar="CODE",
     help="Accept the guess that an earlier run reported under CODE, or `all` guesses.",
 )
+@choice_options
 @_json
 @language_option
 def import_(
     *, file: Path, plan: str, kind: str | None, dry_run: bool, confirm: tuple[str, ...], as_json: bool,
-    language: str | None,
+    language: str | None, choices: Choices,
 ) -> None:  # fmt: skip
     """Import projects, indicators or text into a plan.
 
@@ -86,17 +89,18 @@ def import_(
     If part of the file cannot be imported, the rest is imported and the exit status is 1.
     """
     from web.cli.content_reports import tell_import, tell_text
+    from web.cli.imports import refusing
     from workflows.lists.documents.reading import is_document
-    from workflows.lists.sheets import LARGEST
+    from workflows.lists.formats.format_detection import load_file
 
-    with speaking(language), file.open("rb") as given:
-        content = given.read(LARGEST + 1)
+    with speaking(language), refusing(file):
+        content = load_file(file)
         proposal: Proposal | TextProposal
         if kind == "text" or (kind is None and is_document(content, file.name)):
-            proposal = _import_text(content, file.name, plan, dry_run=dry_run)
+            proposal = _import_text(content, file, plan, dry_run=dry_run)
             tell_text(plan, proposal, done=not dry_run, as_json=as_json)
         else:
-            proposal = _import(content, file.name, plan, kind, confirm, dry_run=dry_run)
+            proposal = _import(content, file, plan, kind, confirm=confirm, choices=choices, dry_run=dry_run)
             tell_import(proposal, done=not dry_run, as_json=as_json)
     click.get_current_context().exit(0 if proposal.is_whole else 1)
 
@@ -262,42 +266,58 @@ def _tell_failed(version: str, error: NotPrinted) -> None:
     click.echo(f"{version}: {error.message}", err=True)
 
 
-def _import_text(content: bytes, name: str, plan: str, *, dry_run: bool) -> TextProposal:
+def _import_text(content: bytes, file: Path, plan: str, *, dry_run: bool) -> TextProposal:
     from web.cli.context import opened
+    from web.cli.imports import begin_import
+    from web.projects.import_store import apply_text
     from web.text.documents import refusal_words
-    from workflows.content.imports.chapters import Choices
-    from workflows.content.imports.taking import preview_text, take_text
+    from workflows.content.imports import chapters
+    from workflows.content.imports.taking import preview_text
+    from workflows.content.working_copy import writable
+    from workflows.imports.models import ImportKind
+    from workflows.imports.store import Parsed
     from workflows.lists.documents.reading import read_text
     from workflows.lists.errors import FileUnreadable
 
     try:
         text = read_text(content)
     except FileUnreadable as error:
-        raise click.ClickException(" ".join(refusal_words(error, name))) from error
+        raise click.ClickException(" ".join(refusal_words(error, file.name))) from error
     with opened() as engine, engine.reading() if dry_run else engine.unit_of_work() as unit:
-        return (preview_text if dry_run else take_text)(unit, plan, text, Choices())
+        if dry_run:
+            return preview_text(unit, plan, text, chapters.Choices())
+        stored = begin_import(unit, ImportKind.TEXT, str(writable(unit, plan).id), file, Parsed())
+        proposal = apply_text(unit, stored, plan, text, chapters.Choices())
+        if proposal.changes:
+            unit.session.add(stored)
+        return proposal
 
 
 def _import(
-    content: bytes, name: str, plan: str, kind: str | None, confirm: tuple[str, ...], *, dry_run: bool
-) -> Proposal:
+    content: bytes, file: Path, plan: str, kind: str | None, *, confirm: tuple[str, ...], choices: Choices,
+    dry_run: bool,
+) -> Proposal:  # fmt: skip
     from web.cli.context import opened
-    from web.projects.import_store import remembered
-    from web.text.lists import refusal_words
-    from workflows.content.imports.lines import ListKind
-    from workflows.content.imports.reading import read_list
-    from workflows.content.imports.taking import frame_for_list, preview, take
-    from workflows.lists.errors import FileUnreadable
+    from web.cli.imports import begin_import, read_rows
+    from web.projects.import_store import ListReader, apply_list, load_list
+    from workflows.content.imports.taking import frame_for_list, preview
+    from workflows.content.working_copy import writable
+    from workflows.imports.models import ImportKind
+    from workflows.lists.formats.format_detection import open_file
 
     with opened() as engine:
         with engine.reading() as read:
-            frame = frame_for_list(read, plan)
-            said = remembered(read.session, frame.unit)
-        try:
-            listed = read_list(content, frame, ListKind(kind) if kind else None, said)
-        except FileUnreadable as error:
-            raise click.ClickException(" ".join(refusal_words(error, name))) from error
+            reader = ListReader(frame := frame_for_list(read, plan), kind)
+            parsed = read_rows(read.session, reader, open_file(content), choices, office=frame.unit, dry_run=dry_run)
+        listed = load_list(parsed.content)
         with engine.reading() if dry_run else engine.unit_of_work() as unit:
             if "all" in confirm:
                 confirm = tuple(one.key for one, _lines in preview(unit, plan, listed).guesses())
-            return (preview if dry_run else take)(unit, plan, replace(listed, confirmed=confirm))
+            listed = replace(listed, confirmed=confirm)
+            if dry_run:
+                return preview(unit, plan, listed)
+            stored = begin_import(unit, ImportKind.CONTENT, str(writable(unit, plan).id), file, parsed)
+            proposal = apply_list(unit, stored, plan, listed)
+            if proposal.items or proposal.removed:
+                unit.session.add(stored)
+            return proposal

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
+from web.cli.choice_options import choice_options
 from web.cli.language import language_option, speaking
 from web.cli.output import say, say_json, stages, table
 
@@ -18,6 +19,7 @@ if TYPE_CHECKING:
     from sqlalchemy.orm import Session
 
     from web.opinions.import_review import Review
+    from workflows.lists.interpretation.choices import Choices
     from workflows.opinions.exporting import Exported
     from workflows.opinions.rounds import Round
 
@@ -77,9 +79,12 @@ def rounds(*, as_json: bool, language: str | None) -> None:
     help="How the opinions were received, for rows that do not say.",
 )
 @click.option("--dry-run", is_flag=True, help="Show what would change, without saving anything.")
+@choice_options
 @_json
 @language_option
-def import_(*, file: Path, key: str, way: str, dry_run: bool, as_json: bool, language: str | None) -> None:
+def import_(
+    *, file: Path, key: str, way: str, choices: Choices, dry_run: bool, as_json: bool, language: str | None
+) -> None:
     """Import opinions into a consultation round.
 
     FILE may have up to 20,000 rows, which are imported in one transaction. Importing the same file again adds only new
@@ -89,33 +94,33 @@ def import_(*, file: Path, key: str, way: str, dry_run: bool, as_json: bool, lan
     from flask_babel import gettext as _
 
     from web.cli.context import opened
+    from web.cli.imports import begin_import, read_rows, refusing
     from web.cli.read import finding_as_json
     from web.opinions.import_review import Review
-    from web.text.lists import refusal_words
-    from workflows.lists.errors import FileUnreadable
-    from workflows.lists.opinions import read_opinions
-    from workflows.lists.sheets import LARGEST
-    from workflows.opinions.importing import lines_of, preview, take
-    from workflows.plans.states import Way
+    from web.opinions.import_store import OpinionReader, apply_opinions, load_opinions
+    from workflows.imports.models import ImportKind
+    from workflows.lists.formats.format_detection import load_file, open_file
+    from workflows.opinions.importing import preview
 
     with speaking(language):
-        with opened() as engine, stages() as tell, file.open("rb") as given:
+        with opened() as engine, stages() as tell, refusing(file):
             tell(_("Reading …"), 0, 0)
-            try:
-                listed = read_opinions(given.read(LARGEST + 1))
-            except FileUnreadable as error:
-                raise click.ClickException(" ".join(refusal_words(error, file.name))) from error
-            lines = lines_of(listed, Way(way))
+            with engine.reading() as read:
+                cells, office = open_file(load_file(file)), _found(read.session, key).document.unit
+                parsed = read_rows(read.session, OpinionReader(way), cells, choices, office=office, dry_run=dry_run)
+            listed = load_opinions(parsed.content)
             tell(_("Reading …"), 1, 1)
             with engine.reading() if dry_run else engine.unit_of_work() as unit:
                 key = (round_ := _found(unit.session, key)).key
                 if dry_run:
-                    proposed = preview(unit.session, round_, lines)
+                    review = Review(preview(unit.session, round_, listed.opinions), listed.findings)
                 else:
-                    proposed = take(unit, round_, lines, lambda done, total: tell(_("Saving …"), done, total))
-        review = Review(proposed, listed.findings)
+                    stored = begin_import(unit, ImportKind.OPINIONS, str(round_.id), file, parsed)
+                    review = apply_opinions(unit, stored, round_, lambda done, total: tell(_("Saving …"), done, total))
+                    if review.counts["new"]:
+                        unit.session.add(stored)
         if as_json:
-            told = [{"at": asdict(one.line.at), "state": one.fate, "about": one.about} for one in proposed]
+            told = [{"at": asdict(one.line.at), "state": one.fate, "about": one.about} for one in review.lines]
             findings = [*map(finding_as_json, listed.findings)]
             say_json({"round": key, "done": not dry_run, "counts": review.counts, "lines": told, "findings": findings})
         else:

@@ -7,13 +7,18 @@ from typing import TYPE_CHECKING
 
 import click
 
+from web.cli.choice_options import choice_options
 from web.cli.language import language_option, speaking
 from web.cli.output import say, say_json
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
+    from sqlalchemy.orm import Session
+
     from web.cli.people_choices import Flags
+    from workflows.imports.store import Parsed
+    from workflows.lists.interpretation.choices import Choices
     from workflows.lists.staff import StaffList
     from workflows.organization.staff_lists.proposal import Choice, Proposal
     from workflows.organization.staff_lists.taking import Taken
@@ -38,12 +43,13 @@ def command() -> None:
 @click.option(
     "--secretary", metavar="NAME", help="Appoint this person as secretary of the provincial committee, if it has none."
 )
+@choice_options
 @click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
 @language_option
 @click.pass_context
 def import_(
     ctx: click.Context, *, file: Path, province: str | None, dry_run: bool, returned: Path | None, as_json: bool,
-    planner: tuple[str, ...], leave_out: tuple[str, ...], secretary: str | None, language: str | None,
+    planner: tuple[str, ...], leave_out: tuple[str, ...], secretary: str | None, language: str | None, choices: Choices,
 ) -> None:  # fmt: skip
     """Import people, offices and positions from a staff list.
 
@@ -58,7 +64,7 @@ def import_(
 
     flags = Flags(planner, leave_out, secretary, prompts=at_terminal() and not (dry_run or as_json))
     with speaking(language):
-        found, taken, home = _import(file, province, flags, dry_run=dry_run)
+        found, taken, home = _import(file, province, flags, choices, dry_run=dry_run)
         if returned is not None and found.whys:
             _write_returned(returned, found)
         if as_json:
@@ -68,19 +74,29 @@ def import_(
     ctx.exit(1 if found.whys else 0)
 
 
-def _import(file: Path, province: str | None, flags: Flags, *, dry_run: bool) -> tuple[Proposal, Taken | None, str]:
+def _import(
+    file: Path, province: str | None, flags: Flags, choices: Choices, *, dry_run: bool
+) -> tuple[Proposal, Taken | None, str]:
     from web.accounts.account_log import operator_name
     from web.accounts.address_changes import readdress
     from web.accounts.link_mail import has_mail
     from web.accounts.owners import note_addresses, owners_among, tell_owners
     from web.cli.context import opened, read_settings
-    from web.staffing.import_store import earlier_choice
+    from web.cli.imports import begin_import
+    from web.staffing.import_store import close, earlier_choice, load_staff
+    from web.text.lists import notices_of
+    from workflows.imports.models import ImportKind
     from workflows.notifications.kinds import WayIn
     from workflows.organization.staff_lists.taking import compare, take
     from workflows.organization.term_changes import keep_operator
 
-    read, home = _read(file, province)
     with opened() as engine:
+        with engine.reading() as reading:
+            parsed = _read(reading.session, file, province, choices, dry_run=dry_run)
+        read = load_staff(parsed.content)
+        for notice in notices_of(read.findings):
+            click.echo(notice, err=True)
+        home = province or _province_of(read)
 
         def preview(choice: Choice) -> Proposal:
             with engine.reading() as reading:
@@ -96,6 +112,9 @@ def _import(file: Path, province: str | None, flags: Flags, *, dry_run: bool) ->
         with engine.unit_of_work() as uow:
             taken = take(uow.session, read, home, choice, may=bool, reason=file.name, actor=uow.actor, now=uow.now)
             if taken.new or taken.changed or taken.ended:
+                stored = begin_import(uow, ImportKind.STAFF, home, file, parsed)
+                close(stored, choice, taken, now=uow.now)
+                uow.session.add(stored)
                 keep_operator(uow.session, home, operator_name(), actor=uow.actor, now=uow.now)
             tell_owners(uow, owners_among(uow.session, taken.renamed), WayIn.NAME, by=uow.actor.id)
             if taken.readdressed:
@@ -105,25 +124,26 @@ def _import(file: Path, province: str | None, flags: Flags, *, dry_run: bool) ->
     return taken.proposal, taken, home
 
 
-def _read(file: Path, province: str | None) -> tuple[StaffList, str]:
-    from web.text.lists import notices_of, refusal_words
-    from workflows.lists.errors import FileUnreadable
-    from workflows.lists.staff import read_staff
+def _read(session: Session, file: Path, province: str | None, choices: Choices, *, dry_run: bool) -> Parsed:
+    from web.cli.imports import read_rows, refusing
+    from web.staffing.import_store import StaffReader
+    from workflows.lists.formats.format_detection import load_file, open_file
     from workflows.organization.geography import provinces
-    from workflows.organization.office_names import province_named
 
     if province is not None and province not in provinces():
         raise click.UsageError(f"Expected the code of a province, such as TH-52, but got {province!r}.")
-    try:
-        read = read_staff(file.read_bytes(), province=province or "", name=file.name)
-    except FileUnreadable as error:
-        raise click.ClickException(" ".join(refusal_words(error, file.name))) from error
-    for notice in notices_of(read.findings):
-        click.echo(notice, err=True)
-    home = province or province_named(line.unit for line in read.lines if line.unit)
+    with refusing(file):
+        reader, cells = StaffReader(province or "", file.name), open_file(load_file(file))
+        return read_rows(session, reader, cells, choices, office=province or "", dry_run=dry_run)
+
+
+def _province_of(read: StaffList) -> str:
+    from workflows.organization.office_names import province_named
+
+    home = province_named(line.unit for line in read.lines if line.unit)
     if home is None:
         raise click.UsageError("Expected a list whose offices name their province, but they do not: add --province.")
-    return read, home
+    return home
 
 
 def _write_returned(file: Path, found: Proposal) -> None:

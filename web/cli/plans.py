@@ -3,16 +3,19 @@
 from __future__ import annotations
 
 import datetime as dt
+import shlex
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 import click
 
+from web.cli.choice_options import choice_options_without, question_lines
 from web.cli.language import speaking
 
 if TYPE_CHECKING:
     from workflows.approvals.commands import Attachment
     from workflows.errors import DomainError
+    from workflows.lists.interpretation.choices import Choices
     from workflows.registration.lists import ListFile
 
 _FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
@@ -40,10 +43,17 @@ def command() -> None:
 @click.option("--indicators", type=_FILE, help="The file that lists the plan's indicators.")
 @click.option("--book", type=_FILE, help="The complete plan document. It becomes public.")
 @click.option("--supersedes", default="", metavar="KEY", help="The mistaken registration that this one replaces.")
+@choice_options_without("period")
+@click.option(
+    "--choose-indicators",
+    multiple=True,
+    metavar="KEY=VALUE",
+    help="Answer a question about the indicator list. The other reading options apply to the project list.",
+)
 @click.option("--json", "as_json", is_flag=True, help='Print {"plan": KEY}.')
 def register(
     *, unit: str, period: str, approved_on: str, letter: str, projects: Path | None, indicators: Path | None,
-    book: Path | None, supersedes: str, as_json: bool,
+    book: Path | None, supersedes: str, as_json: bool, choices: Choices, choose_indicators: tuple[str, ...],
 ) -> None:  # fmt: skip
     """Register and publish a plan that was approved on paper. Its content becomes read-only.
 
@@ -66,7 +76,11 @@ def register(
 
     unit, day, operator, settings = unit.strip().upper(), _date(approved_on), operator_name(), read_settings()
     paths = {ListKind.PROJECTS: projects, ListKind.INDICATORS: indicators}
-    files = {kind: _read(path, LARGEST) for kind, path in paths.items() if path}
+    answers = {
+        ListKind.PROJECTS: choices,
+        ListKind.INDICATORS: dict(one.rpartition("=")[::2] for one in choose_indicators),
+    }
+    files = {kind: _read(path, LARGEST)._replace(choices=answers[kind]) for kind, path in paths.items() if path}
     book_file = _read(book, settings.largest_file) if book else None
     if book_file:
         become_service(settings)  # the service must be able to read the stored file
@@ -78,7 +92,7 @@ def register(
                 lists = read_lists(read.session, unit, years, files)
             registration = RegisterPlan(
                 unit=unit, period=years, approved_on=day, letter=tidy(letter), lists=lists, supersedes=supersedes,
-                book=_store(*book_file) if book_file else None,
+                book=_store(book_file.name, book_file.data) if book_file else None,
             )  # fmt: skip
             with engine.unit_of_work() as uow:
                 run_as_operator(uow, registration, operator=operator)
@@ -135,8 +149,15 @@ def _store(name: str, data: bytes) -> Attachment:
 
 def _refusal(error: DomainError) -> click.ClickException:
     from web.registration.words import error_words
+    from workflows.imports.errors import QuestionsOpen
 
     field, earlier = str(error.facts.get("field", "")), error.facts.get("registered")
+    for question in error.questions if isinstance(error, QuestionsOpen) else ():
+        lines, choice = question_lines(question, field), question.choice
+        if field == "indicators":
+            answers = (shlex.quote(f"{choice.key}={value}") for value in choice.options or [choice.value])
+            lines = [lines[0], *(f"  --choose-indicators {answer}" for answer in answers)]
+        click.echo("\n".join(lines), err=True)
     option = f"--{field.replace('_', '-')}: " if field else ""
     words = error_words(error) if "file_name" in error.facts else error.message
     remedy = f" To supersede it, add --supersedes {earlier}" if earlier else ""

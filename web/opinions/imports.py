@@ -1,14 +1,14 @@
-"""A list of opinions: every line is shown before it is taken, and its columns of persons are never kept."""
+"""The import of a list of opinions. Its columns of names and personal numbers are never stored."""
 
 from __future__ import annotations
 
-import datetime as dt
-from collections.abc import Sequence
-from typing import Any, Final
+from collections.abc import Mapping
+from typing import Any, Final, Self
 
-import orjson
-from flask import abort, flash, redirect, request
+from flask import flash, redirect, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from typing_extensions import override
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
@@ -16,31 +16,97 @@ from web.core.composition import Reading, reading, transact
 from web.core.http.request_limits import takes_files
 from web.core.pagination import offset_page
 from web.core.route_guards import signed_in
+from web.imports import flow, pages
+from web.imports.importer import Page, TableImporter
+from web.opinions import words
 from web.opinions.blueprint import ROUND, blueprint
 from web.opinions.import_review import COUNTS, Review
-from web.opinions.opened import Opened, open_to_bring
+from web.opinions.import_store import OpinionReader, apply_opinions, load_opinions
+from web.opinions.opened import open_to_bring
 from web.opinions.topic_forms import sent_number
-from web.projects.import_store import sent_file
-from web.projects.models import SentList
-from web.staffing.import_store import finding_of
-from web.text.lists import place_words, refusal_words
-from workflows.lists.errors import FileUnreadable
-from workflows.lists.findings import Finding, Place
+from web.plans.workspace import place_of
+from web.text.lists import place_words
+from workflows.imports.models import ImportKind, StoredImport
+from workflows.imports.store import outcome_of
 from workflows.lists.sheets import MOST_ROWS
-from workflows.opinions.importing import NOT_TAKEN, Line, imports_of, lines_of, preview, take, take_back
-from workflows.opinions.keying import Heard, begin_bringing
-from workflows.plans.states import Way
+from workflows.opinions.importing import NOT_TAKEN, imports_of, preview, take_back
+from workflows.opinions.keying import begin_bringing
+from workflows.opinions.rounds import round_of
 
 _LIST: Final = f"{ROUND}/import/<int:sent_id>"
 
 
+class OpinionImporter(TableImporter):
+    """Imports opinions into a round, for the drafters of its plan."""
+
+    kind = ImportKind.OPINIONS
+    title = _l("Import opinions")
+    most_rows = MOST_ROWS
+
+    def __init__(self, read: Reading, cycle: str, unit: str, number: int) -> None:
+        opened = open_to_bring(read, cycle, unit, number)
+        self.scope, self.place = str(opened.round.id), opened.place
+
+    @classmethod
+    @override
+    def for_scope(cls, read: Reading, scope: str, /) -> Self:
+        round_ = round_of(read.session, int(scope))
+        return cls(read, **place_of(round_.document.plan_key), number=round_.consultation.round)
+
+    @override
+    def url(self, import_id: int | None = None, /) -> str:
+        return url_for("opinions.list_show" if import_id else "opinions.bring", sent_id=import_id, **self.place)
+
+    @override
+    def form(self, read: Reading, /) -> Page:
+        opened = open_to_bring(read, **self.place)
+        earlier = imports_of(read.session, opened.round)
+        return Page("opinions/bring.html", {"opened": opened, "words": words, "earlier": earlier})
+
+    @override
+    def reader(self, _name: str, options: Mapping[str, Any], /) -> OpinionReader:
+        return OpinionReader(options.get("way"))
+
+    @override
+    def preview(self, read: Reading, stored: StoredImport, /) -> Page:
+        review, show = self._review(read, stored), request.args.get("show", "")
+        lines = [one for one in review.lines if show not in COUNTS or show in review.kinds(one)]
+        lines.sort(key=lambda one: (one.fate not in NOT_TAKEN, not review.remarks(one)))
+        part = offset_page("page", len(lines))
+        context = {
+            "place": self.place, "review": review, "counts": outcome_of(stored) or review.counts, "kinds": COUNTS,
+            "show": show, "part": part, "lines": part.slice(lines), "place_words": place_words,
+        }  # fmt: skip
+        return Page("opinions/list_review.html", context)
+
+    @override
+    def lock(self, uow: UnitOfWork, /) -> None:
+        begin_bringing(uow, round_of(uow.session, int(self.scope)))
+
+    @override
+    def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        apply_opinions(uow, stored, open_to_bring(uow, **self.place).round)
+
+    @override
+    def result(self, read: Reading, stored: StoredImport, /) -> Page:
+        return self.preview(read, stored)
+
+    @override
+    def rejected(self, read: Reading, stored: StoredImport, /) -> bytes:
+        review = self._review(read, stored)
+        left = (one for one in review.lines if one.fate in NOT_TAKEN)
+        return pages.reasons_workbook((one.line.at, one.line.heard.text, " ".join(review.remarks(one))) for one in left)
+
+    def _review(self, read: Reading, stored: StoredImport) -> Review:
+        listed = load_opinions(stored.content)
+        return Review(preview(read.session, round_of(read.session, int(self.scope)), listed.opinions), listed.findings)
+
+
 @blueprint.get(f"{ROUND}/import")
 @signed_in
-def bring(cycle: str, unit: str, number: int, wrong: Sequence[str] = ()) -> str:
+def bring(cycle: str, unit: str, number: int) -> str:
     """Ask for a list."""
-    with reading() as read:
-        opened = open_to_bring(read, cycle, unit, number)
-        return opened.render("bring.html", wrong=wrong, most=MOST_ROWS, earlier=imports_of(read.session, opened.round))
+    return pages.upload_page(_importer(cycle, unit, number))
 
 
 @blueprint.post(f"{ROUND}/import/undo")
@@ -58,81 +124,24 @@ def list_undo(cycle: str, unit: str, number: int) -> Response:
 @signed_in
 @takes_files
 def list_submit(cycle: str, unit: str, number: int) -> tuple[str, int] | Response:
-    """Read a list, and keep its lines until they are taken."""
-    from workflows.lists.opinions import read_opinions  # its patterns weigh on each process that loads them
-
-    with reading() as read:
-        open_to_bring(read, cycle, unit, number)
-    name, content = sent_file()
-    if content is None:
-        return bring(cycle, unit, number, [_("Choose a file first.")]), 422
-    try:
-        listed = read_opinions(content)
-    except FileUnreadable as error:
-        return bring(cycle, unit, number, refusal_words(error, name)), 422
-    lines = lines_of(listed, request.form.get("way", Way.PAPER, type=Way))
-
-    def keep(uow: UnitOfWork) -> str:
-        opened = open_to_bring(uow, cycle, unit, number)
-        sent = SentList(document_id=opened.round.document.id, person_id=uow.actor.id, name=name, changed_at=uow.now)
-        sent.content = _written(opened, lines, listed.findings)
-        uow.session.add(sent)
-        uow.session.flush()
-        return opened.url("list_show", sent_id=sent.id)
-
-    return redirect(transact(keep), code=303)
+    """Read an uploaded list."""
+    return flow.upload(_importer(cycle, unit, number))
 
 
 @blueprint.get(_LIST)
 @signed_in
 def list_show(cycle: str, unit: str, number: int, sent_id: int) -> str:
-    """Show what a list would do, lines with remarks first; afterwards what it has done, and what is left."""
-    with reading() as read:
-        opened = open_to_bring(read, cycle, unit, number)
-        sent, kept, findings = _sent(read, opened, sent_id)
-        review, show = Review(preview(read.session, opened.round, kept), findings), request.args.get("show", "")
-        lines = [one for one in review.lines if show not in COUNTS or show in review.kinds(one)]
-        lines.sort(key=lambda one: (one.fate not in NOT_TAKEN, not review.remarks(one)))
-        part, counts = offset_page("page", len(lines)), orjson.loads(sent.outcome) if sent.outcome else review.counts
-        return opened.render(
-            "list_review.html", sent=sent, review=review, counts=counts, kinds=COUNTS, show=show, part=part,
-            lines=part.slice(lines), place_words=place_words,
-        )  # fmt: skip
+    """Show what a list would do, or what it has done."""
+    return pages.import_page(_importer(cycle, unit, number), sent_id)
 
 
 @blueprint.post(_LIST)
 @signed_in
 def list_take(cycle: str, unit: str, number: int, sent_id: int) -> Response:
-    """Take a list; a second click finds it taken."""
-
-    def act(uow: UnitOfWork) -> str:
-        opened = open_to_bring(uow, cycle, unit, number)
-        begin_bringing(uow, opened.round)
-        sent, lines, findings = _sent(uow, opened, sent_id)
-        if sent.outcome is None:
-            done = Review(take(uow, opened.round, lines), findings)
-            sent.content = _written(opened, [one.line for one in done.lines if one.fate in NOT_TAKEN], [])
-            sent.outcome, sent.changed_at = orjson.dumps(done.counts).decode(), uow.now
-        return opened.url("list_show", sent_id=sent_id)
-
-    back = transact(act)
-    flash(_("The list has been imported into the register."), "done")
-    return redirect(back, code=303)
+    """Import the new opinions of a list."""
+    return flow.apply(_importer(cycle, unit, number), sent_id)
 
 
-def _written(opened: Opened, lines: Sequence[Line], findings: Sequence[Finding]) -> str:
-    return orjson.dumps({"round": opened.round.id, "opinions": lines, "findings": findings}).decode()
-
-
-def _sent(read: Reading, opened: Opened, sent_id: int) -> tuple[SentList, list[Line], list[Finding]]:
-    sent = read.session.get(SentList, sent_id)
-    if sent is None or not sent.content.startswith(f'{{"round":{opened.round.id},'):
-        abort(404)
-    said = orjson.loads(sent.content)
-    return sent, [*map(_line, said["opinions"])], [*map(finding_of, said["findings"])]
-
-
-def _line(said: dict[str, Any]) -> Line:
-    day = said["heard"]["day"]
-    heard = Heard(**said["heard"] | {"day": day and dt.date.fromisoformat(day)})
-    return Line(Place(**said["at"]), heard, said["known_by"], said["mark"])
+def _importer(cycle: str, unit: str, number: int) -> OpinionImporter:
+    with reading(hand_on=True) as read:
+        return OpinionImporter(read, cycle, unit, number)

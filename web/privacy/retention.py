@@ -16,8 +16,8 @@ from web.core import kept_pages
 from web.core.config.settings import Settings
 from web.privacy.models import PrivacyAct
 from web.privacy.tables import table
-from web.staffing.import_store import KEPT_FOR
 from workflows.files.store import DirectoryStore
+from workflows.imports.store import KEPT_FOR
 from workflows.opinions.contacts import over_their_time
 from workflows.papers.books import DRAFTS_KEPT
 from workflows.plans.editions.files import unused_of
@@ -53,8 +53,7 @@ def rules(settings: Settings, now: dt.datetime) -> list[Rule]:
         _rule("note_delivery", "created_at", now - settings.keep_notifications),
         _rule("web_task_draft", "updated_at", now - settings.keep_drafts),
         _rule("web_kept_page", "created_at", now - kept_pages.LIFETIME),
-        _rule("web_content_list", "changed_at", now - KEPT_FOR),
-        _rule("web_staff_list", "changed_at", now - KEPT_FOR),
+        _rule("import_file", "changed_at", now - KEPT_FOR),
         _books_of_drafts(now - DRAFTS_KEPT),
         _rule("web_draft_presence", "seen_at", now - dt.timedelta(days=1)),
         _rule("content_presence", "seen_at", now - dt.timedelta(days=1)),

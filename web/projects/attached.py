@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from typing import Final
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import IO, Final
 
 from flask import abort, g, request, url_for
 from flask_login import current_user
@@ -24,7 +26,7 @@ _LONGEST_ID: Final = 18
 @blueprint.app_template_test()
 def a_list(file: ReturnFile) -> bool:
     """Tell whether a file is a table."""
-    return file.name.lower().endswith((".xlsx", ".xlsm", ".ods", ".csv"))
+    return file.name.lower().endswith((".xlsx", ".xlsm", ".xls", ".ods", ".csv"))
 
 
 @blueprint.app_template_global()
@@ -50,9 +52,10 @@ def attached_list(read: Reading, cycle: str, unit: str) -> ReturnFile | None:
     return file
 
 
-def bytes_of(file: ReturnFile, most: int) -> bytes:
-    """Return the beginning of a file, once it is written down who reads it."""
+@contextmanager
+def open_attached(file: ReturnFile) -> Iterator[IO[bytes]]:
+    """Open a file, and log who reads it."""
     stream, _size = open_stored(file) or abort(409)
     with stream:
         write_down(file, ReadingWay.SHOWN, goes_on=False)
-        return stream.read(most)
+        yield stream

@@ -1,177 +1,116 @@
-"""Keeps a list or a document between its file and the plan, and what an office has said of its columns."""
+"""Reads and applies the stored imports of a plan. The pages and `saanphaen content import` share this module."""
 
 from __future__ import annotations
 
-import datetime as dt
-import json
-from collections.abc import Mapping, Sequence
-from dataclasses import asdict, dataclass, replace
-from decimal import Decimal
-from typing import Any, Final
+from collections.abc import Collection, Sequence
+from dataclasses import replace
 
 import orjson
-from flask import abort, request
-from flask_login import current_user
-from sqlalchemy import delete, func, select
-from sqlalchemy.orm import Session, defer
+from typing_extensions import override
 
 from engine import UnitOfWork
-from web.core.composition import Reading
-from web.projects.models import ListColumn, SentList
-from web.projects.space import plan_for_lists
-from web.staffing.import_store import finding_of
-from workflows.content.codec import clean
-from workflows.content.imports.lines import Line, Listed, ListKind
-from workflows.content.imports.proposal import NAMES
-from workflows.content.ownership.office_shares import Share
-from workflows.lists.columns import UNHEADED, Said
+from web.projects import text_page
+from web.projects.import_page import Review
+from workflows.content.imports import chapters
+from workflows.content.imports.lines import Line, Listed, ListKind, State
+from workflows.content.imports.proposal import Proposal
+from workflows.content.imports.reading import no_list, read_as, read_list
+from workflows.content.imports.taking import take, take_text
+from workflows.content.imports.workbook import is_ours
+from workflows.content.tree import Frame
+from workflows.imports.codec import build, dump, parse
+from workflows.imports.models import StoredImport
+from workflows.imports.reading import TableReader
+from workflows.imports.store import Parsed, mark_applied
 from workflows.lists.documents.passages import Note, Odd, Passage, Piece, Shape, Text
+from workflows.lists.errors import FileUnreadable
 from workflows.lists.findings import Place
-from workflows.lists.sheets import LARGEST, Area, Opened, Row, Sheet
-from workflows.organization.roles import split_group
-from workflows.plans.models import Document
-
-LONGEST_NAME: Final = 200
-_TEXT, _LIST = '{"text":', '{"lines"'
-"""How a kept document begins, and in as many signs a list; lists of opinions are kept in the same table."""
-_LATEST: Final = 10
-_MOST_REMEMBERED: Final = 1_000
-_FIGURE, _DAY = "decimal", "day"
+from workflows.lists.interpretation.choices import Choices
+from workflows.lists.sheets import Opened
 
 
-@dataclass(frozen=True, slots=True)
-class Source:
-    """The cells of a file, to be read anew, and how they were read last."""
+class ListReader(TableReader):
+    """Reads projects or indicators for a plan. Without a valid `kind`, it tries both."""
 
-    opened: Opened
-    kind: ListKind
-    said: Mapping[ListKind, Said]
+    def __init__(self, frame: Frame, kind: str | None) -> None:
+        self.frame, self.kind = frame, next((one for one in ListKind if one == kind), None)
+        self.kinds = [one.value for one in ListKind if self.kind in (None, one)]
 
+    @override
+    def read(self, opened: Opened, kind: str, choices: Choices, /) -> Parsed:
+        is_export = is_ours(opened)  # It may hold both kinds, and has nothing to correct.
+        listed = (
+            read_list(opened, self.frame, self.kind)
+            if is_export
+            else read_as(opened, self.frame, ListKind(kind), choices)
+        )
+        source = None if is_export else self.mask(opened, choices)
+        return Parsed(dump_list(listed), listed.interpretation, source, rows=len(listed.lines))
 
-def written(listed: Listed, source: Source | None = None) -> str:
-    """Return a list as it is kept."""
-    lines = (
-        replace(one, provisional=sorted(one.provisional)) if one.provisional is not None else one
-        for one in listed.lines
-    )
-    said: dict[str, Any] = {"lines": list(map(asdict, lines)), "findings": list(map(asdict, listed.findings))}
-    said["confirmed"] = sorted(listed.confirmed)
-    return json.dumps(said | ({"source": asdict(source)} if source else {}), ensure_ascii=False, default=_plain)
-
-
-def content_of(sent: SentList) -> Listed:
-    """Return what was read."""
-    said = json.loads(sent.content, object_hook=lambda one: Decimal(one[_FIGURE]) if one.keys() == {_FIGURE} else one)
-    findings, confirmed = list(map(finding_of, said["findings"])), frozenset(said.get("confirmed", ()))
-    return Listed(list(map(_line, said["lines"])), findings, confirmed)
+    @override
+    def refusal(self, opened: Opened, errors: Sequence[FileUnreadable], /) -> FileUnreadable:
+        return no_list(opened, self.frame, self.kind, errors)
 
 
-def source_of(sent: SentList) -> Source | None:
-    """Return the file of a list whose columns can still be asked about."""
-    said = json.loads(sent.content, object_hook=lambda one: _day(one[_DAY]) if one.keys() == {_DAY} else one)
-    if (source := said.get("source")) is None:
-        return None
-    opened = Opened([*map(_sheet, source["opened"]["sheets"])], source["opened"]["hidden"])
-    return Source(opened, ListKind(source["kind"]), {ListKind(kind): its for kind, its in source["said"].items()})
+def dump_list(listed: Listed) -> str:
+    """Return a list as the content of an import."""
+    return dump({"lines": listed.lines, "findings": listed.findings, "confirmed": sorted(listed.confirmed)})
 
 
-def sent_list(
-    read: Reading, cycle: str, unit: str, sent_id: int, *, holds: bool = False, is_text: bool = False
-) -> tuple[Document, Share | None, SentList]:
-    """Return a list, or a document, with its plan; people of an office find only those that they have sent."""
-    document, share = plan_for_lists(read, cycle, unit, holds=holds)
-    sent = read.session.get(SentList, sent_id)
-    if sent is None or sent.document_id != document.id or (share and sent.person_id != current_user.actor.id):
-        abort(404)
-    if not sent.content.startswith(_TEXT if is_text else _LIST):
-        abort(404)
-    return document, share, sent
+def load_list(content: str) -> Listed:
+    """Return the list in the content of an import."""
+    return build(parse(content), Listed)
 
 
-def sent_file() -> tuple[str, bytes | None]:
-    """Return the name of the file of a request, and as much of it as can be read; None where it brings none."""
-    file = request.files.get("file")
-    name = clean(file.filename or "")[:LONGEST_NAME] if file is not None else ""
-    return name, file.stream.read(LARGEST + 1) if file is not None and name else None
+def apply_list(
+    uow: UnitOfWork, stored: StoredImport, plan_key: str, listed: Listed, *, review: Review | None = None,
+    skipped: Collection[Place] = (), overriding: Collection[Place] = (), only_sure: bool = False,
+) -> Proposal:  # fmt: skip
+    """Import a list and record the outcome. To leave rows out, pass the `review` of the whole list."""
+    held = {line.at for line in review.lines(State.DOUBTFUL)} if review and only_sure else set()
+    taken = Review(take(uow, plan_key, listed, without={*held, *skipped}, overriding=overriding))
+    review = review or taken
+    left = rejected_lines(listed, review, also=State.DOUBTFUL if held else State.LEFT)
+    outcome = {
+        "done": taken.done(),
+        "reasons": [why for _line, why in left],
+        "notices": review.notices(),
+        "without_set": taken.without_set(),
+        "in_part": taken.in_part(),
+        "as_typed": sum(one.key not in listed.confirmed for one, _lines in taken.proposal.guesses()),
+        "meant": taken.meant() or review.meant(),
+    }
+    rejected = dump_list(replace(listed, lines=[line for line, _why in left]))
+    mark_applied(stored, outcome=outcome, rejected=rejected, now=uow.now)
+    return taken.proposal
 
 
-def keep(uow: UnitOfWork, cycle: str, unit: str, name: str, content: str) -> int:
-    """Keep what was read from a file until it is taken; returns its id."""
-    plan = plan_for_lists(uow, cycle, unit)[0].id
-    sent = SentList(document_id=plan, person_id=uow.actor.id, name=name, content=content, changed_at=uow.now)
-    uow.session.add(sent)
-    uow.session.flush()
-    return sent.id
+def rejected_lines(listed: Listed, review: Review, *, also: State) -> list[tuple[Line, str]]:
+    """Return the lines that cannot be imported, and those in a further state, with their reasons."""
+    back = {line.at for state in (State.LEFT, also) for line in review.lines(state)}
+    pairs = zip(listed.lines, review.lines(), strict=True)
+    return [(line, review.reasons(proposed)) for line, proposed in pairs if line.at in back]
 
 
-def written_text(text: Text) -> str:
-    """Return a document as it is kept."""
-    return f"{_TEXT}{orjson.dumps(text, default=list).decode()}}}"
+def dump_text(text: Text) -> str:
+    """Return a document as the content of an import."""
+    return orjson.dumps({"text": text}, default=list).decode()
 
 
-def text_in(sent: SentList) -> Text:
-    """Return what was read from a document."""
-    said = orjson.loads(sent.content)["text"]
+def load_text(content: str) -> Text:
+    """Return the document in the content of an import."""
+    stored = orjson.loads(content)["text"]
     passages = [
         Passage(**one | {"shape": Shape(one["shape"]), "pieces": [Piece(*each) for each in one["pieces"]]})
-        for one in said["passages"]
+        for one in stored["passages"]
     ]
-    return Text(passages, [Note(**one | {"code": Odd(one["code"])}) for one in said["notes"]])
+    return Text(passages, [Note(**one | {"code": Odd(one["code"])}) for one in stored["notes"]])
 
 
-def own_office() -> str:
-    """Return the unit for which the signed-in person acts."""
-    return split_group(current_user.actor.capacity.partition("#")[0])[1]
-
-
-def remembered(session: Session, office: str) -> dict[ListKind, Said]:
-    """Return what an office has said of columns."""
-    wanted = select(ListColumn).filter_by(office=office).order_by(ListColumn.changed_at.desc())
-    rows = session.scalars(wanted.limit(_MOST_REMEMBERED)).all()
-    return {kind: {row.heading: row.field for row in rows if row.kind == kind} for kind in ListKind}
-
-
-def remember(uow: UnitOfWork, office: str, kind: ListKind, said: Mapping[str, str | None]) -> None:
-    """Keep what headings mean to an office; those without a field are left to the reader again."""
-    own = delete(ListColumn).filter_by(office=office, kind=str(kind))
-    uow.session.execute(own.where(ListColumn.heading.in_(said)))
-    named = ListColumn.field.in_(NAMES.values()) & ListColumn.heading.in_(said)  # else it is taken for the other kind
-    uow.session.execute(delete(ListColumn).filter_by(office=office).where(named))
-    uow.session.add_all(
-        ListColumn(office=office, kind=str(kind), heading=key, field=field, changed_at=uow.now)
-        for key, field in said.items()
-        if field and not key.startswith(UNHEADED)
-    )
-
-
-def latest_of(
-    session: Session, document_id: int, *, by: str | None = None, is_text: bool = False
-) -> Sequence[SentList]:
-    """Return the lists, or the documents, that came last for a plan, from anybody or from one person."""
-    wanted = select(SentList).filter_by(document_id=document_id).options(defer(SentList.content))
-    begins = func.substr(SentList.content, 1, len(_TEXT))
-    wanted = wanted.where(begins == (_TEXT if is_text else _LIST))
-    wanted = wanted.filter_by(person_id=by) if by else wanted
-    return session.scalars(wanted.order_by(SentList.id.desc()).limit(_LATEST)).all()
-
-
-def _plain(value: object) -> object:
-    if isinstance(value, dt.date):
-        return {_DAY: value.isoformat()}
-    return sorted(value) if isinstance(value, set | frozenset) else {_FIGURE: str(value)}
-
-
-def _day(text: str) -> dt.date:
-    return dt.datetime.fromisoformat(text) if "T" in text else dt.date.fromisoformat(text)
-
-
-def _sheet(said: Mapping[str, Any]) -> Sheet:
-    return Sheet(
-        name=said["name"], rows=[Row(**one) for one in said["rows"]], merged=[Area(**one) for one in said["merged"]],
-        hidden_columns=frozenset(said["hidden_columns"]), hidden_rows=frozenset(said["hidden_rows"]),
-        uncomputed=[(row, column) for row, column in said["uncomputed"]],
-    )  # fmt: skip
-
-
-def _line(said: Mapping[str, Any]) -> Line:
-    return Line(**{**said, "kind": ListKind(said["kind"]), "at": Place(**said["at"])})
+def apply_text(
+    uow: UnitOfWork, stored: StoredImport, plan_key: str, text: Text, choices: chapters.Choices
+) -> chapters.TextProposal:
+    """Import a document and record the outcome."""
+    taken = take_text(uow, plan_key, text, choices)
+    mark_applied(stored, outcome=text_page.told_of(taken), rejected=dump_text(Text((), ())), now=uow.now)
+    return taken

@@ -1,114 +1,119 @@
-"""The text of a plan from a document of Word: as with lists, all is shown before it is taken."""
+"""The import of a plan's text from a Word document."""
 
 from __future__ import annotations
 
-import json
 from collections.abc import Sequence
 
-from flask import flash, redirect, render_template, request, url_for
-from flask_babel import gettext as _
+from flask import request, url_for
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
+from typing_extensions import override
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
-from web.core.composition import reading, transact
+from web.core.composition import Reading
 from web.core.http.request_limits import takes_files
 from web.core.route_guards import signed_in
+from web.imports import flow, pages
+from web.imports.importer import Page
 from web.projects import text_page
 from web.projects.blueprint import blueprint
-from web.projects.import_store import keep, latest_of, sent_file, sent_list, text_in, written_text
-from web.projects.space import plan_for_lists
-from web.staffing.import_store import KEPT_FOR
+from web.projects.import_store import apply_text, dump_text, load_text
+from web.projects.plan_importer import PlanImporter
 from web.text.documents import refusal_words
 from workflows.content.imports.chapters import Choices
-from workflows.content.imports.taking import preview_text, take_text
-from workflows.lists.documents.passages import MOST_PARAGRAPHS, Text
+from workflows.content.imports.taking import preview_text
+from workflows.imports.errors import PreviewOutdated
+from workflows.imports.models import ImportKind, StoredImport
+from workflows.imports.store import Parsed, outcome_of
+from workflows.lists.documents.passages import MOST_PARAGRAPHS
 from workflows.lists.documents.reading import read_text
 from workflows.lists.errors import FileUnreadable
+
+
+class TextImporter(PlanImporter):
+    """Imports chapters."""
+
+    kind = ImportKind.TEXT
+    title = _l("Import text from Word")
+    outdated = _l("The plan has changed in the meantime. Review the chapters again, then import them.")
+    endings = (".docx", ".docm")
+    _skipped: Sequence[str] = ()
+
+    @override
+    def url(self, import_id: int | None = None, /) -> str:
+        """Carry the form's target chapter to the preview."""
+        if import_id is None:
+            return url_for("projects.text_form", **self.place)
+        into = request.form.get("into") or None
+        return url_for("projects.text_show", sent_id=import_id, into=into, skip=list(self._skipped), **self.place)
+
+    @override
+    def form(self, _read: Reading, /) -> Page:
+        return Page("projects/text_form.html", self.context | {"most": MOST_PARAGRAPHS})
+
+    @override
+    def read(self, _read: Reading, _name: str, file: bytes, /) -> Parsed:
+        return Parsed(dump_text(read_text(file)))
+
+    @override
+    def refusal(self, error: FileUnreadable, name: str, /) -> list[str]:
+        return refusal_words(error, name)
+
+    @override
+    def preview(self, read: Reading, stored: StoredImport, /) -> Page:
+        choices = Choices(into=request.args.get("into"))
+        proposal = preview_text(read, self.plan_key, load_text(stored.content), choices, actor=current_user.actor)
+        return self._page(told=text_page.told_of(proposal), proposal=proposal)
+
+    @override
+    def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        form = request.form
+        if form.get("into", "") != form.get("seen_into", "") or form.get("act") == "show":
+            return  # another target chapter is shown first
+        shown = preview_text(uow, self.plan_key, load_text(stored.content), Choices(into=form.get("into")))
+        if shown.stamp != form.get("seen"):
+            self._skipped = form.getlist("skip")  # Ticks that overwrite text were meant for the outdated preview only.
+            raise PreviewOutdated(target=True)
+        skipped, overriding = (
+            {one.at for one in shown.chapters if str(one.at) in ticked}
+            for ticked in (set(form.getlist(name)) for name in ("skip", "override"))
+        )
+        choices = Choices(into=shown.into, without=skipped, overriding=overriding)
+        apply_text(uow, stored, self.plan_key, shown.text, choices)
+
+    @override
+    def result(self, _read: Reading, stored: StoredImport, /) -> Page:
+        return self._page(told=outcome_of(stored), proposal=None)
+
+    def _page(self, **context: object) -> Page:
+        return Page("projects/text_review.html", {**self.context, **context, "words": text_page})
 
 
 @blueprint.get("/import/text")
 @signed_in
 def text_form(cycle: str, unit: str) -> str:
     """Ask for a document."""
-    return _form(cycle, unit)
+    return pages.upload_page(TextImporter.at(cycle, unit))
 
 
 @blueprint.post("/import/text")
 @signed_in
 @takes_files
 def text_submit(cycle: str, unit: str) -> tuple[str, int] | Response:
-    """Read a document, and keep its text until it is taken."""
-    with reading() as read:
-        plan_for_lists(read, cycle, unit)
-    name, content = sent_file()
-    if content is None:
-        return _form(cycle, unit, [_("Choose a file first.")]), 422
-    try:
-        text = written_text(read_text(content))
-    except FileUnreadable as error:
-        return _form(cycle, unit, refusal_words(error, name)), 422
-    sent_id = transact(lambda uow: keep(uow, cycle, unit, name, text))
-    return _to_preview(cycle, unit, sent_id)
+    """Read an uploaded document."""
+    return flow.upload(TextImporter.at(cycle, unit))
 
 
 @blueprint.get("/import/text/<int:sent_id>")
 @signed_in
 def text_show(cycle: str, unit: str, sent_id: int) -> str:
     """Show what a document would do, or what it has done."""
-    with reading() as read:
-        document, _share, sent = sent_list(read, cycle, unit, sent_id, is_text=True)
-        about = {"document": document, "sent": sent, "place": {"cycle": cycle, "unit": unit}, "words": text_page}
-        if sent.outcome is not None:
-            return render_template("projects/text_review.html", told=json.loads(sent.outcome), proposal=None, **about)
-        choices = Choices(into=request.args.get("into"))
-        proposal = preview_text(read, document.plan_key, text_in(sent), choices, actor=current_user.actor)
-        return render_template(
-            "projects/text_review.html", told=text_page.told_of(proposal), proposal=proposal, **about
-        )
+    return pages.import_page(TextImporter.at(cycle, unit), sent_id)
 
 
 @blueprint.post("/import/text/<int:sent_id>")
 @signed_in
 def text_take(cycle: str, unit: str, sent_id: int) -> Response:
-    """Take a document as it was shown; a second click finds it taken, and another chapter for it is shown first."""
-
-    def act(uow: UnitOfWork) -> bool:
-        document, _share, sent = sent_list(uow, cycle, unit, sent_id, holds=True, is_text=True)
-        is_elsewhere = request.form.get("into", "") != request.form.get("seen_into", "")
-        if sent.outcome is not None or is_elsewhere or request.form.get("act") == "show":
-            return True
-        shown = preview_text(uow, document.plan_key, text_in(sent), Choices(into=request.form.get("into")))
-        if shown.stamp != request.form.get("seen"):
-            return False
-        skipped, overriding = (
-            {one.at for one in shown.chapters if str(one.at) in ticked}
-            for ticked in (set(request.form.getlist(name)) for name in ("skip", "override"))
-        )
-        choices = Choices(into=shown.into, without=skipped, overriding=overriding)
-        taken = take_text(uow, document.plan_key, shown.text, choices)
-        sent.content, sent.changed_at = written_text(Text((), ())), uow.now
-        sent.outcome = json.dumps(text_page.told_of(taken), ensure_ascii=False)
-        return True
-
-    if transact(act):
-        return _to_preview(cycle, unit, sent_id)
-    flash(_("The plan has changed in the meantime. Review the chapters again, then import them."), "due")
-    return _to_preview(cycle, unit, sent_id, skip=request.form.getlist("skip"))
-
-
-def _to_preview(cycle: str, unit: str, sent_id: int, skip: Sequence[str] = ()) -> Response:
-    """Ticks that replace what was typed are not kept: they were meant for what had been shown."""
-    into = request.form.get("into") or None
-    address = url_for("projects.text_show", cycle=cycle, unit=unit, sent_id=sent_id, into=into, skip=list(skip))
-    return redirect(address, code=303)
-
-
-def _form(cycle: str, unit: str, wrong: Sequence[str] = ()) -> str:
-    with reading() as read:
-        document, share = plan_for_lists(read, cycle, unit)
-        before = latest_of(read.session, document.id, by=current_user.actor.id if share else None, is_text=True)
-        about = {"is_office": share is not None, "most": MOST_PARAGRAPHS, "days": KEPT_FOR.days, "lists": before}
-        return render_template(
-            "projects/text_form.html", document=document, wrong=wrong, place=request.view_args, **about
-        )
+    """Import a document as it was shown."""
+    return flow.apply(TextImporter.at(cycle, unit), sent_id)

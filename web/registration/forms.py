@@ -13,7 +13,9 @@ from werkzeug.datastructures import FileStorage
 from web.approvals.forms import CommandForm, FileField
 from web.core.composition import Reading, composition, file_store
 from web.core.forms.page_forms import UNTIL_TODAY, choice_field, choices, date_field, page_form, schema, text_field
+from web.imports.importer import TABLE_ENDINGS
 from web.plans.uploads import told_refusal
+from web.registration.questions import ListQuestions
 from web.registration.words import error_words, list_label
 from web.task_forms import TaskForm
 from web.text.names import translated
@@ -23,6 +25,7 @@ from workflows.content.imports.lines import ListKind
 from workflows.errors import DomainError
 from workflows.files.errors import FileGone, FileRefused, StoreFull
 from workflows.files.store import OPAQUE, StoredFile
+from workflows.imports.errors import QuestionsOpen
 from workflows.organization.units import get_unit
 from workflows.plans.values import as_day, text
 from workflows.registration.commands import LONGEST_LETTER, RegisterPlan
@@ -31,11 +34,20 @@ from workflows.registration.period import Period
 from workflows.registration.queries import check_unit, registered_for, units_for
 from workflows.thai import tidy
 
-_LIST_ENDINGS: Final = ".xlsx,.xlsm,.xls,.ods,.csv,.txt"
+_LIST_ENDINGS: Final = ",".join(TABLE_ENDINGS)
 
 
 class ListField(FileField):
     """A list in any format that the list readers know. It is never served, and the worker removes it later."""
+
+    questions: ListQuestions | None = None
+
+    @override
+    def receive(self) -> None:
+        super().receive()
+        if self.value is not None:
+            self.questions = ListQuestions(self.key, self.value.stored.sha256)
+            self.questions.receive()
 
     @override
     def store(self, upload: FileStorage) -> None:
@@ -74,10 +86,11 @@ def command_from(read: Reading, form: CommandForm) -> RegisterPlan | None:
     """Read the lists and return the command. If that fails, mark the field and return None."""
     values, files = form.bound.values, {}
     unit = text(values, "unit")
+    asked = {one.key: one.questions for one in form.files if isinstance(one, ListField) and one.questions}
     for kind in ListKind:
         if (attached := form.file(kind)) is not None:
             with composition().files.open(attached.stored.sha256) as opened:
-                files[kind] = ListFile(attached.name, opened.read())
+                files[kind] = ListFile(attached.name, opened.read(), asked[kind].answers)
     try:
         check_unit(read, current_user.actor, unit)
         period = Period.parse(text(values, "period"))
@@ -85,6 +98,8 @@ def command_from(read: Reading, form: CommandForm) -> RegisterPlan | None:
     except DomainError as error:
         if file := next((one for one in form.files if one.key == error.facts.get("field")), None):
             file.error = error_words(error)
+            if isinstance(error, QuestionsOpen):
+                asked[file.key].question = error.questions[0]
         else:
             form.show(error)
         return None

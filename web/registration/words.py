@@ -9,6 +9,7 @@ from typing import Final, cast
 from flask_babel import gettext as _
 
 from web.core.error_pages.field_errors import own_words
+from web.registration.questions import answer_text
 from web.text.lists import baht, finding_words, place_words, refusal_words, year_words
 from workflows.errors import DomainError
 from workflows.lists.errors import FileUnreadable
@@ -37,7 +38,8 @@ def total_facts(command: RegisterPlan) -> Iterator[tuple[str, str]]:
 def list_facts(command: RegisterPlan) -> Iterator[tuple[str, str]]:
     """Yield each list with everything that its reader left out or found odd."""
     for report in command.lists.reports:
-        yield list_label(report.kind), "\n".join((report.name, *_notes(report)))
+        answers = (answer_text(key, value, report.kind) for key, value in report.choices)
+        yield list_label(report.kind), "\n".join((report.name, *answers, *_notes(report)))
 
 
 def list_label(kind: str) -> str:

@@ -23,6 +23,7 @@ from web.findings import access as findings
 from web.first_steps import access as first_steps
 from web.help import access as guide
 from web.holidays import access as holidays
+from web.imports import access as imports
 from web.ladders import access as ladders
 from web.notifications import access as notifications
 from web.operations import access as operations
@@ -53,7 +54,8 @@ _ROOMS: Final = (
     projects,
     public,
     registration,
-    enclosures, first_steps, holidays, ladders, notifications, operations, privacy, rights, staffing, substitutes,
+    enclosures, first_steps, holidays, imports, ladders, notifications, operations, privacy, rights, staffing,
+    substitutes,
 )  # fmt: skip
 ROUTES: Final = tuple(
     route for heading in HEADINGS for room in _ROOMS for route in room.ROUTES if route.heading == heading

@@ -10,9 +10,10 @@ from typing import ClassVar
 from typing_extensions import override
 
 from engine import UnitOfWork
-from web.staffing.import_store import close, content_of
-from web.staffing.models import KeptList
+from web.staffing.import_store import close, load_staff
 from workflows.calendar import day_of
+from workflows.imports.models import ImportKind, StoredImport
+from workflows.imports.store import find_import, require_ready
 from workflows.organization.staff_lists.proposal import Choice
 from workflows.organization.staff_lists.taking import ListChanged, Seen, compare, take
 from workflows.staffing.accounts import AccountUpdates, update_accounts
@@ -61,6 +62,7 @@ class ImportStaffList(StaffingCommand[AccountUpdates]):
     reason: str = ""
     preview: Preview | None = None
     file_name: str = ""  # for the approver; the request is kept longer than the list
+    revision: int = 0  # of the import; the selection refers to the rows of that reading
 
     @override
     def check(self, uow: UnitOfWork, /) -> None:
@@ -70,7 +72,7 @@ class ImportStaffList(StaffingCommand[AccountUpdates]):
 
     @override
     def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
-        rules, content = StaffingRules(uow), content_of(self._list(uow))
+        rules, content = StaffingRules(uow), load_staff(self._list(uow).content)
         found = compare(uow.session, content, self.province, self.selection.choice, may=rules.may_staff, now=uow.now)
         return rules.import_actions(found)
 
@@ -79,14 +81,15 @@ class ImportStaffList(StaffingCommand[AccountUpdates]):
         kept, preview = self._list(uow), self.preview
         seen = Seen(preview.selection.choice, preview.mark) if preview and preview.day == day_of(uow.now) else None
         taken = take(
-            uow.session, content_of(kept), self.province, self.selection.choice, may=StaffingRules(uow).may_staff,
-            reason=self.reason or kept.name, actor=uow.actor, now=uow.now, seen=seen,
+            uow.session, load_staff(kept.content), self.province, self.selection.choice,
+            may=StaffingRules(uow).may_staff, reason=self.reason or kept.name, actor=uow.actor, now=uow.now, seen=seen,
         )  # fmt: skip
         close(kept, self.selection.choice, taken, now=uow.now)
         return update_accounts(uow, renamed=taken.renamed, readdressed=taken.readdressed)
 
-    def _list(self, uow: UnitOfWork) -> KeptList:
-        kept = uow.session.get(KeptList, self.list_id, with_for_update=True)
-        if kept is None or kept.province != self.province or kept.taken_at is not None:
+    def _list(self, uow: UnitOfWork) -> StoredImport:
+        kept = find_import(uow.session, ImportKind.STAFF, self.province, self.list_id, lock=True)
+        if kept is None or not kept.is_preview:
             raise ListChanged("Expected a list that waits to be imported, but it is imported or deleted.", gone=True)
+        require_ready(kept, self.revision)
         return kept

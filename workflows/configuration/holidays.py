@@ -19,6 +19,9 @@ from workflows.calendar.hours import Hours
 from workflows.calendar.models import WorkingHours
 from workflows.calendar.queries import HeldHoliday, get_holiday, holidays_of, hours_of, revisions
 from workflows.calendar.seed import SeedHoliday
+from workflows.calendar.stored_imports import close_import
+from workflows.imports.models import ImportKind, StoredImport
+from workflows.imports.store import find_import, require_ready
 from workflows.organization.areas import areas_of
 from workflows.organization.geography import NATION, clusters, province_of, provinces, regions
 from workflows.organization.models import Unit
@@ -39,12 +42,15 @@ class ChangeCalendar(ChangeCommand[int]):
     change: Change
     reason: str
     seen: int | None = None  # the revision for which the requester previewed the moved due dates
+    import_id: int | None = None  # the stored import that the holidays come from
+    import_revision: int = 0
 
     @override
     def check(self, uow: UnitOfWork) -> None:
         ChangeCommand.check(self, uow)
         if self.seen not in {None, newest_revision(uow.session)}:
             raise RequestOutdated
+        self._import(uow)
 
     @override
     def validate(self, uow: UnitOfWork) -> None:
@@ -79,7 +85,20 @@ class ChangeCalendar(ChangeCommand[int]):
 
     @override
     def apply(self, uow: UnitOfWork) -> int:
-        return announce(uow, self.change, note=self.reason).revision_id
+        stored = self._import(uow)
+        revision = announce(uow, self.change, note=self.reason).revision_id
+        if stored is not None:
+            close_import(stored, self.change.add, revision, uow.now)
+        return revision
+
+    def _import(self, uow: UnitOfWork) -> StoredImport | None:
+        if self.import_id is None:
+            return None
+        stored = find_import(uow.session, ImportKind.HOLIDAYS, "", self.import_id, lock=True)
+        if stored is None:
+            raise RequestOutdated
+        require_ready(stored, self.import_revision)
+        return stored
 
 
 def newest_revision(session: Session) -> int:

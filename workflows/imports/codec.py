@@ -26,7 +26,7 @@ def dump(value: object) -> str:
     return json.dumps(_plain(value), ensure_ascii=False, separators=(",", ":"))
 
 
-def parse(stored: str) -> Any:  # noqa: ANN401
+def parse(stored: str) -> Any:
     """Return JSON as dictionaries and lists, with its dates and decimals restored."""
     return json.loads(stored, object_hook=_restore)
 
@@ -68,7 +68,7 @@ def _converter() -> Converter:
     converter = Converter(detailed_validation=False)
     structure = converter.structure
 
-    def mapping(value: Any, hint: object) -> dict[object, object]:  # noqa: ANN401
+    def mapping(value: Any, hint: object) -> dict[object, object]:
         key_type, value_type = get_args(hint)
         pairs = value.items() if isinstance(value, dict) else value
         return {structure(key, key_type): structure(one, value_type) for key, one in pairs}

@@ -1,4 +1,4 @@
-"""The table of uploaded files (import_file)."""
+"""The tables of uploaded files (import_file) and of the choices that offices made (import_remembered_choice)."""
 
 from __future__ import annotations
 
@@ -39,18 +39,20 @@ class StoredImport(Base):
     )
 
     id: Mapped[Key]
-    former_id: Mapped[int | None] = mapped_column(BIG)  # its id in URLs, if an upgrade had to renumber it
+    former_id: Mapped[int | None] = mapped_column(BIG)  # its id in the tables and URLs of an earlier release
     kind: Mapped[Txt]
+    table_kind: Mapped[Txt]  # what its table was read as, such as projects or indicators
     scope: Mapped[Txt]
-    state: Mapped[Txt] = mapped_column(default=ImportState.PREVIEW.value)
+    state: Mapped[Txt]
     person_id: Mapped[Txt]
     name: Mapped[Txt]  # of the file
-    revision: Mapped[int] = mapped_column(default=0)  # how often it has been read again
+    revision: Mapped[int]  # counts up when it is read again or applied
     source: Mapped[Txt | None] = mapped_column(deferred=True)  # JSON: the masked cells
-    choices: Mapped[Txt] = mapped_column(default="{}")  # JSON: the user's `Choices`
+    choices: Mapped[Txt]  # JSON: the user's `Choices`
+    recalled: Mapped[Txt | None]  # JSON: the remembered choices that fitted the file
     interpretation: Mapped[Txt | None] = mapped_column(deferred=True)  # JSON
     content: Mapped[Txt] = mapped_column(deferred=True)  # JSON: the rows, in the format of its kind
-    options: Mapped[Txt] = mapped_column(default="{}")  # JSON: the input that only its kind asks for
+    options: Mapped[Txt]  # JSON: the input that only its kind asks for
     outcome: Mapped[Txt | None] = mapped_column(deferred=True)  # JSON: what the result page shows
     undo: Mapped[Txt | None] = mapped_column(deferred=True)  # JSON: what is needed to undo it
     changed_at: Mapped[Moment]
@@ -60,3 +62,18 @@ class StoredImport(Base):
     def is_preview(self) -> bool:
         """Whether it can still be corrected and applied."""
         return self.state == ImportState.PREVIEW
+
+
+class RememberedChoice(Base):
+    """A choice that an office made for files with certain headings."""
+
+    __tablename__ = "import_remembered_choice"
+
+    office: Mapped[Txt] = mapped_column(primary_key=True)  # the code of a unit
+    kind: Mapped[Txt] = mapped_column(primary_key=True)  # projects, indicators, staff, opinions or holidays
+    layout: Mapped[Txt] = mapped_column(primary_key=True)  # a hash of the headings; empty for any layout
+    aspect: Mapped[Txt] = mapped_column(primary_key=True)
+    heading: Mapped[Txt] = mapped_column(primary_key=True)  # a hash of the column's heading; empty for the table
+    value: Mapped[Txt]
+    magnitude: Mapped[int | None]  # the power of ten of the average amount in baht
+    changed_at: Mapped[Moment]

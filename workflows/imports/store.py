@@ -14,6 +14,8 @@ from sqlalchemy.orm import Session
 from workflows.imports.codec import build, dump, parse
 from workflows.imports.errors import PreviewOutdated, require_answered
 from workflows.imports.models import ImportKind, ImportState, StoredImport
+from workflows.imports.remembered import Recalled
+from workflows.lists.errors import FileUnreadable
 from workflows.lists.interpretation.choices import Choices
 from workflows.lists.interpretation.model import Interpretation
 from workflows.lists.sheets import Opened
@@ -25,6 +27,7 @@ KEPT_FOR: Final = dt.timedelta(days=30)
 """How long an import is kept after its last change."""
 LONGEST_NAME: Final = 200
 _RECENT: Final = 10
+_IDS: Final = range(2**63)
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,12 +41,24 @@ class Parsed:
     """The masked cells. A file without them cannot be corrected in the preview."""
     choices: Choices = field(default_factory=dict)
     options: Mapping[str, Any] = field(default_factory=dict)
+    rows: int = 0
+    table_kind: str = ""
+    recalled: Recalled = field(default_factory=Recalled)
+    refusal: FileUnreadable | None = None
+    """Why no table was recognised."""
+
+
+def new_import(uow: UnitOfWork, kind: ImportKind, scope: str, name: str, parsed: Parsed) -> StoredImport:
+    """Return a preview that is not stored yet."""
+    stored = StoredImport(kind=kind.value, scope=scope, person_id=uow.actor.id, name=name[:LONGEST_NAME])
+    stored.state, stored.revision = ImportState.PREVIEW.value, 0
+    _write(stored, parsed, uow.now)
+    return stored
 
 
 def add_import(uow: UnitOfWork, kind: ImportKind, scope: str, name: str, parsed: Parsed) -> StoredImport:
     """Store a file as a preview."""
-    stored = StoredImport(kind=kind.value, scope=scope, person_id=uow.actor.id, name=name[:LONGEST_NAME])
-    _write(stored, parsed, uow.now)
+    stored = new_import(uow, kind, scope, name, parsed)
     uow.session.add(stored)
     uow.session.flush()
     return stored
@@ -60,6 +75,8 @@ def find_import(
     session: Session, kind: ImportKind, scope: str, import_id: int, *, lock: bool = False
 ) -> StoredImport | None:
     """Return an import if it has this kind and scope."""
+    if import_id not in _IDS:
+        return None
     query = select(StoredImport).filter_by(kind=kind.value, scope=scope)
     query = query.where((StoredImport.id == import_id) | (StoredImport.former_id == import_id))
     return session.scalar(query.with_for_update().execution_options(populate_existing=True) if lock else query)
@@ -94,6 +111,7 @@ def mark_applied(
     require_answered(interpretation_of(stored))
     stored.state, stored.applied_at, stored.changed_at = ImportState.APPLIED.value, now, now
     stored.source, stored.interpretation, stored.content = None, None, rejected
+    stored.revision += 1
     stored.outcome, stored.undo = json.dumps(outcome, ensure_ascii=False, default=str), undo
 
 
@@ -112,6 +130,11 @@ def choices_of(stored: StoredImport) -> dict[str, str]:
     return dict(json.loads(stored.choices))
 
 
+def recalled_of(stored: StoredImport) -> Recalled:
+    """Return the remembered choices that fitted a file when it was uploaded."""
+    return Recalled(**json.loads(stored.recalled or "{}"))
+
+
 def options_of(stored: StoredImport) -> dict[str, Any]:
     """Return the input that only this kind of import asks for."""
     return dict(json.loads(stored.options))
@@ -126,3 +149,4 @@ def _write(stored: StoredImport, parsed: Parsed, now: dt.datetime) -> None:
     stored.content, stored.interpretation = parsed.content, dump(parsed.interpretation)
     stored.source = dump(parsed.source) if parsed.source else None
     stored.choices, stored.options, stored.changed_at = dump(parsed.choices), dump(parsed.options), now
+    stored.table_kind, stored.recalled = parsed.table_kind, dump(parsed.recalled)

@@ -16,9 +16,11 @@ from sqlalchemy import ColumnElement, Select, func, select, update
 from sqlalchemy.orm import Session
 
 from workflows.imports.codec import dump
+from workflows.imports.errors import require_answered
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.undo import UNDO_REASON, Dependency, OpinionRecord, Use, mark_undone, require_unused
 from workflows.lists.findings import Place
+from workflows.lists.interpretation.model import Interpretation
 from workflows.lists.values.digests import compared, digest_of
 from workflows.opinions.admitting import MISTAKE, withhold
 from workflows.opinions.keying import LISTED, Heard, as_new, begin_bringing, ensure_open
@@ -73,9 +75,17 @@ class Proposed:
     is_repeated: bool  # the register has these words already
 
 
-def lines_of(read: OpinionList, way: Way) -> list[Line]:
+class FileLines(list[Line]):
+    """The lines of a file with its interpretation, so that `take` can refuse them while a question is open."""
+
+    def __init__(self, interpretation: Interpretation) -> None:
+        super().__init__()
+        self.interpretation = interpretation
+
+
+def lines_of(read: OpinionList, way: Way) -> FileLines:
     """Return the lines of a file; `way` is that of those which name none."""
-    lines, subject = [], cache(compared)
+    lines, subject = FileLines(read.interpretation), cache(compared)
     for one in read.lines:
         day: dt.date | None = one.received.first if one.received else None
         heard = Heard(
@@ -117,6 +127,8 @@ def take(
 ) -> list[Proposed]:
     """Let the new lines enter, and tell how far that has come; raises as `begin_bringing` does."""
     begin_bringing(uow, round_)
+    if isinstance(lines, FileLines):
+        require_answered(lines.interpretation)
     proposed = preview(uow.session, round_, lines)
     new = [one for one in proposed if one.fate is Fate.NEW]
     if not new:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
+from types import MappingProxyType
 from typing import Final, NamedTuple
 
 from sqlalchemy.orm import Session
@@ -19,8 +20,10 @@ from workflows.content.matching import Surroundings
 from workflows.content.rows import MOST_OBJECTS, file_of_items
 from workflows.content.tree import Content, Frame
 from workflows.errors import DomainError
+from workflows.imports.errors import require_answered
 from workflows.lists.errors import no_table
 from workflows.lists.findings import Code, Finding
+from workflows.lists.interpretation.choices import Choices
 from workflows.organization.units import get_unit
 from workflows.registration.errors import RowsRejected
 from workflows.registration.period import Period
@@ -34,6 +37,7 @@ class ListFile(NamedTuple):
 
     name: str
     data: bytes
+    choices: Choices = MappingProxyType({})
 
 
 @dataclass(frozen=True, slots=True)
@@ -45,6 +49,7 @@ class ListReport:
     sha256: str
     size: int
     findings: tuple[Finding, ...]
+    choices: tuple[tuple[str, str], ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,7 +73,7 @@ def read_lists(session: Session, unit: str, period: Period, files: Mapping[ListK
     """Read the lists as a content import does.
 
     Raises:
-        DomainError: A list cannot be read, or a row would be lost. The fact `field` is the kind of the list.
+        DomainError: A list cannot be read, has an open question or would lose a row. The fact `field` is its kind.
     """
     first, last = period.first - BUDDHIST_ERA, period.last - BUDDHIST_ERA
     level = get_unit(session, unit).kind
@@ -77,12 +82,13 @@ def read_lists(session: Session, unit: str, period: Period, files: Mapping[ListK
     for kind, file in sorted(files.items()):  # indicators come first, because projects refer to them
         name = clean(file.name)[:_LONGEST_NAME]
         try:
-            proposal = _import(content, kind, file.data, around)
+            proposal = _import(content, kind, file, around)
         except DomainError as error:
             error.facts |= {"field": str(kind), "file_name": name}
             raise
         content, findings = proposal.after, (*proposal.findings, *_unread_cells(proposal))
-        reports.append(ListReport(str(kind), name, hashlib.sha256(file.data).hexdigest(), len(file.data), findings))
+        sha256, choices = hashlib.sha256(file.data).hexdigest(), tuple(sorted(file.choices.items()))
+        reports.append(ListReport(str(kind), name, sha256, len(file.data), findings, choices))
     projects = content.every(Project)
     return Lists(
         reports=tuple(reports),
@@ -94,8 +100,9 @@ def read_lists(session: Session, unit: str, period: Period, files: Mapping[ListK
     )
 
 
-def _import(content: Content, kind: ListKind, data: bytes, around: Surroundings) -> Proposal:
-    listed = read_list(data, content.frame, kind)
+def _import(content: Content, kind: ListKind, file: ListFile, around: Surroundings) -> Proposal:
+    listed = read_list(file.data, content.frame, kind, choices=file.choices)
+    require_answered(listed.interpretation)
     if not listed.lines:
         raise no_table(str(kind), [])
     # The ids in an exported workbook belong to the plan that it was exported from.

@@ -17,13 +17,14 @@ from web.first_steps.colleague import AddFirstColleague
 from web.privacy.anonymisation import anonymise
 from web.privacy.person import find_subject, named_subject
 from web.staffing.import_command import ImportStaffList, Preview, Selection
-from web.staffing.import_store import choose, content_of, keep
-from web.staffing.models import KeptList
+from web.staffing.import_store import choose, dump_staff, load_staff
 from workflows.approvals import changes
 from workflows.approvals.commands import command_of
 from workflows.approvals.differences import Value, read_differences, text
 from workflows.approvals.lifecycle import RequestOutdated, as_requester
 from workflows.approvals.models import ChangeRequest
+from workflows.imports.models import ImportKind, StoredImport
+from workflows.imports.store import Parsed, add_import
 from workflows.lists.staff import read_staff
 from workflows.organization.absences import go_away
 from workflows.organization.acting import ActingKind
@@ -98,7 +99,7 @@ def engine(staffed_engine, database_url):
         uow.session.execute(delete(SecondPersonRule))
         add_people(uow)
         listed = read_staff(workbook(*rows), province="TH-55", name="a.xlsx")
-        keep(uow.session, listed, person=FIRST.id, province="TH-55", name="a.xlsx", now=uow.now)
+        add_import(uow, ImportKind.STAFF, "TH-55", "a.xlsx", Parsed(dump_staff(listed)))
     return staffed_engine
 
 
@@ -225,11 +226,11 @@ def test_the_approver_sees_that_a_new_governor_also_heads_the_cluster(engine):
 def test_an_import_shows_every_row_and_ignores_later_answers(engine, clock):
     selection = Selection(left_out=frozenset({0}))
     with engine.reading() as read:
-        content = content_of(read.session.get_one(KeptList, 1))
+        content = load_staff(read.session.get_one(StoredImport, 1).content)
         mark = compare(read.session, content, "TH-55", Choice(), may=bool, now=read.now).mark
     request = submit(engine, ImportStaffList("TH-55", 1, selection, preview=Preview(Selection(), mark, TODAY)))
     with engine.unit_of_work() as uow:
-        choose(uow.session.get_one(KeptList, 1), Choice(left_out={1}), now=uow.now)
+        choose(uow.session.get_one(StoredImport, 1), Choice(left_out={1}), now=uow.now)
     clock.advance(days=1)
 
     approve(engine, request)
@@ -256,8 +257,8 @@ def submit_list(engine, *details):
     ]
     with engine.unit_of_work() as uow:
         listed = read_staff(workbook(*rows), province="TH-55", name="b.xlsx")
-        keep(uow.session, listed, person=FIRST.id, province="TH-55", name="b.xlsx", now=uow.now)
-        number = max(uow.session.scalars(select(KeptList.id)))
+        add_import(uow, ImportKind.STAFF, "TH-55", "b.xlsx", Parsed(dump_staff(listed)))
+        number = max(uow.session.scalars(select(StoredImport.id)))
     return submit(engine, ImportStaffList("TH-55", number))
 
 

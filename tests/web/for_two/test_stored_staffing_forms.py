@@ -12,8 +12,8 @@ import pytest
 from sqlalchemy import insert
 
 from tests.support.change_forms import differences
+from tests.support.old_imports import migrate_in
 from tests.support.staffing_forms import IDS, add_people, send_all
-from web.staffing.models import KeptList
 from workflows.approvals.change_queries import get_change
 from workflows.approvals.models import ChangeRequest
 from workflows.organization.models import Holding, Unit
@@ -28,7 +28,7 @@ def pending(two):
         add_people(uow)
         added = {"kind": "", "differences": "[]", "answered_capacity": "", "asked_at": uow.now}
         uow.session.execute(insert(ChangeRequest.__table__), [row | added for row in stored["requests"].values()])
-        uow.session.add(KeptList(**stored["list"] | {"changed_at": uow.now}))
+    migrate_in(two.engine, web_staff_list=[stored["list"]])
     return {name: row["id"] for name, row in stored["requests"].items()}
 
 

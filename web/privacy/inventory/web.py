@@ -97,18 +97,13 @@ TABLES: Final = (
         ("showing the answer to a form after Back or Reload", OFFICE, "the same browser session", "one hour"),
     ),
     table(
-        "web_content_list",
+        "import_file",
         Way.DELETED,
-        "person:person_id text:name data:content,outcome",
-        ("a list or a document for a plan", OFFICE, "who writes the plan", "30 days unchanged"),
+        "person:person_id plain:kind,table_kind,scope,state text:name "
+        "data:source,choices,recalled,interpretation,content,options,outcome,undo",
+        ("previewing an uploaded file, and undoing its import", OFFICE, "who may import it", "30 days unchanged"),
     ),
     table("web_list_column", Way.NONE, "plain:office,kind,heading,field", NOTHING),
-    table(
-        "web_staff_list",
-        Way.DELETED,
-        "person:person_id plain:province text:name data:content,choice,outcome",
-        ("a list of staff before it is in the register", OFFICE, "who staffs the province", "30 days unchanged"),
-    ),
     table(
         "web_draft_comment",
         Way.REPLACED,

@@ -15,6 +15,7 @@ from workflows.content.matching import key_of
 from workflows.content.tree import Item
 from workflows.content.values import Typed
 from workflows.lists.findings import Finding, Place
+from workflows.lists.interpretation.model import Interpretation
 from workflows.lists.sheets import narrow
 from workflows.thai import canonical
 
@@ -112,6 +113,7 @@ class Listed:
     lines: Sequence[Line]
     findings: Sequence[Finding] = ()
     confirmed: Collection[str] = frozenset()  # the keys of the guesses to which somebody has said yes
+    interpretation: Interpretation = field(default_factory=Interpretation, compare=False)
 
 
 @dataclass(frozen=True, slots=True)

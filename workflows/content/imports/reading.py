@@ -17,6 +17,7 @@ from workflows.lists.errors import FileUnreadable, Reason, no_table
 from workflows.lists.findings import Code, Finding, Place
 from workflows.lists.formats.format_detection import open_file
 from workflows.lists.indicators import read_indicators
+from workflows.lists.interpretation.choices import Choices
 from workflows.lists.projects import read_projects
 from workflows.lists.sheets import Opened, shown
 from workflows.lists.staff import read_staff
@@ -29,15 +30,47 @@ _OF_PLACES = (Code.UNKNOWN_AREA, Code.AREA_GUESSED)
 
 
 def read_list(
-    file: bytes | Opened, frame: Frame, kind: ListKind | None = None, said: Mapping[ListKind, Said] | None = None
-) -> Listed:
+    file: bytes | Opened, frame: Frame, kind: ListKind | None = None, said: Mapping[ListKind, Said] | None = None,
+    *, choices: Choices | None = None,
+) -> Listed:  # fmt: skip
     """Read a file for a plan; without a kind it is a list of projects where it can be, else one of indicators.
 
     Raises:
         FileUnreadable: It is none; `reason` says why.
     """
     opened = open_file(file) if isinstance(file, bytes) else file
-    listed = _read(opened, frame, kind, said)
+    if is_ours(opened):
+        own = read_workbook(opened)
+        return _check_province(
+            opened, replace(own, lines=[one for one in own.lines if kind in (None, one.kind)]), frame
+        )
+    errors = []
+    for one in [kind] if kind else ListKind:
+        try:
+            return read_as(opened, frame, one, choices or {}, (said or {}).get(one))
+        except FileUnreadable as error:
+            if error.reason is not Reason.NO_TABLE:
+                raise
+            errors.append(error)
+    raise no_list(opened, frame, kind, errors)
+
+
+def read_as(opened: Opened, frame: Frame, kind: ListKind, choices: Choices, said: Said | None = None) -> Listed:
+    """Read an office's file as one kind of list, or raise `FileUnreadable`."""
+    read = _projects if kind is ListKind.PROJECTS else _indicators
+    return _check_province(opened, read(opened, frame, provinces_around(frame.unit), said or {}, choices), frame)
+
+
+def no_list(opened: Opened, frame: Frame, kind: ListKind | None, errors: Sequence[FileUnreadable]) -> FileUnreadable:
+    """Combine the refusals of the readers that were tried, and name the other kind of list that the file may be."""
+    causes = list(dict.fromkeys(cause for error in errors for cause in error.causes))
+    other = looks_like(opened, frame, instead_of=kind)
+    refusal = no_table(str(kind or "projects or indicators"), causes, looks_like=other)
+    refusal.interpretation = errors[0].interpretation
+    return refusal
+
+
+def _check_province(opened: Opened, listed: Listed, frame: Frame) -> Listed:
     return replace(listed, findings=[*_of_another_province(opened, listed.lines, frame), *listed.findings])
 
 
@@ -53,24 +86,6 @@ def _of_another_province(opened: Opened, lines: Sequence[Line], frame: Frame) ->
         titles += [text for texts in takewhile(lambda texts: len(texts) <= 1, rows) for text in texts]
     other = areas.other_province([" ".join(titles)], may_be_bare=False) if titles else None
     return [Finding(code=Code.OTHER_PROVINCE, kind="title", text=full_name(other))] if other else []
-
-
-def _read(opened: Opened, frame: Frame, kind: ListKind | None, said: Mapping[ListKind, Said] | None) -> Listed:
-    if is_ours(opened):
-        own = read_workbook(opened)
-        return replace(own, lines=[line for line in own.lines if kind in (None, line.kind)])
-    members = provinces_around(frame.unit)
-    causes: list[Finding] = []
-    for one, read in ((ListKind.PROJECTS, _projects), (ListKind.INDICATORS, _indicators)):
-        try:
-            if kind in (None, one):
-                return read(opened, frame, members, (said or {}).get(one, {}))
-        except FileUnreadable as error:
-            if error.reason is not Reason.NO_TABLE:
-                raise
-            causes += error.causes
-    other = looks_like(opened, frame, instead_of=kind)
-    raise no_table(str(kind or "projects or indicators"), list(dict.fromkeys(causes)), looks_like=other)
 
 
 def looks_like(opened: Opened, frame: Frame, *, instead_of: ListKind | None) -> str | None:
@@ -89,8 +104,8 @@ def looks_like(opened: Opened, frame: Frame, *, instead_of: ListKind | None) -> 
     return None
 
 
-def _projects(file: Opened, frame: Frame, members: Collection[str], said: Said) -> Listed:
-    found = read_projects(file, province=frame.unit, members=members, said=said)
+def _projects(file: Opened, frame: Frame, members: Collection[str], said: Said, choices: Choices) -> Listed:
+    found = read_projects(file, province=frame.unit, members=members, said=said, choices=choices)
     typed = _unreadable(found.findings)
     further: defaultdict[Place | None, list[tuple[str, Value]]] = defaultdict(list)
     for one in (one for one in found.findings if one.code is Code.JOINED):
@@ -105,7 +120,8 @@ def _projects(file: Opened, frame: Frame, members: Collection[str], said: Said) 
             cells[name] = _with_further(cells.get(name), str(text))
         lines.append(Line(kind=ListKind.PROJECTS, at=line.at, cells=cells, area=line.area))
     told = {line.at for line in lines}
-    return Listed(lines, [one for one in found.findings if not _is_told_at_its_cell(one, told)])
+    findings = [one for one in found.findings if not _is_told_at_its_cell(one, told)]
+    return Listed(lines, findings, interpretation=found.interpretation)
 
 
 def _with_further(amount: Value, text: str) -> Value:
@@ -115,9 +131,9 @@ def _with_further(amount: Value, text: str) -> Value:
     return f"{Decimal(amount) / SATANG if isinstance(amount, int) else amount} + {text}" if amount else text
 
 
-def _indicators(file: Opened, frame: Frame, members: Collection[str], said: Said) -> Listed:
+def _indicators(file: Opened, frame: Frame, members: Collection[str], said: Said, choices: Choices) -> Listed:
     """A value of a year that is still to come for this cycle is a target."""
-    found = read_indicators(file, province=frame.unit, members=members, said=said)
+    found = read_indicators(file, province=frame.unit, members=members, said=said, choices=choices)
     typed = _unreadable(found.findings)
     lines = []
     for line in found.lines:
@@ -129,7 +145,8 @@ def _indicators(file: Opened, frame: Frame, members: Collection[str], said: Said
         lines.append(
             Line(kind=ListKind.INDICATORS, at=line.at, cells=cells, area=line.area, provisional=line.provisional)
         )
-    return Listed(lines, [one for one in found.findings if one.code is not Code.AREA_GUESSED])  # its cell tells it
+    findings = [one for one in found.findings if one.code is not Code.AREA_GUESSED]  # its cell tells it
+    return Listed(lines, findings, interpretation=found.interpretation)
 
 
 def _unreadable(findings: Sequence[Finding]) -> defaultdict[Place | None, dict[str, Value]]:
@@ -146,4 +163,6 @@ def _is_of_a_number(finding: Finding) -> bool:
 
 
 def _is_told_at_its_cell(finding: Finding, lines: Collection[Place]) -> bool:
-    return finding.at in lines and (finding.code in (*_OF_PLACES, Code.MISSING) or _is_of_a_number(finding))
+    return finding.at in lines and (
+        finding.code in (*_OF_PLACES, Code.MISSING, Code.TINY_AMOUNT) or _is_of_a_number(finding)
+    )

@@ -16,6 +16,7 @@ from workflows.content.matching import Surroundings
 from workflows.content.rows import frame_of
 from workflows.content.tree import Frame
 from workflows.content.working_copy import writable, writable_share, writing_parts
+from workflows.imports.errors import require_answered
 from workflows.lists.documents.passages import Text
 from workflows.lists.findings import Place
 
@@ -50,7 +51,9 @@ def take(
 
     Raises:
         ContentTooLarge: The plan would have too many objects.
+        QuestionsOpen: The reader has a question about the file.
     """
+    require_answered(listed.interpretation)
     with writing_parts(uow, plan_key) as copy:
         before = copy.content()
         around = Surroundings.of(uow.session, copy.frame.unit)

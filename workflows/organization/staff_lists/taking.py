@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 
 from engine import Actor
 from workflows.errors import DomainError
+from workflows.imports.errors import require_answered
 from workflows.lists.staff import StaffList
 from workflows.organization.appointments import Appointment, appoint_all, correct_person, leave, register_people
 from workflows.organization.corrections import correct
@@ -89,7 +90,9 @@ def take(
 
     Raises:
         ListChanged: By the same answers it would do something else by now.
+        QuestionsOpen: The reader has a question about the file.
     """
+    require_answered(read.interpretation)
     guard(session, actor, "appoint", "dismiss")
     session.scalars(select(Unit).where(Unit.code == province).with_for_update()).one()  # one list after the other
     register = _register(session, read, province, now)

@@ -1,0 +1,30 @@
+"""Every kind of file is imported through web/imports. See docs/recipes/add-an-import.md."""
+
+from importlib import import_module
+
+from tests.architecture.test_one_pager import files_with
+from web.imports.importer import IMPORTERS
+from workflows.imports.models import ImportKind
+
+
+def test_every_kind_has_an_importer():
+    for path in files_with(r"\(.*Importer\):", "py"):
+        import_module(f"web.{path.removesuffix('.py').replace('/', '.')}")
+
+    assert set(IMPORTERS) == set(ImportKind)
+
+
+def test_only_the_flow_reads_an_uploaded_list():
+    readers = files_with(r"from workflows\.(lists|imports|\w+\.import)", "py")
+
+    assert set(files_with(r"request\.files", "py")) & set(readers) == {"imports/flow.py"}
+
+
+def test_only_the_flow_stores_an_import():
+    found = files_with(r"\b(StoredImport|add_import|new_import|replace_reading)\(", "py")
+
+    assert sorted(found) == ["cli/imports.py", "imports/flow.py"]
+
+
+def test_only_the_frame_has_an_upload_field_for_lists():
+    assert files_with(r'accept="[^"]*(\.csv|\.ods|importer\.endings)', "html") == ["templates/imports/upload.html"]

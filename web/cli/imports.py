@@ -1,0 +1,54 @@
+"""What the `import` commands share: reading a file with the given choices, and recording the import."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import replace
+from pathlib import Path
+
+import click
+from flask_babel import gettext as _
+from sqlalchemy.orm import Session
+
+from engine import UnitOfWork
+from web.cli.choice_options import question_lines
+from web.text.lists import refusal_words
+from workflows.imports.errors import QuestionsOpen
+from workflows.imports.models import ImportKind, StoredImport
+from workflows.imports.reading import TableReader, read_table
+from workflows.imports.store import Parsed, new_import
+from workflows.lists.errors import FileUnreadable
+from workflows.lists.interpretation.choices import Choices
+from workflows.lists.sheets import Opened
+
+
+@contextmanager
+def refusing(file: Path) -> Iterator[None]:
+    """Turn the refusal of a file into the command's error."""
+    try:
+        yield
+    except FileUnreadable as error:
+        raise click.ClickException(" ".join(refusal_words(error, file.name))) from error
+
+
+def read_rows(
+    session: Session, reader: TableReader, opened: Opened, choices: Choices, *, office: str = "", dry_run: bool
+) -> Parsed:
+    """Read a table. Print its questions with the options that answer them; only a dry run continues after that."""
+    parsed = read_table(session, reader, opened, choices, office=office)
+    if parsed.refusal is not None:
+        raise parsed.refusal
+    if remembered := [f"{key}={value}" for key, value in parsed.choices.items() if key not in choices]:
+        click.echo(_("Remembered from your office's last import: %(choices)s", choices=", ".join(remembered)), err=True)
+    for question in parsed.interpretation.questions:
+        click.echo("\n".join(question_lines(question, parsed.table_kind)), err=True)
+    if parsed.interpretation.questions and not dry_run:
+        refusal = _("Nothing was imported. Answer the question about the file first.")
+        raise click.ClickException(f"{refusal} [{QuestionsOpen.code}]")
+    return parsed
+
+
+def begin_import(uow: UnitOfWork, kind: ImportKind, scope: str, file: Path, parsed: Parsed) -> StoredImport:
+    """Return the record of an import. Add it to the session if it changes anything, so that it can be undone."""
+    return new_import(uow, kind, scope, file.name, replace(parsed, source=None))

@@ -1,0 +1,20 @@
+"""The access rules of the shared import routes. A stored import has the permissions of its feature's routes."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from web.core.access_terms import SIGNED_IN, Answer, Line, Route, Thing, under
+
+_LINES: Final = (Line(Thing.UNKNOWN, {Answer.UNKNOWN: frozenset(SIGNED_IN)}, Answer.FORBIDDEN),)
+
+ROUTES: Final = (
+    *under(
+        "plans",
+        Route("GET", "imports.show", _l("Preview a list import"), _LINES),
+        Route("GET", "imports.rejected", _l("Rows to fix, with reasons (Excel)"), _LINES),
+        Route("POST", "imports.correct", _l("Correct how a file is read"), _LINES),
+    ),
+)

@@ -1,0 +1,152 @@
+"""The steps of an import that change something: upload, correct and apply."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import IO, Any
+
+from flask import abort, flash, redirect, request
+from flask_babel import gettext as _
+from werkzeug.wrappers import Response
+
+from engine import UnitOfWork
+from web.core.composition import Reading, reading, transact
+from web.core.error_pages.field_errors import own_words
+from web.imports.importer import IMPORTERS, Importer, TableImporter, own_office
+from web.imports.pages import upload_page
+from workflows.approvals.commands import ChangeCommand
+from workflows.content.codec import clean
+from workflows.imports.errors import PreviewOutdated, QuestionsOpen
+from workflows.imports.models import StoredImport
+from workflows.imports.reading import read_table
+from workflows.imports.remembered import remember
+from workflows.imports.store import (
+    LONGEST_NAME,
+    Parsed,
+    add_import,
+    choices_of,
+    interpretation_of,
+    options_of,
+    recalled_of,
+    replace_reading,
+    require_ready,
+    source_of,
+)
+from workflows.lists.errors import FileUnreadable
+from workflows.lists.formats.format_detection import load_file
+from workflows.lists.interpretation.choices import Choices
+from workflows.lists.interpretation.validation import InvalidChoice
+
+
+class ReadingRefused(Exception):
+    """Expected a file that can be previewed, but it cannot. The arguments are sentences for the user."""
+
+
+def open_import(read: Reading, import_id: int) -> tuple[Importer, StoredImport]:
+    """Return an import of any kind with its importer, if the user may use it."""
+    stored = read.session.get(StoredImport, import_id) or abort(404)
+    importer = IMPORTERS[stored.kind].for_scope(read, stored.scope)
+    return importer, importer.find(read, import_id)
+
+
+def uploaded_file() -> tuple[str, IO[bytes]] | None:
+    """Return the name and the stream of the request's file."""
+    file = request.files.get("file")
+    return (file.filename, file.stream) if file is not None and file.filename else None
+
+
+def upload(importer: Importer, file: tuple[str, IO[bytes]] | None = None) -> Response | tuple[str, int]:
+    """Answer the upload form with the preview, or with the form and its error."""
+    try:
+        return redirect(importer.url(store_file(importer, file or uploaded_file())), code=303)
+    except ReadingRefused as refused:
+        return upload_page(importer, refused.args), 422
+
+
+def store_file(importer: Importer, file: tuple[str, IO[bytes]] | None) -> int:
+    """Read and store a file, and return the id of its import. Raises `ReadingRefused`."""
+    if file is None:
+        raise ReadingRefused(_("Choose a file first."))
+    name = clean(file[0])[:LONGEST_NAME]
+    try:
+        content = load_file(file[1])
+        with reading() as read:
+            parsed = importer.read(read, name, content)
+    except FileUnreadable as error:
+        raise ReadingRefused(*importer.refusal(error, name)) from error
+    if parsed.refusal is not None and not _is_correctable(parsed, parsed.refusal):
+        raise ReadingRefused(*importer.refusal(parsed.refusal, name))
+    parsed = _checked(importer, parsed)
+    return transact(lambda uow: add_import(uow, importer.kind, importer.scope, name, parsed).id)
+
+
+def read_again(
+    read: Reading, importer: TableImporter, stored: StoredImport, choices: Choices | None, **options: object
+) -> Parsed:
+    """Read the stored cells with other choices (None for the remembered ones) or options. Raises `ReadingRefused`."""
+    source = source_of(stored) or abort(404)
+    reader = importer.reader(stored.name, options_of(stored) | {"kind": stored.table_kind} | options)
+    office = own_office() if choices is None else ""
+    try:
+        parsed = read_table(read.session, reader, source, choices or {}, office=office)
+    except FileUnreadable as error:
+        raise ReadingRefused(*importer.refusal(error, stored.name)) from error
+    except InvalidChoice as error:
+        raise ReadingRefused(own_words(error)) from error
+    parsed = parsed if office else replace(parsed, recalled=recalled_of(stored))
+    return _checked(importer, importer.carry_over(read, parsed, stored))
+
+
+def save_reading(uow: UnitOfWork, importer: Importer, import_id: int, parsed: Parsed, revision: int) -> None:
+    """Store the result of `read_again`, unless the import has changed since `revision`."""
+    replace_reading(importer.find(uow, import_id, lock=True), parsed, revision=revision, now=uow.now)
+
+
+def apply(importer: Importer, import_id: int, back: str = "") -> Response:
+    """Answer the preview's form with the result, or with the preview and the reason why nothing was imported."""
+    try:
+        apply_once(importer, import_id)
+    except (PreviewOutdated, QuestionsOpen) as error:
+        with reading() as read:
+            if importer.find(read, import_id).is_preview:  # otherwise a second click has lost the race
+                flash(refusal_of(importer, error), "due")
+    return redirect(back or importer.url(import_id), code=303)
+
+
+def apply_once(importer: Importer, import_id: int) -> None:
+    """Apply an import, unless that has been done. Raises `PreviewOutdated` or `QuestionsOpen`."""
+
+    def act(uow: UnitOfWork) -> ChangeCommand[Any] | None:
+        stored = importer.find(uow, import_id, lock=True)
+        if not stored.is_preview:
+            return None
+        require_ready(stored, request.form.get("revision", type=int))
+        source, interpretation = source_of(stored) if choices_of(stored) else None, interpretation_of(stored)
+        command = importer.apply(uow, stored)
+        if source is not None and (command is not None or stored.applied_at is not None):
+            remember(uow.session, own_office(), stored.table_kind, source, interpretation, uow.now)
+        return command
+
+    if (command := transact(act)) is not None:
+        importer.submit(command)
+
+
+def refusal_of(importer: Importer, error: PreviewOutdated | QuestionsOpen) -> str:
+    """Return why nothing was imported."""
+    return str(importer.outdated) if error.facts.get("target") else own_words(error)
+
+
+def _is_correctable(parsed: Parsed, refusal: FileUnreadable) -> bool:
+    """Tell whether choices can make a table of a file. They cannot if its cells are hidden or not yet calculated."""
+    return not refusal.causes and parsed.source is not None and any(sheet.rows[1:] for sheet in parsed.source.sheets)
+
+
+def _checked(importer: Importer, parsed: Parsed) -> Parsed:
+    """Refuse too many rows, and note for the preview which other kind of list an unrecognised file is."""
+    if parsed.rows > importer.most_rows:
+        most = {"count": f"{parsed.rows:,}", "most": f"{importer.most_rows:,}"}
+        raise ReadingRefused(
+            _("The list has %(count)s rows; %(most)s are imported at a time. Send it in several files.", **most)
+        )
+    other = parsed.refusal.facts.get("looks_like") if parsed.refusal else None
+    return replace(parsed, options={**parsed.options, "looks_like": other}) if other else parsed

@@ -1,0 +1,138 @@
+"""What a feature supplies to the import flow. See docs/recipes/add-an-import.md."""
+
+from __future__ import annotations
+
+from abc import ABC, abstractmethod
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from typing import Any, ClassVar, Final, Self
+
+from flask import abort, request
+from flask_babel import LazyString
+from flask_login import current_user
+from typing_extensions import override
+
+from engine import UnitOfWork
+from web.core.changes import submit_change
+from web.core.composition import Reading
+from web.text.lists import refusal_words
+from workflows.approvals.commands import ChangeCommand
+from workflows.imports.models import ImportKind, StoredImport
+from workflows.imports.reading import TableReader, read_table
+from workflows.imports.store import Parsed, find_import
+from workflows.lists.errors import FileUnreadable
+from workflows.lists.formats.format_detection import open_file
+from workflows.organization.roles import split_group
+
+TABLE_ENDINGS: Final = (".xlsx", ".xlsm", ".xls", ".ods", ".csv", ".tsv", ".txt", ".docx")
+IMPORTERS: Final[dict[str, type[Importer]]] = {}
+
+
+@dataclass(frozen=True, slots=True)
+class Page:
+    """A template that extends one of the frames in `templates/imports/`, and its variables."""
+
+    template: str
+    context: Mapping[str, Any] = field(default_factory=dict)
+
+
+class Importer(ABC):
+    """One kind of import into one target, for one request. Its constructor checks the user's permission."""
+
+    kind: ClassVar[ImportKind]
+    title: ClassVar[LazyString]
+    outdated: ClassVar[LazyString]
+    """The message for `PreviewOutdated(target=True)`, if the importer raises that."""
+    endings: ClassVar[tuple[str, ...]] = TABLE_ENDINGS
+    most_rows: ClassVar[int] = 5_000
+
+    scope: str
+    only_own: bool = False
+    """Whether the user sees only the files that they have uploaded."""
+
+    def __init_subclass__(cls) -> None:
+        if "kind" in vars(cls):
+            IMPORTERS[cls.kind] = cls
+
+    @classmethod
+    @abstractmethod
+    def for_scope(cls, read: Reading, scope: str, /) -> Self:
+        """Return the importer of a stored import, if the user may use it."""
+
+    @abstractmethod
+    def url(self, import_id: int | None = None, /) -> str:
+        """Return the URL of an import, or of the upload form."""
+
+    @abstractmethod
+    def form(self, read: Reading, /) -> Page:
+        """Return the upload form."""
+
+    @abstractmethod
+    def read(self, read: Reading, name: str, file: bytes, /) -> Parsed:
+        """Read an upload, or raise `FileUnreadable`."""
+
+    @abstractmethod
+    def preview(self, read: Reading, stored: StoredImport, /) -> Page:
+        """Return the page that shows what an import would do."""
+
+    @abstractmethod
+    def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> ChangeCommand[Any] | None:
+        """Handle the preview's form: import the rows and call `mark_applied`, or return a command that does both.
+
+        It may instead only save answers, or raise `PreviewOutdated`. The import is locked and has no open question.
+        """
+
+    @abstractmethod
+    def result(self, read: Reading, stored: StoredImport, /) -> Page:
+        """Return the page that shows what an import has done."""
+
+    def lock(self, _uow: UnitOfWork, /) -> None:  # noqa: B027 (optional)
+        """Lock the target, unless the command that `apply` returns does so."""
+
+    def submit(self, command: ChangeCommand[Any], /) -> None:
+        """Submit the command that `apply` has returned."""
+        submit_change(command)
+
+    def refusal(self, error: FileUnreadable, name: str, /) -> list[str]:
+        """Return why a file cannot be read, and the remedy."""
+        return refusal_words(error, name)
+
+    def find(self, read: Reading, import_id: int, *, lock: bool = False) -> StoredImport:
+        """Return an import that the user may see, or answer 404. With `lock`, lock the target and then the import."""
+        if lock:
+            self.lock(read)
+        stored = find_import(read.session, self.kind, self.scope, import_id, lock=lock)
+        if stored is None or (self.only_own and stored.person_id != current_user.actor.id):
+            abort(404)
+        return stored
+
+
+class TableImporter(Importer):
+    """An import of rows. Its preview shows the sheet, where the user can correct how it is read."""
+
+    province: str = ""
+    """The unit whose areas the preview offers."""
+    table_kinds: ClassVar[Mapping[str, LazyString]] = {}
+    """The labels of the kinds of table, if the user can choose between several."""
+
+    @abstractmethod
+    def reader(self, name: str, options: Mapping[str, Any], /) -> TableReader:
+        """Return the reader for the fields of the upload form, or for the options that were stored from them."""
+
+    @abstractmethod
+    def rejected(self, read: Reading, stored: StoredImport, /) -> bytes:
+        """Return the rejected rows with their reasons as a workbook."""
+
+    def carry_over(self, _read: Reading, parsed: Parsed, _previous: StoredImport | None, /) -> Parsed:
+        """Add to a reading whatever remains valid from earlier files, or from this file's previous reading."""
+        return parsed
+
+    @override
+    def read(self, read: Reading, name: str, file: bytes, /) -> Parsed:
+        parsed = read_table(read.session, self.reader(name, request.form), open_file(file), {}, office=own_office())
+        return self.carry_over(read, parsed, None)
+
+
+def own_office() -> str:
+    """Return the unit for which the signed-in person acts."""
+    return split_group(current_user.actor.capacity.partition("#")[0])[1]

@@ -1,0 +1,93 @@
+"""Renders the upload form, the preview and the result of an import, and sends its rejected rows."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+
+from flask import abort, render_template, url_for
+from flask_babel import gettext as _
+from flask_login import current_user
+from werkzeug.wrappers import Response
+
+from web.core.composition import Reading, reading
+from web.core.http.downloads import download
+from web.imports.importer import Importer, Page, TableImporter
+from web.imports.sheet import SheetPreview
+from web.text.lists import other_kind_words, place_words
+from workflows.files.kinds import XLSX
+from workflows.imports.models import StoredImport
+from workflows.imports.store import (
+    KEPT_FOR,
+    choices_of,
+    interpretation_of,
+    options_of,
+    recalled_of,
+    recent_imports,
+    source_of,
+)
+from workflows.lists.findings import Place
+from workflows.spreadsheets import Sheet, as_workbook
+
+
+def upload_page(importer: Importer, errors: Sequence[str] = ()) -> str:
+    """Render the upload form with the recent imports."""
+    with reading() as read:
+        by = current_user.actor.id if importer.only_own else None
+        page, recent = importer.form(read), recent_imports(read.session, importer.kind, importer.scope, by=by)
+        return render_template(
+            page.template, importer=importer, errors=errors, recent=recent, days=KEPT_FOR.days, **page.context
+        )
+
+
+def import_page(
+    importer: Importer, import_id: int, *, sheet: SheetPreview | None = None, errors: Sequence[str] = ()
+) -> str:
+    """Render the preview of an import, or its result. `sheet` carries a correction that was refused."""
+    with reading() as read:
+        stored = importer.find(read, import_id)
+        if not stored.is_preview:
+            page = importer.result(read, stored)
+        elif stored.content:
+            page = importer.preview(read, stored)
+        else:
+            other = options_of(stored).get("looks_like")
+            words = other_kind_words(stored.name, stored.table_kind, other) if other else ""
+            page = Page("imports/unrecognised.html", {"other_kind": words})
+        sheet = sheet or sheet_of(read, importer, stored)
+        return render_template(
+            page.template, importer=importer, stored=stored, sheet=sheet, errors=errors, **page.context
+        )
+
+
+def sheet_of(read: Reading, importer: Importer, stored: StoredImport) -> SheetPreview | None:
+    """Return the sheet of a preview, if its cells and its interpretation are stored."""
+    if not isinstance(importer, TableImporter) or not stored.interpretation or (source := source_of(stored)) is None:
+        return None
+    return SheetPreview(
+        opened=source,
+        interpretation=interpretation_of(stored),
+        choices=choices_of(stored),
+        kind=stored.table_kind,
+        url=importer.url(stored.id),
+        action=url_for("imports.correct", import_id=stored.id),
+        hidden={"revision": str(stored.revision)},
+        recalled=recalled_of(stored),
+        province=importer.province,
+        year=read.now.year,
+    )
+
+
+def rejected_rows(importer: Importer, import_id: int) -> Response:
+    """Send the rejected rows of an import as a workbook."""
+    with reading() as read:
+        stored = importer.find(read, import_id)
+        if not isinstance(importer, TableImporter) or not stored.content:
+            abort(404)
+        name = _("to fix %(file)s", file=stored.name.rpartition(".")[0] or stored.name)
+        return download(importer.rejected(read, stored), f"{name}.xlsx", XLSX)
+
+
+def reasons_workbook(rows: Iterable[tuple[Place, str, str]]) -> bytes:
+    """Return a workbook with the place, the text and the reason of each rejected row."""
+    headings = [_("Row"), _("What the list says"), _("What to check")]
+    return as_workbook([Sheet(headings[-1], headings, ([place_words(at), text, why] for at, text, why in rows))])

@@ -1,0 +1,86 @@
+"""The routes that all kinds of import share. Each feature has its own routes to upload and to apply."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from flask import Blueprint, abort, flash, redirect, request
+from werkzeug.wrappers import Response
+
+from engine import UnitOfWork
+from web.core.composition import reading, transact
+from web.core.error_pages.field_errors import own_words
+from web.core.route_guards import signed_in
+from web.imports.flow import ReadingRefused, open_import, read_again, save_reading
+from web.imports.importer import Importer, TableImporter, own_office
+from web.imports.pages import import_page, rejected_rows, sheet_of
+from web.imports.sheet_form import submit
+from workflows.imports.errors import PreviewOutdated
+from workflows.imports.remembered import Recalled, forget
+from workflows.imports.store import require_preview
+
+blueprint = Blueprint("imports", __name__, url_prefix="/imports")
+
+
+@blueprint.get("/<int:import_id>")
+@signed_in
+def show(import_id: int) -> str:
+    """Show the preview or the result of an import."""
+    return import_page(_importer(import_id), import_id)
+
+
+@blueprint.get("/<int:import_id>/rejected")
+@signed_in
+def rejected(import_id: int) -> Response:
+    """Send the rejected rows with their reasons."""
+    return rejected_rows(_importer(import_id), import_id)
+
+
+@blueprint.post("/<int:import_id>/choices")
+@signed_in
+def correct(import_id: int) -> Response | tuple[str, int]:
+    """Read the file again with the user's choices, or from the start as the `kind` of table that the form names."""
+    importer = _importer(import_id)
+    if not isinstance(importer, TableImporter):
+        abort(404)
+    try:
+        return _restart(importer, import_id) if "kind" in request.form else _correct(importer, import_id)
+    except ReadingRefused as refused:
+        return import_page(importer, import_id, errors=refused.args), 422
+    except PreviewOutdated as error:
+        flash(own_words(error), "due")
+        return redirect(importer.url(import_id), code=303)
+
+
+def _correct(importer: TableImporter, import_id: int) -> Response | tuple[str, int]:
+    with reading() as read:
+        stored = importer.find(read, import_id)
+        require_preview(stored, request.form.get("revision", type=int))
+        sheet, revision = sheet_of(read, importer, stored) or abort(404), stored.revision
+        submitted = submit(sheet, request.form)
+        parsed = None if submitted.errors else read_again(read, importer, stored, submitted.choices)
+    if parsed is None:
+        return import_page(importer, import_id, sheet=replace(sheet, submitted=submitted)), 422
+    corrected = replace(parsed, recalled=Recalled()) if submitted.forget else parsed
+
+    def save(uow: UnitOfWork) -> None:
+        save_reading(uow, importer, import_id, corrected, revision)
+        if submitted.forget:
+            forget(uow.session, own_office(), sheet.kind, sheet.opened, sheet.interpretation)
+
+    transact(save)
+    return redirect(submitted.next_url, code=303)
+
+
+def _restart(importer: TableImporter, import_id: int) -> Response:
+    with reading() as read:
+        stored = importer.find(read, import_id)
+        require_preview(stored, request.form.get("revision", type=int))
+        parsed, revision = read_again(read, importer, stored, None, kind=request.form["kind"]), stored.revision
+    transact(lambda uow: save_reading(uow, importer, import_id, parsed, revision))
+    return redirect(importer.url(import_id), code=303)
+
+
+def _importer(import_id: int) -> Importer:
+    with reading(hand_on=True) as read:
+        return open_import(read, import_id)[0]

@@ -1,0 +1,84 @@
+"""Reads a table for an import: applies remembered and given choices, and masks the cells that are stored."""
+
+from __future__ import annotations
+
+from abc import ABC, abstractmethod
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
+from functools import partial
+from types import MappingProxyType
+
+from sqlalchemy.orm import Session
+
+from workflows.imports.masking import mask_cells
+from workflows.imports.remembered import Recalled, recall
+from workflows.imports.store import Parsed
+from workflows.lists.errors import FileUnreadable, Reason
+from workflows.lists.interpretation.choices import Choices
+from workflows.lists.interpretation.model import Interpretation
+from workflows.lists.interpretation.validation import InvalidChoice
+from workflows.lists.sheets import Opened
+
+
+class TableReader(ABC):
+    """Connects the reader of one kind of list to the import flow. Pages and commands share it."""
+
+    kinds: Sequence[str]
+    """The kinds of table to try, in order, such as `projects` and `indicators`."""
+    options: Mapping[str, object] = MappingProxyType({})
+    """The settings that are stored with the import, from which the reader is built again."""
+
+    @abstractmethod
+    def read(self, opened: Opened, kind: str, choices: Choices, /) -> Parsed:
+        """Return the rows, their interpretation and the masked cells, or raise `FileUnreadable`."""
+
+    def mask(self, opened: Opened, _choices: Choices, /) -> Opened:
+        """Return the cells as they may be stored."""
+        return mask_cells(opened)
+
+    def refusal(self, _opened: Opened, errors: Sequence[FileUnreadable], /) -> FileUnreadable:
+        """Return the error for a file that has none of the kinds of table."""
+        return errors[0]
+
+
+def read_table(session: Session, reader: TableReader, opened: Opened, choices: Choices, *, office: str = "") -> Parsed:
+    """Read a file, starting from the remembered choices of an office if one is given.
+
+    A file without a recognised table gives a result with a `refusal`, so that a user can correct it.
+    """
+    attempts: list[Parsed] = []
+    for kind in reader.kinds:
+        attempt = partial(_attempt, reader, opened, kind)
+        recalled = recall(session, office, kind, opened, partial(_interpret, attempt)) if office else Recalled()
+        remembered = {key: value for key, value in recalled.applied.items() if not _is_given(key, choices)}
+        try:
+            parsed = replace(attempt({**remembered, **choices}), recalled=recalled)
+        except InvalidChoice:
+            if kind == reader.kinds[-1] and not attempts:
+                raise
+            continue  # The choices name a column of another kind of table.
+        if parsed.refusal is None:
+            return parsed
+        attempts.append(parsed)
+    first, errors = attempts[0], [one.refusal for one in attempts if one.refusal]
+    return replace(first, source=reader.mask(opened, first.choices), refusal=reader.refusal(opened, errors))
+
+
+def _is_given(key: str, choices: Choices) -> bool:
+    """Tell whether a given choice for all sheets or subjects covers a key, which would otherwise outrank it."""
+    general = key.partition("@")[0]
+    return general in choices or general.partition(":")[0] in choices
+
+
+def _attempt(reader: TableReader, opened: Opened, kind: str, choices: Choices) -> Parsed:
+    try:
+        parsed = reader.read(opened, kind, choices)
+    except FileUnreadable as error:
+        if error.reason is not Reason.NO_TABLE:
+            raise
+        parsed = Parsed("", error.interpretation or Interpretation(), refusal=error)
+    return replace(parsed, table_kind=kind, choices=choices, options=reader.options)
+
+
+def _interpret(attempt: Callable[[Choices], Parsed], choices: Choices) -> Interpretation:
+    return attempt(choices).interpretation
