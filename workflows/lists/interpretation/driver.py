@@ -15,7 +15,7 @@ from workflows.lists.formats.format_detection import open_file
 from workflows.lists.interpretation.accounting import account_for_rows
 from workflows.lists.interpretation.choices import Aspect, Choices, Origin, choice_key, chosen, split_key
 from workflows.lists.interpretation.interpreter import Interpreter
-from workflows.lists.interpretation.model import Interpretation, Outcome, Question
+from workflows.lists.interpretation.model import Interpretation, Outcome, Question, RowRole
 from workflows.lists.interpretation.search import Search
 from workflows.lists.interpretation.validation import VALUES, validated
 from workflows.lists.left_out import file_findings
@@ -77,6 +77,9 @@ def interpret(
     search = Search(first.interpretation, given, attempt, passes)
     result = search.run()
     best = run(*search.settled.items()) if search.settled else first
+    starts = {line.at for line in best.lines}
+    continued = [at for at, role in result.roles.items() if role is RowRole.DATA and at not in starts]
+    result = replace(result, continued_rows=continued)
     findings = [
         *best.findings,
         *_assumptions(result),

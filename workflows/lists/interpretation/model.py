@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from decimal import Decimal
 from enum import StrEnum
@@ -87,6 +87,8 @@ class Interpretation:
     tables: Sequence[TableLayout] = ()
     choices: Sequence[Choice] = ()
     roles: Mapping[Place, RowRole] = field(default_factory=dict)
+    continued_rows: Collection[Place] = ()
+    """The data rows in which no record begins."""
     checks: Sequence[Check] = ()
     questions: Sequence[Question] = ()
     outcome: Outcome = field(default_factory=lambda: Outcome(0))

@@ -1,0 +1,241 @@
+"""The sheet preview, which is the same for every kind of list. Its templates are `imports/_sheet*.html`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from functools import cached_property
+from typing import Final
+from urllib.parse import urlencode
+
+from flask import request
+from flask_babel import gettext as _
+
+from web.imports.sheet_fields import Field, Fields, Submitted
+from web.imports.sheet_grid import Cell, contains, lay_out
+from web.imports.sheet_summary import Summary, figures
+from web.imports.sheet_window import Query, Window
+from web.text.interpretation import question_text, value_label
+from web.text.template_texts import language
+from workflows.imports.remembered import Recalled
+from workflows.lists.findings import Place
+from workflows.lists.interpretation.choices import Aspect, CellRef, Choices, Origin
+from workflows.lists.interpretation.model import Interpretation, Question, RowRole
+from workflows.lists.sheets import Opened
+
+_MOST_ANSWERS: Final = 8  # as radio buttons
+_MOST_DESCRIBED: Final = 12
+_MOST_TABS: Final = 12
+_LONG_TEXT: Final = 28
+_ALWAYS_SHOWN: Final = (Aspect.RANGE, Aspect.MONEY_UNIT, Aspect.AREA, Aspect.PERIOD, Aspect.DATE_ORDER)
+_SHOWN_IN_GRID: Final = (Aspect.SHEET, Aspect.HEADER_ROWS, Aspect.RECORD_START)
+
+
+@dataclass(frozen=True, slots=True)
+class GridRow:
+    """A row of the page."""
+
+    number: int
+    role: Field
+    style: str
+    cells: Sequence[Cell]
+
+
+@dataclass(frozen=True, kw_only=True)
+class SheetPreview:
+    """A file with its interpretation, as one request shows it."""
+
+    opened: Opened
+    interpretation: Interpretation
+    choices: Choices
+    kind: str
+    url: str
+    action: str
+    year: int
+    """The current year. A column can be assigned to the years around it."""
+    province: str = ""
+    hidden: Mapping[str, str] = field(default_factory=dict)
+    recalled: Recalled = field(default_factory=Recalled)
+    submitted: Submitted | None = None
+    """The form that was refused, to show again with its errors."""
+
+    @cached_property
+    def summary(self) -> Summary:
+        """What the file states, next to what was read."""
+        return Summary(self.interpretation, self.kind)
+
+    @cached_property
+    def window(self) -> Window:
+        """The part of the file to show."""
+        query = self.submitted.window if self.submitted else request.args.to_dict()
+        return Window(self.opened, self.interpretation, query)
+
+    @cached_property
+    def fields(self) -> Fields:
+        """The form fields of all choices."""
+        return Fields(self.interpretation, self.choices, self.remembered, self.kind, self.year, self.submitted)
+
+    @property
+    def is_editing(self) -> bool:
+        """Whether the sheet shows its controls."""
+        if self.submitted:
+            return "question" not in self.entries
+        return "sheet_edit" in request.args or not self.interpretation.outcome.count
+
+    @property
+    def entries(self) -> Mapping[str, str]:
+        """What the user entered in a form that was refused."""
+        return self.submitted.entries if self.submitted else {}
+
+    @property
+    def errors(self) -> list[dict[str, str]]:
+        """The entries of the error summary."""
+        errors = self.submitted.errors if self.submitted else {}
+        return [
+            {"html_id": Field.id_of(key) if self.is_editing else "answer", "message": errors[key]} for key in errors
+        ]
+
+    @property
+    def remembered(self) -> Choices:
+        """The remembered choices that are in use."""
+        known = {**self.recalled.offered, **self.recalled.applied}
+        return {key: value for key, value in known.items() if self.choices.get(key) == value}
+
+    @property
+    def offered(self) -> Choices:
+        """The remembered choices that await the user's confirmation."""
+        return {key: value for key, value in self.recalled.offered.items() if key not in self.choices}
+
+    def describe(self, choices: Choices) -> str:
+        """Return some choices in one line."""
+        texts = list(dict.fromkeys(self.fields.describe(key, value) for key, value in choices.items()))
+        return " · ".join(texts[:_MOST_DESCRIBED]) + (" …" if texts[_MOST_DESCRIBED:] else "")
+
+    @property
+    def question(self) -> Question | None:
+        """The next open question. Its answer may settle the others."""
+        return next(iter(self.interpretation.questions), None)
+
+    @property
+    def question_text(self) -> str:
+        """The wording of the next question."""
+        return question_text(self.interpretation.questions[0], self.kind)
+
+    @cached_property
+    def answer_field(self) -> Field:
+        """The field of the next question."""
+        answer = self.fields.of(self.interpretation.questions[0].choice)
+        return replace(answer, id="answer", error="" if self.is_editing else answer.error)
+
+    @property
+    def answers(self) -> list[tuple[str, str, str]]:
+        """The value, the label and the result of each likely answer."""
+        question = self.interpretation.questions[0]
+        choice = question.choice
+        values = list(choice.options) if len(choice.options) <= _MOST_ANSWERS else []
+        values = values or [*filter(None, dict.fromkeys([choice.value, *question.outcomes]))][:_MOST_ANSWERS]
+        results = {value: figures(self.kind, one.count, one.baht) for value, one in question.outcomes.items()}
+        if len(results) > 1 and len(set(results.values())) == 1:
+            results = {}  # Equal results do not help to choose.
+        return [(value, value_label(choice.aspect, value, self.kind), results.get(value, "")) for value in values]
+
+    @property
+    def tabs(self) -> list[tuple[int, str | None, bool]]:
+        """The number and name of the sheets near the current one, and whether they have data."""
+        read = {place.sheet for place, role in self.interpretation.roles.items() if role is RowRole.DATA}
+        tabs = [(number, sheet.name, sheet.name in read) for number, sheet in enumerate(self.opened.sheets, 1)]
+        return [tab for tab in tabs if abs(tab[0] - self.window.number) < _MOST_TABS or tab[0] in (1, len(tabs))]
+
+    @cached_property
+    def settings(self) -> list[Field]:
+        """The choices of the current sheet, except those of its columns and rows."""
+        return self.fields.settings(self.window, can_skip=len(self.opened.sheets) > 1)
+
+    @property
+    def notable_settings(self) -> list[Field]:
+        """The settings that are worth reading without wanting to change them. Equal ones appear once."""
+        notable: dict[tuple[str, str], Field] = {}
+        for one in self.settings:
+            aspect = one.choice.aspect
+            is_stated = one.choice.source is not None and aspect not in _SHOWN_IN_GRID
+            is_decided = one.choice.origin in (Origin.USER, Origin.CHECKED)
+            if one.choice.value and (is_decided or is_stated or aspect in _ALWAYS_SHOWN):
+                notable.setdefault((one.label, one.text), one)
+        return list(notable.values())
+
+    @property
+    def columns(self) -> list[Field]:
+        """The meaning of each column on the page."""
+        return [self.fields.column(self.window, column) for column in self.window.columns]
+
+    @property
+    def rows(self) -> list[GridRow]:
+        """The rows on the page."""
+        window, rows = self.window, []
+        continued = set(self.interpretation.continued_rows)
+        grid = lay_out(window.sheet, window.rows, window.columns, buddhist=language() == "th")
+        for row, cells in zip(window.rows, grid, strict=True):
+            role, style = self.fields.row(window, row.number), ""
+            if row.number in window.header_rows:
+                role, style = replace(role, text=_("Header row")), "is-header"
+            elif Place(window.sheet.name, row.number) in continued:
+                role, style = replace(role, text=f"↳ {_('Continued')}"), "is-continued"
+            rows.append(GridRow(row.number, role, style, cells))
+        return rows
+
+    def role_label(self, role: RowRole) -> str:
+        """Return the name of a row's role."""
+        return value_label(Aspect.ROW, role, self.kind)
+
+    def cell_attributes(self, cell: Cell) -> dict[str, str | int | None]:
+        """Return the HTML attributes of a cell."""
+        styles = {
+            "number": cell.is_number,
+            "is-long": len(cell.text) > _LONG_TEXT,
+            "is-outside": not self.window.is_in_table(cell.area),
+            "is-source": _holds(cell, self._sources),
+        }
+        return {
+            "class": " ".join(name for name, applies in styles.items() if applies) or None,
+            "rowspan": cell.rowspan if cell.rowspan > 1 else None,
+            "colspan": cell.colspan if cell.colspan > 1 else None,
+            **({"id": "sheet-cell", "tabindex": -1} if _holds(cell, [self.window.target]) else {}),
+        }
+
+    @cached_property
+    def _sources(self) -> list[CellRef]:
+        sources = (one.choice.source for one in self.notable_settings if one.choice.aspect is not Aspect.RANGE)
+        return [source for source in sources if source and source.sheet == self.window.sheet.name]
+
+    def cell_label(self, cell: CellRef) -> str:
+        """Return the text of a link to a cell, a row or a sheet."""
+        if not cell.address:
+            return str(_("sheet “%(name)s”", name=cell.sheet or ""))
+        label = _("row %(row)s", row=cell.row) if cell.column is None else _("cell %(cell)s", cell=cell.address)
+        return f"{cell.sheet}: {label}" if len(self.opened.sheets) > 1 else str(label)
+
+    def cell_url(self, cell: CellRef) -> str:
+        """Return the URL of the page that shows a cell."""
+        number = next((at for at, sheet in enumerate(self.opened.sheets, 1) if sheet.name == cell.sheet), None)
+        return self.url_of({"sheet": number, "sheet_cell": cell.address}, "sheet-cell" if cell.row else "sheet")
+
+    def link(self, anchor: str = "sheet", **changes: str | int) -> str:
+        """Return the URL of the current window with some parameters changed."""
+        return self.url_of(self.window.moved(changes), anchor)
+
+    def url_of(self, query: Query, anchor: str = "sheet") -> str:
+        """Return the URL of the preview with a query."""
+        return f"{self.url}{'&' if '?' in self.url else '?'}{_encoded(query)}{f'#{anchor}' if anchor else ''}"
+
+    @property
+    def encoded_window(self) -> str:
+        """The current window as the value of a hidden field."""
+        return _encoded(self.window.moved({}))
+
+
+def _holds(cell: Cell, others: Iterable[CellRef]) -> bool:
+    return any(one.row and one.column is not None and contains(cell.area, one.row, one.column) for one in others)
+
+
+def _encoded(query: Query) -> str:
+    return urlencode({name: value for name, value in query.items() if value})

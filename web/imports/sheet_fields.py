@@ -1,0 +1,169 @@
+"""The form fields of the sheet preview. Each is named `choice:<key>`, and an empty value stands for the proposal."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Mapping
+from dataclasses import dataclass, field, replace
+from functools import cached_property
+from string import digits
+from typing import Final
+
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from web.imports.sheet_window import Window
+from web.text.interpretation import choice_label, origin_label, value_label
+from workflows.lists.columns import IGNORE
+from workflows.lists.interpretation.choices import Aspect, Choice, Choices, Origin, split_key
+from workflows.lists.interpretation.model import Interpretation
+from workflows.lists.interpretation.validation import VALUES
+from workflows.lists.sheets import letters
+from workflows.lists.tables import OF_YEAR
+
+PREFIX: Final = "choice:"
+_YEARS: Final = {"projects": range(-5, 9), "indicators": range(-20, 9)}  # from the current year
+_HINTS: Final = {
+    Aspect.RANGE: _l("Enter the first and last cell, such as A3:K120."),
+    Aspect.HEADER_ROWS: _l("Enter row numbers, such as 3 or 3-4, or “none”."),
+    Aspect.AREA: _l("Enter the name of a province, or of one of your districts or sub-districts."),
+    Aspect.PERIOD: _l("Enter a year, such as 2569. Statistics can also have a month or quarter: 2569-12, 2569-Q4."),
+}
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Submitted:
+    """A submitted form of the preview."""
+
+    choices: Choices
+    """All choices with which to read the file again."""
+    next_url: str
+    forget: bool = False
+    errors: Mapping[str, str] = field(default_factory=dict)  # by the key of a choice
+    entries: Mapping[str, str] = field(default_factory=dict)
+    window: Mapping[str, str] = field(default_factory=dict)
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Field:
+    """A choice with its wording."""
+
+    choice: Choice
+    id: str
+    label: str
+    text: str
+    origin: str
+    is_chosen: bool
+    options: Mapping[str, str]
+    entry: str
+    error: str
+
+    @property
+    def name(self) -> str:
+        """The name of its control."""
+        return f"{PREFIX}{self.choice.key}"
+
+    @property
+    def is_typed(self) -> bool:
+        """Whether the user types the value. Its options are then only suggestions."""
+        return self.choice.aspect in (*_HINTS, Aspect.CONTEXT) or not self.options
+
+    @property
+    def hint(self) -> str:
+        """What to type."""
+        return str(_HINTS.get(self.choice.aspect, ""))
+
+    @staticmethod
+    def id_of(key: str) -> str:
+        """Return the HTML id for a key, which can contain any character."""
+        return f"choice-{hashlib.sha256(key.encode()).hexdigest()[:10]}"
+
+
+@dataclass(frozen=True)
+class Fields:
+    """Builds the field of any choice, whether or not the reader has proposed it."""
+
+    interpretation: Interpretation
+    choices: Choices
+    remembered: Choices
+    kind: str
+    year: int
+    submitted: Submitted | None
+
+    def of(self, choice: Choice) -> Field:
+        """Return the field of a choice."""
+        key, own = choice.key, self.choices.get(choice.key, "")
+        entries, errors = (self.submitted.entries, self.submitted.errors) if self.submitted else ({}, {})
+        value = choice.value or own
+        built = Field(
+            choice=choice,
+            id=Field.id_of(key),
+            label=choice_label(choice),
+            text=value_label(choice.aspect, value, self.kind) if value else "–",
+            origin=_("remembered") if key in self.remembered else origin_label(Origin.USER if own else choice.origin),
+            is_chosen=bool(own),
+            options=self._options(choice, own),
+            entry=own,
+            error=errors.get(key, ""),
+        )
+        if own and choice.aspect in (Aspect.AREA, Aspect.PERIOD):
+            own = value_label(choice.aspect, own, self.kind)
+        return replace(built, entry=entries.get(built.name, own))
+
+    def find(self, aspect: Aspect, subject: str, sheet: str | None) -> Field:
+        """Return the field of the reader's choice, or an empty one."""
+        blank = Choice(aspect=aspect, subject=subject, sheet=sheet, value="", origin=Origin.ASSUMED)
+        return self.of(self._proposed.get(blank.key, blank))
+
+    def column(self, window: Window, column: int) -> Field:
+        """Return the meaning of a column, preferably in the table that is shown."""
+        near = [one for one in window.tables if window.table and one.header_rows == window.table.header_rows]
+        ignored = Choice(aspect=Aspect.COLUMN, subject=letters(column), sheet=window.sheet.name, value=IGNORE)
+        choice = next((table.columns[column] for table in near if column in table.columns), ignored)
+        return self.of(self._proposed.get(choice.key, choice) if choice is not ignored else ignored)
+
+    def row(self, window: Window, number: int) -> Field:
+        """Return the role of a row."""
+        role = window.roles[number] or ""
+        return self.of(Choice(aspect=Aspect.ROW, subject=str(number), sheet=window.sheet.name, value=role))
+
+    def settings(self, window: Window, *, can_skip: bool) -> list[Field]:
+        """Return the other choices that affect a window."""
+        sheet, basic = window.sheet.name, (Aspect.SHEET, Aspect.RANGE, Aspect.HEADER_ROWS)
+        visible = {"", *(str(row.number) for row in window.rows)}
+        columns = {letters(column) for column in window.columns}
+        further = [
+            self.of(choice)
+            for choice in self._proposed.values()
+            if choice.sheet in (sheet, None)
+            and choice.aspect not in (*basic, Aspect.COLUMN, Aspect.ROW)
+            and (choice.subject in visible or choice.subject.rstrip(digits) in columns or choice.subject.islower())
+        ]
+        return [*(self.find(aspect, "", sheet) for aspect in basic if can_skip or aspect is not Aspect.SHEET), *further]
+
+    def describe(self, key: str, value: str) -> str:
+        """Return a choice as `label: value`."""
+        aspect, subject, _sheet = split_key(key)
+        return f"{choice_label(Choice(aspect=aspect, subject=subject, value=value))}: {value_label(aspect, value, self.kind)}"
+
+    @cached_property
+    def _proposed(self) -> dict[str, Choice]:
+        asked = (question.choice for question in self.interpretation.questions)
+        return {choice.key: choice for choice in (*asked, *self.interpretation.choices)}
+
+    @cached_property
+    def _meanings(self) -> dict[str, str]:
+        columns = [choice for choice in self._proposed.values() if choice.aspect is Aspect.COLUMN]
+        named = [value for choice in columns for value in choice.options if not value.startswith(OF_YEAR)]
+        years = [f"{OF_YEAR}{self.year + offset}" for offset in _YEARS.get(self.kind, ())]
+        values = dict.fromkeys([IGNORE, *named, *years])
+        return {value: value_label(Aspect.COLUMN, value, self.kind) for value in values}
+
+    def _options(self, choice: Choice, own: str) -> dict[str, str]:
+        fixed = () if choice.options else VALUES.get(choice.aspect, ())
+        options = dict(self._meanings) if choice.aspect is Aspect.COLUMN else {}
+        if options or fixed or choice.options:
+            for value in (*fixed, *choice.options, choice.value, own):
+                if value and value not in options:
+                    options[value] = value_label(choice.aspect, value, self.kind)
+        return options

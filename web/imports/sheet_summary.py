@@ -1,0 +1,82 @@
+"""Compares the count and the total that a file states with what was read from it."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from decimal import Decimal
+
+from flask_babel import gettext as _
+from flask_babel import ngettext
+
+from web.text.formatting import number
+from workflows.lists.interpretation.model import Check, CheckKind, Interpretation
+
+
+class Summary:
+    """The first sentence of a preview, and the checks behind it."""
+
+    def __init__(self, interpretation: Interpretation, kind: str) -> None:
+        self._kind, self._outcome, checks = kind, interpretation.outcome, interpretation.checks
+        count = Decimal(self._outcome.count)
+        numbered = [check for check in checks if check.agrees]  # A gap in the numbers states no count.
+        self._counts = _covering(checks, CheckKind.COUNT, count) or _covering(
+            numbered, CheckKind.RUNNING_NUMBERS, count
+        )
+        self._totals = _covering(checks, CheckKind.MONEY, self._outcome.baht)
+        stated = dict.fromkeys([*self._counts, *self._totals])
+        self.sources = list(dict.fromkeys(check.source for check in stated or checks))
+        self.differences = [check for check in checks if not check.agrees]
+        self.other_differences = [check for check in self.differences if check not in stated]
+        is_covered = bool(self._totals if self._outcome.baht else stated)
+        self.is_confirmed = is_covered and not self.differences and not interpretation.questions
+
+    @property
+    def sentence(self) -> str:
+        """What the file states and what was read. It never claims a figure that the file does not state."""
+        if not self._outcome.count:
+            return str(_("No rows have been read yet. Check the header rows and the meaning of each column below."))
+        read = figures(self._kind, self._outcome.count, self._outcome.baht or None)
+        if self._counts or self._totals:
+            count = int(_stated(self._counts)) if self._counts else None
+            stated = figures(self._kind, count, _stated(self._totals) if self._totals else None)
+            return str(_("The file says %(stated)s; we read %(read)s.", stated=stated, read=read))
+        if self.sources:
+            return str(_("We read %(read)s. The file's own figures check only parts of this.", read=read))
+        return str(_("We read %(read)s. We found no count or total in the file to compare with.", read=read))
+
+    @staticmethod
+    def difference(check: Check) -> str:
+        """Return both figures of a check."""
+        return str(
+            _("The file says %(stated)s; we read %(read)s.", stated=_plain(check.stated), read=_plain(check.read))
+        )
+
+
+def figures(kind: str, count: int | None, baht: Decimal | None) -> str:
+    """Return a count, an amount or both, such as `112 projects and 4,500,000 baht`."""
+    if count is None:
+        return str(_("%(amount)s baht", amount=_plain(round(baht or Decimal(0), 2))))
+    records = {
+        "projects": ngettext("%(count)s project", "%(count)s projects", count, count=number(count)),
+        "staff": ngettext("%(count)s person", "%(count)s people", count, count=number(count)),
+        "opinions": ngettext("%(count)s opinion", "%(count)s opinions", count, count=number(count)),
+    }.get(kind) or ngettext("%(count)s entry", "%(count)s entries", count, count=number(count))
+    if baht is None:
+        return str(records)
+    return str(_("%(records)s and %(amount)s baht", records=records, amount=_plain(round(baht, 2))))
+
+
+def _covering(checks: Sequence[Check], kind: CheckKind, read: Decimal | None) -> list[Check]:
+    """Return checks that together cover all that was read: one for the file, or one for each sheet or table."""
+    whole = [check for check in checks if check.kind is kind and not check.is_partial]
+    by_sheet = list({check.source.sheet: check for check in whole}.values())
+    groups = [*([check] for check in whole), by_sheet, whole]
+    return next((group for group in groups if sum(check.read for check in group) == read), [])
+
+
+def _stated(checks: Sequence[Check]) -> Decimal:
+    return sum((check.stated for check in checks), Decimal(0))
+
+
+def _plain(figure: Decimal) -> str:
+    return f"{figure:,.0f}" if figure == int(figure) else f"{figure:,f}"

@@ -1,0 +1,96 @@
+"""Selects the part of a file that the preview shows: one sheet, one page of its rows and one of its columns."""
+
+from __future__ import annotations
+
+import re
+from bisect import bisect_left
+from collections import Counter
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Final
+
+from web.core.pagination import Page, offset_page
+from web.imports.sheet_grid import contains, visible_columns
+from workflows.lists.findings import Place
+from workflows.lists.interpretation.choices import CellRef
+from workflows.lists.interpretation.model import Interpretation, RowRole, TableLayout
+from workflows.lists.sheets import Area, Opened, letters
+
+Query = Mapping[str, str | int | None]
+
+PARAMETERS: Final = ("sheet", "sheet_role", "sheet_rows", "sheet_columns", "sheet_cell")
+ROWS: Final = 20
+COLUMNS: Final = 26
+_MOST_HEADER_ROWS: Final = 6
+_MOST_VARIANTS: Final = 12
+_ADDRESS: Final = re.compile(r"([A-Z]{0,3})(\d{0,7})")
+
+
+class Window:
+    """The rows and columns that a query selects. Invalid parameters select the defaults."""
+
+    def __init__(self, opened: Opened, interpretation: Interpretation, query: Mapping[str, str]) -> None:
+        names = [sheet.name for sheet in opened.sheets]
+        wanted = [one.choice.sheet for one in interpretation.questions] + [one.sheet for one in interpretation.tables]
+        default = next((names.index(name) + 1 for name in wanted if name in names), 1)
+        self.number = offset_page("sheet", len(names), size=1, values={"sheet": str(default), **query}).number
+        self.sheet = sheet = opened.sheets[self.number - 1]
+        self.tables = [table for table in interpretation.tables if table.sheet == sheet.name]
+        self.header_rows = {number for table in self.tables for number in table.header_rows}
+        self.roles = {row.number: interpretation.roles.get(Place(sheet.name, row.number)) for row in sheet.rows}
+        counted = Counter(self.roles.values())
+        self.counts = {role: counted[role] for role in RowRole if counted[role]}
+        self.role = next((role for role in self.counts if role == query.get("sheet_role")), None)
+
+        rows = [row for row in sheet.rows if self.role in (None, self.roles[row.number])]
+        columns = visible_columns(sheet)
+        self.target = _target(query.get("sheet_cell", ""), columns)
+        self.row_page = _page("sheet_rows", [row.number for row in rows], ROWS, query, self.target.row)
+        self.column_page = _page("sheet_columns", columns, COLUMNS, query, self.target.column)
+        self.columns = self.column_page.slice(columns)
+        groups = [columns[at : at + COLUMNS] for at in range(0, len(columns), COLUMNS)]
+        self.column_groups = [f"{letters(group[0])}–{letters(group[-1])}" for group in groups]
+        numbers = [row.number for row in self.row_page.slice(rows)]
+        self.table = self._table_at(next((one for one in numbers if one == self.target.row), min(numbers, default=0)))
+        headers = self.table.header_rows[:_MOST_HEADER_ROWS] if self.table else ()
+        shown = {*numbers, *headers}
+        self.rows = [row for row in sheet.rows if row.number in shown]
+
+    def moved(self, changes: Query) -> Query:
+        """Return the query of this window with some changes. Another sheet, role or row starts at its own page."""
+        if "sheet" in changes:
+            return changes
+        pages = {page.parameter: page.number for page in (self.row_page, self.column_page) if page.number > 1}
+        query = {"sheet": self.number, "sheet_role": self.role, "sheet_cell": self.target.address, **pages}
+        if changes.keys() & {"sheet_role", "sheet_cell"}:
+            query |= {"sheet_role": None, "sheet_rows": None, "sheet_cell": None}
+        return {**query, **changes}
+
+    @property
+    def variants(self) -> list[TableLayout]:
+        """The first table with each set of headings. Printed pages and tables side by side count as one."""
+        by_header = {tuple(table.header_rows): table for table in reversed(self.tables)}
+        by_columns = {frozenset(one.key for one in table.columns.values()): table for table in by_header.values()}
+        return sorted(by_columns.values(), key=lambda table: table.range.first_row)[:_MOST_VARIANTS]
+
+    def is_in_table(self, area: Area) -> bool:
+        """Tell whether a cell is in the range of a table."""
+        return any(contains(table.range, area.first_row, area.first_column) for table in self.tables)
+
+    def _table_at(self, row: int) -> TableLayout | None:
+        last = self.tables[-1] if self.tables else None
+        return next((table for table in self.tables if row <= table.range.last_row), last)
+
+
+def _target(address: str, columns: list[int]) -> CellRef:
+    found = _ADDRESS.fullmatch(address.strip().upper())
+    if found is None:
+        return CellRef(None)
+    return CellRef(None, int(found[2] or 0) or None, next((at for at in columns if letters(at) == found[1]), None))
+
+
+def _page(parameter: str, items: list[int], size: int, query: Mapping[str, str], target: int | None) -> Page:
+    page = offset_page(parameter, len(items), size=size, values=query)
+    if target is None or parameter in query:
+        return page
+    return replace(page, number=min(bisect_left(items, target) // size + 1, page.last))

@@ -1,0 +1,159 @@
+"""Remembers an office's choices for its next file with the same headings.
+
+A choice that describes the form is applied, unless the new file speaks against it. A choice that can differ between
+two files of one form, such as the area or a column's year, is only offered.
+"""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Final
+
+from sqlalchemy import delete, select
+from sqlalchemy.orm import Session
+
+from workflows.imports.layouts import HeaderLayout, header_layouts
+from workflows.imports.models import RememberedChoice
+from workflows.lists.interpretation.choices import Aspect, Choices, Origin, choice_key
+from workflows.lists.interpretation.model import Interpretation
+from workflows.lists.sheets import Opened
+from workflows.lists.tables import OF_YEAR
+
+Interpret = Callable[[Choices], Interpretation]
+_Layouts = Mapping[str | None, HeaderLayout]
+
+_APPLIED: Final = (Aspect.RECORD_START, Aspect.DATE_ORDER, Aspect.MONEY_UNIT)
+_OFFERED: Final = (Aspect.AREA, Aspect.DECIMAL_MARK)
+_ANY_LAYOUT: Final = ""
+_MOST_RECALLED: Final = 1_000
+
+
+@dataclass(frozen=True, slots=True)
+class Recalled:
+    """The remembered choices that fit a file."""
+
+    applied: Choices = field(default_factory=dict)
+    offered: Choices = field(default_factory=dict)
+    """These take effect only if the user confirms them."""
+
+
+def remember(
+    session: Session, office: str, kind: str, opened: Opened, interpretation: Interpretation, now: dt.datetime
+) -> None:
+    """Replace what is remembered for a file's layouts by the user's choices in its interpretation."""
+    layouts = header_layouts(opened, interpretation)
+    values: dict[tuple[str, str, str], set[str]] = {}
+    for choice in interpretation.choices:
+        if choice.origin is not Origin.USER or choice.aspect not in (Aspect.COLUMN, *_APPLIED, *_OFFERED):
+            continue
+        for layout in _layouts_of(choice.sheet, layouts):
+            if (heading := layout.headings.get(choice.subject) if choice.subject else "") is not None:
+                values.setdefault((layout.key, choice.aspect.value, heading), set()).add(choice.value)
+    own = delete(RememberedChoice).filter_by(office=office, kind=kind)
+    session.execute(own.where(RememberedChoice.layout.in_({layout.key for layout in layouts.values()})))
+    shared = {"office": office, "kind": kind, "magnitude": _magnitude(interpretation), "changed_at": now}
+    session.add_all(
+        RememberedChoice(layout=key, aspect=aspect, heading=heading, value=chosen.pop(), **shared)
+        for (key, aspect, heading), chosen in values.items()
+        if len(chosen) == 1  # Otherwise it depends on the sheet, not on the layout.
+    )
+
+
+def forget(session: Session, office: str, kind: str, opened: Opened, interpretation: Interpretation) -> None:
+    """Delete the choices that an office would be given for a file."""
+    layouts = header_layouts(opened, interpretation).values()
+    same_layout = RememberedChoice.layout.in_({layout.key for layout in layouts})
+    same_heading = RememberedChoice.heading.in_({key for layout in layouts for key in layout.headings.values()})
+    matches = same_layout | (same_heading & (RememberedChoice.layout == _ANY_LAYOUT))
+    session.execute(delete(RememberedChoice).filter_by(office=office, kind=kind).where(matches))
+
+
+def recall(session: Session, office: str, kind: str, opened: Opened, interpret: Interpret) -> Recalled:
+    """Return the remembered choices for a file. `interpret` reads the file with the given choices."""
+    query = select(RememberedChoice).filter_by(office=office, kind=kind).order_by(RememberedChoice.changed_at.desc())
+    rows = session.scalars(query.limit(_MOST_RECALLED)).all()
+    if not rows:
+        return Recalled()
+    current = interpret({})
+    layouts = header_layouts(opened, current)
+    applied, is_safe = _columns(rows, layouts, current)
+    if applied:
+        if not is_safe or _is_worse(trial := interpret(applied), current):
+            return Recalled(offered=applied)
+        current = trial
+    for aspect in _APPLIED:
+        found = _settings(aspect, rows, layouts, current)
+        if not found:
+            continue
+        choices = applied | {key: row.value for key, row in found.items()}
+        trial = interpret(choices)
+        is_plausible = aspect is not Aspect.MONEY_UNIT or all(_has_similar_amounts(trial, r) for r in found.values())
+        if is_plausible and not _is_worse(trial, current):
+            applied, current = choices, trial
+    offered = {key: row.value for one in _OFFERED for key, row in _settings(one, rows, layouts, current).items()}
+    return Recalled(applied, offered)
+
+
+def _columns(
+    rows: Sequence[RememberedChoice], layouts: _Layouts, proposal: Interpretation
+) -> tuple[dict[str, str], bool]:
+    """Return the remembered meanings of columns, and whether they can be applied without confirmation."""
+    known = {(row.layout, row.heading): row.value for row in rows if row.aspect == Aspect.COLUMN}
+    latest = {heading: value for (_layout, heading), value in reversed(known.items())}
+    proposed = {choice.key: choice.value for choice in proposal.choices}
+    choices, is_safe = {}, True
+    for sheet, layout in layouts.items():
+        for column, heading in layout.headings.items():
+            key = choice_key(Aspect.COLUMN, column, sheet)
+            value = known.get((layout.key, heading)) or known.get((_ANY_LAYOUT, heading))
+            if value is None and not proposal.outcome.count and heading in latest:
+                value, is_safe = latest[heading], False  # An unreadable file may be a variant of a known form.
+            if value is None:
+                continue
+            choices[key], stated = value, proposed.get(key, "")
+            if value != stated and any(meaning.startswith(OF_YEAR) for meaning in (value, stated)):
+                is_safe = False
+    return choices, is_safe
+
+
+def _settings(
+    aspect: Aspect, rows: Sequence[RememberedChoice], layouts: _Layouts, current: Interpretation
+) -> dict[str, RememberedChoice]:
+    """Return what is remembered for the choices of one aspect that the file leaves open."""
+    known = {(row.layout, row.heading): row for row in rows if row.aspect == aspect}
+    found = {}
+    for choice in current.choices:
+        if choice.aspect is aspect and choice.origin is Origin.ASSUMED:
+            matches = {
+                known.get((layout.key, layout.headings.get(choice.subject, choice.subject)))
+                for layout in _layouts_of(choice.sheet, layouts)
+            }
+            if len(matches) == 1 and (row := matches.pop()) is not None:
+                found[choice.key] = row
+    return found
+
+
+def _layouts_of(sheet: str | None, layouts: _Layouts) -> list[HeaderLayout]:
+    """A choice without a sheet applies to every sheet."""
+    if sheet is None:
+        return list(layouts.values())
+    return [layouts[sheet]] if sheet in layouts else []
+
+
+def _is_worse(trial: Interpretation, before: Interpretation) -> bool:
+    """Whether a trial reads nothing, or no longer matches a figure of the file that matched before."""
+    matched = {check.source for check in trial.checks if check.agrees}
+    return not trial.outcome.count or any(check.agrees and check.source not in matched for check in before.checks)
+
+
+def _magnitude(interpretation: Interpretation) -> int | None:
+    outcome = interpretation.outcome
+    return (outcome.baht / outcome.count).adjusted() if outcome.baht and outcome.count else None
+
+
+def _has_similar_amounts(trial: Interpretation, row: RememberedChoice) -> bool:
+    """Units differ by three powers of ten, so amounts in another unit are far from those of the last file."""
+    magnitude = _magnitude(trial)
+    return magnitude is not None and row.magnitude is not None and abs(magnitude - row.magnitude) <= 1
