@@ -124,7 +124,7 @@ def apply_once(importer: Importer, import_id: int) -> None:
         source, interpretation = source_of(stored) if choices_of(stored) else None, interpretation_of(stored)
         command = importer.apply(uow, stored)
         if source is not None and (command is not None or stored.applied_at is not None):
-            remember(uow.session, own_office(), stored.table_kind, source, interpretation, uow.now)
+            remember(uow.session, own_office(), stored.table_kind, source, interpretation, now=uow.now)
         return command
 
     if (command := transact(act)) is not None:

@@ -40,7 +40,7 @@ class Recalled:
 
 
 def remember(
-    session: Session, office: str, kind: str, opened: Opened, interpretation: Interpretation, now: dt.datetime
+    session: Session, office: str, kind: str, opened: Opened, interpretation: Interpretation, *, now: dt.datetime
 ) -> None:
     """Replace what is remembered for a file's layouts by the user's choices in its interpretation."""
     layouts = header_layouts(opened, interpretation)

@@ -103,7 +103,7 @@ TABLES: Final = (
         "data:source,choices,recalled,interpretation,content,options,outcome,undo",
         ("previewing an uploaded file, and undoing its import", OFFICE, "who may import it", "30 days unchanged"),
     ),
-    table("web_list_column", Way.NONE, "plain:office,kind,heading,field", NOTHING),
+    table("import_remembered_choice", Way.NONE, "plain:office,kind,layout,aspect,heading,value", NOTHING),
     table(
         "web_draft_comment",
         Way.REPLACED,

@@ -1,0 +1,55 @@
+"""Remembered choices by header layout, in place of web_list_column.
+
+The existing columns have no layout, so they apply to every file with their heading. Headings are stored as hashes,
+which a downgrade cannot restore: offices then map their columns again.
+"""
+
+from __future__ import annotations
+
+import hashlib
+
+import sqlalchemy as sa
+from alembic import op
+
+revision = "20261231_0951"
+down_revision = "20261231_0950"
+branch_labels = None
+depends_on = None
+
+MOMENT = sa.DateTime(timezone=True)
+
+
+def upgrade() -> None:
+    key = ("office", "kind", "layout", "aspect", "heading")
+    table = op.create_table(
+        "import_remembered_choice",
+        *(sa.Column(name, sa.Text(), nullable=False) for name in (*key, "value")),
+        sa.Column("magnitude", sa.Integer(), nullable=True),
+        sa.Column("changed_at", MOMENT, nullable=False),
+        sa.PrimaryKeyConstraint(*key, name="pk_import_remembered_choice"),
+    )
+    old = sa.text("SELECT office, kind, heading, field, changed_at FROM web_list_column").columns(changed_at=MOMENT)
+    rows = [
+        {
+            "office": row.office,
+            "kind": row.kind,
+            "layout": "",
+            "aspect": "column",
+            "heading": hashlib.sha256(row.heading.encode()).hexdigest(),
+            "value": "ignore" if row.field == "remark" else row.field,
+            "changed_at": row.changed_at,
+        }
+        for row in op.get_bind().execute(old)
+    ]
+    op.bulk_insert(table, rows)
+    op.drop_table("web_list_column")
+
+
+def downgrade() -> None:
+    op.create_table(
+        "web_list_column",
+        *(sa.Column(name, sa.Text(), nullable=False) for name in ("office", "kind", "heading", "field")),
+        sa.Column("changed_at", MOMENT, nullable=False),
+        sa.PrimaryKeyConstraint("office", "kind", "heading", name="pk_web_list_column"),
+    )
+    op.drop_table("import_remembered_choice")
