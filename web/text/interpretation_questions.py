@@ -19,6 +19,9 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
     ),
     "date_order": _l("Does the day or the month come first in the dates of column %(column)s, such as %(text)s?"),
     "decimal_mark": _l("Is the decimal mark a point or a comma in numbers such as %(text)s at %(cell)s?"),
+    "holiday_area": _l("The title or sheet name leaves the area in doubt. Where do these holidays apply?"),
+    "holiday_january": _l("Row %(row)s has a January date after a December date, and no year. Which year is it in?"),
+    "holiday_year": _l("The dates have no year, and the title does not give exactly one. Which year are they in?"),
     "huge_amount": _l(
         "Row %(subject)s has %(text)s baht, which is implausible for a province. Should this row be imported?"
     ),
@@ -36,6 +39,7 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
     "other_provinces": _l(
         "Some projects (%(count)s) belong to other provinces, such as %(text)s. Should they be read?"
     ),
+    "other_table": _l("A table with other headings begins in row %(subject)s. Should its rows be part of the list?"),
     "project_start": _l(
         "“%(text)s” at %(cell)s could be a new project or part of the one above it. Where does a project begin?"
     ),

@@ -27,6 +27,6 @@ def is_note(texts: Sequence[str]) -> bool:
 
 def is_signature(texts: Sequence[str], *, is_signed: bool) -> bool:
     """Tell whether a row belongs to the signatures below a list: it begins them, or follows one and says little."""
-    if len(texts) > _FEW:
+    if len(texts) > _FEW or (len(texts) > 1 and texts[0].rstrip(".").isdecimal()):
         return False
     return is_signed or any(_SIGNATURE.match(canonical(text)) for text in texts)

@@ -20,6 +20,7 @@ class Aspect(StrEnum):
     HEADER_ROWS = "header_rows"  # 3, 3-4 or none
     COLUMN = "column"  # Subject: the column's letters. A field name, year:2028 or ignore.
     ROW = "row"  # Subject: the row's number. A `RowRole`.
+    OTHER_TABLE = "other_table"  # Subject: the row of a header of another kind. skip or read the rows below it
     RECORD_START = "record_start"  # row, number or amount
     MONEY_UNIT = "money_unit"  # Optional subject: the column's letters. baht, thousand or million
     MONEY_COLUMNS = "money_columns"  # Which of several money columns of one year to read: first, last or sum

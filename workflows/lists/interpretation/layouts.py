@@ -11,6 +11,7 @@ from workflows.lists.findings import Place
 from workflows.lists.interpretation.choices import Aspect, CellRef, Choice, Choices, Origin, choice_key, chosen
 from workflows.lists.interpretation.interpreter import Interpreter
 from workflows.lists.interpretation.model import Question, RowRole, TableLayout
+from workflows.lists.interpretation.other_tables import other_header
 from workflows.lists.interpretation.validation import NONE, VALUES, parse_range, parse_rows
 from workflows.lists.sheets import Area, Opened, Row, Sheet, letters
 from workflows.lists.tables import OF_YEAR, FieldOf, Table, guessed_tables, plain_heading, table_below
@@ -42,6 +43,7 @@ def sheet_tables(sheet: Sheet, interpreter: Interpreter, kind: TableKind) -> lis
         return []
     tables, is_detected = _find(sheet, interpreter, kind)
     tables = [_with_choices(table, interpreter, kind) for table in _with_suffixes(tables)]
+    tables = [_without_other_table(table, interpreter, kind) for table in tables]
     _record(tables, interpreter, kind)
     if is_detected or any(_is_readable(table, kind) for table in tables):
         return tables
@@ -143,6 +145,24 @@ def _with_choices(table: Table, interpreter: Interpreter, kind: TableKind) -> Ta
             choice = _column_choice(table, at, IGNORE, kind.fields)
             interpreter.add_question(Question(choice=choice, reason="unknown_meaning", facts={"text": value}))
     return with_meanings(table, meanings, kind.ignored)
+
+
+def _without_other_table(table: Table, interpreter: Interpreter, kind: TableKind) -> Table:
+    """End a table at the header of another, and ask, because the rows below it could also continue the list."""
+    index = other_header(table, kind.field_of, kind.required)
+    if index is None:
+        return table
+    sheet, header = table.sheet.name, table.rows[index].number
+    if interpreter.chosen_role(Place(sheet, header)):
+        return table
+    proposal = Choice(
+        aspect=Aspect.OTHER_TABLE, subject=str(header), sheet=sheet, value="skip", source=CellRef(sheet, header),
+        options=VALUES[Aspect.OTHER_TABLE],
+    )  # fmt: skip
+    below = table.rows[index + 1 :]
+    if interpreter.ask(proposal, "other_table").value == "skip":
+        below = [row for row in below if interpreter.chosen_role(Place(sheet, row.number))]
+    return replace(table, rows=[*table.rows[:index], *below], repeated_rows=[*table.repeated_rows, header])
 
 
 def _is_readable(table: Table, kind: TableKind) -> bool:

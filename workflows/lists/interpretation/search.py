@@ -11,7 +11,7 @@ from workflows.lists.interpretation.model import Check, CheckKind, Interpretatio
 
 _CHECKABLE: Final = (
     Aspect.RECORD_START, Aspect.MONEY_UNIT, Aspect.MONEY_COLUMNS, Aspect.DECIMAL_MARK, Aspect.NAME_COLUMN,
-    Aspect.SEVERAL_YEARS,
+    Aspect.SEVERAL_YEARS, Aspect.OTHER_TABLE,
 )  # fmt: skip
 _SKIPPING: Final = (Aspect.STRUCK_OUT, Aspect.HIDDEN_TEXT, Aspect.OTHER_PROVINCES, Aspect.ROW)
 """A formula also adds up the cells that should be skipped, so a total never decides these."""

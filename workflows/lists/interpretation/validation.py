@@ -11,14 +11,16 @@ from workflows.lists.interpretation.choices import Aspect, Choices, choice_key, 
 from workflows.lists.interpretation.model import RowRole
 from workflows.lists.sheets import MOST_COLUMNS, Area, Opened, letters
 from workflows.lists.tables import OF_YEAR
-from workflows.lists.values.areas import province_code
+from workflows.lists.values.areas import full_name, province_code
 from workflows.lists.values.years import read_year
+from workflows.province_table import NATION, province_rows, region_code
 from workflows.thai import canonical, tidy
 
 NONE: Final = "none"
 VALUES: Final[Mapping[Aspect, Sequence[str]]] = {
     Aspect.SHEET: ("read", "skip"),
     Aspect.ROW: tuple(RowRole),
+    Aspect.OTHER_TABLE: ("skip", "read"),
     Aspect.RECORD_START: ("row", "number", "amount"),
     Aspect.MONEY_UNIT: ("baht", "thousand", "million"),
     Aspect.MONEY_COLUMNS: ("first", "last", "sum"),
@@ -137,4 +139,10 @@ def _meaning(text: str) -> str | None:
 
 
 def _area(text: str) -> str | None:
-    return province_code(text) or (text.upper() if re.fullmatch(r"[a-z0-9_-]{2,20}", text) else None)
+    """Return the code of a known area. A province can also be given by its name."""
+    code = text.upper()
+    if re.fullmatch(r"[0-9]{4}|[0-9]{6}", code):
+        return code if full_name(code) not in (code, full_name(code[:-2])) else None
+    known = {one for row in province_rows() for one in (row["cluster_code"], region_code(row["region_en"]))}
+    is_province = re.fullmatch(r"TH-[0-9]{2}", code) and full_name(code) != code
+    return code if is_province or code in (NATION, *known) else province_code(text)
