@@ -12,13 +12,12 @@ from web.core import models as core
 from web.operations import models as operations
 from web.privacy import models as privacy
 from web.processes import models as processes
-from web.projects import models as projects
-from web.staffing import models as staffing
 from web.tasks import models as tasks
 from workflows.calendar import models as calendar
 from workflows.clocks import models as clocks
 from workflows.content import models as content
 from workflows.deadlines import models as deadlines
+from workflows.imports import models as imports
 from workflows.notifications import models as notifications
 from workflows.opinions import models as opinions
 from workflows.organization import models as organization
@@ -27,8 +26,8 @@ from workflows.recounts import models as recounts
 from workflows.trials import models as trials
 
 ROOMS: Final = (
-    accounts, operations, privacy, processes, staffing, tasks, calendar, clocks, content, deadlines, notifications,
-    opinions, organization, plans, projects, recounts, trials, core,
+    accounts, operations, privacy, processes, tasks, calendar, clocks, content, deadlines, notifications,
+    opinions, organization, plans, recounts, trials, core,
 )  # fmt: skip
 """The modules whose import registers the tables."""
 
