@@ -56,7 +56,7 @@ def _map_columns(importer: ListImporter, import_id: int) -> None:
 
     def save(uow: UnitOfWork) -> None:
         flow.save_reading(uow, importer, import_id, parsed, revision)
-        remember(uow.session, own_office(), parsed.table_kind, source, parsed.interpretation, uow.now)
+        remember(uow.session, own_office(), parsed.table_kind, source, parsed.interpretation, now=uow.now)
 
     transact(save)
 
