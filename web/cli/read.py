@@ -15,6 +15,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
     from decimal import Decimal
 
+    from workflows.calendar.imports import HolidayList
     from workflows.lists.errors import FileUnreadable
     from workflows.lists.findings import Finding, Place
     from workflows.lists.indicators import IndicatorLine, IndicatorList
@@ -102,6 +103,24 @@ def opinions(*, file: Path, province: str, **how: Any) -> None:
 
 @command.command()
 @click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
+@click.option("--province", help="The province of the holidays that name no area, such as TH-52.")
+@click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
+@language_option
+@choice_options
+def holidays(*, file: Path, province: str | None, **how: Any) -> None:
+    """Preview a holiday list or an iCalendar file."""
+    from web.cli.read_holidays import holiday_as_json, show_holidays
+    from web.text.areas import find_area
+    from workflows.calendar.imports import read_holidays
+
+    def read(content: bytes, choices: Choices) -> HolidayList:
+        return read_holidays(content, area_of=find_area, area=province, choices=choices)
+
+    _tell("holidays", file, province, read=read, fields=holiday_as_json, show=show_holidays, **how)
+
+
+@command.command()
+@click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
 @click.option("--province", help="A province code, such as TH-52. It does not affect how the document is read.")
 @click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
 @language_option
@@ -132,9 +151,9 @@ def documents(*, file: Path, province: str | None, as_json: bool, language: str 
 def _tell(
     kind: str,
     file: Path,
-    province: str,
+    province: str | None,
     *,
-    read: Callable[[bytes, Choices], StaffList | ProjectList | IndicatorList | OpinionList],
+    read: Callable[[bytes, Choices], StaffList | ProjectList | IndicatorList | OpinionList | HolidayList],
     fields: Callable[[Any], Mapping[str, object]],
     show: Callable[[Any], None],
     choices: Choices,
@@ -147,7 +166,8 @@ def _tell(
     from workflows.lists.formats.format_detection import load_file
     from workflows.organization.geography import areas_of_code
 
-    areas_of_code(province)
+    if province is not None:
+        areas_of_code(province)
     about = {"kind": kind, "province": province}
     with speaking(language):
         try:

@@ -101,6 +101,7 @@ COLUMNS: Final[Labels] = {
     "tambon": _l("Sub-district"),
     "district": _l("District"),
     "province": _l("Province"),
+    "region": _l("Region"),
     "local_government": _l("Local government"),
     "area_code": _l("Area code"),
     "dimension": _l("Breakdown, such as sex or type"),

@@ -13,6 +13,9 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
         "A typical project would cost %(text)s baht, which is unusually high. What unit are the amounts in?"
     ),
     "amounts_too_small": _l("A typical project would cost only %(text)s baht. What unit are the amounts in?"),
+    "area_unstated": _l(
+        "The file names no area for the values at %(cell)s, and they may not be yours. Which area are they for?"
+    ),
     "check_differs": _l(
         "The file says %(stated)s at %(cell)s; we read %(read)s. The difference depends on “%(label)s”. "
         "Which option is right?"
@@ -40,6 +43,7 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
         "Some projects (%(count)s) belong to other provinces, such as %(text)s. Should they be read?"
     ),
     "other_table": _l("A table with other headings begins in row %(subject)s. Should its rows be part of the list?"),
+    "period_unstated": _l("The table at %(cell)s states no year. Which year or month are its values for?"),
     "project_start": _l(
         "“%(text)s” at %(cell)s could be a new project or part of the one above it. Where does a project begin?"
     ),
@@ -49,5 +53,8 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
     "several_money_columns": _l("Several columns have amounts for the same year: %(text)s. Which one is the budget?"),
     "struck_name": _l("Cell %(cell)s is struck out, but the rest of its row is not. How should such cells be read?"),
     "two_budget_years": _l("The title and the name of the sheet give different years. Which fiscal year is right?"),
+    "yearly_value": _l(
+        "A plan stores one value per year, but “%(measure)s” has shorter periods. Which value should a year get?"
+    ),
     "unknown_meaning": _l("This kind of list has no column “%(text)s”. What does column %(subject)s contain?"),
 }

@@ -226,6 +226,11 @@ def notices_of(findings: Iterable[Finding]) -> list[str]:
     of_file = (
         Code.CHOICE_UNUSED,
         Code.ROWS_EXCLUDED,
+        Code.ASSUMED,
+        Code.JOINED,
+        Code.ROW_UNUSED,
+        Code.SHEET_UNUSED,
+        Code.SEVERAL_ANSWERS,
         Code.HIDDEN,
         Code.HIDDEN_SHEET,
         Code.HIDDEN_TEXT,
@@ -255,10 +260,8 @@ def finding_words(finding: Finding) -> str:
     words = _IN_TEXT if finding.code is Code.PERSONAL_DATA and finding.field else _FINDINGS[finding.code]
     if finding.field == "text":
         words = _OF_OPINION.get(finding.code, words)
-    elif finding.code in (Code.ASSUMED, Code.DUPLICATE, Code.STRUCK_OUT):
-        words = {**_TWICE, **_STRUCK_OUT, "money_unit": _ASSUMED_BAHT}.get(finding.kind, words)
-    elif finding.code is Code.JOINED and finding.kind == "record":
-        words = _CONTINUED
+    elif finding.code in (Code.ASSUMED, Code.DUPLICATE, Code.JOINED, Code.STRUCK_OUT):
+        words = {**_TWICE, **_STRUCK_OUT, "money_unit": _ASSUMED_BAHT, "record": _CONTINUED}.get(finding.kind, words)
     elif finding.code is Code.TOTAL_MISMATCH and finding.field:
         words = _OF_YEAR
     elif finding.code is Code.TOTAL_MISMATCH and finding.kind:

@@ -98,3 +98,15 @@ def test_the_kind_can_be_ticked_once():
 
 def test_a_user_picks_the_date_column():
     assert days(read((*HEADS, "หยุดจริง"), (*FAIR, "17 พ.ค. 70"), choices={"column:D": "date"})) == ["2027-05-17"]
+
+
+@pytest.mark.parametrize("year", ["2027", "2028"])
+def test_the_year_of_a_january_after_december_is_a_question(year):
+    rows = [("วันหยุดปี 2570",), HEADS, (1, "31 ธ.ค.", "วันสิ้นปี"), (2, "3 ม.ค.", "ชดเชย"), (3, "4 ม.ค.", "พิเศษ")]
+    (question,) = read(*rows).interpretation.questions
+    assert days(read(*rows, choices={question.choice.key: year})) == ["2027-12-31", f"{year}-01-03", f"{year}-01-04"]
+
+
+def test_an_exception_in_the_title_is_not_the_area():
+    (question,) = read(("วันหยุดราชการ ยกเว้นจังหวัดยะลา",), HEADS, FAIR).interpretation.questions
+    assert (question.reason, question.choice.value) == ("holiday_area", "TH")

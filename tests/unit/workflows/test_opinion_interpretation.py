@@ -130,3 +130,14 @@ def test_a_column_that_the_user_calls_names_is_masked():
 def test_no_column_choice_imports_personal_data(column):
     found = read_opinions(workbook(HEADS, *SENDERS, hidden="D"), choices={f"column:{column}": "about"})
     assert leaked([line.heard for line in lines_of(found, Way.PAPER)]) == []
+
+
+def test_a_rating_among_written_answers_keeps_its_question():
+    rows = [(DAY, "เห็นด้วย", WEIR), (DAY, "ไม่เห็นด้วย", ""), (DAY, ROAD, "")]
+    assert texts(read(("วันที่", "ความเห็นต่อแผน", "ข้อเสนอแนะ"), *rows)) == [f"ความเห็นต่อแผน: เห็นด้วย\n{WEIR}", ROAD]
+
+
+def test_masking_covers_titles_and_keeps_the_opinions_of_a_second_table():
+    rows = [("ผู้เสนอ: นางมาลี มีสุข",), ("ที่", "ชื่อ", "ข้อเสนอแนะ"), (1, "มานะ ใจดี", WEIR), ("ที่", "ข้อเสนอแนะ"), (1, ROAD)]
+    masked = mask_opinions(open_file(workbook(*rows)))
+    assert (leaked(masked.sheets), texts(read_opinions(masked))) == ([], [WEIR, ROAD])

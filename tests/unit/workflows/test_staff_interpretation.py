@@ -34,8 +34,9 @@ def test_a_person_typed_over_two_rows_is_one(rows):
     assert codes(found) == ["joined"]
 
 
-def test_a_second_position_is_not_the_office_of_the_next_person():
-    found = read(HEADS, ONE, (None, None, "รักษาการหัวหน้าฝ่าย"), TWO, ("รวม 2 คน",))
+@pytest.mark.parametrize("second", ["รักษาการหัวหน้าฝ่าย", "เกษตรอำเภอ"])
+def test_a_second_position_is_not_the_office_of_the_next_person(second):
+    found = read(HEADS, ONE, (None, None, second), TWO, (None, None, "(นายผู้ลงนาม ท้ายเอกสาร)"), ("รวม 2 คน",))
     assert [(one.name[:5], one.unit) for one in found.lines] == [("สมมติ", None), ("สมมติ", None), ("ทดลอง", None)]
     assert codes(found) == []
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from dataclasses import replace
-from functools import cached_property
+from functools import cached_property, partial
 from itertools import pairwise
 from typing import Final
 
@@ -17,7 +17,7 @@ from workflows.calendar.written_dates import (
     with_year,
 )
 from workflows.lists.context import Title, titles_of
-from workflows.lists.interpretation.choices import Aspect, Choice, Origin
+from workflows.lists.interpretation.choices import Aspect, CellRef, Choice, Origin
 from workflows.lists.interpretation.interpreter import Interpreter
 from workflows.lists.sheets import shown
 from workflows.lists.tables import Table
@@ -29,6 +29,7 @@ _TITLE: Final = re.compile("วันหยุด|^ประกาศ|ปฏิ�
 _FISCAL: Final = re.compile(r"ปีงบ|\bfy|fiscal", re.IGNORECASE)
 _ISSUED: Final = re.compile(r"(?:ณ|เมื่อ|ลง) ?วันที่.*|ที่ ?\d+/\d{4}")
 _AREA: Final = re.compile(r"(?=(?:จังหวัด|จ\.) ?([ก-๎]{3,20})|(ภาค[ก-๎]{3,20}))")
+_LIMITED: Final = re.compile("ยกเว้น ?(?:จังหวัด|ภาค)|ชายแดน|ตอนบน|ตอนล่าง")  # It is not exactly the area that it names.
 _WORDS: Final = re.compile(r"ประจำ|เดือน|[\s\d()_,:-]+")
 _FISCAL_START: Final = 10
 _PERIOD: Final = re.compile(r"(\d{4})(?:-(0[1-9]|1[0-2]))?")
@@ -68,6 +69,8 @@ class Context:
         self._year: int | None = None
         self._month: int | None = None
         self._area: str | None = None
+        self._previous: tuple[int, int] | None = None  # the year and month of the last completed date
+        self._january: int | None = None  # the year of a January that follows December
 
     def is_heading(self, text: str) -> bool:
         """Tell whether a text alone in its row states the period or the area of the rows below it."""
@@ -80,6 +83,8 @@ class Context:
         heading = _ISSUED.sub("", canonical(heading))
         if len(years := _years(heading)) == 1:
             self._year, self._is_fiscal = years[0], _FISCAL.search(heading) is not None
+        if not _months(heading) or years:
+            self._previous = self._january = None
         self._month = next(iter(_months(heading)), self._month)
         self._area = next(iter(self._areas(heading)), self._area)
 
@@ -87,7 +92,7 @@ class Context:
         """Return the area of a row, or None if it names an unknown one."""
         return self._area_of(named) if named else self._area or self._table_area
 
-    def dated(self, text: str, month: str = "", year: str = "") -> str:
+    def dated(self, row: int, text: str, month: str = "", year: str = "") -> str:
         """Complete a date with the cells for its month and year, or else from the context."""
         self._year = read_typed_year(year) or next(iter(_years(month)), self._year)
         self._is_fiscal &= not year
@@ -98,11 +103,28 @@ class Context:
             self._month = number
         if is_day_only(text) and (known := self._month or self._period[1]):
             text = f"{text} {MONTHS[known - 1]}"
-        return with_year(text, self._year_of)
+        return with_year(text, partial(self._year_of, row))
 
-    def _year_of(self, month: int) -> int | None:
+    def _year_of(self, row: int, month: int) -> int | None:
         year = self._year or self._period[0]
-        return year and year - (self._is_fiscal and month >= _FISCAL_START)
+        if year is None or self._is_fiscal:
+            return year and year - (month >= _FISCAL_START)
+        if month != 1:
+            self._january = None
+        elif self._previous == (year, len(MONTHS)):  # Either the next year begins, or the list starts again.
+            sheet, options = self._table.sheet.name, (str(year + 1), str(year))
+            proposal = Choice(
+                aspect=Aspect.PERIOD,
+                subject=str(row),
+                sheet=sheet,
+                value=options[0],
+                origin=Origin.ASSUMED,
+                source=CellRef(sheet, row),
+                options=options,
+            )
+            self._january = read_typed_year(self._interpreter.ask(proposal, "holiday_january", row=str(row)).value[:4])
+        self._previous = (year, month)
+        return self._january or year
 
     @cached_property
     def _period(self) -> tuple[int | None, int | None]:
@@ -132,6 +154,7 @@ class Context:
         stated = {area: source for text, source in self._titles for area in self._areas(text)}
         given = [self._given_area] if self._given_area and self._given_area != NATION else []
         areas = list(dict.fromkeys([*given, *stated]))
+        is_limited = not given and any(_LIMITED.search(text) for text, _source in self._titles)
         proposal = Choice(
             aspect=Aspect.AREA,
             sheet=self._table.sheet.name,
@@ -139,8 +162,9 @@ class Context:
             origin=Origin.FILE if stated else Origin.USER if given else Origin.ASSUMED,
             source=next(iter(stated.values()), None),
         )
-        if len(areas) > 1:
-            return self._area_of(self._interpreter.ask(replace(proposal, options=areas), "holiday_area").value)
+        if is_limited or len(areas) > 1:
+            doubtful = replace(proposal, value=NATION) if is_limited else replace(proposal, options=areas)
+            return self._area_of(self._interpreter.ask(doubtful, "holiday_area").value)
         return self._area_of(self._interpreter.decide(proposal).value)
 
     def _areas(self, text: str) -> list[str]:

@@ -137,7 +137,9 @@ class HolidayReader:
         if last and is_unnumbered and cells.get("date") and not cells.get("name") and self._join(row, last):
             cells = {**last.cells, "end": "", "weekday": "", **{field: text for field, text in cells.items() if text}}
         for field in ("date", "end"):
-            cells[field] = self._context.dated(cells.get(field, ""), cells.get("month", ""), cells.get("year", ""))
+            cells[field] = self._context.dated(
+                row.number, cells.get(field, ""), cells.get("month", ""), cells.get("year", "")
+            )
         if kinds := ticked({heading: values[at] for heading, at in self._ticks.items()}):
             cells["kind"] = ", ".join(kinds)
         if len(kinds) > 1:
@@ -169,6 +171,6 @@ class HolidayReader:
         if self._ends_sentence(text):
             last = self._records.pop()
             row, text = last.row, f"{last.text} {text}"
-        parts = split_sentence(self._context.dated(text) if names_day(text) else text)
+        parts = split_sentence(self._context.dated(row.number, text) if names_day(text) else text)
         cells = {"date": parts[0], "name": parts[1]} if parts else {}
         self._records.append(_Record(row, text, cells, self._context.area("")))

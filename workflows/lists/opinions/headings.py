@@ -77,7 +77,24 @@ def tables_of(sheet: Sheet) -> list[Table]:
 
 def with_inferred_columns(table: Table) -> Table:
     """Refine the meaning of a table's columns by their cells."""
-    return _with_open_questions(_by_content(_with_ticks(table)))
+    inferred = _with_open_questions(_by_content(_with_ticks(table)))
+    if inferred.of_field(TEXT):
+        return inferred
+
+    def is_only_text(column: Column) -> bool:
+        is_plain = column.field == RATING and re.fullmatch(_OPINION, plain_heading(column.heading))
+        return bool(is_plain) and not _most(_texts(table, column.at), str.isdecimal)
+
+    return replace(
+        inferred, columns=[replace(one, field=TEXT) if is_only_text(one) else one for one in inferred.columns]
+    )
+
+
+def partly_closed_questions(table: Table) -> dict[int, str]:
+    """Return the headings of the text columns that hold mostly ratings, if the table has other text columns."""
+    texts = [column for column in table.columns if column.at in table.of_field(TEXT)]
+    found = {one.at: one.heading for one in texts if not one.is_chosen and _most(_texts(table, one.at), is_rating)}
+    return found if len(found) < len(texts) else {}
 
 
 def _with_open_questions(table: Table) -> Table:
@@ -148,8 +165,13 @@ def unheaded_tables(sheet: Sheet) -> list[Table]:
 
 def sender_tables(sheet: Sheet) -> list[Table]:
     """Return every table that may identify senders, such as an attendance list."""
-    named = find_tables(sheet, field_of, lambda fields: not PLACEHOLDERS.keys().isdisjoint(fields), _is_line)
-    found = [*tables_of(sheet), *map(with_inferred_columns, named)] or unheaded_tables(sheet)
+    found = tables_of(sheet)
+    first = min(
+        (number for one in found for number in (*one.header_rows, *(row.number for row in one.rows))), default=0
+    )
+    above = replace(sheet, rows=[row for row in sheet.rows if row.number < first]) if found else sheet
+    named = find_tables(above, field_of, lambda fields: NAME in fields, _is_line)
+    found = [*found, *map(with_inferred_columns, named)] or unheaded_tables(sheet)
     if found or not sheet.rows:
         return found
     heads = (index for index, row in enumerate(sheet.rows) if field_of(plain_heading(shown(row.values[-1]))) == NAME)

@@ -13,7 +13,7 @@ from workflows.lists.masking import mask_sheet
 from workflows.lists.opinions.headings import MARK, NAME, PLACEHOLDERS, TEXT, sender_tables
 from workflows.lists.opinions.reader import digest_key, read_opinions
 from workflows.lists.opinions.rows import is_label, sender_in
-from workflows.lists.opinions.sender_names import Names, is_full_name
+from workflows.lists.opinions.sender_names import Names, without_full_names
 from workflows.lists.personal_numbers import mask_numbers
 from workflows.lists.sheets import Opened, Row, Sheet, letters
 from workflows.lists.tables import Column, Table
@@ -66,7 +66,7 @@ def _masked(sheet: Sheet, tables: Sequence[Table], names: Names) -> Sheet:
             return names.struck(text, senders[row.number])
         if at in sheet.hidden_columns:
             return None
-        nameless = PLACEHOLDERS[NAME] if is_full_name(text) else names.struck(text)
+        nameless = without_full_names(names.struck(text))
         return None if nameless == text else mask_numbers(nameless)
 
     return mask_sheet(sheet, tables, special)

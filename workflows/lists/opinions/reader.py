@@ -16,6 +16,7 @@ from workflows.lists.interpretation.layouts import TableKind, sheet_tables
 from workflows.lists.interpretation.model import Interpretation
 from workflows.lists.masking import without_chosen_numbers
 from workflows.lists.opinions.headings import (
+    COUNT,
     FIELDS,
     OTHER,
     PLACEHOLDERS,
@@ -96,7 +97,8 @@ def _read(opened: Opened, interpreter: Interpreter) -> Reading[OpinionLine]:
     if not any(line.text or line.mark for line in lines):
         raise no_table("opinions", [])
     for tally, tables in sheets:
-        tally.check(tables, _COUNTED, _COUNTED_IN_TOTAL)
+        has_frequencies = any(table.of_field(COUNT) for table in tables)
+        tally.check(tables, _COUNTED, _COUNTED if has_frequencies else _COUNTED_IN_TOTAL)
     if opened.digests:
         lines = [replace(line, digest=opened.digests.get(digest_key(line.at, line.text), "")) for line in lines]
     used = {line.at.sheet for line in lines}

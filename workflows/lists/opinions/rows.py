@@ -29,8 +29,9 @@ from workflows.lists.opinions.headings import (
     TEXT,
     TICKED,
     WAY,
+    partly_closed_questions,
 )
-from workflows.lists.opinions.ratings import is_no_comment
+from workflows.lists.opinions.ratings import is_no_comment, is_rating
 from workflows.lists.opinions.sender_names import Names, names_somebody
 from workflows.lists.opinions.vocabulary import SECTORS, WAYS
 from workflows.lists.other_rows import TOTAL, is_note, is_signature
@@ -126,6 +127,7 @@ class OpinionReader:
             if field not in self._columns and field not in self._ticks
         }
         self._dittos = Dittos()
+        self._partly_closed = partly_closed_questions(table)
         self._is_signed = False
         self.findings = [*self._of_columns(), *row_findings(table)]
 
@@ -261,11 +263,12 @@ class OpinionReader:
         """Yield the opinions of a row: none if it answers only closed questions."""
         answers = {field: self._answers(row, field) for field in (*_BESIDE, RATING)}
         said = {field: "" if found[1:] else found[0] for field, found in answers.items()}
-        is_rated = self._is_rated(row)
         written = {column: text for column in self._texts if (text := self._value(row, column))}
         comments = {column: text for column, text in written.items() if not is_no_comment(text)}
-        if is_rated and not comments and not self._of(row, MARK):
+        ratings = {one: heading for one, heading in self._partly_closed.items() if is_rating(comments.get(one, ""))}
+        if (ratings or self._is_rated(row)) and len(comments) == len(ratings) and not self._of(row, MARK):
             return
+        comments |= {column: f"{heading}: {comments[column]}" for column, heading in ratings.items()}
         self.findings += [several_answers(at, field, found) for field, found in answers.items() if found[1:]]
         received, sector, way = self._day(said[RECEIVED]), self._sector(said[SECTOR]), self._way(said[WAY])
         for field, found in ((RECEIVED, received), (SECTOR, sector), (WAY, way)):

@@ -39,6 +39,11 @@ def names_somebody(text: str) -> bool:
     return _NAMED.search(tidy(text)) is not None
 
 
+def without_full_names(text: str) -> str:
+    """Return a text with a placeholder for each such name."""
+    return re.sub(_TITLED, NO_NAME, tidy(text)) if names_somebody(text) else text
+
+
 class Names:
     """The people of a list, found by their first letters: one pattern of thousands of names would take minutes."""
 

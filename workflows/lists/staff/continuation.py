@@ -10,15 +10,19 @@ from workflows.lists.cells.ditto import is_ditto
 from workflows.lists.offices import is_office
 from workflows.lists.sheets import Row, shown
 from workflows.lists.staff import headings as heads
+from workflows.lists.staff.row_kinds import names_staff_category
 from workflows.lists.values.person_names import is_vacant, split_name, split_position
 
 _REST: Final = re.compile(r"และ|หรือ|\(|จังหวัด|ระดับ|ชำนาญ|ปฏิบัติ(?:การ|งาน)|เชี่ยวชาญ|ทรงคุณวุฒิ|อาวุโส|พิเศษ")
+_HEAD_OF_AREA: Final = re.compile("(?<!พัฒนา)(?<!สำนักงาน)(?<!ราชการ)(?<!ประจำ)(?:จังหวัด|อำเภอ)")
 _UNFINISHED: Final = ("และ", "หรือ", "-", "–", "ถึง", "@")
 
 
 def joined(above: Row, row: Row, texts: Mapping[int, str], fields: Mapping[int, str]) -> Row | None:
     """Return the row `above` completed by the next row, or None unless each of that row's `texts` continues it."""
     values = [*above.values, *[None] * (len(row.values) - len(above.values))]
+    if any(names_staff_category(text) for text in texts.values()):
+        return None
     is_numbered = any(field == heads.NUMBER and at < len(values) and values[at] for at, field in fields.items())
     for at, text in texts.items():
         before, field = shown(values[at]).strip(), fields.get(at)
@@ -56,7 +60,7 @@ def _separator(field: str | None, before: str, text: str, *, is_numbered: bool) 
     if field == heads.POSITION_UNIT and not is_rest and is_office(text):
         return None if "\n" in before else "\n"
     if field in {heads.POSITION, heads.POSITION_UNIT, heads.LEVEL}:
-        is_another = heads.POST.match(text) or is_office(text) or ("จังหวัด" in text and "จังหวัด" in before)
+        is_another = heads.POST.match(text) or is_office(text) or _HEAD_OF_AREA.search(text)
         return "" if is_rest or (is_numbered and not is_another) else None
     if field in {heads.UNIT, heads.GROUP}:
         return "" if is_rest or (is_numbered and not is_office(text)) else None

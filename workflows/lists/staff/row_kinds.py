@@ -24,6 +24,19 @@ def is_total(texts: Sequence[str]) -> bool:
     return of is None or _ALL.match(of) is not None or is_office(of)
 
 
+def names_staff_category(text: str) -> bool:
+    """Tell whether a text names a category of staff, as group headings do."""
+    return text.startswith(("ข้าราชการ", "พนักงานราชการ", "ลูกจ้าง", "ประเภท"))
+
+
+def is_signer(texts: Sequence[str]) -> bool:
+    """Tell whether a row is only the bracketed name below a signature."""
+    if len(texts) != 1 or texts[0][0] + texts[0][-1] != "()":
+        return False
+    title, name = split_title(texts[0][1:-1])
+    return title is not None and " " in name
+
+
 def group_heading(texts: Mapping[int, str], names: Collection[int], numbers: Collection[int]) -> str | None:
     """Return the heading of a group: one text alone in its row, perhaps beside a number, that names no person."""
     words = [(at, text) for at, text in texts.items() if at not in numbers or len(texts) == 1]

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
+from functools import cache
 from itertools import pairwise
 from typing import Final
 
@@ -23,7 +24,7 @@ from workflows.lists.sheets import ERRORS, Row, Value, letters, shown
 from workflows.lists.staff import headings as heads
 from workflows.lists.staff.continuation import joined
 from workflows.lists.staff.records import StaffLine
-from workflows.lists.staff.row_kinds import group_heading, is_total
+from workflows.lists.staff.row_kinds import group_heading, is_signer, is_total, names_staff_category
 from workflows.lists.tables import Table, plain_heading
 from workflows.lists.values.date_order import month_first_columns
 from workflows.lists.values.dates import ToldDate, read_cell
@@ -61,6 +62,8 @@ class PeopleReader:
             self._headings |= dict.fromkeys(mute, heads.HEADINGS[field])
         self._filled = filled_down(table.sheet)
         self._dittos = Dittos()
+        # Positions, offices and dates repeat in most rows.
+        self._tidy, self._read_date, self._with_level = cache(tidy), cache(read_cell), cache(with_level)
         self._resolved: dict[int, Value] = {}  # the current row, with merged cells and ditto marks filled in
         self._office = self._office_of_all()
         dates = [at for field in (heads.START, heads.END, heads.PERIOD) for at in self._at(field)]
@@ -85,9 +88,11 @@ class PeopleReader:
         records: list[Row | str] = []
         is_signed, next_number, hidden = False, 0, self._sheet.hidden_columns
         for row in self._table.rows:
-            texts = {at: text for at, one in enumerate(row.values) if at not in hidden and (text := tidy(shown(one)))}
+            texts = {
+                at: text for at, one in enumerate(row.values) if at not in hidden and (text := self._tidy(shown(one)))
+            }
             told, heading = list(texts.values()), None
-            is_signed = is_signature(told, is_signed=is_signed)
+            is_signed = is_signature(told, is_signed=is_signed) or (is_signer(told) and self._names.isdisjoint(texts))
             if told and is_total(told):
                 role = RowRole.TOTAL
             elif is_signed or is_note(told) or all(at in self._at(heads.NUMBER) and counts(texts[at]) for at in texts):
@@ -114,7 +119,7 @@ class PeopleReader:
         if heading is None or any((row.number, at) in self._filled for at in self._names):
             return None
         is_position = follows_person and any(at and at in texts for at in self._at(heads.POSITION))
-        return None if is_position and not is_office(heading) else heading
+        return None if is_position and not (is_office(heading) or names_staff_category(heading)) else heading
 
     def _joined(self, above: Row | str, row: Row, texts: Mapping[int, str]) -> Row | None:
         number = next(iter(self._at(heads.NUMBER)), None)
@@ -213,13 +218,13 @@ class PeopleReader:
         )
 
     def _position(self, at: Place, text: str, level: str) -> str | None:
-        return with_level(self._without_numbers(at, "position", text), level) or None
+        return self._with_level(self._without_numbers(at, "position", text), level) or None
 
     def _without_numbers(self, at: Place, field: str, text: str) -> str:
         """Return a text in one line; a telephone number in it is told of and left out."""
         found = find_number(text)
         if found is None:
-            return tidy(text)
+            return self._tidy(text)
         self.findings.append(Finding(code=Code.PERSONAL_DATA, at=at, field=field, kind=found[0]))
         return without_number(text, found[1])
 
@@ -243,7 +248,7 @@ class PeopleReader:
         return start, end
 
     def _date(self, at: Place, field: str, value: Value) -> ToldDate | None:
-        date = read_cell(value, month_first=field in self._month_first) if value is not None else None
+        date = self._read_date(value, month_first=field in self._month_first) if value is not None else None
         if date is None and not is_open(value):
             self.findings.append(Finding(code=Code.UNREADABLE, at=at, field=field, text=shown(value)))
         return date
