@@ -149,4 +149,4 @@ def test_an_oversized_file_is_rejected_before_it_is_loaded(driver, tmp_path, mon
     with pytest.raises(DeploymentRejected) as rejected:
         driver.engine.deploy(path)
 
-    assert [(one.rule, one.facts["size"]) for one in rejected.value.problems] == [("file_too_large", 600_000_000)]
+    assert [(one.rule, one.facts["size"]) for one in rejected.value.problems] == [("file_too_large", "600000000")]
