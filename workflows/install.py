@@ -89,6 +89,7 @@ from workflows.recounts import Recounting
 from workflows.registration.commands import RegisterPlan
 from workflows.shipped.commands import deploy_if_missing, upgrade_all
 from workflows.staffing.registry import STAFFING_COMMANDS
+from workflows.undo.registry import UNDO_COMMANDS
 
 if TYPE_CHECKING:
     from engine import ProcessEngine
@@ -219,7 +220,7 @@ def open_with(
     from engine import ProcessEngine
 
     keep_words()
-    register(*PAPER_COMMANDS, *STAFFING_COMMANDS, RegisterPlan)
+    register(*PAPER_COMMANDS, *STAFFING_COMMANDS, *UNDO_COMMANDS, RegisterPlan)
     register_configuration()
     written_by(FileRole.CONTENT, seal_and_index)
     examined_by(FileRole.CONTENT, objections)

@@ -49,6 +49,7 @@ LEFT_BY: Final = {
 NOT_IN_THE_WALLS: Final = {
     "imports.show",
     "imports.rejected",
+    "imports.confirm_undo",
     "opinions.list_show",
     "public.answer",
     "public.report_file",

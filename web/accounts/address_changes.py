@@ -33,6 +33,11 @@ class StoredAccounts:
         """Return those people who have started to use an account."""
         return owners_among(session, people)
 
+    def revoke_links(self, uow: UnitOfWork, people: Collection[str]) -> None:
+        """Revoke the open invitations and sign-in slips of these people."""
+        accounts = uow.session.scalars(select(Account.id).where(Account.person_id.in_(people))).all()
+        end_links(uow.session, accounts, now=uow.now)
+
     def update(self, uow: UnitOfWork, renamed: Collection[str], readdressed: Collection[str]) -> AccountUpdates:
         """Notify the owners of new names and addresses, and replace the links that went to earlier addresses."""
         if renamed:

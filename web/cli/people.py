@@ -89,6 +89,7 @@ def _import(
     from workflows.notifications.kinds import WayIn
     from workflows.organization.staff_lists.taking import compare, take
     from workflows.organization.term_changes import keep_operator
+    from workflows.undo.staff_record import recording_staff
 
     with opened() as engine:
         with engine.reading() as reading:
@@ -110,9 +111,10 @@ def _import(
         if dry_run:
             return preview(choice), None, home
         with engine.unit_of_work() as uow:
-            taken = take(uow.session, read, home, choice, may=bool, reason=file.name, actor=uow.actor, now=uow.now)
+            stored = begin_import(uow, ImportKind.STAFF, home, file, parsed)
+            with recording_staff(uow, stored):
+                taken = take(uow.session, read, home, choice, may=bool, reason=file.name, actor=uow.actor, now=uow.now)
             if taken.new or taken.changed or taken.ended:
-                stored = begin_import(uow, ImportKind.STAFF, home, file, parsed)
                 close(stored, choice, taken, now=uow.now)
                 uow.session.add(stored)
                 keep_operator(uow.session, home, operator_name(), actor=uow.actor, now=uow.now)

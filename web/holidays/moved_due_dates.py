@@ -16,6 +16,7 @@ from engine import SYSTEM
 from web.core.changes import presents, submit_change, value_kind
 from web.core.composition import Reading, transact
 from web.core.confirm_effects import Shown, told_effects
+from web.imports.undo import present_undo
 from web.text.areas import area_choices, area_name
 from web.text.labels import HOLIDAY_KINDS
 from web.text.template_texts import language
@@ -29,6 +30,7 @@ from workflows.organization.titles import unit_name
 from workflows.organization.units import unit_names
 from workflows.plans.schedule.reissues import dates_on
 from workflows.recounts import MovedClock, preview
+from workflows.undo.holidays import UndoHolidayImport
 
 AT_ONCE = 1.0  # seconds that a request gives to due dates; the worker or the next request does the rest
 _FIELDS = {
@@ -107,6 +109,7 @@ def _area_or_office(read: Reading, code: str) -> str:
 
 
 presents(ChangeCalendar, done=_approved)
+present_undo(UndoHolidayImport, after=move_on)
 value_kind("calendar_field", lambda _read, code: _FIELDS[code])
 value_kind("holiday_kind", lambda _read, code: HOLIDAY_KINDS[code])
 value_kind("hours_area", _area_or_office)

@@ -16,5 +16,7 @@ ROUTES: Final = (
         Route("GET", "imports.show", _l("Preview a list import"), _LINES),
         Route("GET", "imports.rejected", _l("Rows to fix, with reasons (Excel)"), _LINES),
         Route("POST", "imports.correct", _l("Correct how a file is read"), _LINES),
+        Route("GET", "imports.confirm_undo", _l("Preview the undo of an import"), _LINES),
+        Route("POST", "imports.undo", _l("Undo this import"), _LINES),
     ),
 )

@@ -13,9 +13,10 @@ from web.core.composition import Reading, reading
 from web.core.http.downloads import download
 from web.imports.importer import Importer, Page, TableImporter
 from web.imports.sheet import SheetPreview
+from web.imports.undo import undo_status
 from web.text.lists import other_kind_words, place_words
 from workflows.files.kinds import XLSX
-from workflows.imports.models import StoredImport
+from workflows.imports.models import ImportState, StoredImport
 from workflows.imports.store import (
     KEPT_FOR,
     choices_of,
@@ -45,7 +46,9 @@ def import_page(
     """Render the preview of an import, or its result. `sheet` carries a correction that was refused."""
     with reading() as read:
         stored = importer.find(read, import_id)
-        if not stored.is_preview:
+        if stored.state == ImportState.UNDONE:
+            page = Page("imports/undone.html")
+        elif not stored.is_preview:
             page = importer.result(read, stored)
         elif stored.content:
             page = importer.preview(read, stored)
@@ -55,7 +58,13 @@ def import_page(
             page = Page("imports/unrecognised.html", {"other_kind": words})
         sheet = sheet or sheet_of(read, importer, stored)
         return render_template(
-            page.template, importer=importer, stored=stored, sheet=sheet, errors=errors, **page.context
+            page.template,
+            importer=importer,
+            stored=stored,
+            sheet=sheet,
+            errors=errors,
+            undo_status=undo_status(read, stored),
+            **page.context,
         )
 
 

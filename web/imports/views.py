@@ -15,9 +15,11 @@ from web.imports.flow import ReadingRefused, open_import, read_again, save_readi
 from web.imports.importer import Importer, TableImporter, own_office
 from web.imports.pages import import_page, rejected_rows, sheet_of
 from web.imports.sheet_form import submit
+from web.imports.undo import confirmation_page, submit_undo
 from workflows.imports.errors import PreviewOutdated
 from workflows.imports.remembered import Recalled, forget
 from workflows.imports.store import require_preview
+from workflows.undo.registry import undo_command
 
 blueprint = Blueprint("imports", __name__, url_prefix="/imports")
 
@@ -50,6 +52,25 @@ def correct(import_id: int) -> Response | tuple[str, int]:
     except PreviewOutdated as error:
         flash(own_words(error), "due")
         return redirect(importer.url(import_id), code=303)
+
+
+@blueprint.get("/<int:import_id>/undo")
+@signed_in
+def confirm_undo(import_id: int) -> str:
+    """Show what undoing an import would change."""
+    with reading() as read:
+        importer = open_import(read, import_id)[0]
+    return confirmation_page(importer, import_id)
+
+
+@blueprint.post("/<int:import_id>/undo")
+@signed_in
+def undo(import_id: int) -> Response | tuple[str, int]:
+    """Undo an import, or ask for the approval to do so."""
+    with reading() as read:
+        importer, stored = open_import(read, import_id)
+        command = undo_command(stored)
+    return submit_undo(importer, command)
 
 
 def _correct(importer: TableImporter, import_id: int) -> Response | tuple[str, int]:

@@ -23,6 +23,7 @@ from workflows.errors import DomainError
 from workflows.organization.capacities import capacities_of
 from workflows.organization.corrections import ERASED
 from workflows.organization.name_order import name_order
+from workflows.undo.staff_record import erase_records
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -153,6 +154,7 @@ def anonymise(uow: UnitOfWork, subject: Subject, *, reason: str, progress: Progr
     for name in subject.names:
         note_erasure(uow.session, name, reference, now=uow.now)
     if subject.id:
+        erase_records(uow.session, subject.id)
         _erase_person(uow.session, subject, reference, uow)
     counts = {share.table: share.rows for share in found.goes}
     record_act(uow, "anonymise", subject, reason=reason.strip(), counts=counts)

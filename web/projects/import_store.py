@@ -27,6 +27,7 @@ from workflows.lists.errors import FileUnreadable
 from workflows.lists.findings import Place
 from workflows.lists.interpretation.choices import Choices
 from workflows.lists.sheets import Opened
+from workflows.undo.content import recording_content
 
 
 class ListReader(TableReader):
@@ -68,7 +69,8 @@ def apply_list(
 ) -> Proposal:  # fmt: skip
     """Import a list and record the outcome. To leave rows out, pass the `review` of the whole list."""
     held = {line.at for line in review.lines(State.DOUBTFUL)} if review and only_sure else set()
-    taken = Review(take(uow, plan_key, listed, without={*held, *skipped}, overriding=overriding))
+    with recording_content(uow, stored, plan_key):
+        taken = Review(take(uow, plan_key, listed, without={*held, *skipped}, overriding=overriding))
     review = review or taken
     left = rejected_lines(listed, review, also=State.DOUBTFUL if held else State.LEFT)
     outcome = {
@@ -111,6 +113,7 @@ def apply_text(
     uow: UnitOfWork, stored: StoredImport, plan_key: str, text: Text, choices: chapters.Choices
 ) -> chapters.TextProposal:
     """Import a document and record the outcome."""
-    taken = take_text(uow, plan_key, text, choices)
+    with recording_content(uow, stored, plan_key):
+        taken = take_text(uow, plan_key, text, choices)
     mark_applied(stored, outcome=text_page.told_of(taken), rejected=dump_text(Text((), ())), now=uow.now)
     return taken

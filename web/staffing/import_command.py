@@ -19,6 +19,7 @@ from workflows.organization.staff_lists.taking import ListChanged, Seen, compare
 from workflows.staffing.accounts import AccountUpdates, update_accounts
 from workflows.staffing.preview import StaffingCommand
 from workflows.staffing.rules import StaffingRules
+from workflows.undo.staff_record import recording_staff
 
 
 @dataclass(frozen=True, slots=True)
@@ -80,10 +81,11 @@ class ImportStaffList(StaffingCommand[AccountUpdates]):
     def apply(self, uow: UnitOfWork, /) -> AccountUpdates:
         kept, preview = self._list(uow), self.preview
         seen = Seen(preview.selection.choice, preview.mark) if preview and preview.day == day_of(uow.now) else None
-        taken = take(
-            uow.session, load_staff(kept.content), self.province, self.selection.choice,
-            may=StaffingRules(uow).may_staff, reason=self.reason or kept.name, actor=uow.actor, now=uow.now, seen=seen,
-        )  # fmt: skip
+        with recording_staff(uow, kept):
+            taken = take(
+                uow.session, load_staff(kept.content), self.province, self.selection.choice, seen=seen,
+                may=StaffingRules(uow).may_staff, reason=self.reason or kept.name, actor=uow.actor, now=uow.now,
+            )  # fmt: skip
         close(kept, self.selection.choice, taken, now=uow.now)
         return update_accounts(uow, renamed=taken.renamed, readdressed=taken.readdressed)
 

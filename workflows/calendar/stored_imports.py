@@ -13,6 +13,7 @@ from workflows.imports.codec import build, dump, parse
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.reading import TableReader
 from workflows.imports.store import Parsed, mark_applied
+from workflows.imports.undo import HolidayRecord
 from workflows.lists.interpretation.choices import Choices
 from workflows.lists.sheets import Opened
 
@@ -44,4 +45,4 @@ def close_import(stored: StoredImport, added: Sequence[SeedHoliday], revision: i
     lines = [one for one in load_holidays(stored.content).lines if one.trouble and one.holiday not in added]
     outcome = {"added": len(added), "revision": revision}
     mark_applied(stored, outcome=outcome, rejected=dump({"lines": lines, "findings": []}), now=now)
-    stored.options = "{}"
+    stored.options, stored.undo = "{}", dump(HolidayRecord(revision))

@@ -103,16 +103,14 @@ def require_ready(stored: StoredImport, revision: int | None = None) -> None:
         raise PreviewOutdated
 
 
-def mark_applied(
-    stored: StoredImport, *, outcome: Mapping[str, Any], rejected: str, now: dt.datetime, undo: str | None = None
-) -> None:
+def mark_applied(stored: StoredImport, *, outcome: Mapping[str, Any], rejected: str, now: dt.datetime) -> None:
     """Close an import, in the transaction that writes its rows. `rejected` replaces its content."""
     require_preview(stored)
     require_answered(interpretation_of(stored))
     stored.state, stored.applied_at, stored.changed_at = ImportState.APPLIED.value, now, now
     stored.source, stored.interpretation, stored.content = None, None, rejected
     stored.revision += 1
-    stored.outcome, stored.undo = json.dumps(outcome, ensure_ascii=False, default=str), undo
+    stored.outcome = json.dumps(outcome, ensure_ascii=False, default=str)
 
 
 def source_of(stored: StoredImport) -> Opened | None:

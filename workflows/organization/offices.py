@@ -19,6 +19,7 @@ from workflows.organization.models import ActingOrder, Holding, Position, Unit
 from workflows.organization.office_names import same_name
 from workflows.organization.roles import IN_PROVINCES, UnitKind
 from workflows.organization.second_person import guard
+from workflows.organization.undone_imports import is_undone_office
 from workflows.organization.units import add_unit, get_unit, renew_names, units_below
 from workflows.thai import tidy
 
@@ -76,13 +77,18 @@ def add_office(
     session.scalars(select(Unit).where(Unit.code == province).with_for_update()).one()  # numbers are given in turn
     known = offices_by_name(session, province)
     same = known.get(same_name(name_th, province=geography.provinces()[province].name_th))
-    if same is not None:
+    if same is not None and not session.scalar(select(Unit.code).where(Unit.code == same.code, is_undone_office())):
         raise OfficeExists(f"Expected an office that {province} has not, but {same.code} is {name_th}.", unit=same.code)
+    sector, owes_data = SECTORS[kind] if sector is None else sector, kind in OWING if owes_data is None else owes_data
+    if same is not None and same.kind == kind:  # An undone import left it behind. A district needs its code again.
+        same.closed_at, same.sector, same.owes_data = None, sector, owes_data
+        session.flush()
+        return same
     code, english = _code(session, province, kind, name_th)
     return add_unit(
         session, code, kind=kind, name_th=tidy(name_th),
         name_en=tidy(name_en) or english or tidy(name_th), parent=province,
-        sector=SECTORS[kind] if sector is None else sector, owes_data=kind in OWING if owes_data is None else owes_data,
+        sector=sector, owes_data=owes_data,
     )  # fmt: skip
 
 

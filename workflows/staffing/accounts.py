@@ -29,6 +29,9 @@ class Accounts(Protocol):
     def in_use(self, session: Session, people: Collection[str]) -> set[str]:
         """Return those people who have started to use an account."""
 
+    def revoke_links(self, uow: UnitOfWork, people: Collection[str]) -> None:
+        """Revoke the open invitations and sign-in slips of these people."""
+
     def update(self, uow: UnitOfWork, renamed: Collection[str], readdressed: Collection[str]) -> AccountUpdates:
         """Notify the owners of new names and addresses, and revoke the links that went to earlier addresses."""
 

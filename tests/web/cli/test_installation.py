@@ -59,6 +59,8 @@ SPEAK_OF_ONE = {
     "db downgrade": ("base", "--yes"),
     "deploy": (),
     "doctor": ("--json",),
+    "imports list": (),
+    "imports undo": ("1",),
     "opinions export": ("--round", "FY2571-NEW/TH-52"),
     "opinions import": ("{folder}/staff.csv", "--round", "FY2571-NEW/TH-52"),
     "opinions rounds": (),

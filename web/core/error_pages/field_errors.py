@@ -18,8 +18,10 @@ from web.core.error_pages.error_messages import RULES
 from web.core.forms.form_dates import told_notice
 from web.core.forms.page_forms import last_administrator_words
 from web.text.formatting import long_date
+from web.text.import_undo import dependency_sentences
 from web.text.labels import BODIES, closed_up, label
 from workflows.errors import DomainError
+from workflows.imports.undo import ImportInUse
 from workflows.plans.values import as_day
 
 _REASON: Final = ("comment", "answers", "outcomes", "reason", "note")
@@ -81,6 +83,8 @@ def own_words(refused: DomainError | EngineError) -> str:
             **{name: f"{refused.facts[name]:,}" for name in ("unanswered", "held")},
         )
         return str(counted)
+    if isinstance(refused, ImportInUse):
+        return " ".join([str(RULES[refused.code]), *dependency_sentences(refused)])
     if refused.code == "administrator_needed":
         return last_administrator_words()
     if refused.code == "not_the_ending_body":

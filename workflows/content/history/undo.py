@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import select
 
+from engine import Actor
 from workflows.content.codec import plain
 from workflows.content.history.change_units import Pieces, body_of, pieces_of, taken_back
 from workflows.content.history.own_changes import is_own
@@ -51,6 +52,7 @@ class Obstacle:
     undone: Pieces = field(default_factory=dict)
     parts: Sequence[Item[Body]] = ()  # that would go with it
     by: Sequence[str] = ()  # who has written in these since
+    is_linked: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -79,20 +81,22 @@ def undo(uow: UnitOfWork, plan_key: str, first: int, last: int, *, answer: str =
     with writing_parts(uow, plan_key) as copy:
         own = is_own(copy.document, uow.actor) & ContentChange.id.between(first, last)
         entries = Log(uow.session, copy.document.id).latest(own, most=_MOST_LINES)[::-1]
-        plan = _Undoing(uow, copy, entries, overrules=False)
+        plan = Reversal(uow, copy, entries)
         question = Question(plan.obstacles, plan.does_anything)
         if plan.obstacles and answer == question.answer(OVER):
-            plan = _Undoing(uow, copy, entries, overrules=True)
+            plan = Reversal(uow, copy, entries, overrules=True)
         elif plan.obstacles and answer != question.answer(SPARING):
             return question
         plan.carry_out()
     return plan.does_anything
 
 
-class _Undoing:
+class Reversal:
     """What undoing comes to; nothing is written before it is carried out."""
 
-    def __init__(self, uow: UnitOfWork, copy: WorkingCopy, entries: Sequence[Entry], *, overrules: bool) -> None:
+    def __init__(
+        self, uow: UnitOfWork, copy: WorkingCopy, entries: Sequence[Entry], *, overrules: bool = False
+    ) -> None:
         self._copy, self._overrules, self._whole = copy, overrules, copy.content()
         self.obstacles: list[Obstacle] = []
         self._later = _later(uow, copy, entries)
@@ -117,9 +121,11 @@ class _Undoing:
 
     @property
     def does_anything(self) -> bool:
+        """Whether anything is left to undo."""
         return bool(self._back or self._bodies or self._moves or self._going)
 
     def carry_out(self) -> None:
+        """Write the earlier state to the working copy."""
         copy = self._copy
         for item, before in self._back.values():
             copy.add(item, before=self._neighbour(item, item.parent, before))
@@ -196,7 +202,7 @@ class _Undoing:
             is_other = (item.body, item.parent) != (was.body, was.parent) and uid in self._later
             if parts or is_other or uid in linked or uid in self._given:
                 by = self._writers([uid, *(one.uid for one in parts)])
-                self.obstacles.append(Obstacle(Since.USED, uid, item, parts=parts, by=by))
+                self.obstacles.append(Obstacle(Since.USED, uid, item, parts=parts, by=by, is_linked=uid in linked))
                 stays |= set() if self._overrules else {uid}
         waiting = list(stays)
         while waiting:
@@ -232,7 +238,8 @@ def _later(uow: UnitOfWork, copy: WorkingCopy, entries: Sequence[Entry]) -> dict
     if not entries:
         return {}
     log = ContentChange
-    of_the_step = is_own(copy.document, uow.actor) & (log.id <= entries[-1].id)
+    first = uow.session.get_one(log, entries[0].id)
+    of_the_step = is_own(copy.document, Actor(first.actor, first.capacity)) & (log.id <= entries[-1].id)
     wanted = select(log.uid, log.actor, log.act).where(log.document_id == copy.document.id, log.id > entries[0].id)
     found: dict[str, list[tuple[str, Act]]] = {}
     for uid, person, act in uow.session.execute(

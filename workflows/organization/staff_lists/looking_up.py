@@ -14,6 +14,7 @@ from workflows.organization.geography import NATION, clusters
 from workflows.organization.models import Correction, Holding, Person, Position, Unit
 from workflows.organization.roles import UnitKind
 from workflows.organization.staff_lists.register import KnownOffice, KnownPerson, KnownTerm, Register
+from workflows.organization.undone_imports import is_undone_office, is_undone_term
 
 _SPELT: Final = ("name", "email", "title", "valid_to")
 
@@ -22,7 +23,7 @@ def look_up(session: Session, province: str, emails: Collection[str], now: dt.da
     """Return what the register has of a province, its clusters and the nation, and of people with these addresses."""
     session.flush()
     near = or_(Unit.parent == province, Unit.code.in_([province, NATION, *clusters()]))
-    units = session.execute(select(Unit.code, Unit.kind, Unit.name_th, Unit.closed_at).where(near))
+    units = session.execute(select(Unit.code, Unit.kind, Unit.name_th, Unit.closed_at).where(near, ~is_undone_office()))
     former: dict[str | None, list[str]] = defaultdict(list)
     renamed = select(Correction.unit, Correction.before).join(Unit, Unit.code == Correction.unit)
     for code, before in session.execute(renamed.where(Unit.parent == province, Correction.what == "name_th")):
@@ -32,7 +33,7 @@ def look_up(session: Session, province: str, emails: Collection[str], now: dt.da
         for code, kind, name, closed_at in units
     }
     positions = select(Position.code).join(Unit, Unit.code == Position.unit).where(near)
-    at_offices = select(Holding.person_id).where(Holding.position.in_(positions))
+    at_offices = select(Holding.person_id).where(Holding.position.in_(positions), ~is_undone_term())
     terms = {term.id: term for term in _terms(session, Holding.person_id.in_(at_offices))}  # elsewhere, too
     people = {person.id: person for person in _people(session, Person.id.in_(at_offices), now)}
     named = {person.id: person for person in _people(session, Person.email.in_(emails), now)}
@@ -45,7 +46,7 @@ def _terms(session: Session, which: ColumnElement[bool]) -> Iterator[KnownTerm]:
         Holding.id, Holding.person_id, Holding.position, Holding.valid_from, Holding.valid_to, Holding.title,
         Holding.ended_by,
     )  # fmt: skip
-    for key, person, position, start, end, title, ended_by in session.execute(wanted.where(which)):
+    for key, person, position, start, end, title, ended_by in session.execute(wanted.where(which, ~is_undone_term())):
         yield KnownTerm(key, person, position, start, end, title, was_ended=ended_by is not None)
 
 

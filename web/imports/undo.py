@@ -1,0 +1,106 @@
+"""The page that confirms the undo of any import, and the status on its result page."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from contextlib import suppress
+
+from flask import flash, redirect, render_template
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from sqlalchemy import select
+from werkzeug.wrappers import Response
+
+from web.core.changes import presentation_of, presents, submit_change, translate_rows, value_kind
+from web.core.composition import Reading, directory, trying
+from web.core.display.change_authors import by_command
+from web.core.error_pages.error_messages import RULES
+from web.core.error_pages.field_errors import own_words
+from web.core.pagination import offset_page
+from web.imports.importer import Importer
+from web.text.formatting import date_time
+from web.text.import_undo import dependency_sentences
+from workflows.approvals.changes import needs_approval
+from workflows.approvals.commands import payload_of
+from workflows.approvals.models import ChangeRequest, RequestState
+from workflows.errors import DomainError
+from workflows.imports.codec import parse
+from workflows.imports.models import ImportState, StoredImport
+from workflows.imports.undo import AlreadyUndone, ImportInUse, UndoUnavailable
+from workflows.undo.command import UndoImport
+from workflows.undo.registry import UNDO_COMMANDS, undo_command
+
+_LABELS = {
+    "added": _l("Added by the import"),
+    "changed": _l("Changed by the import"),
+    "deleted": _l("Removed by the import"),
+    "removed": _l("Removed from the plan"),
+    "restored": _l("As before the import"),
+    "withheld": _l("Withheld as entered by mistake"),
+}
+
+
+def confirmation_page(importer: Importer, import_id: int) -> str:
+    """Render what an undo would change, or the work that prevents it."""
+    with trying() as trial:
+        command = undo_command(importer.find(trial, import_id))
+        context: dict[str, object]
+        try:
+            waits, rows = needs_approval(trial, command), command.differences(trial)
+            page = offset_page("page", len(rows))
+            context = {"waits": waits, "page": page, "rows": translate_rows(trial, page.slice(rows))}
+        except ImportInUse as error:
+            context = {"refusal": RULES[error.code], "dependencies": dependency_sentences(error)}
+        except DomainError as error:
+            context = {"refusal": own_words(error)}
+    return render_template("imports/undo.html", command=command, back=importer.url(import_id), **context)
+
+
+def submit_undo(importer: Importer, command: UndoImport) -> Response | tuple[str, int]:
+    """Undo an import, or ask the second person. A second click changes nothing."""
+    back = importer.url(command.import_id)
+    try:
+        with suppress(AlreadyUndone):
+            submit_change(command, back=back)
+            if done := presentation_of(command.kind).done:
+                done(command, None)
+    except DomainError:
+        return confirmation_page(importer, command.import_id), 409
+    return redirect(back, code=303)
+
+
+def undo_status(read: Reading, stored: StoredImport) -> str:
+    """Return what a result page says instead of offering the undo, if anything."""
+    if stored.is_preview:
+        return ""
+    if stored.undo is None:
+        return str(RULES[UndoUnavailable.code])
+    if stored.state == ImportState.UNDONE:
+        who = parse(stored.undo)
+        name = (
+            by_command(who["operator"])
+            if who["operator"]
+            else directory().names_of(read.session, [who["by"]]).get(who["by"], who["by"])
+        )
+        return str(_("Undone on %(time)s by: %(name)s", time=date_time(stored.changed_at), name=name))
+    command = undo_command(stored)
+    waiting = select(ChangeRequest.id).filter_by(
+        state=RequestState.WAITING, kind=command.kind, payload=payload_of(command)
+    )
+    is_waiting = command.covers and read.session.scalar(waiting.limit(1))
+    return str(_("A request to undo this import is waiting for approval.")) if is_waiting else ""
+
+
+def present_undo(command: type[UndoImport], after: Callable[[], None] = lambda: None) -> None:
+    """Register an undo with the approval pages. `after` runs when it has been committed."""
+
+    def done(_command: UndoImport, _result: None) -> None:
+        after()
+        flash(_("The import has been undone."), "done")
+
+    presents(command, title=lambda _read, one: _("Undo the import of “%(name)s”", name=one.file_name), done=done)
+
+
+value_kind("undo_label", lambda _read, code: _LABELS[code])
+for _command in UNDO_COMMANDS:
+    present_undo(_command)

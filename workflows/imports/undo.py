@@ -1,0 +1,130 @@
+"""What an import records so that it can be undone, and why an undo is refused. The commands are in `workflows.undo`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from enum import StrEnum
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
+
+from workflows.errors import DomainError
+from workflows.imports.codec import dump
+from workflows.imports.models import ImportState, StoredImport
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+UNDO_REASON: Final = "ยกเลิกการนำเข้าไฟล์"
+"""The reason in the history of whatever an undo changes. Later staff imports recognise undone rows by it."""
+_MOST_NAMED: Final = 20
+
+
+@dataclass(frozen=True, slots=True)
+class ContentRecord:
+    """The import wrote the entries of the plan's change log after `after`, up to and including `last`."""
+
+    after: int
+    last: int
+
+
+@dataclass(frozen=True, slots=True)
+class OpinionRecord:
+    """The import's entry in the history of the consultation, if it added any opinion."""
+
+    act: int | None
+
+
+@dataclass(frozen=True, slots=True)
+class HolidayRecord:
+    """The import's revision of the calendar."""
+
+    revision: int
+
+
+@dataclass(frozen=True, slots=True)
+class WrittenRow:
+    """An office, person, term, acting order or absence that an import added or changed."""
+
+    table: str
+    key: Any
+    before: Mapping[str, Any]  # the changed columns; empty for a new row
+    digest: str  # of the imported values, to detect later edits
+
+
+@dataclass(frozen=True, slots=True)
+class StaffRecord:
+    """What a staff list changed in the register."""
+
+    rows: Sequence[WrittenRow]
+    without_account: Sequence[str]  # people with a new record or email address who had never signed in
+    request: int | None  # the approval request of the import
+
+
+class Use(StrEnum):
+    """How later work depends on an import."""
+
+    EDITED = "edited"
+    REMOVED = "removed"
+    LINKED = "linked"
+    ASSIGNED = "assigned"
+    COMMENTED = "commented"
+    OFFERED = "offered"
+    CITED = "cited"
+    SEALED = "sealed"
+    SIGNED_IN = "signed_in"
+    ACTED = "acted"
+    HAS_TASKS = "has_tasks"
+    APPOINTED = "appointed"
+    GROUPED = "grouped"
+    ANSWERED = "answered"
+    PUBLISHED = "published"
+    DEADLINE_PASSED = "deadline_passed"
+    ESCALATED = "escalated"
+
+
+class Dependency(NamedTuple):
+    """A piece of later work, with the name of the item that it concerns."""
+
+    use: Use
+    name: str
+
+
+class ImportInUse(DomainError):
+    """Expected an import on which no later work depends. `dependencies` names the first of `count` pieces."""
+
+    code = "import_in_use"
+    dependencies: Sequence[Dependency] = ()
+    count = 0
+
+
+class AlreadyUndone(DomainError):
+    """Expected an import that is in effect, but it has been undone."""
+
+    code = "import_already_undone"
+
+
+class NothingToUndo(DomainError):
+    """Expected an import with changes that are in effect, but it has none."""
+
+    code = "import_nothing_to_undo"
+
+
+class UndoUnavailable(DomainError):
+    """Expected a record of what the import changed, but an earlier release kept none or it has been deleted."""
+
+    code = "import_undo_unavailable"
+
+
+def require_unused(dependencies: Iterable[Dependency]) -> None:
+    """Raise `ImportInUse` if there is any dependency."""
+    if found := list(dict.fromkeys(dependencies)):
+        named = "; ".join(f"{one.name} ({one.use})" for one in found[:_MOST_NAMED])
+        error = ImportInUse(f"Expected an import on which no later work depends, but found: {named}.")
+        error.dependencies, error.count = found[:_MOST_NAMED], len(found)
+        raise error
+
+
+def mark_undone(uow: UnitOfWork, stored: StoredImport, operator: str = "") -> None:
+    """Close an import, and replace its record with who undid it. `operator` is the system account of a command."""
+    stored.state, stored.changed_at = ImportState.UNDONE.value, uow.now
+    stored.undo = dump({"by": uow.actor.id, "operator": operator})

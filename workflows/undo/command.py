@@ -1,0 +1,96 @@
+"""The steps that every undo shares."""
+
+from __future__ import annotations
+
+from abc import abstractmethod
+from collections.abc import Iterable
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, ClassVar, TypeVar
+
+from typing_extensions import override
+
+from workflows.approvals.commands import ChangeCommand
+from workflows.approvals.differences import Value
+from workflows.imports.codec import build, parse
+from workflows.imports.models import ImportKind, ImportState, StoredImport
+from workflows.imports.undo import (
+    AlreadyUndone,
+    Dependency,
+    NothingToUndo,
+    UndoUnavailable,
+    mark_undone,
+    require_unused,
+)
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+Record = TypeVar("Record")
+
+
+@dataclass(frozen=True, slots=True)
+class UndoImport(ChangeCommand[None]):
+    """Reverse all of an import. Submit it with `workflows.approvals.changes.submit`."""
+
+    imports: ClassVar[tuple[ImportKind, ...]]
+    covers: ClassVar[tuple[str, ...]] = ()
+    needs_rehearsal: ClassVar[bool] = False
+
+    import_id: int
+    file_name: str = ""  # for the approver; the request is kept longer than the import
+    operator: str = ""
+
+    @abstractmethod
+    def authorize(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        """Check the permission that importing needs, and lock the target."""
+
+    @abstractmethod
+    def dependencies(self, uow: UnitOfWork, stored: StoredImport, /) -> Iterable[Dependency]:
+        """Return the later work that depends on the import, or raise `NothingToUndo`."""
+
+    @abstractmethod
+    def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        """Restore what the import changed, and write that to the target's history."""
+
+    @override
+    def check(self, uow: UnitOfWork, /) -> None:
+        stored = self.stored(uow)
+        self.authorize(uow, stored)
+        uow.session.flush()
+        uow.session.refresh(stored, with_for_update=True)
+        require_undoable(stored)
+        require_unused(self.dependencies(uow, stored))
+
+    @override
+    def apply(self, uow: UnitOfWork, /) -> None:
+        stored = self.stored(uow)
+        self.reverse(uow, stored)
+        mark_undone(uow, stored, self.operator)
+
+    def stored(self, uow: UnitOfWork) -> StoredImport:
+        """Return the import."""
+        stored = uow.session.get(StoredImport, self.import_id)
+        if stored is None or stored.kind not in self.imports:
+            raise UndoUnavailable
+        return stored
+
+
+def require_undoable(stored: StoredImport) -> None:
+    """Refuse an import that is not in effect or has no record."""
+    if stored.state == ImportState.UNDONE:
+        raise AlreadyUndone
+    if stored.is_preview:
+        raise NothingToUndo
+    if stored.undo is None:
+        raise UndoUnavailable
+
+
+def record_of(stored: StoredImport, record_type: type[Record]) -> Record:
+    """Return what an import has recorded."""
+    require_undoable(stored)
+    return build(parse(stored.undo or ""), record_type)
+
+
+def label(code: str) -> tuple[Value]:
+    """Return a cell with a fixed phrase, which the web layer translates."""
+    return (Value("undo_label", code),)

@@ -1,0 +1,21 @@
+"""Finds the command that undoes an import."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from workflows.imports.models import StoredImport
+from workflows.undo.command import UndoImport
+from workflows.undo.content import UndoContentImport
+from workflows.undo.holidays import UndoHolidayImport
+from workflows.undo.opinions import UndoOpinionImport
+from workflows.undo.staff import UndoStaffImport
+
+UNDO_COMMANDS: Final[tuple[type[UndoImport], ...]] = (
+    UndoContentImport, UndoHolidayImport, UndoOpinionImport, UndoStaffImport,
+)  # fmt: skip
+
+
+def undo_command(stored: StoredImport, *, operator: str = "") -> UndoImport:
+    """Return the command for an import of any kind."""
+    return next(one for one in UNDO_COMMANDS if stored.kind in one.imports)(stored.id, stored.name, operator)
