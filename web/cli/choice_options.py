@@ -89,7 +89,7 @@ def _flag(name: str) -> str:
 
 
 def _parse(name: str, _context: click.Context, _option: click.Parameter, texts: Sequence[str]) -> list[tuple[str, str]]:
-    from workflows.lists.interpretation.validation import InvalidChoice, normalize
+    from workflows.lists.reading.validation import InvalidChoice, normalize
 
     try:
         return [normalize(key, value) for text in texts for key, value in _choices(name, text)]

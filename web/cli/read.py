@@ -189,7 +189,7 @@ def _tell(
 def _explained(findings: Sequence[Finding], interpretation: Interpretation, kind: str) -> Mapping[str, object]:
     """Return the JSON fields `findings` and `interpretation`."""
     from web.cli.read_interpretation import interpretation_as_json, question_as_json
-    from workflows.lists.interpretation.driver import question_finding
+    from workflows.lists.reading.driver import question_finding
 
     questions = [
         {**finding_as_json(question_finding(one)), **question_as_json(one, kind)} for one in interpretation.questions

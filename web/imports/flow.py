@@ -35,7 +35,7 @@ from workflows.imports.store import (
 from workflows.lists.errors import FileUnreadable
 from workflows.lists.formats.format_detection import load_file
 from workflows.lists.interpretation.choices import Choices
-from workflows.lists.interpretation.validation import InvalidChoice
+from workflows.lists.reading.validation import InvalidChoice
 
 
 class ReadingRefused(Exception):

@@ -17,7 +17,7 @@ from web.text.interpretation import choice_label, origin_label, value_label
 from workflows.lists.columns import IGNORE
 from workflows.lists.interpretation.choices import Aspect, Choice, Choices, Origin, split_key
 from workflows.lists.interpretation.model import Interpretation
-from workflows.lists.interpretation.validation import VALUES
+from workflows.lists.reading.validation import VALUES
 from workflows.lists.sheets import letters
 from workflows.lists.tables import OF_YEAR
 

@@ -11,7 +11,7 @@ from web.imports.sheet import SheetPreview
 from web.imports.sheet_fields import Field
 from web.text.areas import find_area
 from workflows.lists.interpretation.choices import Aspect
-from workflows.lists.interpretation.validation import NONE, InvalidChoice, normalize
+from workflows.lists.reading.validation import NONE, InvalidChoice, normalize
 from workflows.lists.values.areas import Areas, province_code
 from workflows.organization.geography import provinces_around
 

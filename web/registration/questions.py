@@ -11,7 +11,7 @@ from web.text.areas import find_area
 from web.text.interpretation import choice_label, question_text, value_label
 from workflows.lists.interpretation.choices import Aspect, Choice, split_key
 from workflows.lists.interpretation.model import Question
-from workflows.lists.interpretation.validation import InvalidChoice, normalize
+from workflows.lists.reading.validation import InvalidChoice, normalize
 
 
 @dataclass(slots=True)

@@ -26,10 +26,10 @@ from workflows.lists.formats.delimited_text import read_text
 from workflows.lists.formats.format_detection import open_file, text_of
 from workflows.lists.formats.html_tables import is_web_page
 from workflows.lists.interpretation.choices import Choices
-from workflows.lists.interpretation.driver import Reading, interpret
 from workflows.lists.interpretation.interpreter import Interpreter
-from workflows.lists.interpretation.layouts import TableKind, sheet_tables
 from workflows.lists.interpretation.model import Interpretation
+from workflows.lists.reading.driver import Reading, interpret
+from workflows.lists.reading.layouts import TableKind, sheet_tables
 from workflows.lists.row_tally import RowTally
 from workflows.lists.sheets import Opened, Row, Sheet
 

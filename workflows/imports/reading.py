@@ -16,7 +16,7 @@ from workflows.imports.store import Parsed
 from workflows.lists.errors import FileUnreadable, Reason
 from workflows.lists.interpretation.choices import Choices
 from workflows.lists.interpretation.model import Interpretation
-from workflows.lists.interpretation.validation import InvalidChoice
+from workflows.lists.reading.validation import InvalidChoice
 from workflows.lists.sheets import Opened
 
 

@@ -17,8 +17,6 @@ Said = Mapping[str, str]
 
 IGNORE: Final = "ignore"
 NOT_READ: Final = "remark"
-UNHEADED: Final = "#"
-"""Begins the key of a column without a heading, which means nothing in another file."""
 _REPEATABLE: Final = (NOT_READ, "dimension", "value", "text", "rating", "contact", "other")
 _LONGEST_KEY: Final = 200
 
@@ -30,7 +28,7 @@ def keyed(table: Table) -> dict[str, Column]:
     found = {}
     for at in table.positions():
         column = headed.get(at, Column(at, "", None))
-        key = plain_heading(column.heading)[:_LONGEST_KEY] or f"{UNHEADED}{at}"
+        key = plain_heading(column.heading)[:_LONGEST_KEY] or f"#{at}"
         seen[key] += 1
         found[key if seen[key] == 1 else f"{key}/{seen[key]}"] = column
     return found

@@ -4,13 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from enum import StrEnum
-from typing import TYPE_CHECKING
 
 from workflows.errors import DomainError
 from workflows.lists.findings import Finding
-
-if TYPE_CHECKING:
-    from workflows.lists.interpretation.model import Interpretation
+from workflows.lists.interpretation.model import Interpretation
+from workflows.lists.sheets import LARGEST, MOST_COLUMNS, MOST_ROWS
 
 
 class Reason(StrEnum):
@@ -47,6 +45,18 @@ def old_format(kind: str) -> FileUnreadable:
         f"Expected a list in a form of today, but the file is a {kind} of an older one.",
         reason=Reason.OLD_FORMAT,
         kind=kind,
+    )
+
+
+def too_large() -> FileUnreadable:
+    """Return the refusal of what is larger than any list."""
+    return FileUnreadable(
+        f"Expected a list of at most {MOST_ROWS} rows, {MOST_COLUMNS} columns and {LARGEST // 1_000_000} MB,"
+        " but it is larger.",
+        reason=Reason.TOO_LARGE,
+        rows=MOST_ROWS,
+        columns=MOST_COLUMNS,
+        megabytes=LARGEST // 1_000_000,
     )
 
 

@@ -12,17 +12,18 @@ from typing import Final
 from workflows.lists.cells.ditto import Dittos, has_dittos, is_ditto
 from workflows.lists.errors import no_table
 from workflows.lists.findings import Code, Finding, Place
-from workflows.lists.interpretation.driver import Line
 from workflows.lists.interpretation.interpreter import Interpreter
-from workflows.lists.interpretation.layouts import TableKind, sheet_tables
 from workflows.lists.interpretation.model import RowRole
 from workflows.lists.left_out import columns_left_out, row_findings
 from workflows.lists.merging import filled_down
-from workflows.lists.other_rows import is_note, is_signature
+from workflows.lists.other_rows import TOTAL, is_note, is_signature
 from workflows.lists.personal_numbers import find_number, without_number
+from workflows.lists.reading.driver import Line
+from workflows.lists.reading.layouts import TableKind, sheet_tables
 from workflows.lists.sheets import ERRORS, Opened, Row, Sheet, Value, letters, shown
 from workflows.lists.tables import OF_YEAR, FieldOf, IsLine, Table, find_tables, plain_heading
 from workflows.lists.values.amounts import read_number, says_nothing
+from workflows.lists.values.areas import is_province
 from workflows.lists.values.years import split_years
 from workflows.thai import canonical, tidy
 
@@ -42,6 +43,9 @@ COMMON_WORDS: Final = (
     (PLACE, r"(?:หมู่บ้าน|ตำบล|อำเภอ|จังหวัด|และ){2,}|เขตการปกครอง|place|location|area"),
 )
 _FEWEST_CELLS: Final = 3  # of a row that is no title
+_LATEST_YEAR, _EARLIEST_DATE = 9_999, 19_000_101  # A number between them is neither, which is cheap to see.
+TABLE_TITLE: Final = re.compile(r"(?:ตาราง(?:ที่)?|table)$", re.IGNORECASE)
+"""The first cell of a title whose number and text follow in further cells."""
 _SHORT_YEARS: Final = 99
 _MOST_TOLD: Final = 80  # letters of what is left out
 _ADDED: Final = re.compile(r"^\d\d?(?=[ก-๙])|(?<=[ก-๙])(?:\d\d?|(?:โปรด)?ระบุ.*|ถ้ามี|[a-z]+)$")
@@ -81,7 +85,7 @@ def figures_kind(
     return TableKind(
         field_of=field_of,
         is_enough=is_enough,
-        detect=lambda sheet: tables_in(sheet, field_of, is_enough, labels)[0],
+        detect=lambda sheet: _tables_in(sheet, field_of, is_enough, labels),
         fields=fields,
         required=required,
         ignored=REMARK,
@@ -124,6 +128,7 @@ def _figures_above(table: Table, interpreter: Interpreter) -> Iterable[Finding]:
         has_figure = any(read_number(text) is not None and not split_years(text)[0] for text in texts)
         if interpreter.chosen_role(at) or interpreter.roles.get(at) is RowRole.TOTAL:
             continue
+        has_figure = has_figure and not TABLE_TITLE.match(texts[0])
         if len(texts) >= _FEWEST_CELLS and has_figure and any(len(text) > len("(10)") for text in texts):
             interpreter.roles[at] = RowRole.REJECTED
             yield unused_row(at, texts)
@@ -131,24 +136,24 @@ def _figures_above(table: Table, interpreter: Interpreter) -> Iterable[Finding]:
             interpreter.roles.setdefault(at, RowRole.HEADING)
 
 
-def tables_in(
+def _tables_in(
     sheet: Sheet, field_of: FieldOf, is_enough: Callable[[Collection[str]], bool], labels: Collection[str]
-) -> tuple[list[Table], IsLine]:
-    """Return the tables of a sheet whose headings are known, and what knows its rows of figures."""
+) -> list[Table]:
+    """Return the tables of a sheet whose headings are known."""
     is_line = _lines_of(sheet, cache(lambda text: field_of(plain_heading(text))))
-    return find_tables(sheet, field_of, is_enough, is_line, labels=labels), is_line
+    return find_tables(sheet, field_of, is_enough, is_line, labels=labels)
 
 
 def _lines_of(sheet: Sheet, field_of: FieldOf) -> IsLine:
     """Return what knows the rows with numbers that are no headings; values may look like years, too."""
     lines: set[int] = set()
-    headings: set[tuple[int, ...]] = set()
+    headings: set[tuple[tuple[int, ...], bool]] = set()
     is_titled, has_years, is_below_header = True, False, False
     for row in sheet.rows:
         years = _years_alone(row, field_of)
         if years is None:
             lines.add(row.number)
-        elif years and years not in headings:
+        elif years and (years, _is_of_province(row)) not in headings:
             fields = [field_of(text) for value in row.values if any(map(str.isalpha, text := shown(value)))]
             is_named = any(field and not field.startswith(OF_YEAR) for field in fields)
             named = (field_of(shown(value)) or "" for value in row.values)  # also those with words: 2566 (p)
@@ -159,11 +164,17 @@ def _lines_of(sheet: Sheet, field_of: FieldOf) -> IsLine:
             follow = follow or (
                 is_first and len(years) > 1 and list(years) == sorted(set(years)) and years[0] > _SHORT_YEARS
             )
-            begins_with_label = any(map(str.isalpha, shown(row.values[0]))) and not is_named
+            first = next(shown(value) for value in row.values if value is not None)
+            begins_with_label = any(map(str.isalpha, first)) and not is_named and not field_of(first)
+            is_all_headings = is_named and len(set(fields)) > 1 and all(fields) and min(years) > _SHORT_YEARS
             if min(years) <= _SHORT_YEARS < max(years) or (begins_with_label and is_below_header and not is_titled):
                 lines.add(row.number)  # values that look like years
-            elif (is_named and follow) or ((is_named or follow) and (is_titled or not has_years)):
-                headings.add(years)
+            elif (
+                (is_all_headings and not TOTAL.match(first))
+                or (is_named and follow)
+                or ((is_named or follow) and (is_titled or not has_years))
+            ):
+                headings.add((years, _is_of_province(row)))
             else:
                 lines.add(row.number)
         if not has_years and row.number not in lines:
@@ -174,8 +185,15 @@ def _lines_of(sheet: Sheet, field_of: FieldOf) -> IsLine:
     return lambda row: row.number in lines
 
 
+def _is_of_province(row: Row) -> bool:
+    texts = (value for value in row.values if isinstance(value, str))
+    return any(is_province(text) or is_province(text.partition(" ")[0]) for text in texts)
+
+
 def _years_alone(row: Row, field_of: FieldOf) -> tuple[int, ...] | None:
     """Return the numbers of a row if each of them may be a year."""
+    if any(isinstance(value, int) and _LATEST_YEAR < value < _EARLIEST_DATE for value in row.values):
+        return None
     years = []
     for value in row.values:
         if value is not None and (number := read_number(value)) is not None:
@@ -211,7 +229,13 @@ class Rows:
         self._dittos = Dittos() if has_dittos(sheet) else None
         self.notes: list[str] = []
 
-    def of(self, table: Table, taken: Collection[int], figures: Collection[int]) -> list[Cells]:
+    def of(
+        self,
+        table: Table,
+        taken: Collection[int],
+        figures: Collection[int],
+        ends_notes: Callable[[str], bool] = lambda _text: False,
+    ) -> list[Cells]:
         """Return the rows of a table; columns with anything in them that are not `taken` are told."""
         left_out, findings = columns_left_out(table, figures)
         self._findings += [*findings, *row_findings(table)]
@@ -219,12 +243,14 @@ class Rows:
         is_signed = is_noted = False
         for row in self._without_dittos(table.rows):
             every = ((at, value) for at, value in enumerate(row.values) if value is not None and at not in left_out)
-            texts = {at: text for at, value in every if (text := tidy(shown(value)))}
+            texts = {
+                at: text for at, value in every if (text := tidy(value) if isinstance(value, str) else shown(value))
+            }
             told = list(texts.values())
             has_figures = any(at in figures and read_number(row.values[at]) is not None for at in texts)
             is_signed = not has_figures and is_signature(told, is_signed=is_signed)
             goes_on = is_noted and len(told) == 1 and not told[0].startswith(("ตาราง", "ชุดโครงการ", "ประเด็น"))
-            is_noted = bool(told) and not has_figures and (goes_on or is_note(told))
+            is_noted = bool(told) and not has_figures and ((goes_on and not ends_notes(told[0])) or is_note(told))
             if is_noted or is_signed or not told:
                 place = Place(self._sheet.name, row.number)
                 if self._interpreter.chosen_role(place):

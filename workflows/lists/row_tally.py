@@ -11,9 +11,9 @@ from typing import Final
 
 from workflows.lists.findings import Place
 from workflows.lists.interpretation.choices import Aspect, CellRef, Choice
-from workflows.lists.interpretation.counts import check_numbers, stated_count
 from workflows.lists.interpretation.interpreter import Interpreter
 from workflows.lists.interpretation.model import Check, CheckKind, RowRole
+from workflows.lists.reading.counts import check_numbers, stated_count
 from workflows.lists.sheets import Row, Sheet, shown
 from workflows.lists.tables import Table
 

@@ -10,8 +10,6 @@ from decimal import Decimal
 from enum import StrEnum
 from typing import Final
 
-from workflows.lists.errors import FileUnreadable, Reason
-
 MOST_ROWS: Final = 20_000
 """Rows with anything in them, of all sheets of a file together."""
 MOST_COLUMNS: Final = 200
@@ -101,46 +99,9 @@ class Opened:
     """For a masked opinion list: the hashes of the original texts, by which a repeated import is recognised."""
 
 
-class Collector:
-    """Takes the rows of a file one after another, as long as they are no more than lists have."""
-
-    def __init__(self) -> None:
-        self._count = 0
-
-    def row(self, number: int, values: Sequence[Value], into: list[Row]) -> None:
-        """Keep a row, unless it is empty; digits and signs of full width become the ordinary ones.
-
-        Raises:
-            FileUnreadable: The file has too many rows or columns.
-        """
-        width = next((at + 1 for at in range(len(values) - 1, -1, -1) if not _is_blank(values[at])), 0)
-        if not width:
-            return
-        self._count += 1
-        if self._count > MOST_ROWS or width > MOST_COLUMNS:
-            raise too_large()
-        into.append(Row(number, [narrow(value) if isinstance(value, str) else value for value in values]))
-
-
 def narrow(text: str) -> str:
     """Return a text with ordinary digits, letters and signs for those of full width."""
     return _WIDE.sub(lambda found: chr(ord(found[0]) - _WIDER_BY), text)
-
-
-def _is_blank(value: Value) -> bool:
-    return value is None or (isinstance(value, str) and not value.strip())
-
-
-def too_large() -> FileUnreadable:
-    """Return the refusal of what is larger than any list."""
-    return FileUnreadable(
-        f"Expected a list of at most {MOST_ROWS} rows, {MOST_COLUMNS} columns and {LARGEST // 1_000_000} MB,"
-        " but it is larger.",
-        reason=Reason.TOO_LARGE,
-        rows=MOST_ROWS,
-        columns=MOST_COLUMNS,
-        megabytes=LARGEST // 1_000_000,
-    )
 
 
 def letters(column: int) -> str:

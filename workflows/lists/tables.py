@@ -30,6 +30,7 @@ _SIGNS: Final = re.compile(r"[^0-9a-z\u0e01-\u0e3a\u0e40-\u0e4e]+")
 _NUMBERED: Final = re.compile(r"\(?(\d{1,2})\)?")
 _UNIT_OF_ALL: Final = re.compile("หน่วย ?:")
 _FEWEST_NUMBERED: Final = 3
+_GROUP_PREFIX: Final = 5  # letters that the headings of sibling groups share
 
 
 @dataclass(frozen=True, slots=True)
@@ -193,9 +194,15 @@ def _body(rows: Sequence[Row], printed: Collection[tuple[str, ...]]) -> tuple[li
     """Split the rows below a header into those of the table and the numbers of those that each page repeats."""
     widths = {len(texts) for texts in printed}
     body, repeated = [], []
+    groups: set[str] = set()  # how the lone texts between the rows begin
     is_top = True
-    for row in rows:
-        is_printed = len(row.values) - row.values.count(None) in widths and tuple(_texts(row)) in printed
+    for index, row in enumerate(rows):
+        texts = tuple(_texts(row)) if len(row.values) - row.values.count(None) in widths else ()
+        is_printed = bool(texts) and texts in printed
+        if len(texts) == 1 and not is_printed:
+            groups.add(texts[0][:_GROUP_PREFIX])
+        elif len(texts) == 1 and texts[0][:_GROUP_PREFIX] in groups and index + 1 < len(rows):
+            is_printed = len(_texts(rows[index + 1])) == 1  # Otherwise the group that the title began continues here.
         if is_printed or (is_top and _numbers_columns(row)):
             repeated.append(row.number)
         else:
@@ -305,6 +312,7 @@ class _Finder:
             said = {at for at, value in enumerate(row.values) if any(map(str.isalpha, shown(value)))}
             is_beside = not any(shown(row.values[at]).strip() for at in labels - over if at < len(row.values))
             is_title = any(_UNIT_OF_ALL.search(text) for text in _texts(row))
+            is_title = is_title or (0 in said and all(shown(row.values[at]).startswith("(") for at in said - {0}))
             return len(said) > 1 and is_beside and not is_title and not self._is_line(row)
 
         over = {column.at for column in head.columns if (column.field or "").startswith(OF_YEAR)}

@@ -11,8 +11,9 @@ from workflows.lists.documents.elements import NONE, Element
 from workflows.lists.documents.numbering import Numbering
 from workflows.lists.documents.runs import GONE, Gathered, Runs, font_of
 from workflows.lists.documents.styles import Styles
+from workflows.lists.errors import too_large
 from workflows.lists.formats.formatting import PLAIN, Run
-from workflows.lists.sheets import MOST_COLUMNS, too_large
+from workflows.lists.sheets import MOST_COLUMNS
 
 _NARROWEST_COLUMN: Final = 170
 """In twentieths of a point (3 mm). Word adds a narrower column wherever the borders of two rows do not line up."""

@@ -6,8 +6,9 @@ import re
 from typing import Final
 
 from workflows.lists.errors import FileUnreadable, Reason
+from workflows.lists.formats.collector import Collector
 from workflows.lists.formats.quoting import Splitter, find_delimiter
-from workflows.lists.sheets import Collector, Row, Sheet
+from workflows.lists.sheets import Row, Sheet
 
 _SAID: Final = re.compile(r"\s*\"?sep=([,;\t|])\"?(?:\r\n?|\n|$)", re.IGNORECASE)
 _ONE_CELL: Final = 131_072

@@ -11,10 +11,11 @@ from typing import Final
 from workflows.lists.documents.body import open_body
 from workflows.lists.documents.table_cells import Blocks, TableCell, WordTable
 from workflows.lists.errors import not_a_list
+from workflows.lists.formats.collector import Collector
 from workflows.lists.formats.formatting import Formatting
 from workflows.lists.formats.zip_archives import Package
 from workflows.lists.other_rows import TOTAL, is_note
-from workflows.lists.sheets import Area, Collector, Opened, Row, Sheet, Value
+from workflows.lists.sheets import Area, Opened, Row, Sheet, Value
 
 _MAX_TITLES: Final = 8
 _LONGEST_TITLE: Final = 250

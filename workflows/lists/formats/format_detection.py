@@ -6,7 +6,7 @@ import os
 from pathlib import Path
 from typing import IO, Final
 
-from workflows.lists.errors import FileUnreadable, Reason, encrypted, not_a_list, old_format
+from workflows.lists.errors import FileUnreadable, Reason, encrypted, not_a_list, old_format, too_large
 from workflows.lists.formats.delimited_text import read_text
 from workflows.lists.formats.docx_tables import read_docx_tables
 from workflows.lists.formats.encodings import decode
@@ -15,7 +15,7 @@ from workflows.lists.formats.ods import read_document
 from workflows.lists.formats.xls import read_xls
 from workflows.lists.formats.xlsx import read_workbook, related_parts
 from workflows.lists.formats.zip_archives import Package
-from workflows.lists.sheets import LARGEST, Opened, too_large
+from workflows.lists.sheets import LARGEST, Opened
 
 _ARCHIVE: Final = b"PK\x03\x04"
 _OLD_OFFICE: Final = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"

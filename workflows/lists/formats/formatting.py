@@ -8,9 +8,10 @@ from dataclasses import dataclass
 from itertools import groupby
 from typing import Final
 
+from workflows.lists.errors import too_large
 from workflows.lists.formats.format_codes import NumberFormat
 from workflows.lists.formats.number_formats import as_shown
-from workflows.lists.sheets import MOST_COLUMNS, MOST_ROWS, Mark, MarkKind, Scale, Value, rescaled, too_large
+from workflows.lists.sheets import MOST_COLUMNS, MOST_ROWS, Mark, MarkKind, Scale, Value, rescaled
 
 _SUPERSCRIPT: Final = str.maketrans("0123456789-", "⁰¹²³⁴⁵⁶⁷⁸⁹⁻")
 _FOOTNOTE: Final = re.compile(r"(?:[(\[/]?(?:\d{1,2}+|[a-zก-ฮ](?![a-zก-๙])|[*†‡]++)[)\]/.]?[, ]*+){1,4}", re.IGNORECASE)

@@ -7,9 +7,10 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from typing import Final
 
+from workflows.lists.formats.collector import Collector
 from workflows.lists.formats.formatting import PLAIN, Formatting, Run
 from workflows.lists.formats.html_styles import Look, StyleSheet
-from workflows.lists.sheets import MOST_COLUMNS, MOST_ROWS, Area, Collector, Row, Sheet, Value
+from workflows.lists.sheets import MOST_COLUMNS, MOST_ROWS, Area, Row, Sheet, Value
 
 _SIGNS: Final = re.compile(r"<(?:html|body|table)\b", re.IGNORECASE)
 _LOOKED_AT: Final = 10_000

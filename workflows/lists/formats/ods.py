@@ -6,13 +6,14 @@ from dataclasses import replace
 from typing import Final
 
 from workflows.files.watching import Attributes
-from workflows.lists.errors import FileUnreadable, Reason, not_a_list
+from workflows.lists.errors import FileUnreadable, Reason, not_a_list, too_large
+from workflows.lists.formats.collector import Collector
 from workflows.lists.formats.format_codes import GENERAL
 from workflows.lists.formats.formatting import Formatting, Run
 from workflows.lists.formats.number_formats import written_moment
 from workflows.lists.formats.ods_styles import PERCENT, Styles
 from workflows.lists.formats.zip_archives import LocalNames, Package
-from workflows.lists.sheets import MOST_COLUMNS, MOST_ROWS, Area, Collector, Opened, Row, Sheet, Value, too_large
+from workflows.lists.sheets import MOST_COLUMNS, MOST_ROWS, Area, Opened, Row, Sheet, Value
 
 _CONTENT: Final = "content.xml"
 _STYLES: Final = "styles.xml"

@@ -12,11 +12,12 @@ from typing import Any, Final
 
 import orjson
 
-from workflows.lists.errors import FileUnreadable, Reason, encrypted
+from workflows.lists.errors import FileUnreadable, Reason, encrypted, too_large
+from workflows.lists.formats.collector import Collector
 from workflows.lists.formats.format_codes import GENERAL, NumberFormat, number_format
 from workflows.lists.formats.formatting import PLAIN, Font, Formatting, Run
 from workflows.lists.formats.zip_archives import broken
-from workflows.lists.sheets import MOST_COLUMNS, MOST_ROWS, Area, Collector, Opened, Row, Sheet, Value, too_large
+from workflows.lists.sheets import MOST_COLUMNS, MOST_ROWS, Area, Opened, Row, Sheet, Value
 
 _CPU_SECONDS: Final = 5
 _BYTES_PER_FURTHER_SECOND: Final = 500_000

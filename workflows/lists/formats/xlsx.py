@@ -8,10 +8,11 @@ from typing import Final
 
 from workflows.files.watching import Attributes
 from workflows.lists.errors import FileUnreadable, not_a_list, old_format
+from workflows.lists.formats.collector import Collector
 from workflows.lists.formats.xlsx_cells import Book, SheetParser
 from workflows.lists.formats.xlsx_styles import TRUE, read_shared_strings, read_styles
 from workflows.lists.formats.zip_archives import LocalNames, Package, broken, local
-from workflows.lists.sheets import Collector, Opened
+from workflows.lists.sheets import Opened
 
 _OTHERS: Final = {"ppt": "slides", "visio": "picture"}
 

@@ -8,11 +8,13 @@ from dataclasses import dataclass, field
 from typing import Final
 
 from workflows.files.watching import Attributes
+from workflows.lists.errors import too_large
+from workflows.lists.formats.collector import Collector
 from workflows.lists.formats.formatting import Formatting
 from workflows.lists.formats.number_formats import written_moment
 from workflows.lists.formats.xlsx_styles import DEFAULT_STYLE, TRUE, StoredText, Style, TextParser, small_number
 from workflows.lists.formats.zip_archives import LocalNames, Package
-from workflows.lists.sheets import MOST_COLUMNS, Area, Collector, Mark, MarkKind, Row, Sheet, Value, too_large
+from workflows.lists.sheets import MOST_COLUMNS, Area, Mark, MarkKind, Row, Sheet, Value
 
 _DIGITS: Final = "0123456789"
 _AREA: Final = re.compile(r"\$?([A-Z]{1,3})\$?(\d+):\$?([A-Z]{1,3})\$?(\d+)")

@@ -10,8 +10,8 @@ from workflows.files.archives import Archive
 from workflows.files.errors import FileRefused
 from workflows.files.limits import Budget, Limits
 from workflows.files.watching import Attributes, XmlWatcher
-from workflows.lists.errors import FileUnreadable, Reason
-from workflows.lists.sheets import LARGEST, too_large
+from workflows.lists.errors import FileUnreadable, Reason, too_large
+from workflows.lists.sheets import LARGEST
 
 _REASONS: Final = {"encrypted": Reason.ENCRYPTED, "unpacks_too_large": Reason.TOO_LARGE}
 

@@ -25,9 +25,9 @@ from workflows.lists.indicators.series import Run
 from workflows.lists.interpretation.choices import Aspect, CellRef, Choice, Origin
 from workflows.lists.interpretation.interpreter import Interpreter
 from workflows.lists.interpretation.model import Question
-from workflows.lists.interpretation.validation import EXAMPLES, InvalidChoice
 from workflows.lists.offices import is_office
 from workflows.lists.other_rows import TOTAL, is_note
+from workflows.lists.reading.validation import EXAMPLES, InvalidChoice
 from workflows.lists.sheets import Sheet
 from workflows.lists.tables import Table
 from workflows.lists.values.areas import DISTRICT, PROVINCE, TAMBON, Areas
@@ -64,6 +64,7 @@ class FileContext:
 
     def is_elsewhere(self, location: Location) -> bool:
         """Return whether an area is known to be larger than the importing unit, or outside it."""
+        location = of_code(location.within) if location.within else location
         return bool(location.province or location.level in ABOVE_PROVINCE) and not self.is_own(location)
 
     def location(self, code: str) -> Location:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections import Counter
 from collections.abc import Mapping
 from dataclasses import replace
@@ -27,8 +28,8 @@ from workflows.lists.indicators.headings import (
 from workflows.lists.indicators.measures import split_mark
 from workflows.lists.indicators.periods import FISCAL, Period, period_in_column, periods_of_dates, runs_from_october
 from workflows.lists.interpretation.interpreter import Interpreter
-from workflows.lists.interpretation.layouts import refine_columns
 from workflows.lists.other_rows import TOTAL
+from workflows.lists.reading.layouts import refine_columns
 from workflows.lists.sheets import letters
 from workflows.lists.tables import OF_YEAR, Table
 from workflows.lists.values.amounts import read_number
@@ -48,6 +49,8 @@ class Layout:
         self.names = _unique({at: column.heading for at, column in columns.items()})
         self.is_fiscal = any(map(FISCAL.search, (*table.above, self._sheet or "", *self.names.values())))
         headings = {at: read_heading(column, provinces, is_fiscal=self.is_fiscal) for at, column in columns.items()}
+        if any(one.measure[:1].isdigit() and not any(one.period) for one in headings.values()):  # 70 beside 60-69
+            headings |= {at: Figures(one.heading) for at, one in columns.items() if re.fullmatch(r"\d\d", one.heading)}
         self.labels: dict[int, str] = {}
         """The field of each column that describes its row."""
         self.figures: dict[int, Figures] = {}
@@ -55,6 +58,7 @@ class Layout:
         self.counts = {at for at, one in self.figures.items() if one.period.year or self._is_small(at)}
         """The columns of values that surely hold no telephone or ID numbers."""
         self.areas = self._area_columns()
+        self.indented = {one for at in self.areas if self.cells.is_indented(at) for one in (at - 1, at)}
         self.has_tambons = any(self.labels[at] == OF_TAMBON or "ตำบล" in self.names[at] for at in self.areas)
         self.periods = {at: self._periods_of(table, at) for at in self.of(*OF_PERIODS)}
         """For each text of a period column: the period, its other words and its footnote mark."""

@@ -17,10 +17,10 @@ from workflows.lists.indicators.headings import MEASURE
 from workflows.lists.indicators.rows import SheetReader
 from workflows.lists.indicators.series import IndicatorLine, Run, build_series
 from workflows.lists.interpretation.choices import Choices
-from workflows.lists.interpretation.driver import Reading, interpret
 from workflows.lists.interpretation.interpreter import Interpreter
-from workflows.lists.interpretation.layouts import with_said
 from workflows.lists.interpretation.model import Interpretation
+from workflows.lists.reading.driver import Reading, interpret
+from workflows.lists.reading.layouts import with_said
 from workflows.lists.sheets import Opened, Sheet
 from workflows.lists.tables import Table
 

@@ -8,13 +8,13 @@ from dataclasses import replace
 
 from workflows.lists.errors import FileUnreadable
 from workflows.lists.interpretation.choices import Aspect, Choices, chosen
-from workflows.lists.interpretation.validation import validated
 from workflows.lists.masking import mask_sheet
 from workflows.lists.opinions.headings import MARK, NAME, PLACEHOLDERS, TEXT, sender_tables
 from workflows.lists.opinions.reader import digest_key, read_opinions
 from workflows.lists.opinions.rows import is_label, sender_in
 from workflows.lists.opinions.sender_names import Names, without_full_names
 from workflows.lists.personal_numbers import mask_numbers
+from workflows.lists.reading.validation import validated
 from workflows.lists.sheets import Opened, Row, Sheet, letters
 from workflows.lists.tables import Column, Table
 from workflows.lists.values.digests import digest_of

@@ -10,9 +10,7 @@ from typing import Final
 from workflows.lists.errors import no_table
 from workflows.lists.findings import Finding, Place
 from workflows.lists.interpretation.choices import Aspect, Choices, chosen
-from workflows.lists.interpretation.driver import Reading, interpret
 from workflows.lists.interpretation.interpreter import Interpreter
-from workflows.lists.interpretation.layouts import TableKind, sheet_tables
 from workflows.lists.interpretation.model import Interpretation
 from workflows.lists.masking import without_chosen_numbers
 from workflows.lists.opinions.headings import (
@@ -28,6 +26,8 @@ from workflows.lists.opinions.headings import (
 )
 from workflows.lists.opinions.rows import OpinionLine, OpinionReader, sender_in
 from workflows.lists.opinions.sender_names import Names
+from workflows.lists.reading.driver import Reading, interpret
+from workflows.lists.reading.layouts import TableKind, sheet_tables
 from workflows.lists.repeats import OF_ALL, repeated_sheets, without_sheets
 from workflows.lists.row_tally import RowTally
 from workflows.lists.sheets import Opened, Sheet, shown

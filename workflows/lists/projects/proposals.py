@@ -10,8 +10,8 @@ from typing import Final
 from workflows.lists.findings import Place
 from workflows.lists.interpretation.choices import Aspect, CellRef, Choice, Origin, chosen
 from workflows.lists.interpretation.interpreter import Interpreter
-from workflows.lists.interpretation.layouts import refine_columns
 from workflows.lists.interpretation.model import RowRole
+from workflows.lists.reading.layouts import refine_columns
 from workflows.lists.sheets import shown
 from workflows.lists.tables import Column, Table
 from workflows.lists.values.amounts import says_nothing

@@ -12,9 +12,7 @@ from workflows.lists.figures import read_figures
 from workflows.lists.findings import Finding
 from workflows.lists.formats.format_detection import open_file
 from workflows.lists.interpretation.choices import Choices
-from workflows.lists.interpretation.driver import Reading, interpret
 from workflows.lists.interpretation.interpreter import Interpreter
-from workflows.lists.interpretation.layouts import with_said
 from workflows.lists.interpretation.model import Interpretation
 from workflows.lists.projects.detection import TABLE_KIND
 from workflows.lists.projects.drafts import Draft
@@ -24,6 +22,8 @@ from workflows.lists.projects.records import ProjectLine
 from workflows.lists.projects.rows import SheetReader
 from workflows.lists.projects.totals import Ledger, Total
 from workflows.lists.projects.units import confirm_units
+from workflows.lists.reading.driver import Reading, interpret
+from workflows.lists.reading.layouts import with_said
 from workflows.lists.repeats import OF_ALL, repeated_sheets, without_sheets
 from workflows.lists.sheets import Opened, Sheet
 from workflows.lists.tables import Table

@@ -9,7 +9,6 @@ from typing import Final
 from workflows.lists.figures import NUMBER, Cells, Rows, unused_row
 from workflows.lists.findings import Code, Finding, Place
 from workflows.lists.interpretation.choices import Aspect, CellRef
-from workflows.lists.interpretation.counts import check_numbers
 from workflows.lists.interpretation.interpreter import Interpreter
 from workflows.lists.interpretation.model import RowRole
 from workflows.lists.merging import across
@@ -23,6 +22,7 @@ from workflows.lists.projects.record_starts import mark_starts
 from workflows.lists.projects.records import ProjectLine
 from workflows.lists.projects.scope import assign_context, assign_years, other_provinces
 from workflows.lists.projects.units import IMPOSSIBLE_BAHT, Declared, decide_scales
+from workflows.lists.reading.counts import check_numbers
 from workflows.lists.sheets import Row, Sheet, shown
 from workflows.lists.tables import Table, plain_heading
 from workflows.lists.values.amounts import SATANG, SMALL, declared_scale, named_scale

@@ -9,11 +9,11 @@ from typing import Final
 from workflows.lists.figures import OF_PROVINCE, YEAR
 from workflows.lists.findings import Place
 from workflows.lists.interpretation.choices import Aspect, CellRef, Origin
-from workflows.lists.interpretation.validation import NONE
 from workflows.lists.projects import headings as heads
 from workflows.lists.projects.context import year_in
 from workflows.lists.projects.drafts import Draft, Stated
 from workflows.lists.projects.layout import Layout
+from workflows.lists.reading.validation import NONE
 from workflows.lists.values.amounts import SATANG
 from workflows.lists.values.areas import PROVINCE, Areas
 from workflows.lists.values.years import read_typed_year, split_years

@@ -10,11 +10,11 @@ from typing import Final
 from workflows.lists.errors import no_table
 from workflows.lists.findings import Finding
 from workflows.lists.interpretation.choices import Choices
-from workflows.lists.interpretation.driver import Reading, interpret
 from workflows.lists.interpretation.interpreter import Interpreter
-from workflows.lists.interpretation.layouts import TableKind, sheet_tables
 from workflows.lists.interpretation.model import Interpretation
 from workflows.lists.masking import mask_sheet, without_chosen_numbers
+from workflows.lists.reading.driver import Reading, interpret
+from workflows.lists.reading.layouts import TableKind, sheet_tables
 from workflows.lists.repeats import repeated_sheets, without_sheets
 from workflows.lists.row_tally import RowTally
 from workflows.lists.sheets import Opened, Sheet

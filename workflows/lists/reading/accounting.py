@@ -9,8 +9,8 @@ from workflows.lists.findings import Code, Finding, Place
 from workflows.lists.interpretation.choices import Aspect, chosen
 from workflows.lists.interpretation.interpreter import Interpreter
 from workflows.lists.interpretation.model import RowRole
-from workflows.lists.interpretation.validation import parse_range
 from workflows.lists.other_rows import is_note, is_signature
+from workflows.lists.reading.validation import parse_range
 from workflows.lists.sheets import Opened, Row, Sheet, listed, shown
 from workflows.lists.values.amounts import read_number, says_nothing
 

@@ -135,9 +135,11 @@ def _is_one_result(choice: Choice, options: list[str], trials: Trials) -> bool:
 def _failures(interpretation: Interpretation, sheet: str | None) -> list[Check]:
     """Return the failed counts and totals, those of whole tables first.
 
-    Running numbers are left out: readers have already used them, and deleting a row leaves a harmless gap.
+    A gap in the running numbers is no failure, because deleting a row leaves one. More records than numbers is.
     """
-    stated = (check for check in interpretation.checks if check.kind is not CheckKind.RUNNING_NUMBERS)
+    stated = (
+        one for one in interpretation.checks if one.kind is not CheckKind.RUNNING_NUMBERS or one.read > one.stated
+    )
     failed = (check for check in stated if not check.agrees and sheet in (None, check.source.sheet))
     return sorted(failed, key=lambda check: check.is_partial)
 

@@ -12,13 +12,13 @@ from workflows.lists.cells.preparation import prepare
 from workflows.lists.errors import FileUnreadable, Reason
 from workflows.lists.findings import Code, Finding, Place
 from workflows.lists.formats.format_detection import open_file
-from workflows.lists.interpretation.accounting import account_for_rows
 from workflows.lists.interpretation.choices import Aspect, Choices, Origin, choice_key, chosen, split_key
 from workflows.lists.interpretation.interpreter import Interpreter
 from workflows.lists.interpretation.model import Interpretation, Outcome, Question, RowRole
-from workflows.lists.interpretation.search import Search
-from workflows.lists.interpretation.validation import VALUES, validated
 from workflows.lists.left_out import file_findings
+from workflows.lists.reading.accounting import account_for_rows
+from workflows.lists.reading.search import Search
+from workflows.lists.reading.validation import VALUES, validated
 from workflows.lists.sheets import Opened
 
 _MAX_TRIALS: Final = 16

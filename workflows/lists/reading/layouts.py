@@ -11,8 +11,8 @@ from workflows.lists.findings import Place
 from workflows.lists.interpretation.choices import Aspect, CellRef, Choice, Choices, Origin, choice_key, chosen
 from workflows.lists.interpretation.interpreter import Interpreter
 from workflows.lists.interpretation.model import Question, RowRole, TableLayout
-from workflows.lists.interpretation.other_tables import other_header
-from workflows.lists.interpretation.validation import NONE, VALUES, parse_range, parse_rows
+from workflows.lists.reading.other_tables import other_header
+from workflows.lists.reading.validation import NONE, VALUES, parse_range, parse_rows
 from workflows.lists.sheets import Area, Opened, Row, Sheet, letters
 from workflows.lists.tables import OF_YEAR, FieldOf, Table, guessed_tables, plain_heading, table_below
 
