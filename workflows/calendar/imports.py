@@ -55,16 +55,14 @@ class HolidayList:
     interpretation: Interpretation
 
 
-def decode(content: bytes, unread: list[Finding] | None = None) -> str:
+def decode(content: bytes) -> str:
     """Return the text of a file; that of a workbook, or of a table of the web, is what its sheets show, as CSV.
-
-    What a workbook holds beside that is added to `unread`.
 
     Raises:
         FileUnreadable: It is neither text nor a workbook.
     """
     text = text_of(unfolded(content))
-    return text_of_workbook(content, unread) if text is None or is_web_page(text) else text
+    return text_of_workbook(content) if text is None or is_web_page(text) else text
 
 
 def open_holidays(content: bytes | str) -> Opened:

@@ -11,10 +11,8 @@ from typing import Final
 from workflows.calendar.holiday_lists.headings import headed_tables
 from workflows.calendar.written_dates import read_days
 from workflows.lists.cells.preparation import prepare
-from workflows.lists.findings import Finding
 from workflows.lists.formats.format_detection import open_file
 from workflows.lists.interpretation.interpreter import Interpreter
-from workflows.lists.left_out import file_findings
 from workflows.lists.merging import filled_down
 from workflows.lists.sheets import Sheet, shown
 from workflows.lists.values.dates import month_of
@@ -28,17 +26,15 @@ _AFTER_DAY: Final = re.compile(r"(?<!\d)\d{1,2}\s*([ก-๙][ก-๙.]*)")
 _WIDEST_GAP: Final = 1_000  # empty rows that are written, so that lines are counted as in Excel
 
 
-def text_of_workbook(content: bytes, unread: list[Finding] | None = None) -> str:
+def text_of_workbook(content: bytes) -> str:
     """Return the sheets of a workbook as CSV, dates as 2027-04-13; those without a date only where none has one.
 
-    Hidden sheets, struck-out cells and formulas without values are added to `unread`.
+    Hidden and struck-out cells are left out.
 
     Raises:
         FileUnreadable: It is no workbook, broken, locked by a password, or too large.
     """
-    opened, skipped = prepare(open_file(content), Interpreter())
-    if unread is not None:
-        unread += [*file_findings(opened), *skipped]
+    opened, _skipped = prepare(open_file(content), Interpreter())
     dated = dated_sheets(opened.sheets)
     written = io.StringIO()
     table = csv.writer(written, lineterminator="\n")

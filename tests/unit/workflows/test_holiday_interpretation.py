@@ -43,6 +43,7 @@ def test_the_context_completes_a_date(rows, sheet):
 def test_an_unclear_year_is_a_question(title):
     rows = [(title,), HEADS, (1, "31 ธ.ค. - 1 ม.ค.", "วันปีใหม่")]
     (question,) = read(*rows).interpretation.questions
+    assert "sheet_unused" not in [one.code for one in read(*rows).findings]
     answered = read(*rows, choices={question.choice.key: "2570"})
     assert (days(answered), answered.interpretation.questions) == (["2027-12-31", "2028-01-01"], [])
 

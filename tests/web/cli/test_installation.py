@@ -27,6 +27,7 @@ NEED_NONE = {
     "layout",
     "privacy inventory",
     "read documents",
+    "read holidays",
     "read indicators",
     "read opinions",
     "read projects",

@@ -34,7 +34,7 @@ def account_for_rows(
         if finding.at and finding.code in _IMPLIED:
             roles.setdefault(finding.at, _IMPLIED[finding.code])
     reported = {finding.sheet for finding in findings if finding.code in (Code.SHEET_UNUSED, Code.REPEATED_SHEET)}
-    used = {at.sheet for at, role in roles.items() if role is RowRole.DATA} - reported
+    used = {at.sheet for at, role in roles.items() if role is RowRole.DATA}.union(at.sheet for at in starts) - reported
     added: list[Finding] = []
     for sheet in opened.sheets:
         if sheet.name in used:
