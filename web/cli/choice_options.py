@@ -94,7 +94,7 @@ def _parse(name: str, _context: click.Context, _option: click.Parameter, texts: 
     try:
         return [normalize(key, value) for text in texts for key, value in _choices(name, text)]
     except InvalidChoice as error:
-        raise click.BadParameter(f"{error.message} [{error.code}]") from error
+        raise click.BadParameter(error.message) from error
 
 
 def _choices(name: str, text: str) -> Iterator[tuple[str, str]]:

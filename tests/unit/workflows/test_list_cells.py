@@ -22,11 +22,11 @@ from tests.support.formatted_files import (
 from tests.support.list_files import rewritten, workbook
 from workflows.lists.cells.ditto import Dittos, is_ditto
 from workflows.lists.cells.preparation import prepare
-from workflows.lists.cells.scales import in_unit
 from workflows.lists.formats.format_detection import open_file
 from workflows.lists.interpretation.interpreter import Interpreter
 from workflows.lists.interpretation.model import Outcome
 from workflows.lists.sheets import shown
+from workflows.lists.values.scales import in_unit
 
 
 class Seen:

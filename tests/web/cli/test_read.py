@@ -24,7 +24,9 @@ def test_lines_and_findings_come_in_the_form_in_which_lists_are_compared(tmp_pat
 
     answer = read(file, "--json", "--language", "th")
 
-    assert (answer.exit_code, json.loads(answer.stdout)) == (
+    found = json.loads(answer.stdout)
+    assert found.pop("interpretation")["roles"][0]["data"] == [2, 3]
+    assert (answer.exit_code, found) == (
         0,
         {
             "kind": "staff",
@@ -93,12 +95,13 @@ def test_projects_come_with_satang_for_machines_and_baht_for_people(tmp_path: Pa
     file.write_text(quoted(PROJECT_HEADS, (*PROJECTS[0][:7], "2,499,999.50")), "utf-8")
 
     found = json.loads(read(file, "--json", kind="projects").stdout)
-    (row,), (finding,) = found["rows"], found["findings"]
+    (row,), (finding, assumed) = found["rows"], found["findings"]
     told = read(file, "--language", "th", kind="projects").stdout
 
     assert (row["area"], row["money"], row["total"]) == ("520902", {"2028": 250000000, "2029": None}, 249999950)
     assert (finding["code"], finding["at"], finding["difference"]) == ("sum_mismatch", {"sheet": None, "row": 2}, -50)
     assert json.loads(read(file, "--json", kind="projects", province="NU1").stdout)["rows"] == [row]
+    assert (assumed["code"], assumed["text"]) == ("assumed", "baht")
     assert "2,499,999.50" in told
     assert "แถวที่ 2: ยอดรวมต่างจากผลรวมรายปี -0.50 บาท (ยอดรวมที่ระบุ " in told
     assert "ไม่พบข้อมูลตัวชี้วัดใน “projects.csv”" in read(file, "--language", "th", kind="indicators").stderr
@@ -118,6 +121,14 @@ def test_indicators_come_with_their_values_and_status(tmp_path: Path) -> None:
         "place": None,
         "values": {"2025": 65.4, "2026": 66},
         "status": {"2026": "provisional"},
+        "name": "ครัวเรือนที่มีโทรศัพท์",
+        "source": None,
+        "dimensions": {},
+        "level": "district",
+        "within": None,
+        "frequency": "year",
+        "fiscal": False,
+        "is_total": False,
     }
     assert "66*" in told
     assert "แถวที่ 3: ไม่สามารถอ่าน “พ.ศ. 2569” ได้: มาก" in told

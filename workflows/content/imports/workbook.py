@@ -30,11 +30,11 @@ from workflows.content.kinds import Body, Guideline, Indicator, Issue, Programme
 from workflows.content.matching import is_of_the_plan
 from workflows.content.tree import Content
 from workflows.lists.cells.preparation import prepare_exported
-from workflows.lists.cells.scales import in_unit
 from workflows.lists.findings import Code, Finding, Place
 from workflows.lists.projects.headings import POINT
 from workflows.lists.sheets import Opened, Sheet, letters, shown
 from workflows.lists.values.amounts import SATANG, read_money, read_number, says_nothing
+from workflows.lists.values.scales import in_unit
 from workflows.lists.values.years import read_year
 from workflows.thai import BUDDHIST_ERA, canonical
 

@@ -7,7 +7,6 @@ from dataclasses import replace
 from workflows.lists.cells.decimal_marks import with_decimal_points
 from workflows.lists.cells.editing import Cell, values_at, with_values
 from workflows.lists.cells.footnotes import POSSIBLE_MARK, without_footnotes
-from workflows.lists.cells.scales import with_scale
 from workflows.lists.cells.struck_out import READ, marked, skip_proposal, without_struck
 from workflows.lists.findings import Code, Finding, Place
 from workflows.lists.formats.quoting import without_text_prefix
@@ -16,6 +15,7 @@ from workflows.lists.interpretation.interpreter import Interpreter
 from workflows.lists.interpretation.model import RowRole
 from workflows.lists.merging import covered
 from workflows.lists.sheets import MarkKind, Opened, Sheet, Value, letters, listed
+from workflows.lists.values.scales import with_scale
 
 
 def prepare(opened: Opened, interpreter: Interpreter, *, keeps_status: bool = False) -> tuple[Opened, list[Finding]]:

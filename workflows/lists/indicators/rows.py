@@ -8,7 +8,6 @@ from dataclasses import replace
 from decimal import Context, Decimal
 from typing import Final, NamedTuple
 
-from workflows.lists.cells.scales import in_unit
 from workflows.lists.figures import NUMBER, YEAR, Cells, Rows, unused_row
 from workflows.lists.findings import Code, Finding
 from workflows.lists.indicators.context import UNSTATED, FileContext, SheetContext
@@ -43,6 +42,7 @@ from workflows.lists.sheets import Sheet, letters
 from workflows.lists.tables import Table
 from workflows.lists.values.amounts import read_number, says_nothing
 from workflows.lists.values.areas import DISTRICT, PROVINCE
+from workflows.lists.values.scales import in_unit
 from workflows.thai import canonical
 
 _AS_SHOWN: Final = Context(prec=15)
@@ -85,7 +85,13 @@ class SheetReader:
         for table in (one for one in tables if not one.of_field(OF_PROJECTS)):
             layout = Layout(table, self._file.provinces, self._file.interpreter)
             if layout.figures:
-                read.append((table, layout, self._rows.of(table, {*layout.figures, *layout.labels}, layout.counts)))
+                read.append(
+                    (
+                        table,
+                        layout,
+                        self._rows.of(table, {*layout.figures, *layout.labels}, layout.counts, self._names_area),
+                    )
+                )
         notes = [*self._rows.notes, *(text for table in tables for text in table.above if is_note([text]))]
         self._file.notes += notes
         self._marks = provisional(notes)
@@ -104,6 +110,9 @@ class SheetReader:
                     self._roles[cells.at] = RowRole.HEADING
                 else:
                     yield from self._of_row(cells, table, areas, role)
+
+    def _names_area(self, text: str) -> bool:
+        return locate(text, (DISTRICT, PROVINCE), self._file.provinces).is_certain
 
     def _begin(self, table: Table, layout: Layout, before: RowAreas | None) -> RowAreas:
         """Read the titles of a table. Without a measure of its own, it continues the printed page before it."""
@@ -166,10 +175,11 @@ class SheetReader:
             if field == NUMBER:
                 continue
             text = self._rows.text(cells, at, field)
-            if text is None and at not in cells.texts and field != STATUS:
+            if text is None and at not in cells.texts and field != STATUS and at not in layout.indented:
                 continues = not is_new and (field in (UNIT, SOURCE) or (at < last and not is_typed))
                 text = self._last.get(at) if continues or field in (MEASURE, YEAR) else None
             if field in (MEASURE, DIMENSION) or at in layout.areas:
+                text = text or (cells.texts[at] if cells.texts.get(at, "").startswith("ไม่") else None)  # ไม่ระบุ
                 is_new = is_new or (text or "") != self._last.get(at)
                 is_typed = is_typed or at in cells.texts
             self._last[at] = text or ""

@@ -8,7 +8,6 @@ from itertools import islice
 from statistics import median_high
 from typing import Final
 
-from workflows.lists.cells.scales import in_unit
 from workflows.lists.figures import Cells
 from workflows.lists.interpretation.choices import Aspect, CellRef, Origin
 from workflows.lists.interpretation.interpreter import Interpreter
@@ -18,6 +17,7 @@ from workflows.lists.projects.totals import Total
 from workflows.lists.sheets import letters
 from workflows.lists.tables import Column
 from workflows.lists.values.amounts import SATANG, SMALL, named_scale, read_number
+from workflows.lists.values.scales import in_unit
 
 Declared = tuple[int, CellRef]
 """A unit in baht, with the cell that declares it."""

@@ -91,8 +91,16 @@ class Search:
         ]
         if not fitting:
             return
+        is_circular = all(
+            one.kind is CheckKind.RUNNING_NUMBERS for one in failed
+        )  # The rule `number` always fits them.
         is_stated = choice.aspect is Aspect.MONEY_UNIT and choice.origin is Origin.FILE
-        if choice.aspect in _CHECKABLE and not is_stated and _is_one_result(choice, fitting, trials):
+        if (
+            choice.aspect in _CHECKABLE
+            and not is_stated
+            and not is_circular
+            and _is_one_result(choice, fitting, trials)
+        ):
             self._settle(choice, fitting[0], failed[0])
             return
         self._explained |= wanted
@@ -112,6 +120,10 @@ class Search:
         confirmed = {(one.kind, one.source.sheet) for one in checks if one.agrees and not one.is_partial}
         first: dict[str | None, Check] = {}
         for check in _failures(self._best, None):
+            if check.kind is CheckKind.RUNNING_NUMBERS and chosen(
+                self._given, Aspect.RECORD_START, sheet=check.source.sheet
+            ):
+                continue
             is_minor = check.is_partial and (
                 check.kind is CheckKind.SUM or (check.kind, check.source.sheet) in confirmed
             )
@@ -135,10 +147,15 @@ def _is_one_result(choice: Choice, options: list[str], trials: Trials) -> bool:
 def _failures(interpretation: Interpretation, sheet: str | None) -> list[Check]:
     """Return the failed counts and totals, those of whole tables first.
 
-    A gap in the running numbers is no failure, because deleting a row leaves one. More records than numbers is.
+    A gap in the running numbers is no failure, because deleting a row leaves one. More records than numbers is a
+    failure, unless a stated count confirms them.
     """
+    checks = interpretation.checks
+    certain = {one.source.sheet for one in checks if one.kind is CheckKind.COUNT and one.agrees and not one.is_partial}
     stated = (
-        one for one in interpretation.checks if one.kind is not CheckKind.RUNNING_NUMBERS or one.read > one.stated
+        one
+        for one in checks
+        if one.kind is not CheckKind.RUNNING_NUMBERS or (one.read > one.stated and one.source.sheet not in certain)
     )
     failed = (check for check in stated if not check.agrees and sheet in (None, check.source.sheet))
     return sorted(failed, key=lambda check: check.is_partial)

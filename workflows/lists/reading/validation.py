@@ -53,7 +53,7 @@ class InvalidChoice(DomainError):
 
     def __init__(self, key: str, given: str, expected: Sequence[str]) -> None:
         remedy = f"Valid examples: {', '.join(expected)}." if expected else "Correct it or leave it out."
-        super().__init__(f"'{given}' is not valid in the choice '{key}'. {remedy}", key=key, given=given)
+        super().__init__(f"'{given}' is not valid in the choice '{key}'. {remedy} [{self.code}]", key=key, given=given)
 
 
 def validated(choices: Choices, opened: Opened) -> dict[str, str]:

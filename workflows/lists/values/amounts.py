@@ -7,9 +7,9 @@ from decimal import Decimal
 from functools import lru_cache
 from typing import Final
 
-from workflows.lists.cells.scales import in_unit
 from workflows.lists.sheets import Value, shown
 from workflows.lists.values.number_words import SPELLED_AMOUNT, spelled_baht
+from workflows.lists.values.scales import in_unit
 from workflows.thai import canonical
 
 SATANG: Final = 100
@@ -74,6 +74,8 @@ def read_money(value: Value, *, heading: str = "", scale: int | None = None) -> 
         heading: Of the column, which may say in what the amounts are: `งบประมาณ (ล้านบาท)`; what the cell says wins.
         scale: The column's unit in baht, if it is already known.
     """
+    if scale and isinstance(value, int):
+        return value * scale * SATANG
     satang = _satang(value, scale or scale_of(heading))
     return None if satang is None or _is_cut(satang) else round(satang)
 
