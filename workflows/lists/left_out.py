@@ -19,7 +19,7 @@ def columns_left_out(table: Table, figures: Collection[int] = ()) -> tuple[set[i
 
     Those of `figures` hold no numbers of persons, even if they count telephones.
     """
-    sheet, texts = table.sheet, _columns(table)
+    sheet, texts = table.sheet, _columns(table, {*figures}.difference(table.sheet.hidden_columns))
     headings = {column.at: plain_heading(column.heading) for column in table.columns}
     taken = {column.at for column in table.columns if column.field is not None and not column.is_hidden}
     personal = {
@@ -63,11 +63,11 @@ def file_findings(opened: Opened) -> list[Finding]:
     return findings
 
 
-def _columns(table: Table) -> dict[int, list[str]]:
-    """Return the texts of all columns that have any."""
+def _columns(table: Table, skipped: Collection[int]) -> dict[int, list[str]]:
+    """Return the texts of the other columns that have any."""
     found: dict[int, list[str]] = {}
     for row in table.rows:
         for at, value in enumerate(row.values):
-            if value is not None and (text := shown(value).strip()):
+            if value is not None and at not in skipped and (text := shown(value).strip()):
                 found.setdefault(at, []).append(text)
     return found

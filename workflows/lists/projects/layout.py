@@ -139,9 +139,12 @@ class Layout:
             if says_nothing(value):
                 continue
             if (amount := one_amount(value, scales[at])) is not None:
-                money.add(Money(total=amount) if year is None else Money({year: amount}))
+                if year is None:
+                    money.total = (money.total or 0) + amount
+                else:
+                    money.years[year] = (money.years[year] or 0) + amount
             elif year is None and (several := several_amounts(shown(value), scales[at])) is not None:
-                money.years = {**several.years, **{k: v for k, v in money.years.items() if v is not None}}
+                money.years = {**money.years, **several.years, **{k: v for k, v in money.years.items() if v is not None}}
                 money.add(Money(total=several.total))
             elif not _WITHOUT_BUDGET.fullmatch(cells.texts[at]):
                 money.unreadable["total" if year is None else f"money.{year}"] = cells.texts[at]
@@ -154,4 +157,4 @@ class Layout:
                 money.unreadable[YEAR] = text
             return years
         marks = {str(year): cells.texts[at] for at, year in self.money.ticks.items() if at in cells.texts}
-        return [int(year) for year in ticked(marks)]
+        return [int(year) for year in ticked(marks)] if marks else []

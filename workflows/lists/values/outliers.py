@@ -14,6 +14,9 @@ _Key = TypeVar("_Key")
 def jumps(values: Mapping[_Key, Decimal | int | None]) -> Iterator[_Key]:
     """Yield the keys of those that are far from two steady neighbours; the values are in the order of their years."""
     told = [(key, value) for key, value in values.items() if value is not None and value > 0]
+    figures = [value for _key, value in told]
+    if not figures or max(figures) < _JUMP * min(figures):
+        return
     for number, (key, value) in enumerate(told):
         first = min(max(number - 1, 0), len(told) - 3)
         beside = [told[at][1] for at in range(first, first + 3) if at != number] if first >= 0 else []
