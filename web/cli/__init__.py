@@ -33,7 +33,7 @@ NOUNS: Final = {
     "deploy": "web.cli.deploy",
     "doctor": "web.cli.doctor.command",
     "feel": "web.cli.feel",
-    "imports": "web.cli.imports",
+    "imports": "web.cli.import_history",
     "init": "web.cli.init.command",
     "layout": "web.cli.layout",
     "opinions": "web.cli.opinions",
