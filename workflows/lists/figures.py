@@ -148,7 +148,8 @@ def _lines_of(sheet: Sheet, field_of: FieldOf) -> IsLine:
     """Return what knows the rows with numbers that are no headings; values may look like years, too."""
     lines: set[int] = set()
     headings: set[tuple[tuple[int, ...], bool]] = set()
-    is_titled, has_years, is_below_header = True, False, False
+    is_titled, has_years = True, False
+    label_at: int | None = None  # the first column with a known heading
     for row in sheet.rows:
         years = _years_alone(row, field_of)
         if years is None:
@@ -160,14 +161,16 @@ def _lines_of(sheet: Sheet, field_of: FieldOf) -> IsLine:
             every = [int(field.removeprefix(OF_YEAR)) for field in named if field.startswith(OF_YEAR)]
             steps = [abs(after - before) == 1 or (after == before and not fields) for before, after in pairwise(every)]
             follow = 2 * sum(steps) >= len(steps) and (not fields or (bool(steps) and years[0] > _SHORT_YEARS))
-            is_first = not is_below_header and not lines
+            is_first = not lines and (label_at is None or not any(row.values[: label_at + 1]))
             follow = follow or (
                 is_first and len(years) > 1 and list(years) == sorted(set(years)) and years[0] > _SHORT_YEARS
             )
             first = next(shown(value) for value in row.values if value is not None)
             begins_with_label = any(map(str.isalpha, first)) and not is_named and not field_of(first)
             is_all_headings = is_named and len(set(fields)) > 1 and all(fields) and min(years) > _SHORT_YEARS
-            if min(years) <= _SHORT_YEARS < max(years) or (begins_with_label and is_below_header and not is_titled):
+            if min(years) <= _SHORT_YEARS < max(years) or (
+                begins_with_label and label_at is not None and not is_titled
+            ):
                 lines.add(row.number)  # values that look like years
             elif (
                 (is_all_headings and not TOTAL.match(first))
@@ -179,8 +182,8 @@ def _lines_of(sheet: Sheet, field_of: FieldOf) -> IsLine:
                 lines.add(row.number)
         if not has_years and row.number not in lines:
             has_years = any((field_of(shown(value)) or "").startswith(OF_YEAR) for value in row.values)
-        if not is_below_header and row.number not in lines and len(row.values) - row.values.count(None) > 1:
-            is_below_header = any(field_of(value) for value in row.values if isinstance(value, str))
+        if label_at is None and row.number not in lines and len(row.values) - row.values.count(None) > 1:
+            label_at = next((at for at, one in enumerate(row.values) if isinstance(one, str) and field_of(one)), None)
         is_titled = years == () and sum(value is not None for value in row.values) == 1
     return lambda row: row.number in lines
 

@@ -37,8 +37,8 @@ def questions(found):
 
 AREAS = {
     "all levels": (
-        "ภาคและจังหวัด|2560|2564;ทั่วราชอาณาจักร|900|900;ภาคเหนือ|300|300;ภาคเหนือตอนบน 1|200|200;น่าน|30|30;"
-        "อำเภอเมือง|8|8;ลำปาง|20|20;อำเภอเมือง|7|7;เทศบาลนครลำปาง|3|3;ภาคตะวันตก|9|9",
+        ("ภาคและจังหวัด|2560|2564;ทั่วราชอาณาจักร|900|900;ภาคเหนือ|300|300;ภาคเหนือตอนบน 1|200|200;น่าน|30|30;"
+         "อำเภอเมือง|8|8;ลำปาง|20|20;อำเภอเมือง|7|7;เทศบาลนครลำปาง|3|3;ภาคตะวันตก|9|9"),
         [("TH", 900), ("NORTH", 300), ("NU1", 200), ("TH-55", 30), ("5501", 8), ("TH-52", 20), ("5201", 7),
          ("เทศบาลนครลำปาง", 3), ("ภาคตะวันตก", 9)],
     ),
@@ -70,6 +70,18 @@ AREAS = {
     "blocks with their own headers": (
         "0206 - NAN;|2020r|2021p;Births|1|1;0203 - LAMPANG;|2020r|2021p;Births|2|2", [("TH-55", 1), ("TH-52", 2)],
     ),
+    "a block after a note": ("รายการ|2565;ลำปาง;เกิด|1;ที่มา: ทะเบียน;จังหวัดน่าน;เกิด|2", [("TH-52", 1), ("TH-55", 2)]),
+    "blocks side by side": (
+        ("NAN||(persons)||TAK;|2020|2021|||2020|2021;Births|1|1||Births|3|3;"
+         "LAMPANG||(persons)||TRAT;|2020|2021|||2020|2021;Births|2|2||Births|4|4"),
+        [("TH-55", 1), ("TH-52", 2), ("TH-63", 3), ("TH-23", 4)],
+    ),
+    "indented by a column": (
+        "อำเภอ||2565;งาว||9;|เทศบาลตำบลหลวงเหนือ|2;|นอกเขตเทศบาล|7;เถิน||5;ที่มา:|ทะเบียน",
+        [("5205", 9), ("เทศบาลตำบลหลวงเหนือ", 2), ("5205", 7), ("5208", 5)],
+    ),
+    "unknown headings": ("pv|yr|births;Lampang|2021|100;Nan|2021|200", [("TH-52", 100), ("TH-55", 200)]),
+    "another province's district in a title": ("สถิติ อำเภอปัว;รายการ|2565;เกิด|1", [("5505", 1)]),
     "the nation in a title": ("ทั่วราชอาณาจักร ปี 2531-2567;ตัวชี้วัด|2531|2567;คนจน|1|1", [("TH", 1)]),
     "a province in a title": ("สถิติจังหวัดน่านประจำปี;ตัวชี้วัด|2565;คนจน|1", [("TH-55", 1)]),
     "values that look like years": ("จังหวัด|2560|2564;น่าน|2565|2566;ลำปาง|68|69", [("TH-55", 2565), ("TH-52", 68)]),
@@ -171,9 +183,9 @@ def test_headings_separate_rows_with_the_same_label():
 
 
 def test_a_percentage_does_not_take_the_unit_of_the_table():
-    found = read("ปี 2569;หน่วย: ล้านบาท;จังหวัด|เบิกจ่าย|ร้อยละเบิกจ่าย;ลำปาง|120|30")
+    found = read("ปี 2569;หน่วย: ล้านบาท;จังหวัด|เบิกจ่าย|ร้อยละเบิกจ่าย|ต่ำกว่าเป้า;ลำปาง|120|30|-50;น่าน|9|35|-45;ตาก|8|20|-60")
 
-    assert [line.unit for line in found.lines] == ["ล้านบาท", "ร้อยละ"]
+    assert [line.unit for line in found.lines[:3]] == ["ล้านบาท", "ร้อยละ", "ร้อยละ"]
 
 
 @pytest.mark.parametrize(
@@ -217,3 +229,21 @@ def test_a_plan_uses_the_yearly_total_that_the_file_states():
     found = read(f"{TITLE};อำเภอ|ปี|ม.ค.|ก.พ.|รวม;งาว|2565|1|2|3", for_plan=True)
 
     assert (by_period(found), codes(found)) == ({"2022": 3}, ["yearly_total_used"])
+
+
+def test_local_governments_in_a_national_file_are_not_assumed_to_be_the_plans():
+    others = [("จังหวัด", 2565), ("น่าน", 1), ("ตรัง", 2)]
+    file = workbook((TITLE,), ("อปท.", 2565), ("เทศบาลตำบลงอบ", 3), more={"Sheet2": others})
+
+    found = read(file, for_plan=True)
+
+    assert (found.lines, questions(found)) == ([], ["area_unstated"])
+
+
+def test_the_user_corrects_columns_and_rows():
+    table = f"{TITLE};อำเภอ|รุ่น|2565|ล่าสุด;งาว|7|1|2;สรุป|7|1|2"
+
+    found = read(table, choices={"column:B": "dimension", "column:D": "year:2023", "row:4": "total"})
+
+    expected = [(area, {"รุ่น": "7"}, {2022: 1, 2023: 2}) for area in ("5205", "TH-52")]
+    assert ([(line.area, line.dimensions, line.values) for line in found.lines], codes(found)) == (expected, [])

@@ -133,7 +133,7 @@ def _with_further(amount: Value, text: str) -> Value:
 
 def _indicators(file: Opened, frame: Frame, members: Collection[str], said: Said, choices: Choices) -> Listed:
     """A value of a year that is still to come for this cycle is a target."""
-    found = read_indicators(file, province=frame.unit, members=members, said=said, choices=choices)
+    found = read_indicators(file, province=frame.unit, members=members, said=said, choices=choices, for_plan=True)
     typed = _unreadable(found.findings)
     lines = []
     for line in found.lines:

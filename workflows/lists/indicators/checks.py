@@ -27,6 +27,7 @@ _RATE: Final = re.compile(
 )
 _SMALL_ERROR: Final = Decimal("0.01")  # of the total
 _FAR_FROM_ZERO: Final = 100
+_FEWEST_YEARS: Final = 4  # that show a pattern
 _FEWEST_TOTALS: Final = 2  # that must differ before the interpretation is in doubt
 
 _Sum = tuple[IndicatorLine, Figure, Sequence[Figure]]
@@ -60,7 +61,7 @@ def _suspect_zeros(figures: Sequence[Figure]) -> Iterator[Finding]:
     for run in (figures, figures[::-1]):
         zeros = list(takewhile(lambda one: one.value == 0, run))
         others = [abs(one.value) for one in run if one.value] if zeros else []
-        if len(others) > 1 and min(others) >= _FAR_FROM_ZERO:
+        if len(others) > 1 and len(zeros) + len(others) >= _FEWEST_YEARS and min(others) >= _FAR_FROM_ZERO:
             yield _finding(Code.SUSPECT_ZERO, zeros[0], Decimal(len(zeros)))
 
 

@@ -32,8 +32,8 @@ from workflows.lists.indicators.headings import (
 from workflows.lists.indicators.locations import Level, locate
 from workflows.lists.indicators.measures import is_unit, split_mark
 from workflows.lists.indicators.periods import period_in_column, split_period
-from workflows.lists.other_rows import TOTAL
-from workflows.lists.sheets import shown
+from workflows.lists.other_rows import TOTAL, is_note
+from workflows.lists.sheets import Value, shown
 from workflows.lists.tables import Column, Table, plain_heading
 from workflows.lists.values.amounts import read_number, says_nothing
 from workflows.lists.values.areas import DISTRICT, PROVINCE, TAMBON
@@ -42,6 +42,7 @@ from workflows.thai import canonical
 _SAMPLE: Final = 60  # different cells by which a column is recognized
 _SMALLEST_CODE: Final = 1_000
 _FINAL: Final = re.compile(r"จริง|ยืนยัน|สมบูรณ์|ทางการ|ปรับปรุง|final|actual|revised|normal", re.IGNORECASE)
+_CLASSIFIES: Final = re.compile(r"ประเภท|ชนิด|กลุ่ม|ระดับ|สาขา|type|category|group", re.IGNORECASE)
 _OF_YEARS: Final = re.compile(r"^ปี|year|^yr", re.IGNORECASE)
 
 
@@ -50,7 +51,7 @@ class ColumnMeanings:
 
     def __init__(self, table: Table, provinces: tuple[str, ...]) -> None:
         self._provinces = provinces
-        self._rows = [row.values for row in table.rows if len(row.values) - row.values.count(None) > 1]
+        self._rows = [row.values for row in table.rows if _is_record(row.values)]
         headed = {column.at: column for column in table.columns}
         visible = (at for at in range(max(headed, default=-1) + 1) if at not in table.sheet.hidden_columns)
         self.columns = {at: headed.get(at, Column(at, "", None)) for at in visible}
@@ -61,11 +62,31 @@ class ColumnMeanings:
         cells = list(dict.fromkeys(row[at] for row in self._rows if at < len(row)))[:limit]
         return [canonical(shown(cell)) for cell in cells if not says_nothing(cell)]
 
+    def count_totals(self, columns: Sequence[int]) -> int:
+        """Count the cells of some columns that label a total."""
+        return sum(bool(TOTAL.fullmatch(shown(row[at]))) for row in self._rows for at in columns if at < len(row))
+
+    def is_offset(self, at: int) -> bool:
+        """Return whether a column is the one before it minus a constant, such as a target."""
+        pairs = {(read_number(row[at - 1]), read_number(row[at])) for row in self._rows[:_SAMPLE] if at < len(row)}
+        differences = [round(float(left - right), 4) for left, right in pairs if left and right]
+        return bool(differences[2:]) and len(set(differences)) == 1
+
+    def is_indented(self, at: int) -> bool:
+        """Return whether a column holds the indented labels of the one before it: no row fills both."""
+        if at - 1 not in self.columns or self.columns[at].heading not in ("", self.columns[at - 1].heading):
+            return False
+        return not self._has_numbers(at) and not any(len(row) > at and row[at] and row[at - 1] for row in self._rows)
+
     def propose(self, headings: Mapping[int, Figures]) -> dict[int, str]:
         """Return a field for each column."""
         fields: dict[int, str] = {}
         for at, column in self.columns.items():
             fields[at] = self._by_heading(column, headings[at]) or self._by_cells(column, fields)
+            if fields.get(at - 1) in OF_AREAS and self.is_indented(at):
+                fields[at] = PLACE
+            elif fields[at] == VALUE and not any(headings[at].period) and self._is_empty(at):
+                fields[at] = IGNORE
         self._add_separating_columns(fields, headings)
         values = [headings[at] for at, field in fields.items() if field == VALUE]
         if MEASURE not in fields.values() and not all(one.measure != one.part for one in values):
@@ -75,6 +96,9 @@ class ColumnMeanings:
         if any(one.period.year for one in values) and YEAR not in fields.values():  # sums and means of the years
             fields |= {at: IGNORE for at, field in fields.items() if field == VALUE and not headings[at].period.year}
         return fields
+
+    def _is_empty(self, at: int) -> bool:
+        return not any(at < len(row) and shown(row[at]).strip() for row in self._rows)
 
     def _most(self, at: int, fits: Callable[[str], object]) -> bool:
         texts = [text for text in self.samples[at] if not TOTAL.fullmatch(text)]
@@ -115,6 +139,8 @@ class ColumnMeanings:
             is_dimension = not any(split_mark(text)[1] or _FINAL.search(text) for text in self.samples[at])
         elif field == MONTH:
             is_dimension = not self._most(at, lambda text: any(period_in_column(text, column.heading)[0]))
+        elif field == REGION:  # ภาคเกษตร
+            is_dimension = self._most(at, lambda text: re.match("(?:นอก)?ภาค[ก-๙]", text)) and not self._level(at)
         elif field == PLACE:  # ในเขตเทศบาล, นอกเขตเทศบาล
             is_dimension = all(map(PART.fullmatch, self.samples[at])) and len(self.samples[at]) > 1
         elif field == MEASURE and not self._has_numbers(at) and self._is_repeated(at):
@@ -139,13 +165,15 @@ class ColumnMeanings:
             )
         if all(map(is_unit, self.samples[at])) and not any(one.field == UNIT for one in self.columns.values()):
             return UNIT
-        if not is_leading:
+        if not is_leading and not _CLASSIFIES.match(column.heading):
             return IGNORE
         return MONTH if self._most(at, _is_period) else DIMENSION
 
     def _is_second_area(self, at: int, before: Mapping[int, str]) -> bool:
         """Return whether another column already gives areas of this level, as with origin and destination."""
-        others = (one.at for one in self.columns.values() if before.get(one.at, one.field) in OF_AREAS and one.at != at)
+        others = [one.at for one in self.columns.values() if before.get(one.at, one.field) in OF_AREAS and one.at != at]
+        if self._level(at) is Level.NATION and len(self.samples[at]) > 1:  # countries
+            return bool(others)
         kind = (self._level(at), self._most(at, str.isascii))
         return any((self._level(other), self._most(other, str.isascii)) == kind for other in others)
 
@@ -171,7 +199,8 @@ class ColumnMeanings:
             if count == len(self._rows):
                 break
             is_number = self._has_numbers(at)
-            if is_number and (not labels or 2 * self._distinct([at]) > len(self._rows)):
+            is_before_value = at in codes and headings[values[-1]] == Figures()  # headed just "value"
+            if is_number and not is_before_value and (not labels or 2 * self._distinct([at]) > len(self._rows)):
                 continue
             with_it = self._distinct([*labels, at])
             if with_it >= 2 * count or (not is_number and 2 * (with_it - count) >= len(self._rows) - count):
@@ -185,6 +214,11 @@ class ColumnMeanings:
             last.update((at, str(row[at])) for at in columns if at < len(row) and row[at] is not None)
             seen.add(tuple(last.values()))
         return len(seen)
+
+
+def _is_record(values: Sequence[Value]) -> bool:
+    filled = [value for value in values if value is not None]
+    return bool(filled[2:]) or (len(filled) > 1 and not is_note([shown(filled[0])]))
 
 
 def _is_period(text: str) -> bool:

@@ -76,7 +76,7 @@ class FileContext:
 
     def with_default_area(self, runs: list[Run]) -> list[Run]:
         """Give an area to the values without one. Ask if anything in the file speaks against the importing unit."""
-        unstated = [run for run in runs if run.subject.location == UNSTATED]
+        unstated = [run for run in runs if _lacks_area(run)]
         if not unstated:
             return runs
         others = dict.fromkeys(filter(self.is_elsewhere, dict.fromkeys(subject.location for subject, _ in runs)))
@@ -101,13 +101,19 @@ class FileContext:
             by_sheet[sheet] = self.location(
                 (self.interpreter.decide(own) if own.key in self.interpreter.given else default).value
             )
-        return [
-            Run(
-                subject._replace(location=by_sheet[figures[0].at.sheet]) if subject.location == UNSTATED else subject,
-                figures,
-            )
-            for subject, figures in runs
-        ]
+        return [_placed(run, by_sheet[run.at.sheet]) if _lacks_area(run) else run for run in runs]
+
+
+def _lacks_area(run: Run) -> bool:
+    """A local government needs a province too, because the same names occur all over the country."""
+    where = run.subject.location
+    return where == UNSTATED or (where.level is Level.LOCAL_GOVERNMENT and not (where.area or where.within))
+
+
+def _placed(run: Run, default: Location) -> Run:
+    where = run.subject.location
+    location = default if where == UNSTATED else where._replace(within=default.area)
+    return Run(run.subject._replace(location=location), run.figures)
 
 
 def _is_too_large(run: Run) -> bool:

@@ -19,7 +19,7 @@ from workflows.lists.interpretation.model import RowRole
 from workflows.lists.values.areas import full_name
 from workflows.thai import BUDDHIST_ERA
 
-SUM, MEAN, LAST, SKIP = METHODS = ("sum", "mean", "last", "skip")
+SUM, MEAN, LAST, SKIP = "sum", "mean", "last", "skip"
 _IN_A_YEAR: Final = {Frequency.QUARTER: 4, Frequency.MONTH: 12, Frequency.DAY: 365}
 _MEAN_DIGITS: Final = 4
 
@@ -29,8 +29,8 @@ def own_lines(lines: Sequence[IndicatorLine], file: FileContext, findings: list[
     others = [line for line in lines if file.is_elsewhere(line.location)]
     if not others:
         return list(lines)
-    own = [line for line in lines if line.location.province or not line.is_total or line.area]
-    own = [line for line in own if not file.is_elsewhere(line.location)]
+    placed = (line for line in lines if line.area or line.location.within or not line.is_total)  # not mixed totals
+    own = [line for line in placed if not file.is_elsewhere(line.location)]
     rows = {one.at for line in lines for one in line.figures.values()}
     rows -= {one.at for line in own for one in line.figures.values()}
     file.interpreter.roles.update(dict.fromkeys(rows, RowRole.REJECTED))
@@ -84,7 +84,7 @@ def _method(line: IndicatorLine, interpreter: Interpreter) -> str:
         value=LAST if is_once_a_year else method,
         origin=Origin.ASSUMED,
         source=CellRef(line.at.sheet, line.at.row),
-        options=METHODS,
+        options=(SUM, MEAN, LAST, SKIP),
     )
     return interpreter.ask(proposal, "yearly_value", measure=line.name or "–").value
 

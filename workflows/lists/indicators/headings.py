@@ -15,7 +15,7 @@ from workflows.lists.tables import OF_YEAR, Column, plain_heading
 from workflows.lists.values.areas import DISTRICT, PROVINCE
 from workflows.thai import canonical
 
-MEASURE, DIMENSION, VALUE, UNIT, STATUS, SOURCE = "measure", "dimension", "value", "unit", "status", "data_source"
+MEASURE, DIMENSION, VALUE, UNIT, STATUS, SOURCE = "measure", "dimension", "value", "unit", "status", "source"
 REGION, LOCAL, AREA_CODE, MONTH = "region", "local_government", "area_code", "month"
 OTHER, OF_PROJECTS = "other", "projects"
 OF_AREAS: Final = (REGION, OF_PROVINCE, OF_DISTRICT, PLACE, OF_TAMBON)
@@ -26,7 +26,7 @@ FIELDS: Final = (MEASURE, DIMENSION, VALUE, UNIT, *OF_AREAS, LOCAL, AREA_CODE, *
 """What a column can hold, besides the values of one year."""
 PART: Final = re.compile(
     r"(?:- ?)?(?:(?:(?:เพศ)?(?:ชาย|หญิง)|รวม)(?: [a-z]+)?|(?:fe)?male|total|(?:ค่า)?เป้าหมาย|ผล(?:การดำเนินงาน)?"
-    r"|(?:ใน|นอก)เขต.*|อื่น ?ๆ)",
+    r"|(?:ใน|นอก)เขต.*|เขต(?:เมือง|ชนบท)|\d\d?(?: ?- ?\d\d?)?(?: ?ปี)?(?: ?ขึ้นไป| ?และมากกว่า|\+)?|urban|rural|อื่น ?ๆ)",
     re.IGNORECASE,
 )
 """Words that name a part of a measure, and mean nothing without it."""

@@ -25,7 +25,7 @@ from workflows.lists.indicators.headings import (
     read_heading,
     split_role,
 )
-from workflows.lists.indicators.measures import split_mark
+from workflows.lists.indicators.measures import PERCENT, is_percentage, split_mark
 from workflows.lists.indicators.periods import FISCAL, Period, period_in_column, periods_of_dates, runs_from_october
 from workflows.lists.interpretation.interpreter import Interpreter
 from workflows.lists.other_rows import TOTAL
@@ -128,6 +128,9 @@ class Layout:
         with_unit = {(one.measure, one.period, one.location) for one in every if one.unit}
         for at, one in self.figures.items():
             unit = one.unit if (one.measure, one.period, one.location) in with_unit else units.get(one.measure)
+            before = self.figures.get(at - 1, one)
+            if not unit and before.measure != one.measure and is_percentage(before.unit or before.measure):
+                unit = PERCENT if self.cells.is_offset(at) else None
             settled = replace(one, unit=unit, period=meant.get(one.period, one.period))
             total = one.part or one.measure
             if has_parts and TOTAL.fullmatch(total) and not (one.location or any(one.period[1:])):

@@ -133,6 +133,8 @@ def in_title(text: str, provinces: tuple[str, ...]) -> Location | None:
     if "กลุ่มจังหวัด" in text:
         return of_code(_group_names()[group]) if group.startswith("กลุ่ม") else None
     named = _areas(provinces).in_text(text, may_be_bare=False)
+    if not named.area and (other := _areas(provinces).other_province([text], may_be_bare=False)):
+        named = _areas((other,)).in_text(text, may_be_bare=False)
     if named.area and (named.doubt is not Code.AREA_GUESSED or full_name(named.area).split(".")[-1] in text):
         return of_code(named.area)
     words = re.findall(r"[ก-๙]+|[a-z]+", CALLED.sub(" ", text[: 2 * _LONGEST]), re.IGNORECASE)

@@ -51,6 +51,7 @@ _TIMES: Final = re.compile(r"(?:พัน|หมื่น|แสน|ล้าน
 _PERCENT: Final = re.compile(r"ร้อยละ(?! ?\d)|(?<!\d)(?<!\d )%|เปอร์เซ็นต์|percent", re.IGNORECASE)
 _RATIO: Final = re.compile(r"อัตรา|สัดส่วน|ดัชนี|ต่อหัว|growth|share|per capita", re.IGNORECASE)
 _LONGEST: Final = 500
+PERCENT: Final = "ร้อยละ"
 ALWAYS: Final = "p"
 """The mark that needs no note to mean provisional."""
 
@@ -87,12 +88,17 @@ def multiplier(unit: str | None) -> int:
 @lru_cache(maxsize=1_024)
 def own_unit(name: str, inherited: str | None) -> str | None:
     """Return the unit of a measure in a table that states one. Percentages and ratios do not share it."""
-    if inherited and not _PERCENT.search(inherited):
-        if _PERCENT.search(name):
-            return "ร้อยละ"
+    if inherited and not is_percentage(inherited):
+        if is_percentage(name):
+            return PERCENT
         if _RATIO.search(name) and multiplier(inherited) > 1:
             return None
     return inherited
+
+
+def is_percentage(text: str) -> bool:
+    """Return whether a name or unit says that its values are percentages."""
+    return _PERCENT.search(text) is not None
 
 
 def is_unit(text: str) -> bool:

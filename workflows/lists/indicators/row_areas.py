@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
+from functools import cached_property
 from typing import Final, NamedTuple
 
 from workflows.lists.figures import OF_DISTRICT, OF_PROVINCE, OF_TAMBON, PLACE
@@ -80,14 +81,12 @@ class RowAreas:
                 if TOTAL.fullmatch(text) or _WHOLE.fullmatch(text):
                     return self.of_total(text, field, found)
                 if PART.fullmatch(text) and "อื่น" not in text:
-                    return RowArea(found or self._last, part=text)
-            if (
-                found
-                and found.is_certain
-                and _RANK[named.level] <= _RANK[found.level]
-                and found.level not in ABOVE_PROVINCE
-            ):
-                continue  # a translation, or the region that follows from the province
+                    above = of_code(self._last.within) if "เขต" in text and self._last.within else self._last
+                    return RowArea(found or above, part=text)
+            if found and _is_no_smaller(named, found):
+                if named.area == found.area is not None or field == before[1] or field not in (OF_DISTRICT, OF_TAMBON):
+                    continue  # a translation, or the region that follows from the province
+                named = found._replace(place=f"{found.place} {text}") if found.place else Location(place=text)
             found, before = self._placed(named, field, found), (text, field)
         return RowArea(found) if found else None
 
@@ -109,12 +108,16 @@ class RowAreas:
             found = of_code(province)
         elif district and field not in (OF_DISTRICT, OF_PROVINCE) and not _OF_ALL.search(text):
             found = of_code(district)
-        elif block and (block.province or not _OF_ALL.search(text)):
+        elif block and (block.province or (self._has_subtotals and not _OF_ALL.search(text))):
             found = block
         else:
             found = self.whole
         self._last = found if any(found) else Location(place=text)
         return RowArea(self._last, total is not None)
+
+    @cached_property
+    def _has_subtotals(self) -> bool:
+        return self.layout.cells.count_totals(self.layout.areas) > 1
 
     def _placed(self, named: Location, field: str, beside: Location | None) -> Location:
         """Give an area without a code its level and the area around it, and apply it to the rows below."""
@@ -138,3 +141,7 @@ class RowAreas:
             self._provinces, self._district = self._all_provinces, None
         elif location.level is Level.DISTRICT and self.layout.has_tambons:
             self._district = location.area
+
+
+def _is_no_smaller(area: Location, other: Location) -> bool:
+    return other.is_certain and other.level not in ABOVE_PROVINCE and _RANK[area.level] <= _RANK[other.level]

@@ -137,7 +137,7 @@ class SheetReader:
         # A further label to the right of the values may be a translation.
         others = (other for other, said in texts.items() if other != at and (said != text or text[0].isdigit()))
         if any(other in layout.figures or other < max(layout.figures) for other in others):
-            return _repeats_years(texts, layout)
+            return at in layout.figures and _repeats_years(texts, layout)
         title = read_titles([text])
         named = locate(text, (DISTRICT, PROVINCE), self._file.provinces) if at not in layout.areas else areas.find(text)
         is_area = named.is_certain and not text.isdecimal()
