@@ -37,11 +37,11 @@ from workflows.calendar.imports import decode, open_holidays, read_lines
 from workflows.calendar.stored_imports import HolidayReader, load_holidays
 from workflows.configuration.holidays import ChangeCalendar
 from workflows.imports.errors import PreviewOutdated, QuestionsOpen
-from workflows.imports.masking import mask_text
 from workflows.imports.models import ImportKind, ImportState, StoredImport
 from workflows.imports.reading import read_table
 from workflows.imports.store import Parsed, choices_of, options_of, outcome_of, require_preview
 from workflows.lists.errors import FileUnreadable, Reason
+from workflows.lists.personal_numbers import mask_numbers
 from workflows.organization.geography import NATION
 from workflows.organization.roles import ADMINISTRATOR
 
@@ -83,7 +83,7 @@ class HolidayImporter(TableImporter):
     def read(self, read: Reading, name: str, file: bytes, /) -> Parsed:
         if len(file) > LARGEST:
             raise FileUnreadable(f"Expected at most {LARGEST} bytes, but there are more.", reason=Reason.TOO_LARGE)
-        reader = self.reader(name, {"area": _area(request.form), "text": mask_text(decode(file))})
+        reader = self.reader(name, {"area": _area(request.form), "text": mask_numbers(decode(file))})
         return read_table(read.session, reader, open_holidays(file), {}, office=own_office())
 
     @override

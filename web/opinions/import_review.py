@@ -32,7 +32,7 @@ class Review:
         self.lines = lines
         places = {one.line.at for one in lines}
         self._of: defaultdict[Place | None, list[Finding]] = defaultdict(list)
-        for finding in findings:
+        for finding in (one for one in findings if one.code is not Code.QUESTION):
             self._of[finding.at if finding.at in places else None].append(finding)
         counted = Counter(kind for one in lines for kind in self.kinds(one))
         self.counts = {kind: counted[kind] for kind in COUNTS}

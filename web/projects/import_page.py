@@ -85,7 +85,7 @@ class Review:
         self._odd: defaultdict[Place | None, list[Finding]] = defaultdict(list)
         places = {line.at for line in proposal.lines}
         self._numbers = {line.at: str(number) for number, line in enumerate(proposal.lines)}
-        for finding in proposal.findings:
+        for finding in (one for one in proposal.findings if one.code is not Code.QUESTION):
             self._odd[finding.at if finding.at in places and finding.code is not Code.JOINED else None].append(finding)
 
     def lines(self, state: str = "") -> list[ProposedLine]:

@@ -43,7 +43,6 @@ from workflows.imports.errors import PreviewOutdated
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.store import Parsed, outcome_of
 from workflows.lists.errors import FileUnreadable
-from workflows.lists.findings import Code
 from workflows.spreadsheets import as_workbook
 
 
@@ -79,15 +78,13 @@ class ListImporter(PlanImporter, TableImporter):
 
     @override
     def carry_over(self, _read: Reading, parsed: Parsed, previous: StoredImport | None, /) -> Parsed:
-        """Keep the confirmed names, and the findings about personal numbers, which the stored cells no longer have."""
+        """Keep the names that the user has confirmed."""
         if not (parsed.rows or parsed.source):
             raise flow.ReadingRefused(_("The file has no row of this kind."))
         if previous is None or not (previous.content and parsed.content):
             return parsed
-        before, listed = load_list(previous.content), load_list(parsed.content)
-        personal = [one for one in before.findings if one.code is Code.PERSONAL_DATA]
-        findings = list(dict.fromkeys([*listed.findings, *personal]))
-        return replace(parsed, content=dump_list(Listed(listed.lines, findings, before.confirmed)))
+        confirmed = load_list(previous.content).confirmed
+        return replace(parsed, content=dump_list(replace(load_list(parsed.content), confirmed=confirmed)))
 
     @override
     def preview(self, read: Reading, stored: StoredImport, /) -> Page:
@@ -111,7 +108,7 @@ class ListImporter(PlanImporter, TableImporter):
         if review.stamp() != request.form.get("seen"):
             raise PreviewOutdated(target=True)
         answered = _answered(listed, review)
-        is_open = answered != listed or review.unanswered() or act in ("answer", "others")
+        is_open = answered.lines != list(listed.lines) or review.unanswered() or act in ("answer", "others")
         shown, listed = review, replace(answered, confirmed=_confirmed(review))
         if listed.confirmed != answered.confirmed and not is_open:
             review = self._review(uow, listed)

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from workflows.lists.personal_numbers import find_number, without_number
+from workflows.lists.personal_numbers import mask_numbers
 from workflows.lists.sheets import Opened, Row, Value, shown
 
 
 def mask_cells(opened: Opened) -> Opened:
-    """Return a file without telephone and ID numbers, and with a dash in each filled cell of a hidden column."""
+    """Return a file with placeholders for phone and ID numbers, and a dash in each filled cell of a hidden column."""
     sheets = []
     for sheet in opened.sheets:
         hidden = sheet.hidden_columns
@@ -21,14 +21,8 @@ def mask_cells(opened: Opened) -> Opened:
     return replace(opened, sheets=sheets)
 
 
-def mask_text(text: str) -> str:
-    """Return the text of a file without telephone and ID numbers."""
-    return "\n".join("\t".join(shown(_mask(cell)) for cell in line.split("\t")) for line in text.split("\n"))
-
-
 def _mask(value: Value) -> Value:
     if isinstance(value, float) and not value.is_integer():  # a long fraction can look like an ID number
         return value
-    while (number := find_number(shown(value))) is not None:
-        value = without_number(shown(value), number[1]) or None
-    return value
+    masked = mask_numbers(text := shown(value))
+    return value if masked == text else masked
