@@ -144,7 +144,8 @@ class Fields:
     def describe(self, key: str, value: str) -> str:
         """Return a choice as `label: value`."""
         aspect, subject, _sheet = split_key(key)
-        return f"{choice_label(Choice(aspect=aspect, subject=subject, value=value))}: {value_label(aspect, value, self.kind)}"
+        label = choice_label(Choice(aspect=aspect, subject=subject, value=value))
+        return f"{label}: {value_label(aspect, value, self.kind)}"
 
     @cached_property
     def _proposed(self) -> dict[str, Choice]:

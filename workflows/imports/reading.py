@@ -60,7 +60,8 @@ def read_table(session: Session, reader: TableReader, opened: Opened, choices: C
         if parsed.refusal is None:
             return parsed
         attempts.append(parsed)
-    first, errors = attempts[0], [one.refusal for one in attempts if one.refusal]
+    first = next((one for one in attempts if one.recalled.offered), attempts[0])
+    errors = [one.refusal for one in attempts if one.refusal]
     return replace(first, source=reader.mask(opened, first.choices), refusal=reader.refusal(opened, errors))
 
 
