@@ -36,6 +36,7 @@ def test_they_are_findings_of_a_list_and_causes_of_a_refusal(read, rows, cell) -
     assert list(found.findings) == [
         Finding(code=Code.HIDDEN_SHEET, sheet="เก่า"),
         Finding(code=Code.UNCOMPUTED, at=Place("รายชื่อ", 3), text=cell),
+        *([Finding(code=Code.ASSUMED, kind="money_unit", text="baht")] if read is read_projects else []),
     ]
     with speaking("en"):
         _wrong, hidden, formulas, *_rest = refusal_words(refused.value, "a.xlsx")
