@@ -92,7 +92,7 @@ def test_a_like_name_or_money_with_the_place_and_office_of_an_unlisted_project_i
     for at, other in ((0, "ขุดลอกลำห้วย หมู่ที่ 2"), (0, name.replace("2", "3")), (1, "ชมรมชาวนา"), (2, "อ.เถิน")):
         assert not propose(content, listed((*new[:at], other, *new[at + 1 :])), AROUND).lines[0].namesakes, other
     both = propose(content, listed(new, old), AROUND)
-    assert ([one.code for one in both.findings], both.lines[0].namesakes) == (["duplicate"], ())
+    assert ([one.code for one in both.findings], both.lines[0].namesakes) == (["assumed", "duplicate"], ())
     for was, now, money, is_asked in (
         ("ส่งเสริมการปลูกผักปลอดภัยในโรงเรือน", "ส่งเสริมการปลูกผักปลอดสารพิษในโรงเรือน", (7_000, 6_000), True),
         ("อบรมเกษตรกรรุ่นใหม่", "Young Smart Farmer", (5_000, 6_000), True),
