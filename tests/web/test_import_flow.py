@@ -5,7 +5,6 @@ import re
 import shlex
 from contextlib import closing
 from functools import partial
-from typing import NamedTuple
 
 import pytest
 from lxml import html
@@ -13,55 +12,12 @@ from sqlalchemy import func, select
 from werkzeug.datastructures import MultiDict
 
 from tests.support.command import Command
-from tests.support.drafting import LAMPANG as PLAN
-from tests.support.list_files import workbook
-from tests.support.opinion_pages import DESK
-from tests.support.opinions import ROUND, open_hearing
-from tests.web.test_plan_pages import LAMPANG, PLANNER
+from tests.support.import_cases import ADMIN, CASES, SECOND
+from tests.support.opinions import open_hearing
 from web.privacy.tables import table
 from workflows.imports.models import StoredImport
 from workflows.lists.formats.format_detection import open_file
 
-ADMIN, SECOND = "demo-th-system-admin", "demo-th-second-admin"
-JOB, OFFICE = "นักวิเคราะห์นโยบายและแผน", "สำนักงานเกษตรจังหวัดลำปาง"
-
-
-class Case(NamedTuple):
-    person: str
-    url: str
-    act: str
-    command: tuple
-    table: str
-    columns: dict
-    rows: tuple
-
-    def file(self, *, recognised=True, numbers=(1, 2, 3)):
-        headings = self.columns if recognised else ("กก", "ขข", "คค")[: len(self.columns)]
-        return workbook(("ลำดับ", *headings), *((number, *row) for number, row in zip(numbers, self.rows, strict=True)))
-
-    def doubtful(self):
-        return self.file(numbers=(1, 2, 9))
-
-
-CASES = {
-    "projects": Case(
-        PLANNER, f"{LAMPANG}/import", "all", ("content", "import", "--plan", PLAN), "content_object",
-        {"ชื่อโครงการ": "name", "ปี 2571 (บาท)": "year:2028"}, (("ขุดสระ", 900_000), ("ปลูกป่า", 700_000), ("อบรม", 300_000)),
-    ),
-    "staff": Case(
-        ADMIN, "/people/import/TH-52", "take", ("people", "import", "--province", "TH-52"), "org_person",
-        {"ชื่อ - สกุล": "name", "ตำแหน่ง": "position", "หน่วยงาน": "unit"},
-        tuple((name, JOB, OFFICE) for name in ("นายก้อง สมมติ", "นางแก้ว ทดลอง", "นายขุน ตัวอย่าง")),
-    ),
-    "opinions": Case(
-        PLANNER, f"{DESK}/import", "", ("opinions", "import", "--round", ROUND), "plan_opinion",
-        {"ความคิดเห็น": "text"}, (("ขอฝาย",), ("ขอถนน",), ("ขอไฟ",)),
-    ),
-    "holidays": Case(
-        ADMIN, "/holidays/import", "confirm", ("calendar", "import"), "cal_holiday",
-        {"วันที่": "date", "ชื่อวันหยุด": "name"}, tuple((f"{day} มี.ค. 2570", f"วันหยุดพิเศษ {day}") for day in (15, 16, 17)),
-    ),
-}  # fmt: skip
 every_kind = pytest.mark.parametrize("case", CASES.values(), ids=CASES)
 
 
@@ -155,7 +111,8 @@ def test_a_correction_outdates_the_page_in_another_tab(product, case):
 def test_unknown_headings_are_corrected_in_the_preview_and_remembered(product, kind):
     case = CASES[kind]
     browser = product.browser(case.person)
-    assert "data-unrecognised" in upload(browser, case, case.file(recognised=False)).text
+    page = upload(browser, case, case.file(recognised=False))
+    assert ("data-unrecognised" in page.text) == (kind != "staff")  # Titles reveal a column of names.
 
     columns = {f"column:{letter}": field for letter, field in zip("BCD", case.columns.values(), strict=False)}
     send(browser, case, correct(browser, columns))
@@ -198,9 +155,22 @@ def test_a_command_prints_the_option_that_answers_its_question(product, case, sq
 
     refused, dry_run = run(), run("--dry-run")
     assert (refused.exit_code, states(product), count(product, case.table)) == (1, [], before)
-    option = re.search(r"--\S*mismatch.*?accept'?|--choice \S+", refused.stderr)[0]
+    option = re.search(r"--choose \S+", refused.stderr)[0]
     assert option in dry_run.stderr
 
     assert [run(*shlex.split(option)).exit_code for _run in range(2)] == [0, 0]
     assert (states(product), count(product, case.table) > before) == (["applied"], True)
     assert product.browser(case.person).get("/imports/1").status_code == 200
+
+
+@every_kind
+def test_the_sheet_offers_the_columns_of_its_kind_and_an_unchanged_form_chooses_nothing(product, case):
+    browser = product.browser(case.person)
+    (link,) = html.fromstring(upload(browser, case, case.file()).text).xpath("//a[contains(@href, 'sheet_edit')]/@href")
+    page = browser.get(link)
+    form = html.fromstring(page.text).get_element_by_id("sheet")
+
+    assert import_form(page, case) is None, "an import would ignore unsaved corrections"
+    assert set(case.columns.values()) <= set(form.inputs["choice:column:A@รายชื่อ"].value_options)
+    assert [label for label in form.xpath(".//option/text()") if label.isascii()] == []
+    assert 'value="reset"' not in browser.get(browser.post(form.action, dict(form.form_values())).location).text
