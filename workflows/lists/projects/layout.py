@@ -144,7 +144,7 @@ class Layout:
                 else:
                     money.years[year] = (money.years[year] or 0) + amount
             elif year is None and (several := several_amounts(shown(value), scales[at])) is not None:
-                money.years = {**money.years, **several.years, **{k: v for k, v in money.years.items() if v is not None}}
+                money.years |= {k: v for k, v in several.years.items() if money.years.get(k) is None}
                 money.add(Money(total=several.total))
             elif not _WITHOUT_BUDGET.fullmatch(cells.texts[at]):
                 money.unreadable["total" if year is None else f"money.{year}"] = cells.texts[at]
