@@ -41,8 +41,8 @@ class StaffReader(TableReader):
         return Parsed(dump_staff(listed), listed.interpretation, source, rows=len(listed.lines))
 
     @override
-    def mask(self, opened: Opened, choices: Choices, /) -> Opened:
-        return mask_staff(opened, choices)
+    def mask(self, opened: Opened, _choices: Choices, /) -> Opened:
+        return mask_staff(opened)
 
 
 def dump_staff(listed: StaffList) -> str:

@@ -13,11 +13,14 @@ from workflows.lists.findings import Place
 from workflows.lists.interpretation.choices import Aspect, CellRef, Choice
 from workflows.lists.interpretation.interpreter import Interpreter
 from workflows.lists.interpretation.model import Check, CheckKind, RowRole
+from workflows.lists.merging import filled_down
 from workflows.lists.reading.counts import check_numbers, stated_count
 from workflows.lists.sheets import Row, Sheet, shown
 from workflows.lists.tables import Table
 
 _NUMBER: Final = re.compile(r"\d{1,5}")
+_RUNNING: Final = re.compile(r"\s*\(?\d[\d.]*\)?\s*")
+_FULL: Final = 2  # cells
 _IN_BRACKETS: Final = re.compile(r"\((?=\s*\d)")
 
 
@@ -28,6 +31,7 @@ class RowTally:
         self.interpreter = interpreter
         self._sheet = sheet
         self._lines, self._distinct, self._rejected = Counter[int](), Counter[int](), Counter[int]()
+        self._decided: set[int] = set()
         self._boundaries: dict[int, RowRole] = {}
 
     def chosen_role(self, row: Row) -> RowRole | None:
@@ -53,6 +57,7 @@ class RowTally:
 
     def may_join(self, row: Row, number_column: int | None) -> bool:
         """Propose that a row continues the record above it, and return the decision."""
+        self._decided.add(row.number)
         name = self._sheet.name
         source = CellRef(name, row.number, number_column)
         proposal = Choice(
@@ -64,8 +69,7 @@ class RowTally:
         """Check running numbers and counts. `nouns` follow a count anywhere, `total_nouns` only in a total row."""
         for table in tables:
             for at in table.of_field("number")[:1]:
-                starts = [row.number for row in table.rows if self._distinct[row.number]]
-                check_numbers(self.interpreter, table, at, starts)
+                check_numbers(self.interpreter, table, at, self._starts(table, at))
             self._boundaries |= {cell.row: RowRole.HEADING for cell, _text in table.titles if cell.row}
         rows = [row for row in self._sheet.rows if row.number in self._boundaries]
         figures = self._figure_columns(tables) if RowRole.TOTAL in self._boundaries.values() else ()
@@ -74,6 +78,17 @@ class RowTally:
         }
         if stated and self._lines:
             self._check_counts(stated)
+
+    def _starts(self, table: Table, at: int) -> list[int]:
+        """Return the records that need a running number. A full row that only lacks its number raises no doubt."""
+        rows = [row for row in table.rows if self._distinct[row.number] and row.number not in self._decided]
+        widths = {row.number: len(row.values) - row.values.count(None) for row in rows}
+        numbered = {row.number for row in rows if at < len(row.values) and _RUNNING.fullmatch(shown(row.values[at]))}
+        full = min((widths[number] for number in numbered), default=0) - 1
+        merged = filled_down(self._sheet)
+        return [
+            one for one in widths if one in numbered or (widths[one] < min(full, _FULL) and (one, at) not in merged)
+        ]
 
     def _figure_columns(self, tables: Sequence[Table]) -> set[int]:
         """Return the columns whose total is a sum of figures or ticks, not a count of rows."""

@@ -65,6 +65,8 @@ def test_a_position_can_be_ticked_once(heads):
         ([HEADS, ONE, TWO, (3, "ว่าง", "นิติกร"), ("รวม", 3, "อัตรา")], False),
         ([(*HEADS, "เงินเดือน"), (*ONE, 300), (*TWO, 400), ("รวม", None, None, 700)], False),
         ([HEADS, (f"{OFFICE} (1 คน)",), ONE, ("สำนักงานจังหวัด (1 คน)",), TWO, ("รวม 1 คน",), ("รวม 2 คน",)], False),
+        ([HEADS, ONE, TWO, (None, "นายลอง ทำดู", "นิติกร")], False),
+        ([HEADS, ONE, TWO, (None, "ปรับปรุง ล่าสุด")], True),
         ([HEADS, ONE, TWO, ("รวม 25 คน",)], True),
         ([("รายชื่อ จำนวน 25 คน",), HEADS, ONE, TWO], True),
     ],

@@ -137,3 +137,15 @@ def test_indicators_come_with_their_values_and_status(tmp_path: Path) -> None:
 def test_every_finding_has_its_words() -> None:
     with speaking("th"):
         assert len({finding_words(Finding(code=code)) for code in Code}) == len(Code)
+
+
+def test_holidays_without_a_year_get_it_from_an_option(tmp_path: Path) -> None:
+    file = tmp_path / "holidays.csv"
+    file.write_text("วันที่,ชื่อ\n13 เม.ย.,วันสงกรานต์\n", encoding="utf-8")
+
+    asked = json.loads(read(file, "--json", kind="holidays").stdout)
+    answered = json.loads(read(file, "--json", "--period", "2570", kind="holidays").stdout)
+
+    assert [one["code"] for one in asked["findings"]] == ["question"]
+    assert [(row["date"], row["area"]) for row in answered["rows"]] == [("2027-04-13", "TH-52")]
+    assert "2027-04-13" in read(file, "--period", "2570", kind="holidays").stdout

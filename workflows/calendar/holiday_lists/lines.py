@@ -141,7 +141,7 @@ def _days(
     """Yield a line for each day of an entry."""
     if not spans:
         yield ReadLine(number, text, trouble=Trouble.NO_DATE)
-    elif not model.name:
+    elif not model.name or model.name.isdecimal():
         yield ReadLine(number, text, trouble=Trouble.NO_NAME)
     elif not all(0 <= (last - first).days < LONGEST_STAY for first, last in spans):
         yield ReadLine(number, text, trouble=Trouble.TOO_LONG)

@@ -62,7 +62,7 @@ def read_staff(content: bytes | Opened, *, province: str, name: str = "", choice
     return StaffList(reading.lines, reading.findings, reading.interpretation)
 
 
-def mask_staff(opened: Opened, choices: Choices | None = None) -> Opened:  # noqa: ARG001
+def mask_staff(opened: Opened) -> Opened:
     """Mask phone numbers, ID numbers and hidden columns. No choice changes what is masked."""
     return replace(opened, sheets=[mask_sheet(sheet, _tables_of(sheet)) for sheet in opened.sheets])
 
