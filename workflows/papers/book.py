@@ -10,7 +10,7 @@ from workflows.content.imports.returned_book import printed
 from workflows.content.kinds import Body, Indicator, Need, ProjectSet, Section, Target
 from workflows.content.tree import Item
 from workflows.content.values import Run
-from workflows.lists.documents import marks
+from workflows.lists.formats.docx import marks
 from workflows.papers import layout as keys
 from workflows.papers.fields import Subject, is_yearly, told, worded
 from workflows.papers.layout import Layout
