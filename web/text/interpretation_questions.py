@@ -28,6 +28,7 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
     "huge_amount": _l(
         "Row %(subject)s has %(text)s baht, which is implausible for a province. Should this row be imported?"
     ),
+    "measure_unstated": _l("The file does not name the indicator at %(cell)s. What is it called?"),
     "mismatch": _l(
         "The file says %(stated)s at %(cell)s; we read %(read)s. Are the rows right anyway? If not, correct "
         "the file or how it is read."

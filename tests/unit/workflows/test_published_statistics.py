@@ -126,6 +126,7 @@ def test_an_unstated_area_is_never_silent(row, area, asked):
         ("ปี|เดือน|จำนวน;2565|มกราคม|1;2565|กรกฏาคม|68;2565|รวม|69", {"2022-01": 1, "2022-07": 68, "2022": 69}),
         ("ปีงบประมาณ|เดือน|จำนวน;2565|10|1;2565|1|2", {"2021-10": 1, "2022-01": 2}),
         ("ปี|ไตรมาส|จำนวน;2565|1|1;|2|2", {"2022-Q1": 1, "2022-Q2": 2}),
+        ("ปี|จำนวน;2 565|1e+05", {"2022": 100_000}),
         ("YEAR|value;6512|1;6612|2", {"2022-12": 1, "2023-12": 2}),
         ("date|value;2022-01-31|1;2022-02-28|2", {"2022-01": 1, "2022-02": 2}),
         ("date|value;1/1/2022|1;2/1/2022|2;3/1/2022|3", {"2022-01": 1, "2022-02": 2, "2022-03": 3}),
@@ -247,3 +248,17 @@ def test_the_user_corrects_columns_and_rows():
 
     expected = [(area, {"รุ่น": "7"}, {2022: 1, 2023: 2}) for area in ("5205", "TH-52")]
     assert ([(line.area, line.dimensions, line.values) for line in found.lines], codes(found)) == (expected, [])
+
+
+def test_a_plan_asks_for_the_name_of_an_untitled_table():
+    table = "ภาค|จังหวัด|2564|2566;ภาคเหนือ|ลำปาง|100|200"
+
+    assert (codes(read(table)), questions(read(table, for_plan=True))) == (["missing"], ["measure_unstated"])
+    found = read(table, for_plan=True, choices={"context:measure": "รายได้"})
+    assert (found.lines[0].measure, codes(found)) == ("รายได้", [])
+
+
+def test_a_plan_reports_a_national_table_once():
+    found = read("ทั่วราชอาณาจักร;รายการ|2565;เกิด|1;ตาย|2", for_plan=True)
+
+    assert (found.lines, codes(found)) == ([], ["other_areas"])

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from workflows.lists.columns import Said
 from workflows.lists.figures import read_figures
@@ -16,11 +16,12 @@ from workflows.lists.indicators.for_plan import own_lines, yearly_lines
 from workflows.lists.indicators.headings import MEASURE
 from workflows.lists.indicators.rows import SheetReader
 from workflows.lists.indicators.series import IndicatorLine, Run, build_series
-from workflows.lists.interpretation.choices import Choices
+from workflows.lists.interpretation.choices import Aspect, CellRef, Choice, Choices, Origin
 from workflows.lists.interpretation.interpreter import Interpreter
 from workflows.lists.interpretation.model import Interpretation
 from workflows.lists.reading.driver import Reading, interpret
 from workflows.lists.reading.layouts import with_said
+from workflows.lists.reading.validation import NONE
 from workflows.lists.sheets import Opened, Sheet
 from workflows.lists.tables import Table
 
@@ -64,10 +65,30 @@ def read_indicators(
         findings += check_values(lines, interpreter)
         if for_plan:
             lines = yearly_lines(own_lines(lines, file, findings), interpreter, findings)
-        unnamed = {line.at.sheet: line.at for line in reversed(lines) if line.measure is None}
-        findings += [Finding(code=Code.MISSING, at=at, field=MEASURE) for at in unnamed.values()]
+        lines = _named(lines, interpreter, findings, is_required=for_plan)
         return Reading(lines, list(dict.fromkeys(findings)))
 
     source = open_file(content) if isinstance(content, bytes) else content
     found = interpret(source, with_said(source, TABLES, said, choices), read, keeps_status=True)
     return IndicatorList(found.lines, found.findings, found.interpretation)
+
+
+def _named(
+    lines: list[IndicatorLine], interpreter: Interpreter, findings: list[Finding], *, is_required: bool
+) -> list[IndicatorLine]:
+    """Let the user name the measure of each sheet that does not name it."""
+    names = {}
+    for sheet, at in {line.at.sheet: line.at for line in reversed(lines) if line.measure is None}.items():
+        source = CellRef(sheet, at.row)
+        proposal = Choice(
+            aspect=Aspect.CONTEXT, subject=MEASURE, sheet=sheet, value="", origin=Origin.ASSUMED, source=source
+        )
+        name = (interpreter.ask(proposal, "measure_unstated") if is_required else interpreter.decide(proposal)).value
+        if name and name != NONE:
+            names[sheet] = name
+        else:
+            findings.append(Finding(code=Code.MISSING, at=at, field=MEASURE))
+    return [
+        line if line.measure else replace(line, measure=names.get(line.at.sheet), name=names.get(line.at.sheet))
+        for line in lines
+    ]

@@ -35,6 +35,8 @@ def account_for_rows(
             roles.setdefault(finding.at, _IMPLIED[finding.code])
     reported = {finding.sheet for finding in findings if finding.code in (Code.SHEET_UNUSED, Code.REPEATED_SHEET)}
     used = {at.sheet for at, role in roles.items() if role is RowRole.DATA}.union(at.sheet for at in starts) - reported
+    if any(finding.code is Code.OTHER_AREAS for finding in findings):  # These tables were read, then left out.
+        used |= {table.sheet for table in interpreter.tables} - reported
     added: list[Finding] = []
     for sheet in opened.sheets:
         if sheet.name in used:

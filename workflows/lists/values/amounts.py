@@ -22,6 +22,7 @@ CLOSING_MARK: Final = r"(?:[.,] ?[-–—]{1,2}\.?|[-–—]\.|/-|(?:(?<=,\d{3})
 _NUMBER: Final = re.compile(
     rf"(?P<minus>[-\u2212(])?\s*(?P<digits>\d[\d, ]*(?:\.\d+)?|\.\d+)\s*(?:{CLOSING_MARK}|%|\))?"
 )
+_SCIENTIFIC: Final = re.compile(r"-?\d(?:\.\d{1,17})?[eE][+-][01]?\d")  # Statistics programs export 1e+05.
 _GROUPS: Final = re.compile(r"\d+|\d{1,3}(?:[, ]\d{3})+")
 GROUPED_BY_POINT: Final = re.compile(r"[1-9]\d{0,2}\.\d{3}")
 """A number whose point may part the thousands."""
@@ -63,7 +64,9 @@ def read_number(value: Value) -> Decimal | None:
         return found if found.is_finite() else None
     text = _in_one_line(value)
     found_text = _NUMBER.fullmatch(text) if len(text) <= _LONGEST else None
-    return _of(found_text) if found_text else None
+    if found_text is None:
+        return Decimal(text) if _SCIENTIFIC.fullmatch(text) else None
+    return _of(found_text)
 
 
 def read_money(value: Value, *, heading: str = "", scale: int | None = None) -> int | None:

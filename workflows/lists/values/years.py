@@ -19,7 +19,7 @@ _WITHIN: Final = re.compile(
     rf"(?:-\d\d-\d\d|/\d\d(?:\d\d)?|\s*(?:[-–—]|ถึง)\s*(?:{CALLED}\s*){{0,3}}(?P<last>\d{{4}}|\d\d)(?![\d,]))?",
     re.IGNORECASE,
 )
-_GROUPED: Final = re.compile(r"(?<=^2),(?=[05]\d\d(?:\.0+)?\*?$)")  # in a column whose numbers have commas
+_GROUPED: Final = re.compile(r"(?<=^2)[, ](?=[05]\d\d(?:\.0+)?\*?$)")  # in a column whose numbers have commas
 _SHORT: Final = re.compile(r"[4-9]\d\**")
 _LONGEST: Final = 60
 _FIRST, _LAST = 1900, 2199
