@@ -16,6 +16,7 @@ from web.accounts.demo import create_demo_accounts
 from web.cli.serve.application import make_application
 from web.core.config.settings import Settings
 from web.core.demo_clock import DemoClock
+from web.demo.sample_import import add_sample_import
 from workflows import demo
 from workflows.files.store import DirectoryStore
 from workflows.install import open_engine
@@ -37,6 +38,7 @@ def _load(folder):
         demo.load(settings.database_url, now=START, store=DirectoryStore(folder / "files"))
     with closing(open_engine(settings.database_url, clock=clock)) as engine:
         create_demo_accounts(engine)
+        add_sample_import(engine)
 
 
 @contextmanager

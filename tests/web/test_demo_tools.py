@@ -23,6 +23,7 @@ from workflows.calendar import BANGKOK
 from workflows.clocks.models import Clock
 from workflows.demo import DemoRefused
 from workflows.notifications.models import Delivery
+from workflows.replay.cast import office_holder
 
 
 @pytest.fixture
@@ -45,6 +46,16 @@ def visitor(app):
 
 def emails(browser, page=1):
     return lxml.html.fromstring(browser.get(f"/demo/mailbox?page={page}").text).find_class("demo-email")
+
+
+def test_the_sample_import_asks_for_its_unit_of_money(app, parts):
+    browser = new_browser(app)
+    planner = office_holder(parts.engine, "province_strategy@TH-58", parts.engine.clock.now())
+    browser.post("/demo/switch", {"person": planner.actor.id, "language": "en"})
+
+    (question,) = lxml.html.fromstring(browser.get("/imports/1").text).find_class("sheet-question")
+
+    assert "3 projects and 12,500,000 baht" in question.text_content()
 
 
 def set_demo_environment(monkeypatch, url, folder):

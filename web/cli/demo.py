@@ -89,6 +89,7 @@ def _load(settings: Settings, url: str) -> None:
     from engine import SystemClock
     from web.accounts.demo import create_demo_accounts
     from web.core.demo_clock import DemoClock
+    from web.demo.sample_import import add_sample_import
     from workflows import demo
     from workflows.files.store import DirectoryStore
     from workflows.install import open_engine
@@ -103,6 +104,8 @@ def _load(settings: Settings, url: str) -> None:
     engine = open_engine(url, clock=DemoClock(settings.demo_dir))
     try:
         create_demo_accounts(engine)
+        if is_new:
+            add_sample_import(engine)
     finally:
         engine.close()
 

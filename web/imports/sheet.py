@@ -28,6 +28,7 @@ _MOST_DESCRIBED: Final = 12
 _MOST_TABS: Final = 12
 _LONG_TEXT: Final = 28
 _ALWAYS_SHOWN: Final = (Aspect.RANGE, Aspect.MONEY_UNIT, Aspect.AREA, Aspect.PERIOD, Aspect.DATE_ORDER)
+_ORDINARY: Final = ("", "none", "point")
 _SHOWN_IN_GRID: Final = (Aspect.SHEET, Aspect.HEADER_ROWS, Aspect.RECORD_START)
 
 
@@ -80,7 +81,30 @@ class SheetPreview:
         """Whether the sheet shows its controls."""
         if self.submitted:
             return "question" not in self.entries
-        return "sheet_edit" in request.args or not self.interpretation.outcome.count
+        return "sheet_edit" in request.args or self.is_unrecognised
+
+    @property
+    def is_unrecognised(self) -> bool:
+        """Whether no sheet has a table that the reader knows."""
+        has_table = any(one.aspect is Aspect.SHEET and one.value == "read" for one in self.interpretation.choices)
+        return not self.interpretation.outcome.count and (self.question is not None or not has_table)
+
+    @property
+    def assumed(self) -> list[str]:
+        """The areas and units of money that no cell states, once no question is open."""
+        choices = [] if self.question else [one for one in self.interpretation.choices if one.origin is Origin.ASSUMED]
+        found = (one for one in choices if one.aspect in (Aspect.AREA, Aspect.MONEY_UNIT))
+        return list(dict.fromkeys(self.fields.describe(one.aspect, one.value) for one in found))
+
+    @cached_property
+    def rejected(self) -> list[Place]:
+        """The rejected rows of all sheets."""
+        return [place for place, role in self.interpretation.roles.items() if role is RowRole.REJECTED]
+
+    @property
+    def rejected_url(self) -> str:
+        """The URL of the first rejected rows."""
+        return self.url_of({"sheet": self._sheet_number(self.rejected[0].sheet), "sheet_role": RowRole.REJECTED})
 
     @property
     def entries(self) -> Mapping[str, str]:
@@ -159,7 +183,7 @@ class SheetPreview:
             aspect = one.choice.aspect
             is_stated = one.choice.source is not None and aspect not in _SHOWN_IN_GRID
             is_decided = one.choice.origin in (Origin.USER, Origin.CHECKED)
-            if one.choice.value and (is_decided or is_stated or aspect in _ALWAYS_SHOWN):
+            if is_decided or (one.choice.value not in _ORDINARY and (is_stated or aspect in _ALWAYS_SHOWN)):
                 notable.setdefault((one.label, one.text), one)
         return list(notable.values())
 
@@ -216,8 +240,11 @@ class SheetPreview:
 
     def cell_url(self, cell: CellRef) -> str:
         """Return the URL of the page that shows a cell."""
-        number = next((at for at, sheet in enumerate(self.opened.sheets, 1) if sheet.name == cell.sheet), None)
-        return self.url_of({"sheet": number, "sheet_cell": cell.address}, "sheet-cell" if cell.row else "sheet")
+        query: Query = {"sheet": self._sheet_number(cell.sheet), "sheet_cell": cell.address}
+        return self.url_of(query, "sheet-cell" if cell.row else "sheet")
+
+    def _sheet_number(self, name: str | None) -> int | None:
+        return next((number for number, sheet in enumerate(self.opened.sheets, 1) if sheet.name == name), None)
 
     def link(self, anchor: str = "sheet", **changes: str | int) -> str:
         """Return the URL of the current window with some parameters changed."""

@@ -12,7 +12,8 @@ from typing import Final
 from workflows.lists.sheets import Area, MarkKind, Row, Sheet, Value, shown
 from workflows.thai import BUDDHIST_ERA
 
-_LONGEST_TEXT: Final = 120
+_LONGEST_TEXT: Final = 80
+_LONGEST_TITLE: Final = 500  # A title or note can state its unit or total at the end.
 _GROUPED_FROM: Final = 10_000  # Years keep their four digits together.
 _LAST_COMMON_YEAR: Final = 2399
 
@@ -52,9 +53,13 @@ def lay_out(sheet: Sheet, rows: Sequence[Row], columns: Sequence[int], *, buddhi
     def cell(area: Area, rowspan: int = 1, colspan: int = 1) -> Cell:
         own = values.get(area.first_row, ())
         value = own[area.first_column] if area.first_column < len(own) else None
+        text = _text(value, buddhist=buddhist)
+        if len(text) > _LONGEST_TEXT:
+            longest = _LONGEST_TITLE if sum(map(bool, own)) == 1 else _LONGEST_TEXT
+            text = text[:longest] + ("…" if text[longest:] else "")
         return Cell(
             area=area,
-            text=_text(value, buddhist=buddhist),
+            text=text,
             is_number=isinstance(value, int | float),
             mark=marks.get((area.first_row, area.first_column)),
             rowspan=rowspan,
@@ -90,5 +95,4 @@ def _text(value: Value, *, buddhist: bool) -> str:
     if isinstance(value, int | float):
         number = Decimal(f"{value:.15g}" if isinstance(value, float) else value)  # Excel's precision
         value = format(number, ",f" if abs(value) >= _GROUPED_FROM else "f")
-    text = shown(value).strip()
-    return text if len(text) <= _LONGEST_TEXT else f"{text[:_LONGEST_TEXT]}…"
+    return shown(value).strip()

@@ -34,7 +34,7 @@ class Summary:
     def sentence(self) -> str:
         """What the file states and what was read. It never claims a figure that the file does not state."""
         if not self._outcome.count:
-            return str(_("No rows have been read yet. Check the header rows and the meaning of each column below."))
+            return str(_("We read no rows to import. Check below how the file is read."))
         read = figures(self._kind, self._outcome.count, self._outcome.baht or None)
         if self._counts or self._totals:
             count = int(_stated(self._counts)) if self._counts else None

@@ -1,0 +1,117 @@
+"""An office's choices help with its next file, and never make that file silently wrong."""
+
+import datetime as dt
+from importlib import import_module
+
+import pytest
+from alembic.migration import MigrationContext
+from alembic.operations import Operations
+from sqlalchemy import create_engine, select, text
+from sqlalchemy.orm import Session
+
+from tests.support.list_files import workbook
+from workflows.imports.models import RememberedChoice
+from workflows.imports.remembered import Recalled, forget, recall, remember
+from workflows.lists.errors import FileUnreadable
+from workflows.lists.formats.format_detection import open_file
+from workflows.lists.projects import read_projects
+
+NOW = dt.datetime(2026, 12, 1, tzinfo=dt.UTC)
+HEADS = ("โครงการ", "เจ้าเรื่อง", "ปี 2571")
+SMALL = (HEADS, ("สร้างฝาย", "ชลประทาน", 2.5), ("ขุดสระ", "เกษตร", 4))
+LARGE = (HEADS, ("สร้างฝาย", "ชลประทาน", 30_000), ("ขุดสระ", "เกษตร", 45_000))
+
+
+@pytest.fixture
+def session():
+    engine = create_engine("sqlite://")
+    RememberedChoice.__table__.create(engine)
+    with Session(engine) as session:
+        yield session
+    engine.dispose()
+
+
+def interpret(opened, choices):
+    try:
+        return read_projects(opened, province="TH-52", choices=choices).interpretation
+    except FileUnreadable as error:
+        return error.interpretation
+
+
+def imported(session, rows, choices):
+    opened = open_file(workbook(*rows, sheet="old"))
+    remember(session, "TH-52", "projects", opened, interpret(opened, choices), now=NOW)
+
+
+def recalled(session, rows, office="TH-52", kind="projects"):
+    opened = open_file(workbook(*rows, sheet="new"))
+    return recall(session, office, kind, opened, lambda choices: interpret(opened, choices))
+
+
+def test_a_column_is_recognised_in_another_position_and_year_for_the_same_office_and_kind(session):
+    imported(session, LARGE, {"column:B": "unit"})
+    moved = [("บัญชีใหม่",), ("โครงการ", "ปี 2572", "เจ้า เรื่อง"), ("สร้างถนน", 900_000, "แขวง")]
+
+    assert recalled(session, moved) == Recalled({"column:C@new": "unit"})
+    assert recalled(session, moved, office="TH-51") == recalled(session, moved, kind="staff") == Recalled()
+    assert recalled(session, [(*HEADS, "พื้นที่"), *LARGE[1:]]) == Recalled()
+
+
+def test_a_unit_is_applied_to_similar_amounts(session):
+    imported(session, SMALL, {"money_unit": "million"})
+
+    assert set(recalled(session, [HEADS, ("สร้างถนน", "แขวง", 12)]).applied.values()) == {"million"}
+
+
+@pytest.mark.parametrize(
+    "rows",
+    [LARGE, [("หน่วย : พันบาท",), *SMALL], [HEADS, ("สร้างถนน", "แขวง", 2_500)]],
+    ids=["baht", "stated", "thousands"],
+)
+def test_a_unit_is_not_applied_against_the_file(session, rows):
+    imported(session, SMALL, {"money_unit": "million"})
+
+    assert recalled(session, rows) == Recalled()
+
+
+def test_the_year_of_a_column_is_only_offered(session):
+    rows = [("งานที่จะทำ", "ก้อนแรก"), ("สร้างฝาย", 500_000)]
+    imported(session, rows, {"column:A": "name", "column:B": "year:2028"})
+
+    assert recalled(session, rows) == Recalled(offered={"column:A@new": "name", "column:B@new": "year:2028"})
+
+
+def test_choices_about_one_file_are_not_stored(session):
+    choices = {"row:3": "note", "range": "A1:C3", "header_rows": "1", "period": "2028", "mismatch": "accept"}
+    imported(session, [*LARGE, ("รวม", None, 99_000)], choices)
+
+    assert session.scalars(select(RememberedChoice)).all() == []
+
+
+def test_choices_can_be_replaced_and_forgotten(session):
+    imported(session, LARGE, {"column:B": "unit"})
+    imported(session, LARGE, {"column:B": "place"})
+    assert recalled(session, LARGE).applied == {"column:B@new": "place"}
+
+    opened = open_file(workbook(*LARGE))
+    forget(session, "TH-52", "projects", opened, interpret(opened, {}))
+    assert recalled(session, LARGE) == Recalled()
+
+
+def test_a_column_that_breaks_a_matching_total_is_only_offered(session):
+    rows = [("โครงการ", "ยอดเดิม", "งบประมาณ (บาท)"), ("สร้างฝาย", 100_000, 300_000), ("ขุดสระ", 200_000, 400_000)]
+    imported(session, rows, {"column:B": "total"})
+
+    assert recalled(session, rows).applied == {"column:B@new": "total"}
+    assert recalled(session, [*rows, ("รวม", None, 700_000)]) == Recalled(offered={"column:B@new": "total"})
+
+
+def test_columns_from_before_the_upgrade_apply_to_any_layout(session):
+    migration = import_module("migrations.versions.20261231_0951_remembered_choices")
+    with Operations.context(MigrationContext.configure(session.connection())):
+        migration.downgrade()
+        values = "'TH-52', 'projects', 'เจ้าเรื่อง', 'unit', '2026-12-01 00:00:00'"
+        session.execute(text(f"INSERT INTO web_list_column VALUES ({values})"))
+        migration.upgrade()
+
+    assert recalled(session, LARGE) == Recalled({"column:B@new": "unit"})
