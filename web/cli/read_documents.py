@@ -6,7 +6,7 @@ from collections.abc import Mapping
 
 from web.cli.output import say
 from web.text.documents import note_words, notices_of
-from workflows.lists.documents.passages import Note, Passage, Shape, Text
+from workflows.lists.formats.docx.passages import Note, Passage, Shape, Text
 from workflows.thai import canonical
 
 

@@ -22,9 +22,9 @@ from workflows.imports.codec import build, dump, parse
 from workflows.imports.models import StoredImport
 from workflows.imports.reading import TableReader
 from workflows.imports.store import Parsed, mark_applied
-from workflows.lists.documents.passages import Note, Odd, Passage, Piece, Shape, Text
 from workflows.lists.errors import FileUnreadable
 from workflows.lists.findings import Place
+from workflows.lists.formats.docx.passages import Note, Odd, Passage, Piece, Shape, Text
 from workflows.lists.interpretation.choices import Choices
 from workflows.lists.sheets import Opened
 from workflows.undo.content import recording_content

@@ -26,9 +26,9 @@ from workflows.content.imports.taking import preview_text
 from workflows.imports.errors import PreviewOutdated
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.store import Parsed, outcome_of
-from workflows.lists.documents.passages import MOST_PARAGRAPHS
 from workflows.lists.documents.reading import read_text
 from workflows.lists.errors import FileUnreadable
+from workflows.lists.formats.docx.passages import MOST_PARAGRAPHS
 
 
 class TextImporter(PlanImporter):

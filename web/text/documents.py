@@ -9,8 +9,8 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from workflows.lists.documents.passages import MOST_CELLS, MOST_HEADINGS, MOST_PARAGRAPHS, Note, Odd, Text
 from workflows.lists.errors import FileUnreadable, Reason
+from workflows.lists.formats.docx.passages import MOST_CELLS, MOST_HEADINGS, MOST_PARAGRAPHS, Note, Odd, Text
 from workflows.lists.sheets import LARGEST
 from workflows.thai import shortened
 

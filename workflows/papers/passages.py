@@ -9,7 +9,7 @@ from itertools import groupby
 from typing import Final
 
 from workflows.content.values import Block, BlockKind, Run
-from workflows.lists.documents.marks import DEEPEST_CHAPTER
+from workflows.lists.formats.docx.marks import DEEPEST_CHAPTER
 from workflows.papers.sheets import DIGIT, INSETS, ROOM, SMALL, Cell, Forms, Sheet, Table
 from workflows.papers.style import Style
 

@@ -7,7 +7,7 @@ from itertools import count
 from typing import Final
 
 from workflows.content.values import Run
-from workflows.lists.documents.marks import PART, bookmark_name, of_line
+from workflows.lists.formats.docx.marks import PART, bookmark_name, of_line
 from workflows.papers import word
 from workflows.papers.passages import LISTED, Book, Paragraph
 from workflows.papers.sheets import Table

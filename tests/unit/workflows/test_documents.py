@@ -8,10 +8,10 @@ from tests.support.list_files import HEADS, open_document, rewritten, strict, wo
 from tests.support.word_files import BOLD, PICTURE, document, p, r, table
 from web.cli.language import speaking
 from web.text.documents import note_words, refusal_words
-from workflows.lists.documents import elements
-from workflows.lists.documents.passages import Note, Odd, Piece
 from workflows.lists.documents.reading import is_document, read_text
 from workflows.lists.errors import FileUnreadable
+from workflows.lists.formats.docx import elements
+from workflows.lists.formats.docx.passages import Note, Odd, Piece
 
 OLD = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"
 GALLERY = '<w:docPartGallery w:val="Table of Contents"/>'

@@ -24,8 +24,8 @@ from workflows.content.tree import Content, Item, by_parent, walk
 from workflows.content.values import Block
 from workflows.content.working_copy import uid_of
 from workflows.lists.documents.headings import title_of
-from workflows.lists.documents.marks import DEEPEST_CHAPTER, Printed, digest, printed_as
-from workflows.lists.documents.passages import LOSSES, Passage, Text
+from workflows.lists.formats.docx.marks import DEEPEST_CHAPTER, Printed, digest, printed_as
+from workflows.lists.formats.docx.passages import LOSSES, Passage, Text
 
 _DEEPEST_NEW: Final = 2
 """Headings further down stay in the text, unless the plan has them as chapters."""

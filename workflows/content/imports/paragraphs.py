@@ -12,7 +12,7 @@ import orjson
 from workflows.content.codec import clean
 from workflows.content.merging import by_id, merged_order
 from workflows.content.values import Block, BlockKind, Run
-from workflows.lists.documents.passages import Passage, Shape
+from workflows.lists.formats.docx.passages import Passage, Shape
 from workflows.thai import canonical
 
 

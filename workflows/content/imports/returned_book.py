@@ -18,11 +18,11 @@ from workflows.content.merging import by_id, merge, merged_order
 from workflows.content.models import ContentChange
 from workflows.content.tree import Item
 from workflows.content.values import Block, BlockKind
-from workflows.lists.documents.grid import line_of
 from workflows.lists.documents.headings import title_of
-from workflows.lists.documents.marks import Printed, digest
-from workflows.lists.documents.passages import Passage, Piece
-from workflows.lists.documents.runs import joined
+from workflows.lists.formats.docx.grid import line_of
+from workflows.lists.formats.docx.marks import Printed, digest
+from workflows.lists.formats.docx.passages import Passage, Piece
+from workflows.lists.formats.docx.runs import joined
 from workflows.thai import tidy
 
 

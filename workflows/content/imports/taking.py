@@ -17,8 +17,8 @@ from workflows.content.rows import frame_of
 from workflows.content.tree import Frame
 from workflows.content.working_copy import writable, writable_share, writing_parts
 from workflows.imports.errors import require_answered
-from workflows.lists.documents.passages import Text
 from workflows.lists.findings import Place
+from workflows.lists.formats.docx.passages import Text
 
 if TYPE_CHECKING:
     from engine import Actor, UnitOfWork

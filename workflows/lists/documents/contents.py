@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from typing import Final
 
-from workflows.lists.documents.passages import Seen, Shape
+from workflows.lists.formats.docx.passages import Seen, Shape
 from workflows.thai import canonical
 
 _TITLE: Final = re.compile(

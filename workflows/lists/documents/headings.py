@@ -8,8 +8,8 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Final
 
-from workflows.lists.documents.passages import Passage, Piece, Seen, Shape
-from workflows.lists.documents.styles import LEVELS
+from workflows.lists.formats.docx.passages import Passage, Piece, Seen, Shape
+from workflows.lists.formats.docx.styles import LEVELS
 from workflows.thai import tidy
 
 _NUMBER: Final = re.compile(

@@ -7,8 +7,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import Final
 
-from workflows.lists.documents.marks import PART, of_line, printed_as
-from workflows.lists.documents.passages import NOTHING, Odd, Passage, Piece, Seen, Shape
+from workflows.lists.formats.docx.marks import PART, of_line, printed_as
+from workflows.lists.formats.docx.passages import NOTHING, Odd, Passage, Piece, Seen, Shape
 
 _MARKER: Final = re.compile(r"(?:•|(\d{1,5}\.))\s+(?=\S)")
 _COUNTED: Final = re.compile(r"\d+\.")

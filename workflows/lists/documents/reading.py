@@ -7,14 +7,14 @@ from dataclasses import replace
 from itertools import groupby, islice
 from typing import Final
 
-from workflows.lists.documents.body import Body, open_body
 from workflows.lists.documents.contents import with_typed_contents
-from workflows.lists.documents.elements import tree_of
 from workflows.lists.documents.headings import with_headings, with_styled_headings
 from workflows.lists.documents.own_book import with_lists, without_printed
-from workflows.lists.documents.passages import MOST_HEADINGS, Note, Odd, Seen, Shape, Text, too_long
 from workflows.lists.documents.totals import wrong_totals
 from workflows.lists.errors import FileUnreadable, Reason
+from workflows.lists.formats.docx.body import Body, open_body
+from workflows.lists.formats.docx.elements import tree_of
+from workflows.lists.formats.docx.passages import MOST_HEADINGS, Note, Odd, Seen, Shape, Text, too_long
 from workflows.lists.formats.format_detection import is_xls, text_of
 from workflows.lists.formats.xlsx import related_parts
 from workflows.lists.formats.zip_archives import Package

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from decimal import Decimal
 from typing import Final
 
-from workflows.lists.documents.passages import Passage
+from workflows.lists.formats.docx.passages import Passage
 from workflows.lists.other_rows import TOTAL
 from workflows.lists.values.amounts import SATANG, named_scale, read_number, says_nothing
 from workflows.thai import canonical

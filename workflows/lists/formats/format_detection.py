@@ -8,7 +8,7 @@ from typing import IO, Final
 
 from workflows.lists.errors import FileUnreadable, Reason, encrypted, not_a_list, old_format, too_large
 from workflows.lists.formats.delimited_text import read_text
-from workflows.lists.formats.docx_tables import read_docx_tables
+from workflows.lists.formats.docx.table_sheets import read_docx_tables
 from workflows.lists.formats.encodings import decode
 from workflows.lists.formats.html_tables import is_web_page, read_web_page
 from workflows.lists.formats.ods import read_document

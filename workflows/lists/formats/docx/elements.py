@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterator
 from typing import Final
 
 from workflows.files.watching import Attributes
-from workflows.lists.documents.passages import MOST_CELLS, MOST_PARAGRAPHS, too_long
+from workflows.lists.formats.docx.passages import MOST_CELLS, MOST_PARAGRAPHS, too_long
 from workflows.lists.formats.zip_archives import LocalNames, Package, local
 
 _MOST_ELEMENTS: Final = 1_500_000

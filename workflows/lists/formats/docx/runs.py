@@ -10,10 +10,10 @@ from itertools import groupby
 from typing import Final
 
 from engine import mended
-from workflows.lists.documents.elements import NONE, Element
-from workflows.lists.documents.marks import mark_in
-from workflows.lists.documents.passages import Odd, Piece
-from workflows.lists.documents.styles import Settings, Styles, settings
+from workflows.lists.formats.docx.elements import NONE, Element
+from workflows.lists.formats.docx.marks import mark_in
+from workflows.lists.formats.docx.passages import Odd, Piece
+from workflows.lists.formats.docx.styles import Settings, Styles, settings
 from workflows.lists.formats.formatting import Font
 
 GONE: Final = ("del", "moveFrom")

@@ -8,10 +8,10 @@ from dataclasses import replace
 from itertools import takewhile
 from typing import Final
 
-from workflows.lists.documents.body import open_body
-from workflows.lists.documents.table_cells import Blocks, TableCell, WordTable
 from workflows.lists.errors import not_a_list
 from workflows.lists.formats.collector import Collector
+from workflows.lists.formats.docx.body import open_body
+from workflows.lists.formats.docx.table_cells import Blocks, TableCell, WordTable
 from workflows.lists.formats.formatting import Formatting
 from workflows.lists.formats.zip_archives import Package
 from workflows.lists.other_rows import TOTAL, is_note

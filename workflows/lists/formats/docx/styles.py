@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from workflows.lists.documents.elements import NONE, Element
+from workflows.lists.formats.docx.elements import NONE, Element
 from workflows.thai import canonical
 
 LEVELS: Final = 9

@@ -6,8 +6,8 @@ import re
 from string import ascii_lowercase
 from typing import Final
 
-from workflows.lists.documents.elements import NONE, Element
-from workflows.lists.documents.styles import LEVELS, Styles
+from workflows.lists.formats.docx.elements import NONE, Element
+from workflows.lists.formats.docx.styles import LEVELS, Styles
 
 _THAI_DIGITS: Final = str.maketrans("0123456789", "๐๑๒๓๔๕๖๗๘๙")
 _LETTERS: Final = {

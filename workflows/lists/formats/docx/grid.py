@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from workflows.lists.documents.passages import MOST_CELLS, Passage, Shape, too_long
+from workflows.lists.formats.docx.passages import MOST_CELLS, Passage, Shape, too_long
 from workflows.lists.sheets import MOST_COLUMNS
 
 _LONGEST_REPEATED: Final = 100

@@ -7,11 +7,11 @@ from dataclasses import dataclass, replace
 from itertools import accumulate
 from typing import Final
 
-from workflows.lists.documents.elements import NONE, Element
-from workflows.lists.documents.numbering import Numbering
-from workflows.lists.documents.runs import GONE, Gathered, Runs, font_of
-from workflows.lists.documents.styles import Styles
 from workflows.lists.errors import too_large
+from workflows.lists.formats.docx.elements import NONE, Element
+from workflows.lists.formats.docx.numbering import Numbering
+from workflows.lists.formats.docx.runs import GONE, Gathered, Runs, font_of
+from workflows.lists.formats.docx.styles import Styles
 from workflows.lists.formats.formatting import PLAIN, Run
 from workflows.lists.sheets import MOST_COLUMNS
 

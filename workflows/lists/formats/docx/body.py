@@ -7,12 +7,12 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Final
 
-from workflows.lists.documents.elements import NONE, Element, tree_of
-from workflows.lists.documents.grid import Cell, Grid
-from workflows.lists.documents.numbering import Numbering
-from workflows.lists.documents.passages import MOST_CELLS, NOTHING, Odd, Passage, Seen, Shape, too_long
-from workflows.lists.documents.runs import COME, GONE, Gathered, Runs, joined
-from workflows.lists.documents.styles import LEVELS, Styles, settings
+from workflows.lists.formats.docx.elements import NONE, Element, tree_of
+from workflows.lists.formats.docx.grid import Cell, Grid
+from workflows.lists.formats.docx.numbering import Numbering
+from workflows.lists.formats.docx.passages import MOST_CELLS, NOTHING, Odd, Passage, Seen, Shape, too_long
+from workflows.lists.formats.docx.runs import COME, GONE, Gathered, Runs, joined
+from workflows.lists.formats.docx.styles import LEVELS, Styles, settings
 from workflows.lists.formats.xlsx import related_parts
 from workflows.lists.formats.zip_archives import Package, broken
 from workflows.lists.sheets import LARGEST

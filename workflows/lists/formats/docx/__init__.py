@@ -1,0 +1,1 @@
+"""Parses Word documents, both for chapter text and for lists in tables."""
