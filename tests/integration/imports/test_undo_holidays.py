@@ -1,0 +1,92 @@
+"""Undoing an import of holidays restores the calendar and the due dates, unless people have relied on them."""
+
+import datetime as dt
+from contextlib import closing
+from dataclasses import replace
+
+import pytest
+from sqlalchemy import select
+
+from engine import Actor, NotAuthorized
+from tests.support.bpmn import process
+from tests.support.product import Product
+from tests.support.undo import FIRST, approve, dependencies, undo
+from tests.support.walls import A_FORM
+from workflows.approvals import changes
+from workflows.calendar import Change, Kind, SeedHoliday, day_of
+from workflows.calendar.models import Holiday
+from workflows.clocks.models import Clock
+from workflows.configuration.holidays import ChangeCalendar
+from workflows.imports.models import ImportKind
+from workflows.imports.store import Parsed, add_import
+from workflows.imports.undo import ImportInUse
+
+HOLIDAY = SeedHoliday(dt.date(2026, 3, 4), "วันหยุดพิเศษ", Kind.SPECIAL)
+
+
+@pytest.fixture
+def product(database_url, tmp_path):
+    with closing(Product(database_url, tmp_path)) as opened:
+        diagram = (
+            process("one").start().user_task("a", groups="governor@TH-52", form="note", due="working-days:10").end()
+        )
+        opened.engine.deploy({"one.bpmn": diagram.xml(), "note.form": A_FORM})
+        opened.engine.start("one")
+        opened.for_two()
+        yield opened
+
+
+def import_holidays(product, *days):
+    with product.engine.unit_of_work() as uow:
+        number = add_import(uow, ImportKind.HOLIDAYS, "", "a.csv", Parsed('{"lines":[],"findings":[]}')).id
+        changes.submit(uow, ChangeCalendar(Change(add=days), "x", import_id=number))
+    product.engine.run_due()
+    return number
+
+
+def state(product):
+    product.engine.run_due()
+    with product.engine.reading() as read:
+        days = select(Holiday.date, Holiday.name, Holiday.kind, Holiday.until).filter_by(withdrawn_in=None)
+        return set(read.session.execute(days)), read.session.scalars(select(Clock.due)).one()
+
+
+def test_due_dates_and_awaited_holidays_return_after_approval(product):
+    before = state(product)
+    awaited = next(one for one in before[0] if one.until)
+    days = HOLIDAY, replace(HOLIDAY, date=awaited.until, name=awaited.name)
+    number, after = import_holidays(product, *days), state(product)
+    assert (awaited in after[0], after[1] > before[1]) == (False, True)
+    with pytest.raises(NotAuthorized):
+        undo(product.engine, number, Actor("demo-th52-head"))
+    request = undo(product.engine, number, FIRST)
+    assert state(product) == after
+
+    approve(product.engine, request)
+    assert state(product) == before
+    import_holidays(product, *days)
+    assert state(product) == after
+
+
+def test_only_deadlines_that_the_holidays_moved_prevent_the_undo(product):
+    due = state(product)[1]
+    elsewhere = import_holidays(product, replace(HOLIDAY, date=dt.date(2026, 3, 5), area="TH-90"))
+    number = import_holidays(product, HOLIDAY)
+    request = undo(product.engine, number, FIRST)
+
+    product.clock.advance(days=(day_of(due) - product.day()).days)
+    product.engine.run_due()
+    assert [one.use for one in dependencies(product.engine, number)] == ["escalated"]
+    product.clock.advance(days=1)
+    with pytest.raises(ImportInUse, match="deadline_passed"):
+        approve(product.engine, request)
+    assert undo(product.engine, elsewhere, FIRST) is None
+
+
+def test_a_corrected_holiday_is_named(product):
+    number = import_holidays(product, HOLIDAY)
+    with product.engine.unit_of_work() as uow:
+        old = uow.session.scalars(select(Holiday.id).filter_by(date=HOLIDAY.date)).all()
+        changes.submit(uow, ChangeCalendar(Change(add=[replace(HOLIDAY, name="อื่น")], withdraw=old), "x"))
+
+    assert dependencies(product.engine, number) == [("edited", HOLIDAY.name)]

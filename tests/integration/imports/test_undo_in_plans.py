@@ -1,0 +1,213 @@
+"""Imports of projects, indicators, text and opinions are undone exactly, unless later work depends on them."""
+
+import re
+from contextlib import closing
+from dataclasses import replace
+
+import pytest
+from sqlalchemy import select
+
+from engine import NotAuthorized
+from tests.support.drafting import LAMPANG
+from tests.support.list_files import workbook
+from tests.support.opinions import CHAPTER, WEIR, at_work, grouped, open_hearing, said, uid_of
+from tests.support.undo import dependencies, undo
+from tests.support.writing import WRITERS, added, content_of
+from web.opinions.import_store import OpinionReader, apply_opinions
+from web.projects.import_store import ListReader, apply_list, apply_text, load_list
+from workflows.content import commands
+from workflows.content.editing.comments import comment, settle
+from workflows.content.imports.chapters import Choices
+from workflows.content.imports.taking import frame_for_list
+from workflows.content.kinds import Activity, Project
+from workflows.content.values import Kind, Link, Money
+from workflows.content.working_copy import writing
+from workflows.imports.models import ImportKind
+from workflows.imports.reading import read_table
+from workflows.imports.store import Parsed, add_import
+from workflows.imports.undo import AlreadyUndone, ImportInUse, NothingToUndo
+from workflows.lists.formats.docx.passages import Passage, Piece, Shape, Text
+from workflows.lists.formats.format_detection import open_file
+from workflows.opinions.importing import imports_of, take_back
+from workflows.opinions.releasing import release_as_proposed
+from workflows.plans.models import Edition, Opinion, OpinionGroup
+from workflows.undo.registry import UNDO_COMMANDS
+
+POND, INCOME, HEADINGS = "ขุดสระเก็บน้ำ", "รายได้เฉลี่ย", ("ชื่อโครงการ", "ปี 2571 (บาท)")
+
+
+@pytest.fixture
+def product(database_url, tmp_path):
+    with closing(open_hearing(database_url, tmp_path)) as opened:
+        yield opened
+
+
+def import_list(product, *rows, headings=HEADINGS, overrides=False):
+    with at_work(product) as (uow, round_):
+        reader = ListReader(frame_for_list(uow, LAMPANG), None)
+        parsed = read_table(uow.session, reader, open_file(workbook(headings, *rows)), {})
+        stored, listed = (
+            add_import(uow, ImportKind.CONTENT, str(round_.document.id), "a.xlsx", parsed),
+            load_list(parsed.content),
+        )
+        apply_list(uow, stored, LAMPANG, listed, overriding=[one.at for one in listed.lines if overrides])
+        return stored.id
+
+
+def import_projects(product):
+    return import_list(product, (POND, 900_000), (WEIR, 3_000_000))
+
+
+def import_indicators(product):
+    return import_list(
+        product, (INCOME, "ลำปาง", "บาท", 100, 120), headings=("ตัวชี้วัด", "จังหวัด", "หน่วยนับ", "ปี 2566", "ปี 2567")
+    )
+
+
+def import_text(product):
+    passages = []
+    for heading in (CHAPTER, "ภาคผนวกเรื่องน้ำ"):
+        passages += [
+            Passage(shape=Shape.HEADING, level=1, pieces=[Piece(heading)]),
+            Passage(shape=Shape.PARAGRAPH, pieces=[Piece("ข้อความใหม่")]),
+        ]
+    with at_work(product) as (uow, round_):
+        stored = add_import(uow, ImportKind.TEXT, str(round_.document.id), "a.docx", Parsed())
+        apply_text(uow, stored, LAMPANG, Text(passages, ()), Choices(overriding=[1]))
+        return stored.id
+
+
+def import_opinions(product):
+    with at_work(product) as (uow, round_):
+        file = open_file(workbook(("ลำดับ", "ความคิดเห็น"), (1, "ขอฝาย"), (2, "ขอถนน"), (3, "ขอไฟ")))
+        stored = add_import(
+            uow, ImportKind.OPINIONS, str(round_.id), "a.xlsx", read_table(uow.session, OpinionReader(None), file, {})
+        )
+        apply_opinions(uow, stored, round_)
+        return stored.id
+
+
+def state(product):
+    with product.engine.reading() as read:
+        opinions = read.session.scalars(select(Opinion.text).filter_by(state="in").order_by(Opinion.id)).all()
+    return [(one.parent, one.body) for one in content_of(product).items.values()], opinions
+
+
+def without_ids(value):
+    return re.sub(r"\bid='[^']*'|[0-9a-f-]{36}", "", repr(value))
+
+
+def edit(product, uid, **values):
+    item = content_of(product).items[uid]
+    with at_work(product) as (uow, _):
+        commands.change(uow, LAMPANG, uid, replace(item.body, **values), revision=item.revision)
+
+
+def test_every_kind_has_one_command():
+    assert sorted(kind for one in UNDO_COMMANDS for kind in one.imports) == sorted(ImportKind)
+
+
+@pytest.mark.parametrize("run", [import_projects, import_indicators, import_text, import_opinions])
+def test_an_import_is_undone_once_and_can_be_repeated(product, run):
+    before, number, after = state(product), run(product), state(product)
+    assert after != before
+    with pytest.raises(NothingToUndo):
+        undo(product.engine, run(product))
+    for position in ("province_strategy@TH-51", "agency@TH-52-AGRI"):
+        with pytest.raises(NotAuthorized):
+            undo(product.engine, number, product.holder(position).actor)
+
+    undo(product.engine, number, product.holder(WRITERS).actor)
+    assert state(product) == before
+
+    run(product)
+    with pytest.raises(AlreadyUndone):
+        undo(product.engine, number)
+    assert without_ids(state(product)) == without_ids(after)
+
+
+def test_unrelated_work_stays(product):
+    number, weir = import_projects(product), uid_of(product, WEIR)
+    edit(product, weir, name="ชื่อใหม่")
+    other = added(product, Project(name="อื่น"))
+
+    undo(product.engine, number)
+
+    content = content_of(product)
+    assert [content.items[uid].body.name for uid in (weir, other)] == ["ชื่อใหม่", "อื่น"]
+    assert [money.satang for one in content.parts(weir, Activity) for money in one.body.money] == [200_000_000]
+
+
+def test_overlapping_imports_are_undone_in_reverse_order(product):
+    before, first, second = state(product), import_projects(product), import_list(product, (POND, 500_000))
+    assert dependencies(product.engine, first) == [("edited", POND)]
+
+    undo(product.engine, second)
+    undo(product.engine, first)
+    assert state(product) == before
+
+
+def test_a_restored_manual_edit_is_protected_from_the_next_import(product):
+    import_projects(product)
+    (activity,) = content_of(product).parts(uid_of(product, POND), Activity)
+    edit(product, activity.uid, money=(Money(year=2028, satang=100),))
+    edited = state(product)
+
+    undo(product.engine, import_list(product, (POND, 500_000), overrides=True))
+    import_list(product, (POND, 500_000))
+    assert state(product) == edited
+
+
+def test_comments_edits_links_and_sealed_editions_are_named(product):
+    projects, indicators, pond = import_projects(product), import_indicators(product), uid_of(product, POND)
+    with at_work(product) as (uow, _):
+        comment(uow, LAMPANG, pond, "โปรดตรวจ", owner=uow.actor.id, position=WRITERS)
+    assert dependencies(product.engine, projects) == [("commented", POND)]
+
+    with at_work(product) as (uow, _):
+        settle(uow, LAMPANG, 1)
+    edit(product, pond, links=(Link(kind=Kind.INDICATOR, uid=uid_of(product, INCOME)),))
+    assert dependencies(product.engine, projects) == [("edited", POND)]
+    assert dependencies(product.engine, indicators) == [("linked", INCOME)]
+
+    with at_work(product) as (uow, round_):
+        draft = uow.session.scalars(select(Edition).filter_by(document_id=round_.document.id, state="draft")).one()
+        draft.state, draft.sealed_at = "submitted", uow.now
+    assert dependencies(product.engine, projects) == [("sealed", str(draft.number))]
+
+
+def test_a_cited_item_and_a_removed_one_are_named(product):
+    number, group = import_projects(product), grouped(product, "น้ำ", said(product, "ขอสระ"))
+    pond, weir = uid_of(product, POND), uid_of(product, WEIR)
+    with at_work(product) as (uow, _), writing(uow, LAMPANG) as copy:
+        uow.session.get_one(OpinionGroup, group).about = pond
+        copy.remove(weir)
+
+    assert dependencies(product.engine, number) == [("removed", "ก่อสร้าง"), ("cited", POND)]
+
+
+def test_grouped_answered_and_published_opinions_are_named(product):
+    number = import_opinions(product)
+    grouped(product, "น้ำ", [1])
+    grouped(product, "ถนน", [2], "declined")
+    with at_work(product) as (uow, round_):
+        release_as_proposed(uow, round_, [3])
+
+    assert dependencies(product.engine, number) == [
+        ("grouped", "#1 ขอฝาย"),
+        ("answered", "#2 ขอถนน"),
+        ("published", "#3 ขอไฟ"),
+    ]
+    with at_work(product) as (uow, round_), pytest.raises(ImportInUse):
+        take_back(uow, round_, imports_of(uow.session, round_)[0][0].id)
+
+
+def test_the_undo_by_history_entry_closes_the_stored_import(product):
+    number = import_opinions(product)
+    grouped(product, "อื่น", said(product, "ขอตลาด"))
+    with at_work(product) as (uow, round_):
+        take_back(uow, round_, imports_of(uow.session, round_)[0][0].id)
+
+    assert state(product)[1] == ["ขอตลาด"]
+    with pytest.raises(AlreadyUndone):
+        undo(product.engine, number)

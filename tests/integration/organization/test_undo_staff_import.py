@@ -1,0 +1,211 @@
+"""A staff import is undone with the approval that it needed, unless people have started to work."""
+
+import datetime as dt
+
+import pytest
+from sqlalchemy import delete, select
+
+from engine import SYSTEM, Actor, NotAuthorized, TaskFilter
+from tests.support.bpmn import process
+from tests.support.list_files import HEADS, workbook
+from tests.support.undo import FIRST, approve, dependencies, undo
+from tests.support.walls import A_FORM
+from web.accounts.address_changes import StoredAccounts, account_settings
+from web.accounts.invitations import admit
+from web.accounts.links import Purpose
+from web.accounts.models import Account, OneTimeLink
+from web.core.config.settings import Settings
+from web.privacy.anonymisation import anonymise
+from web.privacy.person import find_subject
+from web.staffing.import_command import ImportStaffList
+from web.staffing.import_store import StaffReader
+from workflows.approvals import changes
+from workflows.approvals.commands import register
+from workflows.approvals.differences import read_differences
+from workflows.imports.models import ImportKind
+from workflows.imports.reading import read_table
+from workflows.imports.store import add_import
+from workflows.imports.undo import ImportInUse, UndoUnavailable
+from workflows.lists.formats.format_detection import open_file
+from workflows.organization.absences import go_away
+from workflows.organization.appointments import Appointment, appoint_all
+from workflows.organization.models import (
+    Absence,
+    ActingOrder,
+    Correction,
+    Holding,
+    Person,
+    SecondPersonRule,
+    Unit,
+    covers,
+)
+from workflows.staffing.accounts import connect_accounts
+
+KONG, BUN, JOB, OFFICE = "นายก้อง สมมติ", "นางสาวบุญ ทดลอง", "นักวิเคราะห์นโยบายและแผน", "สนง.เกษตร จ.น่าน"
+
+
+@pytest.fixture
+def engine(staffed_engine, database_url):
+    register(ImportStaffList)
+    connect_accounts(staffed_engine, StoredAccounts(Settings(database_url=database_url, secret_key="k" * 40)))
+    with staffed_engine.unit_of_work() as uow:
+        uow.session.execute(delete(SecondPersonRule))
+    return staffed_engine
+
+
+def import_staff(engine, email="kong@example.go.th", job=JOB, end=None):
+    file = workbook(HEADS, (1, KONG, job, OFFICE, email, "1 ม.ค. 2568", end), (2, BUN, JOB, OFFICE, None, None, None))
+    with engine.unit_of_work(FIRST) as uow:
+        parsed = read_table(uow.session, StaffReader("TH-55", "a.xlsx"), open_file(file), {})
+        number = add_import(uow, ImportKind.STAFF, "TH-55", "a.xlsx", parsed).id
+        request = changes.submit(uow, ImportStaffList("TH-55", number)).request
+    approve(engine, request)
+    return number
+
+
+def state(engine):
+    with engine.reading() as read:
+        queries = [
+            select(Unit.code, Unit.name_th).filter_by(closed_at=None),
+            select(Person.name, Person.email).filter_by(left_at=None),
+            select(Person.name, Holding.position, Holding.title, Holding.valid_to, Holding.ended_by, Holding.settled_at)
+            .join(Holding)
+            .where(covers(Holding, read.now)),
+            select(Absence.__table__),
+            select(ActingOrder.id, ActingOrder.valid_to, ActingOrder.ended_by),
+        ]
+        return [sorted(read.session.execute(query), key=repr) for query in queries]
+
+
+def term(uow, name=KONG):
+    return uow.session.scalars(select(Holding).join(Person).where(Person.name == name)).one()
+
+
+def account(uow, **values):
+    uow.session.add(added := Account(person_id=term(uow).person_id, login="kong", created_at=uow.now, **values))
+    uow.session.flush()
+    return added
+
+
+def test_the_undo_waits_for_a_second_person_and_the_file_can_be_imported_again(engine, clock):
+    before, number, after = state(engine), import_staff(engine), state(engine)
+    with engine.unit_of_work() as uow:
+        admit(uow.session, [account(uow)], Purpose.INVITATION, now=uow.now, settings=account_settings(uow.session))
+    with pytest.raises(NotAuthorized):
+        undo(engine, number, Actor("demo-th52-head"))
+    request = undo(engine, number, FIRST)
+    with pytest.raises(NotAuthorized):
+        approve(engine, request, FIRST)
+    assert state(engine) == after
+    assert [row.after[0].code for row in read_differences(request.differences) if row.after] == [
+        "closed",
+        "ends_now",
+        "ends_now",
+        "cancelled",
+        "cancelled",
+    ]
+
+    clock.advance(days=2)
+    approve(engine, request)
+    assert state(engine) == before
+    with engine.reading() as read:
+        assert read.session.scalars(select(OneTimeLink.replaced_at)).one() == read.now
+        assert (
+            read.session.scalars(select(Correction.recorded_by).filter_by(request_id=request.id)).all()
+            == [FIRST.id] * 3
+        )
+
+    again = import_staff(engine)
+    assert state(engine) == after
+    undo(engine, again)
+    assert state(engine) == before
+
+
+@pytest.mark.parametrize("end", ["10 มิ.ย. 2568", "20 มิ.ย. 2568"])
+def test_values_return_and_an_ended_term_resumes_with_its_absence(engine, clock, end):
+    import_staff(engine)
+    with engine.unit_of_work() as uow:
+        days = {"start": uow.now, "end": uow.now + dt.timedelta(days=20), "dated": None}
+        order = {
+            "kind": "on_behalf",
+            "number": "7/2568",
+            "valid_from": uow.now,
+            "recorded_at": uow.now,
+            "end_reason": "",
+        }
+        uow.session.add(
+            ActingOrder(
+                person_id=term(uow).person_id, position="province_office_head@TH-55", recorded_by=SYSTEM.id, **order
+            )
+        )
+        go_away(
+            uow.session, term(uow).person_id, term(uow, BUN).person_id, reason="ลา", actor=SYSTEM, now=uow.now, **days
+        )
+    engine.run_due()
+    clock.advance(days=1)
+    before, number = state(engine), import_staff(engine, "new@example.go.th", "นิติกร", end)
+    engine.run_due()
+    assert all(old != new for old, new in zip(before[1:], state(engine)[1:], strict=True))
+
+    clock.advance(days=1)
+    approve(engine, undo(engine, number, FIRST))
+    assert state(engine) == before
+
+
+def test_overlapping_imports_are_undone_in_reverse_order(engine):
+    before, first, second = state(engine), import_staff(engine), import_staff(engine, end="20 มิ.ย. 2568")
+    assert dependencies(engine, first) == [("edited", KONG)]
+    undo(engine, second)
+    undo(engine, first)
+    assert state(engine) == before
+
+
+def test_a_sign_in_while_the_request_waits_prevents_the_approval(engine):
+    request, after = undo(engine, import_staff(engine), FIRST), state(engine)
+    with engine.unit_of_work() as uow:
+        account(uow, password_hash="a hash")
+
+    with pytest.raises(ImportInUse, match=f"{KONG} .signed_in"):
+        approve(engine, request)
+    assert state(engine) == after
+
+
+def test_tasks_and_actions_are_named(engine):
+    number = import_staff(engine)
+    with engine.reading() as read:
+        person, position = term(read).person_id, term(read).position
+    engine.deploy(
+        {
+            "one.bpmn": process("one").start().user_task("a", groups=position, form="note").end().xml(),
+            "note.form": A_FORM,
+        }
+    )
+    with engine.unit_of_work() as uow:
+        (task,) = uow.tasks.find(TaskFilter(instance_id=uow.instances.start("one").id))
+    with engine.unit_of_work(Actor(person, position, frozenset({position}))) as uow:
+        uow.tasks.claim(task.id)
+
+    assert dependencies(engine, number) == [("acted", KONG), ("has_tasks", KONG), ("has_tasks", "สำนักงานเกษตรจังหวัดน่าน")]
+
+
+def test_a_later_appointment_prevents_the_undo_and_nothing_changes(engine):
+    first, ending = import_staff(engine), import_staff(engine, end="10 มิ.ย. 2568")
+    with engine.unit_of_work() as uow:
+        appoint_all(
+            uow.session, [Appointment(term(uow).person_id, term(uow).position, uow.now)], actor=SYSTEM, now=uow.now
+        )
+    before = state(engine)
+
+    assert dependencies(engine, ending) == [("appointed", KONG)]
+    assert ("appointed", KONG) in dependencies(engine, first)
+    assert state(engine) == before
+
+
+def test_anonymisation_deletes_the_earlier_address(engine):
+    import_staff(engine)
+    number = import_staff(engine, "new@example.go.th", end="10 มิ.ย. 2568")
+    with engine.unit_of_work() as uow:
+        anonymise(uow, find_subject(uow.session, term(uow).person_id), reason="คำขอ")
+
+    with pytest.raises(UndoUnavailable):
+        undo(engine, number)

@@ -1,0 +1,86 @@
+"""Every kind of import is undone on the same page, and by the same command."""
+
+import json
+from contextlib import closing
+
+import pytest
+from lxml import html
+from sqlalchemy import update
+
+from tests.support.command import Command
+from tests.support.import_cases import ADMIN, CASES, SECOND
+from tests.support.opinions import grouped, open_hearing
+from tests.web.test_import_flow import every_kind, send, states, upload
+from workflows.imports.models import StoredImport
+
+UNDO = "/imports/1/undo"
+
+
+@pytest.fixture
+def product(database_url, tmp_path):
+    with closing(open_hearing(database_url, tmp_path)) as opened:
+        yield opened
+
+
+def imported(product, case):
+    browser = product.browser(case.person)
+    send(browser, case, upload(browser, case, case.file()))
+    assert states(product) == ["applied"]
+    return browser
+
+
+@every_kind
+def test_the_result_page_leads_to_the_undo(product, case):
+    browser = imported(product, case)
+    product.for_two()
+    other = product.browser(product.holder("province_strategy@TH-51").actor.id)
+    assert {other.get(UNDO).status_code, other.post(UNDO, {}).status_code} <= {403, 404}
+    assert UNDO in browser.get("/imports/1").text
+    name = case.rows[0][case is CASES["holidays"]]
+    assert name in browser.get(UNDO).text
+
+    answer, second_click = browser.post(UNDO, {}), browser.post(UNDO, {})
+    assert (answer.status_code, answer.location) == (303, second_click.location)
+    if case.person == ADMIN:
+        assert (states(product), UNDO in browser.get("/imports/1").text) == (["applied"], False)
+        second = product.browser(SECOND)
+        assert name in second.get(answer.location).text
+        second.post(f"{answer.location}/approved", {})
+
+    assert states(product) == ["undone"]
+    assert "ยกเลิกเมื่อ" in browser.get("/imports/1").text
+
+
+@every_kind
+def test_commands_list_and_undo_their_imports(product, case, database_url, tmp_path):
+    run, file = Command(database_url, tmp_path), tmp_path / "a.xlsx"
+    file.write_bytes(case.file())
+    result = run(*case.command, str(file))
+    assert result.exit_code == 0, result.output
+    assert "a.xlsx" in run("imports", "list").stdout
+    assert (run("imports", "undo", "1", "--dry-run").exit_code, states(product)) == (0, ["applied"])
+
+    assert [run("imports", "undo", number).exit_code for number in "119"] == [0, 1, 1]
+    run(*case.command, str(file))
+    assert [one["state"] for one in json.loads(run("imports", "list", "--json").stdout)] == ["applied", "undone"]
+
+
+def test_every_entry_point_names_the_dependent_work(product, database_url, tmp_path):
+    browser = imported(product, CASES["opinions"])
+    grouped(product, "น้ำ", [1])
+    (form,) = html.fromstring(browser.get(CASES["opinions"].url).text).xpath("//form[contains(@action, '/undo')]")
+
+    result = Command(database_url, tmp_path)("imports", "undo", "1", "--json")
+    pages = browser.get(UNDO), browser.post(UNDO, {}), browser.client.post(form.action, data=dict(form.form_values()))
+
+    assert ["“#1 ขอฝาย”" in text for text in (result.stderr, *(one.text for one in pages))] == [True] * 4
+    assert (json.loads(result.stdout)["code"], states(product)) == ("import_in_use", ["applied"])
+
+
+def test_an_import_of_an_earlier_release_says_that_it_cannot_be_undone(product):
+    browser = imported(product, CASES["projects"])
+    with product.engine.unit_of_work() as uow:
+        uow.session.execute(update(StoredImport).values(undo=None))
+
+    for page in (browser.get("/imports/1"), browser.post(UNDO, {})):
+        assert "ระบบรุ่นก่อน" in page.text
