@@ -90,9 +90,12 @@ class FileContext:
             code = self.unit if any("จังหวัด" in text for text in texts) else NATION
         elif len(self.provinces) == 1 and any(map(_is_too_large, unstated)):
             code = NATION
-        first = unstated[0].at
+        first = unstated[0].figures[0]
         proposal = Choice(
-            aspect=Aspect.AREA, value=code or self.unit, origin=Origin.ASSUMED, source=CellRef(first.sheet, first.row)
+            aspect=Aspect.AREA,
+            value=code or self.unit,
+            origin=Origin.ASSUMED,
+            source=CellRef(first.at.sheet, first.at.row, first.column),
         )
         default = self.interpreter.ask(proposal, "area_unstated") if code else self.interpreter.decide(proposal)
         by_sheet = {}
@@ -178,7 +181,7 @@ class SheetContext:
             titles = (text for text in table.above if split_period(text)[0].year)
             period = split_period(self._stated(Aspect.PERIOD, stated.text, table, _cell(table, next(titles, ""))))[0]
             return period if period.year else stated
-        source = CellRef(self._sheet.name, _header_row(table))
+        source = CellRef(self._sheet.name, _header_row(table), table.columns[0].at)
         proposal = replace(self._choice(Aspect.PERIOD, "", table, source), origin=Origin.ASSUMED)
         period = split_period(self._file.interpreter.decide(proposal).value)[0]
         if not period.year:

@@ -79,7 +79,7 @@ def _named(
     """Let the user name the measure of each sheet that does not name it."""
     names = {}
     for sheet, at in {line.at.sheet: line.at for line in reversed(lines) if line.measure is None}.items():
-        source = CellRef(sheet, at.row)
+        source = CellRef(sheet, at.row, 0)
         proposal = Choice(
             aspect=Aspect.CONTEXT, subject=MEASURE, sheet=sheet, value="", origin=Origin.ASSUMED, source=source
         )
