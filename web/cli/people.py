@@ -78,7 +78,7 @@ def _import(
     file: Path, province: str | None, flags: Flags, choices: Choices, *, dry_run: bool
 ) -> tuple[Proposal, Taken | None, str]:
     from web.accounts.account_log import operator_name
-    from web.accounts.address_changes import readdress
+    from web.accounts.address_changes import StoredAccounts, readdress
     from web.accounts.link_mail import has_mail
     from web.accounts.owners import note_addresses, owners_among, tell_owners
     from web.cli.context import opened, read_settings
@@ -89,6 +89,7 @@ def _import(
     from workflows.notifications.kinds import WayIn
     from workflows.organization.staff_lists.taking import compare, take
     from workflows.organization.term_changes import keep_operator
+    from workflows.staffing.accounts import connect_accounts
     from workflows.undo.staff_record import recording_staff
 
     with opened() as engine:
@@ -110,6 +111,7 @@ def _import(
         choice = flags.choose(earlier, read.lines, preview)  # no transaction is open while it prompts
         if dry_run:
             return preview(choice), None, home
+        connect_accounts(engine, StoredAccounts(read_settings()))
         with engine.unit_of_work() as uow:
             stored = begin_import(uow, ImportKind.STAFF, home, file, parsed)
             with recording_staff(uow, stored):
