@@ -10,7 +10,7 @@ from typing import TypeVar
 
 from engine.errors import DatabaseUnavailable
 from engine.ports import Actor
-from engine.unit_of_work import UnitOfWork
+from engine.unit_of_work import Database, UnitOfWork
 from engine.views import Instance
 
 T = TypeVar("T")
@@ -18,6 +18,8 @@ T = TypeVar("T")
 
 class Units(ABC):
     """The base class of methods that run one operation in its own unit of work."""
+
+    _database: Database
 
     @abstractmethod
     def _do(self, actor: Actor | str, verb: Callable[[UnitOfWork], T], now: dt.datetime | None = None) -> T:

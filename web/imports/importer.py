@@ -50,6 +50,7 @@ class Importer(ABC):
     only_own: bool = False
     """Whether the user sees only the files that they have uploaded."""
 
+    @override
     def __init_subclass__(cls) -> None:
         if "kind" in vars(cls):
             IMPORTERS[cls.kind] = cls

@@ -61,6 +61,10 @@ def _date(value: str | dt.date) -> dt.date:
     return dt.datetime.fromisoformat(value) if "T" in value else dt.date.fromisoformat(value)
 
 
+def _is_generic(hint: object, origin: object) -> bool:
+    return get_origin(hint) is origin
+
+
 @cache
 def _converter() -> Converter:
     from cattrs import Converter
@@ -77,9 +81,9 @@ def _converter() -> Converter:
     converter.register_structure_hook(Decimal, lambda value, _hint: Decimal(value))
     for cell in (Value, str | int | Decimal | None):
         converter.register_structure_hook(cell, lambda value, _hint: value)
-    converter.register_structure_hook_func(lambda hint: get_origin(hint) is Mapping, mapping)
+    converter.register_structure_hook_func(lambda hint: _is_generic(hint, Mapping), mapping)
     converter.register_structure_hook_func(
-        lambda hint: get_origin(hint) is Collection,
+        lambda hint: _is_generic(hint, Collection),
         lambda values, hint: frozenset(structure(one, get_args(hint)[0]) for one in values),
     )
     return converter

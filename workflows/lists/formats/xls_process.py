@@ -24,7 +24,7 @@ _WESTERN: Final = (None, 1252)
 
 def parse(content: bytes, max_rows: int) -> dict[str, Any]:
     """Return the sheets and styles of a workbook, or the reason for refusing it."""
-    import xlrd
+    import xlrd.biffh
 
     options: dict[str, Any] = {"formatting_info": True, "on_demand": True, "ragged_rows": True}
     # Many web applications export workbooks whose streams overlap. Excel opens them.
@@ -40,7 +40,7 @@ def parse(content: bytes, max_rows: int) -> dict[str, Any]:
             max_rows -= len(sheets[-1].get("rows", ()))
             if max_rows < 0:
                 return {"refused": "too_large"}
-    except xlrd.XLRDError as error:
+    except xlrd.biffh.XLRDError as error:
         return {"refused": "encrypted" if "encrypted" in str(error) else "broken"}
     return {"sheets": sheets, "since_1904": bool(book.datemode), **_styles(book)}
 
