@@ -48,7 +48,7 @@ def _headings(sheet: Sheet, tables: list[TableLayout]) -> list[dict[int, str]]:
     found = []
     for table in tables:
         levels: defaultdict[int, list[str]] = defaultdict(list)
-        for number in table.header_rows:
+        for number in table.header_rows or _first_full_row(sheet, table):
             texts = dict(enumerate(shown(value).strip() for value in rows.get(number, ())))
             for first, last in merged.get(number, ()):
                 texts |= dict.fromkeys(range(first, min(last, table.range.last_column) + 1), texts.get(first, ""))
@@ -57,6 +57,12 @@ def _headings(sheet: Sheet, tables: list[TableLayout]) -> list[dict[int, str]]:
                     levels[column].append(text)
         found.append({column: " ".join(dict.fromkeys(levels[column])) for column in sorted(levels)})
     return found
+
+
+def _first_full_row(sheet: Sheet, table: TableLayout) -> list[int]:
+    """A table that was recognised by its content can have unknown headings below its titles."""
+    rows = (row for row in sheet.rows if row.number >= table.range.first_row)
+    return next(([row.number] for row in rows if sum(map(bool, row.values)) > 1), [])
 
 
 def _layout(texts: Mapping[int, str]) -> HeaderLayout:
