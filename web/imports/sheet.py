@@ -27,7 +27,14 @@ _MOST_ANSWERS: Final = 8  # as radio buttons
 _MOST_DESCRIBED: Final = 12
 _MOST_TABS: Final = 12
 _LONG_TEXT: Final = 28
-_ALWAYS_SHOWN: Final = (Aspect.RANGE, Aspect.MONEY_UNIT, Aspect.AREA, Aspect.PERIOD, Aspect.DATE_ORDER)
+_ALWAYS_SHOWN: Final = (
+    Aspect.RANGE,
+    Aspect.MONEY_UNIT,
+    Aspect.AREA,
+    Aspect.PERIOD,
+    Aspect.DATE_ORDER,
+    Aspect.SHORT_YEARS,
+)
 _ORDINARY: Final = ("", "none", "point")
 _SHOWN_IN_GRID: Final = (Aspect.SHEET, Aspect.HEADER_ROWS, Aspect.RECORD_START)
 

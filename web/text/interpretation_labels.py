@@ -30,6 +30,8 @@ ASPECTS: Final[Labels] = {
     Aspect.PERIOD: _l("Year or period"),
     Aspect.YEARLY_VALUE: _l("Yearly value"),
     Aspect.DATE_ORDER: _l("Date order"),
+    Aspect.SHORT_YEARS: _l("Years before 2000"),
+    Aspect.SWAPPED_DATES: _l("Cells stored as dates"),
     Aspect.CONTEXT: _l("For all rows"),
     Aspect.STRUCK_OUT: _l("Struck-out text"),
     Aspect.HIDDEN_TEXT: _l("Invisible text"),
@@ -85,6 +87,8 @@ VALUES: Final[Mapping[Aspect, Labels]] = {
         "mean": _l("The mean of the year"),
         "last": _l("The last value of the year"),
     },
+    Aspect.SHORT_YEARS: {"buddhist": _l("Read 1970 as B.E. 2570"), "keep": _l("Keep the dates as they are")},
+    Aspect.SWAPPED_DATES: {"swap": _l("Swap day and month"), "keep": _l("Keep the dates as they are")},
     Aspect.DATE_ORDER: {
         "dmy": _l("Day/month/year"),
         "mdy": _l("Month/day/year"),

@@ -21,6 +21,12 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
         "Which option is right?"
     ),
     "date_order": _l("Does the day or the month come first in the dates of column %(column)s, such as %(text)s?"),
+    "short_years": _l("The date at %(cell)s is in %(text)s. Was it typed with a two-digit Buddhist year?"),
+    "swapped_dates": _l("Excel may have swapped day and month in dates such as the one at %(cell)s. Swap them back?"),
+    "masked_column": _l(
+        "Column %(column)s may identify people and was not stored. "
+        "Ignore it, or use the template's heading and upload again."
+    ),
     "decimal_mark": _l("Is the decimal mark a point or a comma in numbers such as %(text)s at %(cell)s?"),
     "holiday_area": _l("The title or sheet name leaves the area in doubt. Where do these holidays apply?"),
     "holiday_january": _l("Row %(row)s has a January date after a December date, and no year. Which year is it in?"),

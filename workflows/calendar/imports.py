@@ -30,7 +30,7 @@ from workflows.lists.interpretation.interpreter import Interpreter
 from workflows.lists.interpretation.model import Interpretation
 from workflows.lists.reading.driver import Reading, interpret
 from workflows.lists.reading.layouts import TableKind, sheet_tables
-from workflows.lists.row_tally import RowTally
+from workflows.lists.row_tally import RowTally, check_grand_totals
 from workflows.lists.sheets import Opened, Row, Sheet
 
 __all__ = ["HolidayList", "ReadLine", "Trouble", "decode", "open_holidays", "read_holidays", "read_lines"]
@@ -122,9 +122,10 @@ def _read(opened: Opened, interpreter: Interpreter, *, area_of: AreaOf, area: st
     dated = {sheet.name for sheet in dated_sheets(opened.sheets)}
 
     def lines() -> Iterator[ReadLine]:
-        for sheet in opened.sheets:
+        tallies = [RowTally(sheet, interpreter) for sheet in opened.sheets]
+        for sheet, tally in zip(opened.sheets, tallies, strict=True):
             kind = _KIND if sheet.name in dated else replace(_KIND, detect=lambda _sheet: [])
-            tally, tables = RowTally(sheet, interpreter), sheet_tables(sheet, interpreter, kind)
+            tables = sheet_tables(sheet, interpreter, kind)
             for table in tables:
                 reader = HolidayReader(table, tally, Context(table, interpreter, area_of, area))
                 yield from (
@@ -132,6 +133,7 @@ def _read(opened: Opened, interpreter: Interpreter, *, area_of: AreaOf, area: st
                 )
                 findings.extend(reader.findings)
             tally.check(tables, "วัน|รายการ|days")
+        check_grand_totals(interpreter, tallies)
 
     return Reading(_with_repeats_marked(lines()), findings)
 

@@ -10,12 +10,12 @@ from types import MappingProxyType
 
 from sqlalchemy.orm import Session
 
-from workflows.imports.masking import mask_cells
 from workflows.imports.remembered import Recalled, recall
 from workflows.imports.store import Parsed
 from workflows.lists.errors import FileUnreadable, Reason
 from workflows.lists.interpretation.choices import Choices
 from workflows.lists.interpretation.model import Interpretation
+from workflows.lists.masking import mask_cells
 from workflows.lists.reading.validation import InvalidChoice
 from workflows.lists.sheets import Opened
 

@@ -5,39 +5,63 @@ Each placeholder names the kind of data that it replaces, so reading the masked 
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
+from functools import partial
 from typing import Final
 
 from workflows.lists.left_out import columns_left_out
 from workflows.lists.personal_numbers import PLACEHOLDERS, kind_of_heading, mask_numbers
-from workflows.lists.sheets import Row, Sheet, Value, shown
+from workflows.lists.sheets import Opened, Row, Sheet, Value, shown
 from workflows.lists.tables import Table, plain_heading
 
 HIDDEN: Final = "[ซ่อน]"
 _LONGEST_HEADING: Final = 60
+_FRACTION: Final = re.compile(r"-?(?:0|[1-9]\d*)\.\d*[1-9]")  # A long one can look like an ID number.
 _FEWEST_DIGITS: Final = 4  # A count of people in a total row is not a phone number.
 
 CellMask = Callable[[Row, int, str], str | None]
 """Returns the final text for a row, column and text, or None to apply the common rules."""
 
 
+def mask_cells(opened: Opened) -> Opened:
+    """Mask a file that does not list people. Its headings are ignored, because a column may count telephones."""
+
+    def masked(sheet: Sheet) -> Sheet:
+        def text_of(_row: Row, at: int, text: str) -> str:
+            return "-" if at in sheet.hidden_columns else _masked(text, None, is_hidden=False)
+
+        return replace(sheet, rows=[_masked_row(row, text_of) for row in sheet.rows])
+
+    return replace(opened, sheets=[*map(masked, opened.sheets)])
+
+
 def mask_sheet(sheet: Sheet, tables: Sequence[Table], special: CellMask | None = None) -> Sheet:
     """Mask hidden columns, the columns below a phone or ID heading, and such numbers in any other cell."""
     header_rows = {number for table in tables for number in table.header_rows}
-    rows = []
-    for row, columns in _number_columns(sheet, header_rows):
-        values: list[Value] = list(row.values)
-        for at, value in enumerate(values):
-            if not (text := shown(value).strip()):
-                continue
-            masked = special(row, at, text) if special else None
-            if masked is None:
-                is_hidden = at in sheet.hidden_columns and row.number not in header_rows
-                masked = _masked(text, columns.get(at), is_hidden=is_hidden)
-            values[at] = value if masked == text else masked
-        rows.append(Row(row.number, values))
+
+    def text_of(columns: Mapping[int, str], row: Row, at: int, text: str) -> str:
+        if special and (masked := special(row, at, text)) is not None:
+            return masked
+        return _masked(text, columns.get(at), is_hidden=at in sheet.hidden_columns and row.number not in header_rows)
+
+    rows = [_masked_row(row, partial(text_of, columns)) for row, columns in _number_columns(sheet, header_rows)]
     return replace(sheet, rows=rows)
+
+
+def hidden_text(text: str) -> str:
+    """Return the placeholder for a cell of which nothing is stored."""
+    masked = mask_numbers(text)
+    return next((one for one in PLACEHOLDERS.values() if one in masked), HIDDEN)
+
+
+def _masked_row(row: Row, mask: Callable[[Row, int, str], str]) -> Row:
+    values: list[Value] = list(row.values)
+    for at, value in enumerate(values):
+        if (text := shown(value).strip()) and (masked := mask(row, at, text)) != text:
+            values[at] = masked
+    return Row(row.number, values)
 
 
 def without_chosen_numbers(table: Table) -> Table:
@@ -70,7 +94,7 @@ def _has_number(text: str) -> bool:
 
 
 def _masked(text: str, placeholder: str | None, *, is_hidden: bool) -> str:
-    masked = mask_numbers(text)
+    masked = text if _FRACTION.fullmatch(text) else mask_numbers(text)
     if placeholder and _has_number(masked):  # Such a column can also hold email addresses, which staff lists need.
         masked = " ".join([placeholder, *(word for word in masked.split() if "@" in word)])
-    return next((one for one in PLACEHOLDERS.values() if one in masked), HIDDEN) if is_hidden else masked
+    return hidden_text(masked) if is_hidden else masked

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Collection, Sequence
+from dataclasses import replace
 from decimal import Decimal
 from itertools import accumulate
 from typing import Final
@@ -79,6 +80,17 @@ class RowTally:
         if stated and self._lines:
             self._check_counts(stated)
 
+    def totals(self) -> tuple[int, ...]:
+        """Return each number that a count of the whole sheet can mean, beginning with its lines."""
+        return tuple(one.total() for one in self._measures())
+
+    def _measures(self) -> tuple[Counter[int], ...]:
+        roles, name = self.interpreter.roles, self._sheet.name
+        rejected = self._rejected | Counter(
+            at.row for at, role in roles.items() if role is RowRole.REJECTED and at.sheet == name
+        )
+        return self._lines, self._distinct, self._lines + rejected, self._distinct + rejected
+
     def _starts(self, table: Table, at: int) -> list[int]:
         """Return the records that need a running number. A full row that only lacks its number raises no doubt."""
         rows = [row for row in table.rows if self._distinct[row.number] and row.number not in self._decided]
@@ -118,13 +130,9 @@ class RowTally:
 
     def _check_counts(self, stated: dict[int, tuple[int, int]]) -> None:
         """A total counts the rows up to some heading or total above it; a heading, down to one below it."""
-        roles = self.interpreter.roles.items()
-        rejected = self._rejected | Counter(
-            at.row for at, role in roles if role is RowRole.REJECTED and at.sheet == self._sheet.name
-        )
-        numbers = [0, *sorted({*self._lines, *rejected, *self._boundaries})]
+        measures = self._measures()
+        numbers = [0, *sorted(set(self._boundaries).union(*measures))]
         edges = [0, *sorted(self._boundaries), numbers[-1]]
-        measures = (self._lines, self._distinct, self._lines + rejected, self._distinct + rejected)
         sums = [dict(zip(numbers, accumulate(one[number] for number in numbers), strict=True)) for one in measures]
         edge_at = [{one[edge]: edge for edge in edges} for one in sums]
         lines, whole = sums[0], self._lines.total()
@@ -146,3 +154,15 @@ class RowTally:
                 is_partial=read != whole,
             )
             self.interpreter.checks.append(check)
+
+
+def check_grand_totals(interpreter: Interpreter, tallies: Sequence[RowTally]) -> None:
+    """Accept a count that differs from its own sheet if it equals that of all sheets together."""
+    failed = {at: one for at, one in enumerate(interpreter.checks) if one.kind is CheckKind.COUNT and not one.agrees}
+    if not failed or len(tallies) == 1:
+        return
+    totals = [Decimal(sum(one)) for one in zip(*(tally.totals() for tally in tallies), strict=True)]
+    for at, check in failed.items():
+        if check.stated in totals:
+            tolerance = abs(check.stated - totals[0])
+            interpreter.checks[at] = replace(check, read=totals[0], tolerance=tolerance, is_partial=False)

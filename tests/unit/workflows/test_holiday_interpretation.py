@@ -111,3 +111,21 @@ def test_the_year_of_a_january_after_december_is_a_question(year):
 def test_an_exception_in_the_title_is_not_the_area():
     (question,) = read(("วันหยุดราชการ ยกเว้นจังหวัดยะลา",), HEADS, FAIR).interpretation.questions
     assert (question.reason, question.choice.value) == ("holiday_area", "TH")
+
+
+@pytest.mark.parametrize(("stated", "questions"), [(4, []), (5, ["mismatch"])])
+def test_a_grand_total_covers_all_sheets(stated, questions):
+    found = read(HEADS, SONGKRAN, more={"ต่อ": [HEADS, FAIR, (f"รวมทั้งสิ้น {stated} วัน",)]})
+    assert [one.reason for one in found.interpretation.questions] == questions
+
+
+@pytest.mark.parametrize(
+    "rows",
+    [
+        [HEADS, (1, "6 เมษายน 2570", "วันจักรี"), (2, '13 " "', "วันสงกรานต์")],
+        [HEADS, (1, "Tuesday, April 6", "วันจักรี"), (2, "April 13th", "วันสงกรานต์")],
+        [(1, "วันอังคาร", 6, "เมษายน", "วันจักรี"), (2, "วันอังคาร", 13, "เมษายน", "วันสงกรานต์")],
+    ],
+)
+def test_partial_dates_are_completed(rows):
+    assert days(read(*rows, sheet="2570")) == ["2027-04-06", "2027-04-13"]

@@ -141,3 +141,35 @@ def test_masking_covers_titles_and_keeps_the_opinions_of_a_second_table():
     rows = [("ผู้เสนอ: นางมาลี มีสุข",), ("ที่", "ชื่อ", "ข้อเสนอแนะ"), (1, "มานะ ใจดี", WEIR), ("ที่", "ข้อเสนอแนะ"), (1, ROAD)]
     masked = mask_opinions(open_file(workbook(*rows)))
     assert (leaked(masked.sheets), texts(read_opinions(masked))) == ([], [WEIR, ROAD])
+
+
+@pytest.mark.parametrize("cell", ["มานะ ใจดี", "ลุงมานะ", "Mana Jaidee", "mana.jd", "12/3 ม.4 ต.พิชัย", "3 ม.ค. 2510"])
+def test_personal_data_under_an_unknown_heading_is_not_stored(cell):
+    rows = [("วันที่", "ใคร", "ข้อเสนอแนะ"), (DAY, cell, ROAD), ("หมายเหตุ ติดต่อ a@b.example",)]
+    opened = open_file(workbook(*rows, more={"อื่น": [("มาลี มีสุข",)]}))
+    masked = mask_opinions(opened)
+    assert cell not in str(masked)
+    assert leaked(masked.sheets) == []
+    assert read_opinions(masked).findings == read_opinions(opened).findings
+    chosen = read_opinions(masked, choices={"column:B": "text"})
+    assert (texts(chosen), [one.reason for one in chosen.interpretation.questions]) == ([ROAD], ["masked_column"])
+
+
+def test_sentences_and_categories_under_unknown_headings_can_still_be_chosen():
+    sentence = "อยากให้มีรถโดยสารไปโรงพยาบาล"
+    masked = mask_opinions(open_file(workbook(("วันที่", "ข้อเสนอแนะ", "ก", "ข"), *[(DAY, ROAD, sentence, "คมนาคม")] * 2)))
+    line = read_opinions(masked, choices={"column:C": "text", "column:D": "about"}).lines[0]
+    assert (line.text, line.about) == (f"{ROAD}\n{sentence}", "คมนาคม")
+
+
+@pytest.mark.parametrize("rating", ["4/5", "👍", "ก. เห็นด้วย", "Not at all likely"])
+def test_an_english_form_with_a_rating_and_a_zone_in_its_heading(rating):
+    found = read(("Submit Date (UTC)", "Feedback", "Any other comments?"), ("2026-11-01 18:30:00", rating, ROAD))
+    assert [(str(line.received), line.text) for line in found.lines] == [("2026-11-02", ROAD)]
+
+
+@pytest.mark.parametrize(
+    ("cell", "sector"), [("(/) ประชาชน ( ) เอกชน", "citizen"), ("☑ ประชาชน ☑ เอกชน", None), ("ประชาชน/เอกชน", None)]
+)
+def test_several_options_in_one_cell(cell, sector):
+    assert read(("ภาคส่วน", "ข้อเสนอแนะ"), (cell, ROAD)).lines[0].sector == sector

@@ -100,3 +100,10 @@ def test_a_masked_sheet_gives_the_same_people_and_findings():
     assert (after.lines, after.findings) == (before.lines, before.findings)
     for column in "DEF":
         assert read_staff(opened, province="TH-55", choices={f"column:{column}": "unit"}).lines[0].unit is None
+
+
+def test_two_ticked_offices_do_not_become_the_office_above():
+    offices = "สำนักงานเกษตรจังหวัดลำปาง", "สำนักงานประมงจังหวัดลำปาง"
+    rows = [("ชื่อ-สกุล", "ตำแหน่ง", *offices), ('"นายมานะ ใจดี', "นิติกร", "/"), ("นางมาลี มีสุข", "นิติกร", "/", "/")]
+    lines = read_staff(workbook(*rows), province="TH-52").lines
+    assert [(line.name, line.unit) for line in lines] == [("มานะ ใจดี", offices[0]), ("มาลี มีสุข", None)]

@@ -31,6 +31,7 @@ _ISSUED: Final = re.compile(r"(?:ณ|เมื่อ|ลง) ?วันที่
 _AREA: Final = re.compile(r"(?=(?:จังหวัด|จ\.) ?([ก-๎]{3,20})|(ภาค[ก-๎]{3,20}))")
 _LIMITED: Final = re.compile("ยกเว้น ?(?:จังหวัด|ภาค)|ชายแดน|ตอนบน|ตอนล่าง")  # It is not exactly the area that it names.
 _WORDS: Final = re.compile(r"ประจำ|เดือน|[\s\d()_,:-]+")
+_MONTH_AND_DAY: Final = re.compile(r"([A-Za-z]+,? )?([A-Za-z]+)\.? (\d\d?(?: ?[-–] ?\d\d?)?)(?:st|nd|rd|th)?")
 _FISCAL_START: Final = 10
 _PERIOD: Final = re.compile(r"(\d{4})(?:-(0[1-9]|1[0-2]))?")
 
@@ -101,6 +102,8 @@ class Context:
             if not 0 < number <= len(MONTHS):
                 return text
             self._month = number
+        if (english := _MONTH_AND_DAY.fullmatch(text)) and month_of(english[2]):
+            text = english.expand(r"\1\3 \2")
         if is_day_only(text) and (known := self._month or self._period[1]):
             text = f"{text} {MONTHS[known - 1]}"
         return with_year(text, partial(self._year_of, row))

@@ -6,11 +6,13 @@ import re
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
+from itertools import pairwise, starmap
 from typing import Final
 
 from workflows.calendar.holiday_lists.context import is_title
 from workflows.calendar.holiday_lists.lines import days_of, kind_named
 from workflows.calendar.written_dates import (
+    is_day_only,
     read_date,
     read_days,
     split_sentence,
@@ -21,7 +23,8 @@ from workflows.lists.interpretation.choices import CellRef
 from workflows.lists.sheets import Row, Sheet, shown
 from workflows.lists.tables import Column, Table, find_tables, plain_heading
 from workflows.lists.values.weekdays import weekday_in
-from workflows.thai import tidy
+from workflows.lists.values.years import read_typed_year
+from workflows.thai import MONTHS, tidy
 
 _LISTS_DAYS: Final = re.compile(r"[^\d\s]\s\d{1,2}$")
 _NUMBER_OF_NAME: Final = re.compile(r"(?:(?<!วัน)ที่|ร\.|[a-zA-Z])\s\d{1,2}$")  # "รัชกาลที่ 5", "Day 2"
@@ -129,24 +132,36 @@ def _dated(text: str) -> str:
 
 def _has_date_cell(cells: Sequence[str]) -> bool:
     """Tell whether a date has a cell of its own; the commas of `งานประจำปี 12, 14 พฤษภาคม` make no cells."""
+    if any(starmap(_is_day_and_month, pairwise(cells))):
+        return True
     if len(cells) <= 1 or (_LISTS_DAYS.search(cells[0]) and not _NUMBER_OF_NAME.search(cells[0])):
         return False
     return any(days_of(text) and not (split_sentence(text) or ("", ""))[1] for text in map(_dated, cells))
 
 
+def _is_day_and_month(day: str, month: str) -> bool:
+    return month in MONTHS and is_day_only(day)
+
+
 def _guessed(sheet: Sheet) -> list[Column]:
     """Take the column that holds most dates, and the other one that holds most names."""
     dates, names, weekdays = Counter[int](), Counter[int](), Counter[int]()
+    months, years = Counter[int](), Counter[int]()
     for row in sheet.rows:
-        for at, text in enumerate(map(shown, row.values)):
+        for at, (left, text) in enumerate(pairwise(["", *(tidy(shown(one)) for one in row.values)])):
             if at in sheet.hidden_columns:
                 continue
-            if read_days(_dated(text)) or read_date(text, month_first=True):
+            if _is_day_and_month(left, text) and not any(read_days(_dated(shown(one))) for one in row.values):
+                dates[at - 1] += 1
+                months[at] += 1
+            elif left in MONTHS and read_typed_year(text):
+                years[at] += 1
+            elif read_days(_dated(text)) or read_date(text, month_first=True):
                 dates[at] += 1
             elif any(map(str.isalpha, text)):
                 (names if weekday_in(text) is None else weekdays)[at] += 1
     fields = {max(sorted(dates), key=dates.__getitem__, default=0): "date"}
-    for field, found in (("name", names), ("weekday", weekdays)):
+    for field, found in (("month", months), ("year", years), ("name", names), ("weekday", weekdays)):
         if free := sorted(found.keys() - fields.keys()):
             fields[max(free, key=found.__getitem__)] = field
     return [Column(at, "", field) for at, field in sorted(fields.items())]

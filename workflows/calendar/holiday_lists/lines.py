@@ -18,6 +18,7 @@ from workflows.calendar.written_dates import (
     read_date,
     read_days,
 )
+from workflows.lists.cells.ditto import without_stray_quote
 from workflows.lists.findings import Place
 from workflows.lists.values.dates import read_cell
 from workflows.lists.values.name_titles import split_title
@@ -83,7 +84,7 @@ def lines_of_row(
     number: int, text: str, cells: Mapping[str, str], where: str | None, month_first: Collection[str]
 ) -> Iterator[ReadLine]:
     """Yield a line for each day of a row in the area `where`. The fields in `month_first` put the month first."""
-    name = tidy(cells.get("name", ""))
+    name = without_stray_quote(tidy(cells.get("name", "")))
     is_stated = cells.get("kind", "").removeprefix("วันหยุด").removeprefix("ราชการ")
     kind = kind_named(cells["kind"]) if is_stated else _kind_of(name, where or NATION)
     if where is None or kind is None:

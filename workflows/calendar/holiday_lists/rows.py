@@ -25,6 +25,7 @@ from workflows.lists.pasted import counts
 from workflows.lists.row_tally import RowTally
 from workflows.lists.sheets import Row, shown
 from workflows.lists.tables import Table
+from workflows.lists.values.converted_dates import with_restored_dates
 from workflows.lists.values.date_order import Pattern, month_first_columns
 from workflows.spreadsheets import unescape
 from workflows.thai import tidy
@@ -46,6 +47,9 @@ class HolidayReader:
     """Reads one table. `findings` is complete once `lines` has returned."""
 
     def __init__(self, table: Table, tally: RowTally, context: Context) -> None:
+        if not table.of_field("entry"):
+            dates = [at for field in _DATES for at in table.of_field(field)]
+            table = with_restored_dates(table, dates, tally.interpreter, Pattern.SORTED)
         self._table, self._sheet, self._tally, self._context = table, table.sheet, tally, context
         visible = [one for one in table.columns if not one.is_hidden]
         self._columns = {one.field: one.at for one in reversed(visible) if one.field and one.field != "kind_tick"}
@@ -137,9 +141,8 @@ class HolidayReader:
         if last and is_unnumbered and cells.get("date") and not cells.get("name") and self._join(row, last):
             cells = {**last.cells, "end": "", "weekday": "", **{field: text for field, text in cells.items() if text}}
         for field in ("date", "end"):
-            cells[field] = self._context.dated(
-                row.number, cells.get(field, ""), cells.get("month", ""), cells.get("year", "")
-            )
+            date = _with_words_above(cells.get(field, ""), last.cells.get(field, "") if last else "")
+            cells[field] = self._context.dated(row.number, date, cells.get("month", ""), cells.get("year", ""))
         if kinds := ticked({heading: values[at] for heading, at in self._ticks.items()}):
             cells["kind"] = ", ".join(kinds)
         if len(kinds) > 1:
@@ -174,3 +177,11 @@ class HolidayReader:
         parts = split_sentence(self._context.dated(row.number, text) if names_day(text) else text)
         cells = {"date": parts[0], "name": parts[1]} if parts else {}
         self._records.append(_Record(row, text, cells, self._context.area("")))
+
+
+def _with_words_above(date: str, above: str) -> str:
+    """Resolve the ditto marks for the month and year in a date such as `13 " "`."""
+    words, earlier = date.split(), above.split()
+    if len(words) != len(earlier):
+        return date
+    return " ".join(other if is_ditto(word) else word for word, other in zip(words, earlier, strict=True))

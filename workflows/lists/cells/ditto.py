@@ -46,3 +46,8 @@ class Dittos:
         if value is not None and not (isinstance(value, str) and not value.strip()):
             self._above[column] = value
         return value
+
+
+def without_stray_quote(name: str) -> str:
+    """Remove an unpaired quotation mark from either end of a name."""
+    return name.strip('" ') if name.count('"') == 1 else name

@@ -13,6 +13,13 @@ _PADDING: Final = " ()[]\ufe0f"
 _EMPTY: Final = re.compile(r"[-–—_.0๐☐□○◯◻⬜¨\uf0a8\uf06f\uf0a3]*|false|no?|ไม่(?:ใช่)?|เท็จ", re.IGNORECASE)
 _CROSS: Final = re.compile("[xX×✗✘✕❌û\uf0fb]")
 _TICK: Final = re.compile(r"[^2-9ก-ฮ]|true|yes|ใช่|จริง", re.IGNORECASE)  # Symbol fonts show letters as ticks.
+_BOX: Final = re.compile(r"([☐□○◯◻⬜☑☒✅■●]|[(\[] *[/✓✔√xX]? *[)\]])")
+
+
+def boxes_in(text: str) -> dict[str, str]:
+    """Return the mark of each answer in a cell such as `☐ yes ☑ no`, or nothing for any other cell."""
+    before, *parts = _BOX.split(text)
+    return {} if before.strip() else dict(zip(map(str.strip, parts[1::2]), parts[::2], strict=True))
 
 
 def are_marks(texts: Iterable[str]) -> bool:

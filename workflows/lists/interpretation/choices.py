@@ -32,6 +32,8 @@ class Aspect(StrEnum):
     PERIOD = "period"  # 2028 or 2022-12
     YEARLY_VALUE = "yearly_value"  # Subject: amounts or rates. How months become a year: sum, mean, last or skip
     DATE_ORDER = "date_order"  # dmy or mdy
+    SHORT_YEARS = "short_years"  # Subject: the column's letters. buddhist (1970 means B.E. 2570) or keep
+    SWAPPED_DATES = "swapped_dates"  # swap or keep the day and month of the cells that are stored as dates
     CONTEXT = "context"  # Subject: a field that has no column. Its value for all rows, as text, or none
     STRUCK_OUT = "struck_out"  # skip or read. With a column's letters as its subject, also skip_row.
     HIDDEN_TEXT = "hidden_text"  # skip or read

@@ -29,6 +29,7 @@ PLACEHOLDERS: Final = {NAME: NO_NAME, CONTACT: "[ไม่แสดงที่�
 TICKED: Final = {f"{field}_tick": field for field in (SECTOR, WAY, ABOUT, RATING)}
 """Columns that are ticked: their heading is what a cell of that field would say."""
 FIELDS: Final = (TEXT, RECEIVED, SECTOR, ABOUT, WAY, RATING, *TICKED, NAME, CONTACT, NUMBER, MARK)
+IMPORTED: Final = frozenset({TEXT, RECEIVED, SECTOR, ABOUT, WAY, MARK})
 PART: Final = re.compile(r"(?:ประเด็น(?:การพัฒนา)?|ยุทธศาสตร์|บท)\s*(?:ที่)?\s*\d[^\]]*")
 _OPTIONS: Final[Sequence[Callable[[str], object]]] = (SECTORS.named, WAYS.named, PART.match, is_rating)
 """For each of `TICKED`, a test of its headings."""
@@ -53,7 +54,7 @@ _WORDS: Final = (  # the first that fits tells; headings come without spaces and
     (NAME, f"^ผู้(?:เสนอ|ให้|แสดง|ตอบ|ส่ง|พูด|แจ้ง|กรอก|บันทึก)(?:{_OPINION}|ข้อมูล|แบบ.*)?$|^(?:speaker|respondent)$"),
     (RECEIVED, r"^(?:(?:ลง|รับ)?วัน(?:ที่|เดือน|(?:และ)?เวลา|รับ)\D*|วดป\D*)$"),
     (RECEIVED, "^(?:(?:การ)?ประทับเวลา|(?:รับ|ส่ง)?เมื่อ|เวลา(?:ที่ส่ง|เริ่มต้น))$"),
-    (RECEIVED, "^(?:date|timestamp|received(?!via)|submitted|starttime)"),
+    (RECEIVED, "^(?:date|timestamp|received(?!via)|submitted|submi(?:t|ssion)(?:date|time)|starttime)"),
     (SECTOR, "^(?:ภาคส่วน|ภาค$|กลุ่ม(?:$|ผู้(?:ให้|ตอบ|แสดง|เสนอ|มีส่วน))|(?:ประเภท|สถานะ|สถานภาพ)(?:ของ)?(?:ผู้|หน่วยงาน))"),
     (SECTOR, f"^sector|ภาคส่วน(?:ใด)?$|{_ASKED}.*(?:ภาคส่วน|ในฐานะ|กลุ่มใด)"),
     (WAY, "^(?:ช่องทาง|วิธี(?:การ)?(?:รับ|ส่ง)|(?:รับ|ส่ง)(?:ทาง|ผ่าน)|way$|channel|howitcame|receivedvia)"),
@@ -63,6 +64,8 @@ _WORDS: Final = (  # the first that fits tells; headings come without spaces and
     (TEXT, f"^(?:สรุป|รายละเอียด|เนื้อหา|สาระสำคัญ|ข้อความ|ปัญหา|และ|ของ)*{_OPINION}|{_ASKED}.*(?:{_OPINION}|อยาก|ต้องการ)"),
     (TEXT, "^(?:ข้อความ|รายละเอียด|เนื้อหา|สาระสำคัญ|(?:สภาพ)?ปัญหา(?:ที่พบ)?|text|message)$"),
     (TEXT, "^สิ่งที่(?:อยาก|ต้องการ|เสนอ)|^(?:your)?(?:opinion|comment|suggestion|feedback)"),
+    (TEXT, "^(?:doyouhave|please|any|other|additional|further|general).*(?:opinion|comment|suggestion|feedback)"),
+    (NAME, f"{_ASKED}.*ชื่อ(?:$|.*สกุล|ของท่าน)|yourname$|^(?:ผู้ร้อง(?:เรียน)?|เสนอโดย)$"),
 )
 _KNOWN: Final = tuple((field, re.compile(words)) for field, words in _WORDS)
 _TRIED: Final = 200  # rows by which columns are known
@@ -178,7 +181,7 @@ def sender_tables(sheet: Sheet) -> list[Table]:
     return [
         Table(sheet=sheet, columns=[Column(len(sheet.rows[index].values) - 1, "", NAME)], rows=sheet.rows[index + 1 :])
         for index in islice(heads, 1)
-    ]
+    ] or [with_inferred_columns(table_below(sheet, field_of, range(0)))]
 
 
 def _unknown(sheet: Sheet) -> list[Table]:
@@ -213,9 +216,14 @@ def _with_ticks(table: Table) -> Table:
     return replace(table, columns=list(headed.values()))
 
 
+def is_option(text: str) -> bool:
+    """Tell whether a text is a sector, a channel, a part of the plan or a rating."""
+    return any(fits(text) for fits in _OPTIONS)
+
+
 def _offers_choices(row: Row) -> bool:
     texts = [text for value in row.values if (text := shown(value).strip())]
-    is_all_known = all(any(fits(text) for fits in _OPTIONS) or text.startswith("อื่น") for text in texts)
+    is_all_known = all(is_option(text) or text.startswith("อื่น") for text in texts)
     is_distinct = len(set(texts)) == len(texts) and row.values[0] is None
     return is_all_known and any(len([*filter(fits, texts)]) > 1 for fits in _OPTIONS[: None if is_distinct else 2])
 
@@ -255,7 +263,7 @@ def _most(texts: Sequence[str], fits: Callable[[str], object]) -> bool:
 
 
 _HOLDS: Final[Sequence[tuple[str, Callable[[str], object]]]] = (
-    (RECEIVED, read_date),
+    (RECEIVED, lambda text: read_date(text) or read_date(text, month_first=True)),
     (NUMBER, re.compile(r"\d{1,5}\.?").fullmatch),
     (SECTOR, SECTORS.named),
     (WAY, WAYS.named),

@@ -2,26 +2,32 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
+from typing import Final
 
 from workflows.lists.errors import FileUnreadable
 from workflows.lists.interpretation.choices import Aspect, Choices, chosen
-from workflows.lists.masking import mask_sheet
-from workflows.lists.opinions.headings import MARK, NAME, PLACEHOLDERS, TEXT, sender_tables
+from workflows.lists.masking import hidden_text, mask_sheet
+from workflows.lists.opinions.headings import CONTACT, IMPORTED, MARK, NAME, OTHER, PLACEHOLDERS, TEXT, sender_tables
 from workflows.lists.opinions.reader import digest_key, read_opinions
 from workflows.lists.opinions.rows import is_label, sender_in
 from workflows.lists.opinions.sender_names import Names, without_full_names
+from workflows.lists.opinions.unknown_columns import may_identify
 from workflows.lists.personal_numbers import mask_numbers
 from workflows.lists.reading.validation import validated
-from workflows.lists.sheets import Opened, Row, Sheet, letters
+from workflows.lists.sheets import Opened, Row, Sheet, letters, shown
 from workflows.lists.tables import Column, Table
 from workflows.lists.values.digests import digest_of
 
+_SUSPECT: Final = "suspect"
+_EMAIL: Final = re.compile(r"[\w.+-]{1,64}@[\w-]+\.[\w.-]+", re.ASCII)
+
 
 def mask_opinions(opened: Opened, choices: Choices | None = None) -> Opened:
-    """Mask names, contact details, phone and ID numbers and hidden columns. Choices can only add to what is masked.
+    """Mask names, contact details, phone and ID numbers and hidden columns. No choice prevents that.
 
     A number inside an opinion's text stays, because the opinion is imported with it and held for moderation.
     """
@@ -34,6 +40,8 @@ def mask_opinions(opened: Opened, choices: Choices | None = None) -> Opened:
             for line in read_opinions(opened, choices=choices).lines:
                 if (masked := names.struck(line.nameless)) != line.text:
                     digests[digest_key(line.at, masked)] = line.digest or digest_of(line.text)
+    has_text = any(table.of_field(TEXT) for found in tables for table in found)
+    tables = [[_with_suspects(table, has_text=has_text) for table in found] for found in tables]
     sheets = [_masked(sheet, found, names) for sheet, found in zip(opened.sheets, tables, strict=True)]
     return replace(opened, sheets=sheets, digests=digests)
 
@@ -42,9 +50,23 @@ def _with_chosen(table: Table, choices: Choices) -> Table:
     def column(one: Column) -> Column:
         subjects = (f"{letters(one.at)}{suffix}" for suffix in (*table.header_rows[:1], ""))
         field = next(filter(None, (chosen(choices, Aspect.COLUMN, key, table.sheet.name) for key in subjects)), None)
+        if field in IMPORTED:
+            return replace(one, is_chosen=True)
         return replace(one, field=field) if field in PLACEHOLDERS and one.field != NAME else one
 
     return replace(table, columns=[*map(column, table.columns)])
+
+
+def _with_suspects(table: Table, *, has_text: bool) -> Table:
+    """Mark the unused columns that may identify senders. `has_text` tells whether the file has known opinions."""
+
+    def is_suspect(column: Column) -> bool:
+        if column.field not in {None, OTHER} or column.is_chosen or column.is_hidden:
+            return False
+        texts = [shown(row.values[column.at]).strip() for row in table.rows if column.at < len(row.values)]
+        return may_identify(texts, may_be_opinions=not has_text)
+
+    return replace(table, columns=[replace(one, field=_SUSPECT) if is_suspect(one) else one for one in table.columns])
 
 
 def _masked(sheet: Sheet, tables: Sequence[Table], names: Names) -> Sheet:
@@ -53,20 +75,26 @@ def _masked(sheet: Sheet, tables: Sequence[Table], names: Names) -> Sheet:
     for table in tables:
         kept = {at: field for field in (TEXT, MARK) for at in table.of_field(field)}
         personal = {one.at: one.field for one in table.columns if one.field in PLACEHOLDERS}
+        suspects = dict.fromkeys(table.of_field(_SUSPECT), _SUSPECT)
         for row in table.rows:
             if not is_label(row):
-                fields[row.number] = kept | fields.get(row.number, {}) | personal
+                is_heading = kept and len(row.values) == 1
+                fields[row.number] = ({} if is_heading else suspects) | kept | fields.get(row.number, {}) | personal
                 senders[row.number] = senders.get(row.number) or sender_in(table, row)
 
     def special(row: Row, at: int, text: str) -> str | None:
         field = fields.get(row.number, {}).get(at)
         if field in PLACEHOLDERS:
             return PLACEHOLDERS[field]
+        if field == _SUSPECT:
+            return hidden_text(text)
         if field is not None:
             return names.struck(text, senders[row.number])
         if at in sheet.hidden_columns:
             return None
         nameless = without_full_names(names.struck(text))
+        if "@" in nameless:
+            nameless = _EMAIL.sub(PLACEHOLDERS[CONTACT], nameless)
         return None if nameless == text else mask_numbers(nameless)
 
     return mask_sheet(sheet, tables, special)

@@ -7,15 +7,17 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from typing import Final
 
+from workflows.lists.columns import IGNORE
 from workflows.lists.errors import no_table
 from workflows.lists.findings import Finding, Place
-from workflows.lists.interpretation.choices import Aspect, Choices, chosen
+from workflows.lists.interpretation.choices import Aspect, Choice, Choices, chosen
 from workflows.lists.interpretation.interpreter import Interpreter
-from workflows.lists.interpretation.model import Interpretation
-from workflows.lists.masking import without_chosen_numbers
+from workflows.lists.interpretation.model import Interpretation, Question
+from workflows.lists.masking import HIDDEN, without_chosen_numbers
 from workflows.lists.opinions.headings import (
     COUNT,
     FIELDS,
+    IMPORTED,
     OTHER,
     PLACEHOLDERS,
     TEXT,
@@ -29,8 +31,8 @@ from workflows.lists.opinions.sender_names import Names
 from workflows.lists.reading.driver import Reading, interpret
 from workflows.lists.reading.layouts import TableKind, sheet_tables
 from workflows.lists.repeats import OF_ALL, repeated_sheets, without_sheets
-from workflows.lists.row_tally import RowTally
-from workflows.lists.sheets import Opened, Sheet, shown
+from workflows.lists.row_tally import RowTally, check_grand_totals
+from workflows.lists.sheets import Opened, Sheet, letters, shown
 from workflows.lists.tables import Table
 from workflows.lists.values.digests import digest_of
 from workflows.thai import canonical
@@ -86,7 +88,24 @@ def _tables(sheet: Sheet, interpreter: Interpreter) -> list[Table]:
         kept = next((personal[row.number] for row in table.rows if row.number in personal), {})
         return replace(table, columns=[replace(one, field=kept.get(one.at, one.field)) for one in table.columns])
 
-    return [protected(without_chosen_numbers(table)) for table in tables]
+    return [_without_masked(protected(without_chosen_numbers(table)), interpreter) for table in tables]
+
+
+def _without_masked(table: Table, interpreter: Interpreter) -> Table:
+    """Ask the user to withdraw the choice of a column whose cells were not stored."""
+    picked = (one.at for one in table.columns if one.is_chosen and one.field in IMPORTED and not one.is_hidden)
+    masked = [at for at in picked if any(HIDDEN in row.values[at : at + 1] for row in table.rows)]
+    for at in masked:
+        choice = Choice(
+            aspect=Aspect.COLUMN,
+            subject=table.subject(at),
+            sheet=table.sheet.name,
+            value=IGNORE,
+            source=table.heading_cell(at),
+            options=(IGNORE,),
+        )
+        interpreter.add_question(Question(choice=choice, reason="masked_column", facts={"column": letters(at)}))
+    return replace(table, columns=[replace(one, field=OTHER) if one.at in masked else one for one in table.columns])
 
 
 def _read(opened: Opened, interpreter: Interpreter) -> Reading[OpinionLine]:
@@ -99,6 +118,7 @@ def _read(opened: Opened, interpreter: Interpreter) -> Reading[OpinionLine]:
     for tally, tables in sheets:
         has_frequencies = any(table.of_field(COUNT) for table in tables)
         tally.check(tables, _COUNTED, _COUNTED if has_frequencies else _COUNTED_IN_TOTAL)
+    check_grand_totals(interpreter, [tally for tally, _tables in sheets])
     if opened.digests:
         lines = [replace(line, digest=opened.digests.get(digest_key(line.at, line.text), "")) for line in lines]
     used = {line.at.sheet for line in lines}

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import datetime as dt
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -10,7 +9,7 @@ from functools import cache
 from typing import Final
 
 from workflows.lists.cells.ditto import Dittos, is_ditto
-from workflows.lists.cells.ticks import several_answers, ticked
+from workflows.lists.cells.ticks import boxes_in, several_answers, ticked
 from workflows.lists.context import Title, decide_context, titles_of
 from workflows.lists.findings import Code, Finding, Place
 from workflows.lists.interpretation.model import RowRole
@@ -39,9 +38,11 @@ from workflows.lists.personal_numbers import find_number
 from workflows.lists.row_tally import RowTally
 from workflows.lists.sheets import ERRORS, Row, letters, listed, shown
 from workflows.lists.tables import Table
+from workflows.lists.values.converted_dates import with_restored_dates
 from workflows.lists.values.date_order import Pattern, month_first_columns
 from workflows.lists.values.dates import ToldDate, read_cell, read_date
 from workflows.lists.values.emails import find_addresses
+from workflows.lists.values.time_zones import with_zone_of
 from workflows.personal_data.masking import NO_NAME
 from workflows.spreadsheets import unescape
 from workflows.thai import canonical, shortened, tidy
@@ -56,7 +57,6 @@ _TOPIC: Final = re.compile(
 _DAY: Final = re.compile(r"(?<![\d/-])\d{1,2}(?:[/.-]\d{1,2}[/.-]| ?[ก-๎.]{3,10} ?(?:พ\.ศ\. ?)?)\d{2}(?:\d{2})?")
 _NO_DAY: Final = re.compile(r"ณ วันที่|ระหว่าง|ตั้งแต่|ถึง|พิมพ์|ออกรายงาน|(?<![\d-])\d{1,2} ?[-–] ?\d{1,2} ")
 _YEARS: Final = range(1997, 2200)
-_SHORT_YEARS: Final = range(1960, 1997)  # Excel makes 1969 of a typed 69, which is 2569
 _QUOTED: Final = 80
 
 
@@ -107,6 +107,8 @@ class OpinionReader:
     """Reads one table; `findings` is whole once all its lines were taken."""
 
     def __init__(self, table: Table, names: Names, tally: RowTally) -> None:
+        dates = table.of_field(RECEIVED)[:1]
+        table = with_restored_dates(table, dates, tally.interpreter, Pattern.CLUSTERED)
         self._table, self._names, self._tally = table, names, tally
         self._texts, self._ratings = table.of_field(TEXT), table.of_field(RATING)
         self._columns = {field: found[0] for field in (*_BESIDE, MARK, NUMBER) if (found := table.of_field(field))}
@@ -115,8 +117,9 @@ class OpinionReader:
             if column.field in TICKED and not column.is_hidden:
                 self._ticks.setdefault(TICKED[column.field], {})[column.at] = column.heading
         self._merged, self._across = filled_down(table.sheet), across(table.sheet)
-        month_first = month_first_columns(table, table.of_field(RECEIVED)[:1], tally.interpreter, Pattern.CLUSTERED)
-        self._day = cache(lambda text: _received(text, month_first=bool(month_first)))
+        month_first = month_first_columns(table, dates, tally.interpreter, Pattern.CLUSTERED)
+        heading = next((one.heading for one in table.columns if one.at in dates), "")
+        self._day = cache(lambda text: _received(with_zone_of(heading, text), month_first=bool(month_first)))
         self._sector, self._way, self._about = cache(SECTORS.meant), cache(WAYS.meant), cache(names.struck)
         parts = {one.at: part[0] for one in table.columns if (part := PART.search(one.heading))}
         self._parts = {} if ABOUT in self._columns else parts  # a form with a question for each part of the plan
@@ -255,7 +258,9 @@ class OpinionReader:
             if found := ticked({heading: self._value(row, at) for at, heading in options.items()}):
                 return found
         text = self._value(row, self._columns.get(field)) or self._for_all.get(field, "")
-        parts = re.split(r"\s*[,;\n]\s*", text)
+        if boxes := boxes_in(text):
+            return ticked(boxes) or [""]
+        parts = re.split(r"\s*[,;/\n]\s*", text)
         words = {SECTOR: SECTORS, WAY: WAYS}.get(field)
         return parts if words and parts[1:] and len(set(filter(None, map(words.named, parts)))) > 1 else [text]
 
@@ -321,9 +326,6 @@ def _is_total(texts: Sequence[str]) -> bool:
 
 def _received(text: str, *, month_first: bool) -> ToldDate | None:
     told = read_cell(re.sub(r"\s+เวลา(?!.*(?:GMT|UTC)).*", "", text[:_QUOTED]), month_first=month_first)
-    if told is not None and told.first.year in _SHORT_YEARS:
-        day: dt.date | None = read_date(f"{told.first:%d/%m/%y}")
-        told = ToldDate(day, day) if day else None
     return told if told is not None and told.first.year in _YEARS else None
 
 

@@ -29,6 +29,8 @@ VALUES: Final[Mapping[Aspect, Sequence[str]]] = {
     Aspect.DECIMAL_MARK: ("point", "comma"),
     Aspect.YEARLY_VALUE: ("sum", "mean", "last", "skip"),
     Aspect.DATE_ORDER: ("dmy", "mdy"),
+    Aspect.SHORT_YEARS: ("buddhist", "keep"),
+    Aspect.SWAPPED_DATES: ("swap", "keep"),
     Aspect.STRUCK_OUT: ("skip", "read", "skip_row"),
     Aspect.HIDDEN_TEXT: ("skip", "read"),
     Aspect.MISMATCH: ("accept",),

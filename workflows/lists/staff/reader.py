@@ -16,7 +16,7 @@ from workflows.lists.masking import mask_sheet, without_chosen_numbers
 from workflows.lists.reading.driver import Reading, interpret
 from workflows.lists.reading.layouts import TableKind, sheet_tables
 from workflows.lists.repeats import repeated_sheets, without_sheets
-from workflows.lists.row_tally import RowTally
+from workflows.lists.row_tally import RowTally, check_grand_totals
 from workflows.lists.sheets import Opened, Sheet
 from workflows.lists.staff.duplicates import pairs
 from workflows.lists.staff.headings import (
@@ -78,14 +78,15 @@ _KIND: Final = TableKind(field_of=field_of, is_enough=is_enough, detect=_tables_
 def _read(opened: Opened, interpreter: Interpreter, *, province: str, name: str) -> Reading[StaffLine]:
     lines: list[StaffLine] = []
     findings: list[Finding] = []
-    for sheet in opened.sheets:
-        tally = RowTally(sheet, interpreter)
+    tallies = [RowTally(sheet, interpreter) for sheet in opened.sheets]
+    for sheet, tally in zip(opened.sheets, tallies, strict=True):
         tables = [without_chosen_numbers(one) for one in sheet_tables(sheet, interpreter, _KIND)]
         for table in tables:
             reader = PeopleReader(table, tally)
             lines += reader.lines()
             findings += reader.findings
         tally.check(tables, _COUNTED)
+    check_grand_totals(interpreter, tallies)
     if not lines:
         raise no_table("people", [], name=name, province=province)
     repeated = repeated_sheets((line.at, (canonical(line.name), canonical(line.position or ""))) for line in lines)

@@ -8,7 +8,7 @@ from functools import cache
 from itertools import pairwise
 from typing import Final
 
-from workflows.lists.cells.ditto import Dittos, is_ditto
+from workflows.lists.cells.ditto import Dittos, is_ditto, without_stray_quote
 from workflows.lists.cells.ticks import several_answers, ticked
 from workflows.lists.context import Title, decide_context, titles_of
 from workflows.lists.findings import Code, Finding, Place
@@ -26,6 +26,7 @@ from workflows.lists.staff.continuation import joined
 from workflows.lists.staff.records import StaffLine
 from workflows.lists.staff.row_kinds import group_heading, is_signer, is_total, names_staff_category
 from workflows.lists.tables import Table, plain_heading
+from workflows.lists.values.converted_dates import with_restored_dates
 from workflows.lists.values.date_order import month_first_columns
 from workflows.lists.values.dates import ToldDate, read_cell
 from workflows.lists.values.emails import find_addresses
@@ -47,6 +48,8 @@ class PeopleReader:
     """Gathers lines and findings of one list."""
 
     def __init__(self, table: Table, tally: RowTally) -> None:
+        dates = [at for field in (heads.START, heads.END, heads.PERIOD) for at in table.of_field(field)]
+        table = with_restored_dates(table, dates, tally.interpreter)
         left_out, findings = columns_left_out(table)
         self._left_out = left_out | set(table.sheet.hidden_columns)
         self.findings = [*findings, *row_findings(table)]
@@ -66,7 +69,6 @@ class PeopleReader:
         self._tidy, self._read_date, self._with_level = cache(tidy), cache(read_cell), cache(with_level)
         self._resolved: dict[int, Value] = {}  # the current row, with merged cells and ditto marks filled in
         self._office = self._office_of_all()
-        dates = [at for field in (heads.START, heads.END, heads.PERIOD) for at in self._at(field)]
         self._month_first = {self._field_at[at] for at in month_first_columns(table, dates, tally.interpreter)}
 
     def lines(self) -> list[StaffLine]:
@@ -202,7 +204,7 @@ class PeopleReader:
             position = position or behind
         if heads.POSITION_UNIT in said:
             position, unit = split_office(shown(said[heads.POSITION_UNIT]))
-        title, plain = split_name(self._without_numbers(at, "name", name))
+        title, plain = split_name(self._without_numbers(at, "name", without_stray_quote(name)))
         start, end = self._period(at, said)
         return StaffLine(
             at=at,
@@ -278,6 +280,8 @@ class PeopleReader:
 
     def _with_offices(self, lines: Sequence[StaffLine]) -> list[StaffLine]:
         """Return the lines with offices that stand once, above several people, also where nothing is merged."""
+        if heads.UNIT in self._ticks:
+            return list(lines)
         typed = [
             next((shown(self._own(row, at)) for at in self._at(heads.UNIT) if self._own(row, at)), None)
             for row in self._table.rows

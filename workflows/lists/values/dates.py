@@ -18,7 +18,7 @@ from workflows.thai import BUDDHIST_ERA, MONTHS, canonical
 
 _SHORT: Final = ("มค", "กพ", "มีค", "เมย", "พค", "มิย", "กค", "สค", "กย", "ตค", "พย", "ธค")
 _ENGLISH: Final = ("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec")
-_TIME: Final = r"(?P<time>(?:T|,? (?:at |เวลา ?)?)\d{1,2}[:.]\d{2}.*)?"
+_TIME: Final = r"(?P<time>(?:T|,? (?:at |@ |เวลา ?)?)\d{1,2}[:.]\d{2}.*)?"
 _ISO: Final = re.compile(rf"(\d{{4}})(?:([-/.])(\d{{1,2}})\2(\d{{1,2}})|(\d{{2}})(\d{{2}})){_TIME}")
 _NUMBERS: Final = re.compile(
     rf"(?:(?:{WEEKDAY}|วันที่),? ?)?(\d{{1,2}})\s*[/.\- ]\s*(\d{{1,2}})\s*[/.\- ]\s*(\d{{4}}|\d{{2}}){_TIME}"

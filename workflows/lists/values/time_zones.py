@@ -8,7 +8,8 @@ from typing import Final
 
 _HOURS: Final = {
     "Z": 0, "GMT": 0, "UTC": 0, "ICT": 7, "SGT": 8, "JST": 9, "CET": 1, "CEST": 2,
-    "EST": -5, "EDT": -4, "CDT": -5, "MST": -7, "MDT": -6, "PST": -8, "PDT": -7,
+    "EET": 2, "EEST": 3, "WIB": 7, "MYT": 8, "HKT": 8, "KST": 9, "AEST": 10, "AEDT": 11,
+    "CST": -6, "EST": -5, "EDT": -4, "CDT": -5, "MST": -7, "MDT": -6, "PST": -8, "PDT": -7,
 }  # fmt: skip
 _TIME: Final = re.compile(
     r"(?P<separator>[T ])(?P<hour>\d{1,2})[:.](?P<minute>\d\d)(?P<second>[:.]\d\d(?:\.\d+)?)? ?"
@@ -16,6 +17,15 @@ _TIME: Final = re.compile(
     r"(?:(?P<sign>[-+−])(?P<hours>[01]?\d):?(?P<minutes>[0-5]\d)?)?\)?(?: ?[(\[].*)?$",
     re.IGNORECASE,
 )
+_STATED_ZONE: Final = re.compile(r"\b(?:GMT|UTC)(?: ?[-+−][\d:]+)?")
+
+
+def with_zone_of(heading: str, timestamp: str) -> str:
+    """Add the zone in a heading such as `Date (UTC)` to a timestamp that has none."""
+    zone = _STATED_ZONE.search(heading)
+    if zone and (found := _TIME.search(timestamp)) and not (found["zone"] or found["sign"]):
+        return f"{timestamp} {zone[0]}"
+    return timestamp
 
 
 def thai_day(day: dt.date, timestamp: str) -> dt.date:
