@@ -205,7 +205,10 @@ def test_a_kept_list_cannot_be_used_as_the_scan(product):
 
 def test_totals_without_years_are_shown_apart_and_every_sum_says_that_it_leaves_them_out(product):
     totals = quoted((*HEAD[:2], "งบประมาณ"), ("ฝายห้วยหลวง", "ชลประทาน", 765_432))
-    on_page(product, filled(projects=upload(totals, "totals.csv")))
+    asked = send(browser_of(product, PLANNER), filled(projects=upload(totals, "totals.csv")))
+    year = html.fromstring(asked.text).get_element_by_id("answer")
+    assert "none" in year.value_options
+    on_page(product, filled(projects=upload(totals, "totals.csv")) | {year.name: "none"})
     for path in (f"/plans/{KEY}", "/p/TH-52/FY2566-REG1/projects"):
         assert "765,432" in browser_of(product, PLANNER).get(path).text, path
     for path in ("/projects", f"/plans/{KEY}/projects"):

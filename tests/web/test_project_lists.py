@@ -29,7 +29,7 @@ from workflows.organization.models import Person, Unit
 from workflows.plans.editions.documents import get_document, last_edition, seal
 from workflows.plans.states import EditionState
 
-HEADS = ("ชื่อโครงการ", "หน่วยงาน", "พื้นที่ดำเนินการ", "ปี 2571", "ปี 2572", "รวม")
+HEADS = ("ชื่อโครงการ", "หน่วยงาน", "พื้นที่ดำเนินการ", "ปี 2571 (บาท)", "ปี 2572 (บาท)", "รวม (บาท)")
 
 
 def said(answer, path: str) -> list[str]:
@@ -152,7 +152,7 @@ def test_a_long_list_is_paged_summed_whole_and_not_read_again_while_it_stays(dra
     assert said(planner.get(f"{LAMPANG}/similar-projects?name=ขุดลอกลำห้วย"), "//a") == ["ขุดลอกลำห้วย"]
     assert (len(statements) <= 12, sum("plan_document.plan_key =" in one for one in statements)) == (True, 1)
     assert said(planner.get(f"{LAMPANG}/projects?q=ฝาย ๑๑๙"), "//*[@data-row-link]") == ["ฝายที่ 119"]
-    shown = planner.get(upload(planner, workbook(HEADS[:4], ("ฝายที่ 0", None, None, 1))).location)
+    shown = planner.get(upload(planner, workbook(HEADS[:4], ("ฝายที่ 0", None, None, 50_000))).location)
     more, *rest = said(shown, "//*[@data-lacking]//summary | //*[@data-lacking]//details//a")
     assert (more, len(rest), rest[0]) == ("และอีก 114 รายการ", 114, "ฝายที่ 6")
     own = planner.post(f"{LAMPANG}/projects", {"name": "น้ำ", "kind": "project_set"}).location
@@ -236,7 +236,7 @@ def test_names_are_matched_for_all_projects_and_the_same_list_leaves_what_people
     issue = do(commands.add, Issue(name="จัดการน้ำและป่าไม้อย่างยั่งยืน")).item.uid
     address = upload(planner, file).location
     assert "แผนงาน และแนวทางการพัฒนา" in said(planner.get(address), "//*[@data-not-in-plan]")[0]
-    assert "บัญชีโครงการและตัวชี้วัดที่ส่งมาก่อนหน้านี้" in said(planner.get(f"{LAMPANG}/import"), "//h2")
+    assert "ไฟล์ล่าสุด" in said(planner.get(f"{LAMPANG}/import"), "//h2")
     assert "มี 3 รายการที่หน่วยงานไม่อยู่ในทะเบียนหน่วยงาน" in said(planner.get(address), "//*[@data-causes]//strong")
     taken = take(planner, address)
     assert "5 ชื่อ มี 3 โครงการอยู่ในประเด็นการพัฒนาที่แผนนี้ไม่มี" in said(taken, "//*[@data-unmatched]")[0]

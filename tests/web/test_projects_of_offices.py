@@ -191,29 +191,31 @@ def test_columns_are_said_once_and_remembered_for_the_office(drafting: Product) 
     file = workbook(("บัญชีของเรา",), heads, ("สร้างฝาย", "ชมรม", 2.5, "300,000 บาท", "081-234-5678", "แดง"))
     address = upload(planner, file).location
     asked = planner.get(address, follow_redirects=True)
-    assert said(asked, "//*[@class='list-column']//label")[:2] == ["A: งานที่จะทำ", "B: เจ้าเรื่อง"]
+    assert said(asked, "//*[@data-unrecognised]")
+    assert len(said(asked, "//select[starts-with(@name, 'choice:column:')]")) == len(heads)
     with drafting.engine.reading() as read:
         assert "5678" not in read.session.get_one(StoredImport, int(address.rpartition("/")[2])).source
     refused = planner.post(f"{address}/columns", {"column-1": "unit", "column-2": "year:x"})
-    assert (refused.status_code, said(refused, "//option[@selected]")) == (422, ["หน่วยงาน"])
+    assert (refused.status_code, len(said(refused, "//*[@data-error-summary]"))) == (422, 1)
 
     staff = workbook(("ชื่อ - สกุล", "ตำแหน่ง", "หน่วยงาน"), ("นายก้อง สมมติ", "นักวิชาการเกษตร", "สำนักงานเกษตรจังหวัด"))
     other = planner.get(upload(planner, staff).location, follow_redirects=True)
     assert "ไม่น่าจะเป็นบัญชีโครงการ แต่น่าจะเป็นบัญชีรายชื่อบุคลากร" in said(other, "//*[@data-other-kind]")[0]
-    assert not said(other, "//*[@class='list-column']")
+    assert not said(other, "//*[@id='take']")
 
     chosen = {"column-0": "name", "column-1": "unit", "column-2": "year:2028", "column-3": "year:2029"}
     shown = planner.get(planner.post(f"{address}/columns", chosen).location)
     assert (said(shown, "//*[@data-line]/h2"), "2,800,000" in said(shown, "//*[@data-read]")[0]) == (["สร้างฝาย"], True)
     assert "(สี)" in said(shown, "//*[@data-notices]")[0]
-    again = planner.get(upload(planner, workbook(heads[3::-1], (100_000, 1, "แขวง", "ถนน"))).location)
-    assert (said(again, "//*[@data-line]/h2"), "ก้อนสอง" in said(again, "//*[@data-columns]")[0]) == (["ถนน"], True)
+    variant = upload(planner, workbook(heads[3::-1], (100_000, 1, "แขวง", "ถนน"))).location
+    again = planner.get(planner.post(f"/imports/{variant.rpartition('/')[2]}/choices", {"act": "reuse"}).location)
+    assert (said(again, "//*[@data-line]/h2"), bool(said(again, "//*[@data-remembered]"))) == (["ถนน"], True)
     other = drafting.browser(drafting.holder("province_strategy@TH-51").actor.id)
     sent = other.post(f"{LAMPANG.replace('52', '51')}/import", {"file": (io.BytesIO(file), "a.xlsx")}, content_type="multipart/form-data")  # fmt: skip
-    assert other.get(sent.location).location.endswith("/columns")
+    assert said(other.get(sent.location), "//*[@data-unrecognised]")
 
     nameless = workbook(("ชุดโครงการ", "เรื่อง", "ตัวชี้วัด", "ปี 2571", "ปี 2572"), ("น้ำ", "ฝาย", "พื้นที่รับน้ำ", 9000, 9000))
-    assert planner.get(upload(planner, nameless).location).location.endswith("/columns"), "its money is no indicator"
+    assert "data-unrecognised" in planner.get(upload(planner, nameless).location).text, "its money is no indicator"
     misread = upload(planner, workbook(("โครงการ", "ชื่อเต็ม", "ปี 2571"), ("ก.1", "ขุดสระ", 90_000))).location
     planner.post(f"{misread}/columns", {"column-1": "name"})
     assert said(planner.get(misread), "//*[@data-line]/h2") == ["ขุดสระ"]

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import replace
-from typing import IO, Any
+from typing import IO, Any, Final
 
 from flask import abort, flash, redirect, request
 from flask_babel import gettext as _
@@ -36,6 +37,8 @@ from workflows.lists.errors import FileUnreadable
 from workflows.lists.formats.format_detection import load_file
 from workflows.lists.interpretation.choices import Choices
 from workflows.lists.reading.validation import InvalidChoice
+
+_JSON: Final = re.compile(rb'[\s\[]*\{\s*"')
 
 
 class ReadingRefused(Exception):
@@ -74,7 +77,7 @@ def store_file(importer: Importer, file: tuple[str, IO[bytes]] | None) -> int:
             parsed = importer.read(read, name, content)
     except FileUnreadable as error:
         raise ReadingRefused(*importer.refusal(error, name)) from error
-    if parsed.refusal is not None and not _is_correctable(parsed, parsed.refusal):
+    if parsed.refusal is not None and not _is_correctable(content, parsed, parsed.refusal):
         raise ReadingRefused(*importer.refusal(parsed.refusal, name))
     parsed = _checked(importer, parsed)
     return transact(lambda uow: add_import(uow, importer.kind, importer.scope, name, parsed).id)
@@ -136,9 +139,11 @@ def refusal_of(importer: Importer, error: PreviewOutdated | QuestionsOpen) -> st
     return str(importer.outdated) if error.facts.get("target") else own_words(error)
 
 
-def _is_correctable(parsed: Parsed, refusal: FileUnreadable) -> bool:
-    """Tell whether choices can make a table of a file. They cannot if its cells are hidden or not yet calculated."""
-    return not refusal.causes and parsed.source is not None and any(sheet.rows[1:] for sheet in parsed.source.sheets)
+def _is_correctable(content: bytes, parsed: Parsed, refusal: FileUnreadable) -> bool:
+    """Tell whether choices can make a table of a file. They cannot for JSON, or for hidden or uncalculated cells."""
+    if refusal.causes or parsed.source is None or _JSON.match(content):
+        return False
+    return any(sheet.rows[1:] for sheet in parsed.source.sheets)
 
 
 def _checked(importer: Importer, parsed: Parsed) -> Parsed:

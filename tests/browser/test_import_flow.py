@@ -1,0 +1,32 @@
+"""Holidays go from the upload through a question to the calendar, on a phone and on a desktop."""
+
+import pytest
+from playwright.sync_api import expect
+
+from tests.support.browser import look, sign_in
+from tests.support.import_cases import CASES
+
+pytestmark = [pytest.mark.browser, pytest.mark.slow]
+
+
+def test_a_question_is_answered_and_the_file_is_imported(product, address, desk):
+    def check(name):
+        for width in (360, 1280):
+            desk.set_viewport_size({"width": width, "height": 800})
+            look(desk, f"import-{name}")
+
+    case = CASES["holidays"]
+    sign_in(desk, address, person=product.holder("system_admin@TH").actor.id)
+    desk.goto(f"{address}{case.url}")
+    desk.set_input_files("[type=file]", {"name": "list.xlsx", "mimeType": "text/plain", "buffer": case.doubtful()})
+    desk.click("form.panel .btn-primary")
+    desk.check("[data-sheet-question] [value=accept]")
+    desk.click("[data-sheet-question] .btn-primary")
+    expect(desk.locator("[name=take]:checked")).to_have_count(3)
+    check("preview")
+
+    desk.click("[value=confirm]")
+    desk.wait_for_url("**/holidays/changes/*")
+    desk.goto(f"{address}{case.url}")
+    expect(desk.locator("[aria-labelledby=lists] .chip-done")).to_have_count(1)
+    check("recent")
