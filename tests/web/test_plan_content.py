@@ -55,10 +55,10 @@ def test_a_list_comes_in_once_is_shown_and_goes_out_again(drafting: Product, tmp
     assert hashlib.sha256(out.read_bytes()).hexdigest() == shown["sha256"]
 
     given.write_bytes(workbook(LIST[0], (*LIST[1][:2], 2_600_000, 2_600_000), (None, None, 5_000, 5_000)))
-    answer = command("content", "import", str(given), "--plan", PLAN, "--language", "th")
+    answer = command("content", "import", str(given), "--plan", PLAN, "--language", "th", "--choose", "mismatch=accept")
     assert (answer.exit_code, "พ.ศ. 2571: 2,500,000 → 2,600,000" in answer.stdout) == (1, True)
     assert "2,600,000" in command("content", "show", PLAN, "--language", "th").stdout
-    given.write_bytes(workbook(("ชื่อโครงการ", "พื้นที่", "ปี 2571"), ("ขุดสระ", "อ.แจ้หม", 5_000)))
+    given.write_bytes(workbook(("ชื่อโครงการ", "พื้นที่", "ปี 2571 (บาท)"), ("ขุดสระ", "อ.แจ้หม", 5_000)))
     told = command("content", "import", str(given), "--plan", PLAN, "--language", "en").stdout
     (code,) = (line.split()[0] for line in told.splitlines() if "“อ.แจ้หม” → “อ.แจ้ห่ม” · in 1 row" in line)
     assert ("--confirm CODE" in told, imported(given)) == (True, {"unchanged": 1, "doubtful": 1})
