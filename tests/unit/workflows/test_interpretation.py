@@ -238,5 +238,5 @@ def test_an_office_heading_that_equals_the_title_still_begins_its_group():
 
 
 def test_more_records_than_running_numbers_is_a_question():
-    lines = (f"1|{PEOPLE[0]}", f"2|{PEOPLE[1]}", f"|{PEOPLE[2]}", f"3|{PEOPLE[3]}")
+    lines = (f"1|{PEOPLE[0]}", f"2|{PEOPLE[1]}", "|นายปิติ คำแก้ว", f"3|{PEOPLE[3]}")
     assert asked(read_staff(Opened([sheet("ลำดับ|ชื่อ-สกุล|ตำแหน่ง", *lines)]), province="TH-52")) == ["mismatch"]
