@@ -103,8 +103,9 @@ def test_every_form_that_is_posted_says_where_it_stands() -> None:
     posted = [(path.name, form) for path, text in with_session.items() for form in POSTED.findall(text)]
 
     assert len(posted) > 150
-    # `hidden` holds `csrf`; a form's `preview` has no button, and only a script sends it.
-    assert [name for name, form in posted if not re.search(r"{{ (csrf|hidden|preview)\(", form)] == []
+    # `hidden` and `import_fields` hold `csrf`; a form's `preview` has no button, and only a script sends it.
+    token = re.compile(r"{{ (csrf|(fields\.)?hidden|import_fields|preview)\(")
+    assert [name for name, form in posted if not token.search(form)] == []
     assert [path.name for path, text in templates.items() if 'name="csrf_token"' in text] == ["ui.html"]
 
 
