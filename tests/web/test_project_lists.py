@@ -317,6 +317,9 @@ def test_names_are_matched_for_all_projects_and_the_same_list_leaves_what_people
 
     old = workbook(HEADS[:1] + HEADS[3:], ("ทาง", 3_000, 2_000, 5_500), ("อบรม", 0.8, None, 0.8))
     address = upload(planner, old).location
+    for _cell in ("year", "total"):
+        (form,) = html.fromstring(planner.get(address).text).xpath("//form[.//input[@value='0.8']]")
+        planner.post(form.action, dict(form.form_values()) | {f"choice:{form.fields['question']}": "0.8"})
     assert "“0.80” ต่ำกว่า 1,000 บาท" in said(planner.get(f"{address}?show=odd"), "//*[@class='doubt']")[-1]
     small, wrong = said(planner.get(address), "//*[@data-on-total]//li[not(@data-may-double)]")
     assert ("ล้านบาท (1)" in small, small[-1], "ผลรวมรายปี (1)" in wrong, wrong[-1]) == (True, "3", True, "2")

@@ -16,8 +16,10 @@ from workflows.thai import BUDDHIST_ERA
 def choice_label(choice: Choice) -> str:
     """Return what a choice decides, such as `Column C`."""
     label, subject = str(ASPECTS[choice.aspect]), choice.subject
-    if choice.aspect in (Aspect.COLUMN, Aspect.ROW):
-        return f"{label} {subject}"
+    if choice.aspect in (Aspect.COLUMN, Aspect.ROW, Aspect.CELL):
+        return f"{label} {subject}".strip()
+    if subject.isdecimal():
+        return str(_("%(label)s (from row %(row)s)", label=label, row=subject))
     return f"{label} ({_column_label(subject, '')})" if subject else label
 
 

@@ -18,6 +18,7 @@ ASPECTS: Final[Labels] = {
     Aspect.HEADER_ROWS: _l("Header rows"),
     Aspect.COLUMN: _l("Column"),
     Aspect.ROW: _l("Row"),
+    Aspect.CELL: _l("Cell"),
     Aspect.OTHER_TABLE: _l("Table with other headings"),
     Aspect.RECORD_START: _l("Where a record begins"),
     Aspect.MONEY_UNIT: _l("Unit of money"),
@@ -58,6 +59,7 @@ VALUES: Final[Mapping[Aspect, Labels]] = {
         "note": _l("Note"),
         "rejected": _l("Not imported"),
     },
+    Aspect.CELL: {"keep": _l("Continue without a correction")},
     Aspect.RECORD_START: {
         "row": _l("In every row"),
         "number": _l("At each running number"),

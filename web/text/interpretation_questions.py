@@ -40,6 +40,27 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
         "the file or how it is read."
     ),
     "missing_column": _l("The headings were not recognised. Does column %(subject)s contain “%(value)s”?"),
+    "doubtful_cells": _l(
+        "%(count)s cells, such as %(cell)s, are unclear. Correct the file, or continue and correct the projects later."
+    ),
+    "missing_name": _l("A numbered row has money, but no name at %(cell)s. What is the project called?"),
+    "missing_numbers": _l(
+        "The numbering has a gap before %(cell)s and implies %(stated)s records; we read %(read)s. Is that all?"
+    ),
+    "numbered_row_unused": _l(
+        "Row %(subject)s has a number and %(text)s baht, but was not read as a project. What is it?"
+    ),
+    "several_ticks": _l("The row of %(cell)s has several ticks where one is expected. Which one applies?"),
+    "similar_sheets": _l("Most projects on the sheet “%(text)s” are also on another sheet. Should this sheet be read?"),
+    "summary_sheet": _l(
+        "The sheet “%(text)s” has the same total as all others together, so it may be a summary. Should it be read?"
+    ),
+    "tiny_amount": _l(
+        "The project at %(cell)s would cost under 100 baht. What is the right amount, in the column's unit?"
+    ),
+    "unreadable_amount": _l(
+        "The amount at %(cell)s cannot be read. Enter it in the column's unit, or leave it and correct it later."
+    ),
     "no_budget_year": _l(
         "The file gives no year for amounts such as the one at %(cell)s. Which fiscal year are they for?"
     ),

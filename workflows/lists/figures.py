@@ -242,6 +242,9 @@ class Rows:
         """Return the rows of a table; columns with anything in them that are not `taken` are told."""
         left_out, findings = columns_left_out(table, figures)
         self._findings += [*findings, *row_findings(table)]
+        if table.span:
+            width = max((len(row.values) for row in table.rows), default=0)
+            left_out = {*left_out, *(at for at in range(width) if at not in table.span)}
         found: list[Cells] = []
         is_signed = is_noted = False
         for row in self._without_dittos(table.rows):

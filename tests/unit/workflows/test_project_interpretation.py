@@ -155,7 +155,7 @@ def test_an_undeclared_unit_is_reported_unless_a_total_confirms_it():
 def test_a_gap_in_the_numbers_shows_that_an_unnumbered_row_is_a_project():
     found = read((*TOP, WEIR, POND[1:], "3|ถนน||2.5"))
 
-    assert (projects(found)[:2], [one.code for one in found.findings]) == (EXPECTED, ["tiny_amount"])
+    assert (projects(found)[:2], [one.code for one in found.findings]) == (EXPECTED, ["tiny_amount", "question"])
 
 
 def test_a_merged_amount_counts_once_and_a_ditto_mark_repeats_it():
@@ -168,7 +168,7 @@ def test_several_ticked_sources_are_reported():
     found = read((TITLE, f"{HEAD}|แหล่งงบประมาณ", "||||จังหวัด|อปท.", f"{WEIR}||✓", f"{POND}|✓|✓"))
 
     assert [(line.source, line.place) for line in found.lines] == [("อปท.", None), (None, None)]
-    assert [(one.code, one.at.row) for one in found.findings] == [("several_answers", 5)]
+    assert [(one.code, one.at.row) for one in found.findings] == [("several_answers", 5), ("question", 5)]
 
 
 @pytest.mark.parametrize(

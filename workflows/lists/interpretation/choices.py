@@ -20,9 +20,10 @@ class Aspect(StrEnum):
     HEADER_ROWS = "header_rows"  # 3, 3-4 or none
     COLUMN = "column"  # Subject: the column's letters. A field name, year:2028 or ignore.
     ROW = "row"  # Subject: the row's number. A `RowRole`.
+    CELL = "cell"  # Subject: the cell's address. The text to read instead, or keep
     OTHER_TABLE = "other_table"  # Subject: the row of a header of another kind. skip or read the rows below it
     RECORD_START = "record_start"  # row, number or amount
-    MONEY_UNIT = "money_unit"  # Optional subject: the column's letters. baht, thousand or million
+    MONEY_UNIT = "money_unit"  # Optional subject: a column, a table's first row or both. baht, thousand or million
     MONEY_COLUMNS = "money_columns"  # Which of several money columns of one year to read: first, last or sum
     SEVERAL_YEARS = "several_years"  # What one amount for several years means: undivided, evenly or repeated
     NAME_COLUMN = "name_column"  # The letters of the column that names the projects, if two could

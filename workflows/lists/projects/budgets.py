@@ -19,6 +19,7 @@ _PIECE: Final = re.compile(
     r"|(?P<total>รวม(?:ทั้งสิ้น)?(?: ?\d ปี)?)|งบประมาณ|วงเงิน|จำนวน|เป็นเงิน|และ|[ :=,;()/–-]"
 )
 _WITH_REMARK: Final = re.compile(r"(?P<amount>[^(\n]+)(?:\n\(?|\()(?:งบ|เงิน|อบ[ตจ]|เทศบ|อุดหนุน|ข้อบัญญัติ)[^\d๐-๙]*")
+_NEGATIVE: Final = re.compile(r"-\d[\d,.]*(?: ?บาท)?")
 _LONGEST: Final = 600
 
 
@@ -75,7 +76,7 @@ def one_amount(value: Value, scale: int) -> int | None:
 def several_amounts(text: str, scale: int) -> Money | None:
     """Return the money of `รวม 5 ล้านบาท (ปี 2571: 1 ล้านบาท, ปี 2572-2575 ปีละ 1 ล้านบาท)`; None if any of it is unclear."""
     text = canonical(text)
-    if len(text) > _LONGEST or _PIECE.sub("", text):
+    if len(text) > _LONGEST or _PIECE.sub("", text) or _NEGATIVE.fullmatch(text):
         return None
     pieces = [(found.lastgroup, found[0]) for found in _PIECE.finditer(text) if found.lastgroup]
     told = [(kind, words) for kind, words in pieces if kind in ("years", "amount")]

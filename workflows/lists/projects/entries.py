@@ -119,6 +119,8 @@ class RowClassifier:
                 self._read(entry)
             if entry.role is RowRole.DATA or self._open_row == row - 1:
                 self._open_row = -1 if entry.group and "(ต่อ)" not in entry.group[1] else row
+            if following and self._open_row > 0 and entry.role is RowRole.NOTE and not any(self._words(entry.cells)):
+                self._open_row = following.cells.at.row - 1  # Empty rows around a page number do not end a project.
         self._find_sums_above(body)
 
     def _find_sums_above(self, body: Sequence[Entry]) -> None:

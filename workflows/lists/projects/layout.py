@@ -15,7 +15,7 @@ from workflows.lists.interpretation.choices import Aspect
 from workflows.lists.projects import headings as heads
 from workflows.lists.projects.budgets import Money, one_amount, several_amounts
 from workflows.lists.projects.money_columns import select_money_columns
-from workflows.lists.projects.proposals import Proposals
+from workflows.lists.projects.proposals import KEEP, Proposals
 from workflows.lists.sheets import letters, shown
 from workflows.lists.tables import OF_YEAR, Column, plain_heading
 from workflows.lists.values.amounts import read_number, says_nothing
@@ -126,7 +126,11 @@ class Layout:
         for field, columns in self._ticks.items():
             answers = ticked({one.levels[-1]: cells.texts.get(one.at, "") for one in columns})
             if len(answers) > 1:
-                findings.append(several_answers(cells.at, field, answers))
+                if answer := self.proposals.correction(cells.at.row, columns[0].at, (*answers, KEEP)):
+                    texts[field] = answer
+                else:
+                    self.proposals.doubt("several_ticks", cells, columns[0].at, (*answers, KEEP))
+                    findings.append(several_answers(cells.at, field, answers))
             elif answers:
                 texts[field] = answers[0]
         return {field: text for field, text in texts.items() if text}

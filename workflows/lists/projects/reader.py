@@ -18,13 +18,14 @@ from workflows.lists.projects.detection import TABLE_KIND
 from workflows.lists.projects.drafts import Draft
 from workflows.lists.projects.duplicates import pairs
 from workflows.lists.projects.outline import Outline
+from workflows.lists.projects.overlaps import sheets_to_skip
 from workflows.lists.projects.records import ProjectLine
 from workflows.lists.projects.rows import SheetReader
 from workflows.lists.projects.totals import Ledger, Total
 from workflows.lists.projects.units import confirm_units
 from workflows.lists.reading.driver import Reading, interpret
 from workflows.lists.reading.layouts import with_said
-from workflows.lists.repeats import OF_ALL, repeated_sheets, without_sheets
+from workflows.lists.repeats import without_sheets
 from workflows.lists.sheets import Opened, Sheet
 from workflows.lists.tables import Table
 from workflows.lists.values.amounts import SATANG
@@ -78,22 +79,12 @@ def _read(opened: Opened, interpreter: Interpreter, *, areas: Areas) -> Reading[
         return SheetReader(sheet, outline, areas, interpreter, findings).lines(tables)
 
     lines, findings = read_figures(opened, interpreter, TABLE_KIND, read_sheet, kind="projects")
-    repeated = _summaries(lines) or repeated_sheets(
-        (line.at, (line.name, line.place, tuple(line.money.items()) or line.total)) for line in lines
-    )
+    repeated = sheets_to_skip(lines, interpreter)
     if totals := [total for total in totals if total.source.sheet not in repeated]:
         checks, mismatches = Ledger([None if one.at.sheet in repeated else one.money for one in drafts]).verify(totals)
         interpreter.checks += checks
         findings += mismatches
         confirm_units(totals, interpreter)
     lines = [line for line in lines if line.at.sheet not in repeated]
-    satang = sum(sum(filter(None, line.money.values())) or line.total or 0 for line in lines)
+    satang = sum(line.satang for line in lines)
     return Reading(lines, [*dict.fromkeys(without_sheets(findings, repeated))], Decimal(satang) / SATANG)
-
-
-def _summaries(lines: Sequence[ProjectLine]) -> set[str]:
-    """Return the sheets that are called summaries, and name nothing but projects and groups of the others."""
-    called = {sheet for sheet in {line.at.sheet for line in lines} if sheet and OF_ALL.search(sheet)}
-    others = [line for line in lines if line.at.sheet not in called]
-    known = {text for line in others for text in (line.name, line.set, line.programme, line.issue, line.at.sheet)}
-    return called - {line.at.sheet for line in lines if line.name not in known}

@@ -30,3 +30,8 @@ class ProjectLine:
     source: str | None
     more: Mapping[str, str] = field(default_factory=dict)
     """Its guideline, coordinates and the texts of its brief, where the list has them."""
+
+    @property
+    def satang(self) -> int:
+        """The sum of its years, or else its written total."""
+        return sum(filter(None, self.money.values())) or self.total or 0

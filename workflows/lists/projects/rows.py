@@ -2,30 +2,31 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Hashable, Iterator, Mapping, Sequence
 from itertools import groupby, pairwise, zip_longest
 from typing import Final
 
 from workflows.lists.figures import NUMBER, Cells, Rows, unused_row
 from workflows.lists.findings import Code, Finding, Place
-from workflows.lists.interpretation.choices import Aspect, CellRef
+from workflows.lists.interpretation.choices import CellRef
 from workflows.lists.interpretation.interpreter import Interpreter
 from workflows.lists.interpretation.model import RowRole
 from workflows.lists.merging import across
 from workflows.lists.projects import headings as heads
+from workflows.lists.projects.doubts import ask_about_rows, doubt_cells
 from workflows.lists.projects.drafts import Draft
 from workflows.lists.projects.entries import Entry, RowClassifier, is_page_title, unit_declared_by
 from workflows.lists.projects.layout import Layout
 from workflows.lists.projects.outline import Outline
-from workflows.lists.projects.proposals import Proposals
+from workflows.lists.projects.proposals import Proposals, section_subjects
 from workflows.lists.projects.record_starts import mark_starts
 from workflows.lists.projects.records import ProjectLine
-from workflows.lists.projects.scope import assign_context, assign_years, other_provinces
-from workflows.lists.projects.units import IMPOSSIBLE_BAHT, Declared, decide_scales
+from workflows.lists.projects.scope import assign_context, assign_years, other_provinces, title_year
+from workflows.lists.projects.units import Declared, decide_scales
 from workflows.lists.reading.counts import check_numbers
 from workflows.lists.sheets import Row, Sheet, shown
 from workflows.lists.tables import Table, plain_heading
-from workflows.lists.values.amounts import SATANG, SMALL, declared_scale, named_scale
+from workflows.lists.values.amounts import SMALL, declared_scale, named_scale
 from workflows.lists.values.areas import Areas
 from workflows.thai import tidy
 
@@ -53,25 +54,29 @@ class SheetReader:
         in_tables = {row.number for table in tables for row in table.rows}
         others = (row for row in reversed(self._sheet.rows) if row.number not in in_tables)
         self._titles = [row for row in others if titles.issuperset(self._cells(row).texts.values())]
-        lines: list[ProjectLine] = []
+        parts: list[tuple[Layout, list[Entry]]] = []
         for _columns, same in groupby(
             tables, lambda table: [(one.at, plain_heading(one.heading)) for one in table.columns]
         ):
             pages = list(same)
             layout = Layout(Proposals(pages, self._interpreter), self._rows)
             if layout.has_names:
-                lines += self._read(self._entries(pages, layout), layout)
+                parts.append((layout, self._entries(pages, layout)))
             else:
                 rows = (self._cells(row) for page in pages for row in page.rows)
                 self._findings += [
                     unused_row(cells.at, cells.texts.values()) for cells in rows if len(pages) < len(tables)
                 ]
+        self._read_money(parts)
+        drafted = [(layout, self._drafts(entries, layout)) for layout, entries in parts]
         self._outline.close()
-        return lines
+        sections = section_subjects((title_year(one), one.at.row) for _layout, drafts in drafted for one in drafts)
+        return [line for layout, drafts in drafted for line in self._complete(drafts, layout, sections)]
 
-    def _cells(self, row: Row) -> Cells:
+    def _cells(self, row: Row, span: range | None = None) -> Cells:
         hidden = self._sheet.hidden_columns
-        texts = {at: text for at, value in enumerate(row.values) if at not in hidden and (text := tidy(shown(value)))}
+        own = ((at, value) for at, value in enumerate(row.values) if span is None or at in span)
+        texts = {at: text for at, value in own if at not in hidden and (text := tidy(shown(value)))}
         return Cells(Place(self._sheet.name, row.number), {at: row.values[at] for at in texts}, texts)
 
     def _entries(self, pages: Sequence[Table], layout: Layout) -> list[Entry]:
@@ -83,11 +88,12 @@ class SheetReader:
                 while self._titles and self._titles[-1].number < row.number:
                     entries.append(Entry(self._cells(self._titles.pop()), layout, role=RowRole.HEADING))
                 if cells := kept.get(row.number):
+                    cells = layout.proposals.corrected(cells, (layout.name, *layout.year_at))
                     entries.append(
                         Entry(cells, layout, role=RowRole.HEADING if unit_declared_by(cells) else RowRole.DATA)
                     )
                 else:
-                    entries.append(self._note_or_title(self._cells(row), layout))
+                    entries.append(self._note_or_title(self._cells(row, page.span), layout))
         return [one for one in entries if one.cells.texts]
 
     def _note_or_title(self, cells: Cells, layout: Layout) -> Entry:
@@ -98,16 +104,26 @@ class SheetReader:
         )
         return Entry(cells, layout, role=RowRole.HEADING if is_title else RowRole.NOTE)
 
-    def _read(self, entries: Sequence[Entry], layout: Layout) -> Iterator[ProjectLine]:
-        for unit, body in self._by_unit(entries):
-            scales = decide_scales(layout.money_columns, [one.cells for one in body], unit, layout.proposals)
+    def _read_money(self, parts: Sequence[tuple[Layout, Sequence[Entry]]]) -> None:
+        """Tables share the choice of a unit only if they have the same declaration and money headings."""
+        runs = [
+            ((unit[0] if unit else None, *(plain_heading(one.heading) for one in layout.money_columns)), unit, body)
+            for layout, entries in parts
+            for unit, body in self._by_unit(entries)
+        ]
+        sections = section_subjects((key, body[0].cells.at.row) for key, _unit, body in runs)
+        for key, unit, body in runs:
+            layout, rows = body[0].layout, [one.cells for one in body]
+            scales = decide_scales(layout.money_columns, rows, unit, sections[key], layout.proposals)
             for entry in body:
                 entry.money, entry.scale = layout.read_money(entry.cells, scales), max(scales.values(), default=1)
             is_stated = unit or any(named_scale(one.heading) for one in layout.money_columns)
             if 0 < max(one.money.amount for one in body) < SMALL and not is_stated:
                 self._findings.append(Finding(code=Code.SMALL_AMOUNTS, sheet=self._sheet.name))
+
+    def _drafts(self, entries: Sequence[Entry], layout: Layout) -> list[Draft]:
         RowClassifier(layout, self._rows, self._across, self._findings).classify(entries)
-        _ask_about_huge_amounts(entries)
+        ask_about_rows(entries)
         is_numbered = mark_starts(entries, layout.proposals)
         drafts = self._collect(entries, layout)
         for draft in drafts:
@@ -118,10 +134,16 @@ class SheetReader:
             check_numbers(
                 self._interpreter, layout.proposals.table, layout.columns[NUMBER], [one.at.row for one in drafts]
             )
-        self._findings += _tiny_amounts(drafts)
-        assign_years(drafts, layout)
+        self._findings += doubt_cells(drafts, layout)
+        return drafts
+
+    def _complete(
+        self, drafts: Sequence[Draft], layout: Layout, sections: Mapping[Hashable, str]
+    ) -> Iterator[ProjectLine]:
+        assign_years(drafts, layout, sections)
         assign_context(drafts, layout)
         foreign = other_provinces(drafts, layout, self._areas)
+        layout.proposals.ask_about_cells({at.row for at in foreign})
         for draft in drafts:
             if draft.at in foreign:
                 self._findings.append(unused_row(draft.at, [foreign[draft.at], draft.texts.get(heads.NAME, "")]))
@@ -190,7 +212,7 @@ class SheetReader:
                     self._findings.append(unused_row(cells.at, cells.texts.values()))
 
     def _role_without_text(self, entry: Entry, following: Entry | None, drafts: Sequence[Draft]) -> RowRole:
-        """A row of bare amounts is a total, or else more money for the project above it."""
+        """A row of bare amounts is a total, more money for the project above it, or a project without a name."""
         if entry.own_texts or entry.activity or entry.years or heads.NAME in entry.texts:
             return RowRole.DATA
         if not entry.money.amount:
@@ -200,7 +222,12 @@ class SheetReader:
         is_last = following is None or following.role in (RowRole.HEADING, RowRole.NOTE)
         is_bare = entry.cells.texts.keys() <= entry.layout.year_at.keys()
         is_paid = any(one.money.amount for one in drafts[-1].entries)
-        return RowRole.TOTAL if is_paid and is_bare and is_last else RowRole.DATA
+        if not (is_paid and is_bare and is_last):
+            return RowRole.DATA
+        entry.starts_project = (
+            SMALL <= entry.money.amount < drafts[-1].entries[0].money.amount
+        )  # too little for a total
+        return RowRole.DATA if entry.starts_project else RowRole.TOTAL
 
     def _is_written_once(self, entries: Sequence[Entry], column: int | None) -> bool:
         if column is None:
@@ -213,22 +240,3 @@ class SheetReader:
 def _declared_in(cells: Cells) -> Declared | None:
     found = ((declared_scale(text), at) for at, text in cells.texts.items())
     return next(((scale, CellRef(cells.at.sheet, cells.at.row, at)) for scale, at in found if scale), None)
-
-
-def _tiny_amounts(drafts: Sequence[Draft]) -> list[Finding]:
-    """Return the few projects that cost under 100 baht. If most do, the question about the unit covers them."""
-    tiny = [one.at for one in drafts if 0 < one.money.amount < SMALL // 10]
-    is_rare = 2 * len(tiny) <= sum(bool(one.money.amount) for one in drafts)
-    return [Finding(code=Code.TINY_AMOUNT, at=at) for at in tiny if is_rare]
-
-
-def _ask_about_huge_amounts(entries: Sequence[Entry]) -> None:
-    """Ask about single amounts. If most amounts are huge, the question is about their unit instead."""
-    paid = [one for one in entries if one.role is RowRole.DATA and one.money.amount]
-    huge = [one for one in paid if one.money.amount >= IMPOSSIBLE_BAHT * SATANG]
-    for entry in huge if 2 * len(huge) < len(paid) else ():
-        at = entry.cells.at
-        entry.layout.proposals.ask(
-            "huge_amount", Aspect.ROW, RowRole.DATA, CellRef(at.sheet, at.row), subject=str(at.row),
-            options=(RowRole.DATA, RowRole.REJECTED), text=f"{entry.money.amount // SATANG:,}",
-        )  # fmt: skip

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Mapping, Sequence
+from collections.abc import Hashable, Mapping, Sequence
 from typing import Final
 
 from workflows.lists.figures import OF_PROVINCE, YEAR
@@ -23,9 +23,14 @@ UNDIVIDED, EVENLY, REPEATED = "undivided", "evenly", "repeated"
 _SKIP: Final = "skip"
 
 
-def assign_years(drafts: Sequence[Draft], layout: Layout) -> None:
+def title_year(draft: Draft) -> str | None:
+    """Return the year of the nearest title above a project."""
+    return draft.context[YEAR][0] if YEAR in draft.context else None
+
+
+def assign_years(drafts: Sequence[Draft], layout: Layout, sections: Mapping[Hashable, str]) -> None:
     """Give each amount without a year the year of its ticks, its title or the user's answer."""
-    undated = [one for one in drafts if not one.money.of_years and YEAR not in one.money.unreadable]
+    undated = [one for one in drafts if not one.money.of_years and one.money.unreadable.keys() <= {"total"}]
     has_years = any(one.money.of_years or one.years for one in drafts)
     for draft in (one for one in undated if len(one.years) == 1):
         draft.money.years[draft.years[0]] = draft.money.total
@@ -36,26 +41,27 @@ def assign_years(drafts: Sequence[Draft], layout: Layout) -> None:
         stated = draft.context.get(YEAR) or draft.context.get(SHEET_YEAR) or scheduled
         by_title[None if has_years and draft.money.years else stated].append(draft)
     for stated, same in by_title.items():
-        if year := read_typed_year(_period(stated, same, layout, has_years=has_years)[:4]):
+        section = sections[title_year(same[0])]
+        if year := read_typed_year(_period(stated, same, layout, section, has_years=has_years)[:4]):
             for draft in same:
                 draft.money.years[year] = draft.money.total
 
 
-def _period(stated: Stated | None, drafts: Sequence[Draft], layout: Layout, *, has_years: bool) -> str:
+def _period(stated: Stated | None, drafts: Sequence[Draft], layout: Layout, section: str, *, has_years: bool) -> str:
     """If other projects have their own years, one answer is unlikely to fit the rest. Findings name those instead."""
     proposals = layout.proposals
     paid = next((one for one in drafts if one.money.total), None)
     if stated is not None:
         named = drafts[0].context.get(SHEET_YEAR, stated)
         if paid and named[0] != stated[0]:
-            return proposals.ask("two_budget_years", Aspect.PERIOD, *named, origin=Origin.FILE)
-        return proposals.decide(Aspect.PERIOD, *stated)
+            return proposals.ask("two_budget_years", Aspect.PERIOD, *named, subject=section, origin=Origin.FILE)
+        return proposals.decide(Aspect.PERIOD, *stated, subject=section)
     if paid is None:
         return NONE
     source = _money_cell(paid, layout)
     if has_years:
-        return proposals.decide(Aspect.PERIOD, NONE, source)
-    return proposals.ask("no_budget_year", Aspect.PERIOD, NONE, source)
+        return proposals.decide(Aspect.PERIOD, NONE, source, subject=section)
+    return proposals.ask("no_budget_year", Aspect.PERIOD, NONE, source, subject=section)
 
 
 def _year_in_headings(layout: Layout) -> Stated | None:
@@ -65,7 +71,8 @@ def _year_in_headings(layout: Layout) -> Stated | None:
     """
     proposals = layout.proposals
     captions = [one for one in proposals.table.columns if year_in(one.heading) and not proposals.sample(one.at)]
-    columns = layout.money.schedule or (captions if len(captions) == 1 else ())
+    has_year_columns = sum(year is not None for year in layout.money.amounts) > 1
+    columns = layout.money.schedule or (captions if len(captions) == 1 and not has_year_columns else ())
     years = {year: one for one in columns for year in split_years(one.heading)[0]}
     if not years or max(years) - min(years) > 1:
         return None

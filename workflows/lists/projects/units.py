@@ -30,7 +30,7 @@ _SCALES: Final = {"baht": 1, "thousand": 1_000, "million": 1_000_000}
 
 
 def decide_scales(
-    columns: Sequence[Column], rows: Sequence[Cells], declared: Declared | None, proposals: Proposals
+    columns: Sequence[Column], rows: Sequence[Cells], declared: Declared | None, section: str, proposals: Proposals
 ) -> dict[int, int]:
     """Return each column's unit in baht. A heading takes precedence over a title or note."""
     own = {one.at: (scale, proposals.heading_of(one)) for one in columns if (scale := _own_scale(one))}
@@ -38,8 +38,8 @@ def decide_scales(
     common = declared if declared and len(own) < len(columns) else common
     others = {at: unit for at, unit in own.items() if common and unit[0] != common[0]}
     shared = [one.at for one in columns if one.at not in others]
-    scales = dict.fromkeys(shared, _decide(shared, rows, common, "", proposals)) if shared else {}
-    return scales | {at: _decide([at], rows, unit, letters(at), proposals) for at, unit in others.items()}
+    scales = dict.fromkeys(shared, _decide(shared, rows, common, section, proposals)) if shared else {}
+    return scales | {at: _decide([at], rows, unit, letters(at) + section, proposals) for at, unit in others.items()}
 
 
 def confirm_units(totals: Sequence[Total], interpreter: Interpreter) -> None:

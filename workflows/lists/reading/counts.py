@@ -46,12 +46,28 @@ def check_numbers(interpreter: Interpreter, table: Table, column: int, starts: C
         return  # The column holds identifiers, or it numbers groups.
     if gaps:
         unnumbered = set(range(numbers[0][1], numbers[-1][1])).difference(row for _number, row in numbers)
-        missing -= sum(interpreter.roles.get(Place(sheet, row)) is RowRole.REJECTED for row in unnumbered)
+        places = (Place(sheet, row) for row in unnumbered)
+        missing -= sum(
+            interpreter.roles.get(at) is RowRole.REJECTED
+            or interpreter.chosen_role(at) in (RowRole.REJECTED, RowRole.NOTE)
+            for at in places
+        )
+        if numbers[-1][0] == len(begun) or _is_selection(
+            table, column, [number for number, _row in numbers], len(gaps)
+        ):
+            missing = min(missing, len(begun) - numbered)
     source = CellRef(sheet, gaps[0][1] if missing > 0 else numbers[-1][1], column)
     stated = Decimal(numbered + max(missing, 0))
     interpreter.checks.append(
         Check(kind=CheckKind.RUNNING_NUMBERS, source=source, stated=stated, read=Decimal(len(begun)))
     )
+
+
+def _is_selection(table: Table, column: int, numbers: Sequence[int], gaps: int) -> bool:
+    """Tell whether the numbers are ranks or come from a longer list, so that gaps are expected."""
+    is_rank = any("สำคัญ" in one.heading for one in table.columns if one.at == column)
+    is_shuffled = any(1 < after < before for before, after in pairwise(numbers))
+    return is_rank or is_shuffled or numbers[0] > 1 or (gaps > 1 and 4 * gaps > len(numbers))
 
 
 def _gaps(numbers: Sequence[tuple[int, int]]) -> list[tuple[int, int]]:

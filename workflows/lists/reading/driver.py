@@ -122,7 +122,7 @@ def _one_pass(
     questions = [one for one in result.questions if one.choice.sheet not in unused or _can_add_rows(one)]
     questions += [one for one in interpreter.unrecognised if _sheet_choice(interpreter, one.choice.sheet) == "read"]
     repeated = {one.sheet for one in findings if one.code is Code.REPEATED_SHEET}
-    questions = [one for one in questions if one.choice.sheet not in repeated]
+    questions = [one for one in questions if one.choice.sheet not in repeated or one.choice.aspect is Aspect.SHEET]
     checks = [check for check in result.checks if check.source.sheet not in repeated]
     findings = [
         replace(one, code=Code.SHEET_SKIPPED)
@@ -134,7 +134,13 @@ def _one_pass(
 
 
 def _can_add_rows(question: Question) -> bool:
-    return question.choice.aspect in (Aspect.COLUMN, Aspect.PERIOD, Aspect.OTHER_PROVINCES, Aspect.YEARLY_VALUE)
+    return question.choice.aspect in (
+        Aspect.SHEET,
+        Aspect.COLUMN,
+        Aspect.PERIOD,
+        Aspect.OTHER_PROVINCES,
+        Aspect.YEARLY_VALUE,
+    )
 
 
 def _sheet_choice(interpreter: Interpreter, sheet: str | None) -> str | None:

@@ -129,12 +129,22 @@ class Search:
             )
             if not is_minor and _identity(check) not in self._explained:
                 first.setdefault(check.source.sheet, check)
+        complete = {sheet for kind, sheet in confirmed if kind in (CheckKind.COUNT, CheckKind.MONEY)}
+        for check in checks:
+            if _is_gap(check) and check.source.sheet not in complete:
+                first.setdefault(check.source.sheet, check)
         for sheet, check in first.items():
             choice = Choice(
                 aspect=Aspect.MISMATCH, value="accept", sheet=sheet, origin=Origin.ASSUMED, source=check.source,
                 options=("accept",),
             )  # fmt: skip
-            yield Question(choice=choice, reason="mismatch", facts=_facts(check))
+            yield Question(
+                choice=choice, reason="missing_numbers" if _is_gap(check) else "mismatch", facts=_facts(check)
+            )
+
+
+def _is_gap(check: Check) -> bool:
+    return check.kind is CheckKind.RUNNING_NUMBERS and check.read < check.stated
 
 
 def _is_one_result(choice: Choice, options: list[str], trials: Trials) -> bool:
@@ -147,8 +157,8 @@ def _is_one_result(choice: Choice, options: list[str], trials: Trials) -> bool:
 def _failures(interpretation: Interpretation, sheet: str | None) -> list[Check]:
     """Return the failed counts and totals, those of whole tables first.
 
-    A gap in the running numbers is no failure, because deleting a row leaves one. More records than numbers is a
-    failure, unless a stated count confirms them.
+    A gap in the running numbers cannot choose an option, because deleting a row leaves one. More records than
+    numbers is a failure, unless a stated count confirms them.
     """
     checks = interpretation.checks
     certain = {one.source.sheet for one in checks if one.kind is CheckKind.COUNT and one.agrees and not one.is_partial}

@@ -79,6 +79,8 @@ def normalize(key: str, value: str) -> tuple[str, str]:
         subject = subject.upper()
     if not re.fullmatch(_SUBJECTS.get(aspect, ".*"), subject):
         raise InvalidChoice(key, subject, ("column:C", "row:12"))
+    if aspect is Aspect.CELL and not subject and value != "keep":
+        raise InvalidChoice(key, value[:_MAX_LENGTH], ("cell=keep", "cell:D7=125000"))
     normal = _value(aspect, value) if len(value) <= _MAX_LENGTH else None
     if not normal:
         raise InvalidChoice(key, value[:_MAX_LENGTH], VALUES.get(aspect) or EXAMPLES.get(aspect, ()))

@@ -17,13 +17,13 @@ SATANG: Final = 100
 SMALL: Final = 1_000 * SATANG
 """Less than this is no money of a project: millions were meant."""
 
-CLOSING_MARK: Final = r"(?:[.,] ?[-–—]{1,2}\.?|[-–—]\.|/-|(?:(?<=,\d{3})|(?<=\.\d\d))[-–—.](?= ?(?:บาท|$)))"
+CLOSING_MARK: Final = r"(?:[.,] ?[-–—]{1,2}\.?|[-–—]\.|/-|\.=|(?:(?<=,\d{3})|(?<=\.\d\d))[-–—.](?= ?(?:บาท|$)))"
 """The mark that ends a typed amount, as in `1,500.-` and `1,500-.`."""
 _NUMBER: Final = re.compile(
     rf"(?P<minus>[-\u2212(])?\s*(?P<digits>\d[\d, ]*(?:\.\d+)?|\.\d+)\s*(?:{CLOSING_MARK}|%|\))?"
 )
 _SCIENTIFIC: Final = re.compile(r"-?\d(?:\.\d{1,17})?[eE][+-][01]?\d")  # Statistics programs export 1e+05.
-_GROUPS: Final = re.compile(r"\d+|\d{1,3}(?:[, ]\d{3})+")
+_GROUPS: Final = re.compile(r"\d+|\d{1,3}(?:(?:, ?| )\d{3})+")
 GROUPED_BY_POINT: Final = re.compile(r"[1-9]\d{0,2}\.\d{3}")
 """A number whose point may part the thousands."""
 _BY_POINTS: Final = re.compile(r"[1-9]\d{0,2}(?:\.\d{3}){2,}")
@@ -95,7 +95,7 @@ def _is_cut(satang: Decimal) -> bool:
 
 def _satang(value: Value, scale: int) -> Decimal | None:
     value = in_unit(value, scale)
-    if isinstance(value, int | float):
+    if isinstance(value, int | float) or _SCIENTIFIC.fullmatch(shown(value).strip()):
         number = read_number(value)
         return None if number is None else number * scale * SATANG
     text = _in_baht(_in_one_line(value))

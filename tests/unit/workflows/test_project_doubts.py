@@ -1,0 +1,113 @@
+"""Money that could be lost or counted twice is a question, and the answer makes the list right."""
+
+import pytest
+
+from tests.support.list_files import quoted, workbook
+from workflows.lists.projects import read_projects
+
+HEAD = "ที่|โครงการ|หน่วยงาน|งบประมาณ"
+TOP = ("บัญชีโครงการ ปี 2571 (หน่วย : บาท)", HEAD)
+ROWS = ("1|สร้างฝาย|กองช่าง|40000", "2|ขุดสระ|กองช่าง|20000", "3|ซ่อมถนน|กองช่าง|30000")
+LAST = "4|ปลูกป่า|กองช่าง|125000"
+AMOUNTS = [40_000, 20_000, 30_000, 125_000]
+
+
+def cells(*rows):
+    return [[cell or None for cell in row.split("|")] for row in rows]
+
+
+def read(rows, choices=None):
+    content = rows if isinstance(rows, bytes) else quoted(*cells(*rows)).encode()
+    return read_projects(content, province="TH-52", choices=choices)
+
+
+def result(found):
+    return [line.satang // 100 for line in found.lines], [one.choice.key for one in found.interpretation.questions]
+
+
+@pytest.mark.parametrize("amount", ["1.25E+05", "125, 000", "125,000.="])
+def test_typed_and_exported_amounts(amount):
+    assert result(read((*TOP, *ROWS, f"4|ปลูกป่า||{amount}"))) == (AMOUNTS, [])
+
+
+@pytest.mark.parametrize("heading", ["งบฯ", "ยอดจัดสรร", "มูลค่าโครงการ"])
+def test_other_headings_of_money(heading):
+    assert result(read((TOP[0], f"ที่|ชื่องาน|หน่วยงาน|{heading}", *ROWS, LAST))) == (AMOUNTS, [])
+
+
+@pytest.mark.parametrize(
+    ("row", "key", "answer"),
+    [
+        *((f"4|ปลูกป่า||{text}", "cell:D6", "125,000") for text in ("12o,ooo", "#REF!", "-125000", "12")),
+        ("4|||125000", "cell:B6", "ปลูกป่า"),
+        ("4|แผนงานปลูกป่า||125000", "row:6", "data"),
+        ("5|ปลูกป่า||125000", "mismatch", "accept"),
+    ],
+)
+def test_one_answer_corrects_a_doubtful_row(row, key, answer):
+    assert result(read((*TOP, *ROWS, row)))[1] == [key]
+    found = read((*TOP, *ROWS, row), {key: answer})
+    assert result(found) == (AMOUNTS, [])
+    assert (found.lines[-1].name.endswith("ปลูกป่า"), found.findings) == (True, [])
+
+
+@pytest.mark.parametrize(("answer", "questions"), [("12o", []), ("keep", []), ("13o", ["cell:D6"]), ("x", ["cell:D6"])])
+def test_an_unreadable_amount_can_be_kept_but_not_replaced_by_another(answer, questions):
+    found = read((*TOP, *ROWS, "4|ปลูกป่า||12o"), {"cell:D6": answer})
+    assert (result(found)[1], found.findings[0].code) == (questions, "unreadable")
+
+
+def test_many_doubtful_cells_share_one_question():
+    rows = (*TOP, *ROWS, *(f"{number}|ปลูกป่า {number}||#REF!" for number in range(4, 10)))
+    assert (result(read(rows))[1], result(read(rows, {"cell": "keep"}))[1]) == (["cell"], [])
+
+
+def test_one_of_several_ticks_can_be_chosen():
+    rows = cells(TOP[0], f"{HEAD}|แหล่งงบประมาณ", "||||จังหวัด|กระทรวง", f"{ROWS[0]}|✓|✓")
+    found = read(workbook(*rows, merged=["E2:F2"]), {"cell:E4": "กระทรวง"})
+    assert (found.lines[0].source, found.findings) == ("กระทรวง", [])
+
+
+def test_the_total_of_an_unreadable_year_does_not_move_to_an_empty_year():
+    found = read(("ชื่อโครงการ|ปี 2571|ปี 2572|รวม", "คลอง|4,O81,2OO||4081200"))
+    assert found.lines[0].money == {2028: None, 2029: None}
+
+
+@pytest.mark.parametrize("numbers", ["3467", "2153", "1357", "1134"])
+def test_extracts_ranks_and_typos_in_the_numbering_ask_nothing(numbers):
+    rows = (number + row[1:] for number, row in zip(numbers, (*ROWS, LAST), strict=True))
+    assert result(read((*TOP, *rows))) == (AMOUNTS, [])
+
+
+def test_a_total_or_a_rejected_row_explains_a_gap():
+    assert result(read((*TOP, *ROWS, f"5{LAST[1:]}", "|รวม||215000"))) == (AMOUNTS, [])
+    assert result(read((*TOP, *ROWS), {"row:4": "rejected"})) == ([40_000, 30_000], [])
+
+
+def test_stacked_tables_have_their_own_unit_and_year():
+    rows = ("บัญชีโครงการ ปี 2571", f"{HEAD} (บาท)", *ROWS, "บัญชีโครงการ ปี 2572", HEAD, "1|ปลูกป่า||0.125")
+    assert result(read(rows))[1] == ["money_unit:8"]
+    found = read(rows, {"money_unit:8": "million", "period:3": "2573"})
+    assert result(found) == (AMOUNTS, [])
+    assert [year for line in found.lines for year in line.money] == [2030, 2030, 2030, 2029]
+
+
+def test_tables_side_by_side_give_no_notices():
+    found = read((TOP[0], f"{HEAD}||{HEAD}", f"{ROWS[0]}||{ROWS[2]}", f"{ROWS[1]}||{LAST}"))
+    assert (result(found)[0], found.findings) == (AMOUNTS, [])
+
+
+def test_a_name_continues_after_a_page_number_between_empty_rows():
+    assert read((*TOP, ROWS[0], "", "|-๒-", "", "|บ้านใหม่", ROWS[1])).lines[0].name == "สร้างฝาย บ้านใหม่"
+
+
+def test_a_summary_with_its_own_labels_is_skipped_unless_the_user_wants_it():
+    book = workbook(*cells(*TOP, "1|น้ำ||60000", "2|อื่น||155000"), sheet="A", more={"B": cells(*TOP, *ROWS, LAST)})
+    assert result(read(book)) == (AMOUNTS, ["sheet@A"])
+    assert result(read(book, {"sheet@A": "read"})) == ([60_000, 155_000, *AMOUNTS], [])
+
+
+def test_two_versions_of_a_list_are_a_question():
+    book = workbook(*cells(*TOP, *ROWS, f"{LAST}0"), sheet="A", more={"B": cells(*TOP, *ROWS, LAST)})
+    assert result(read(book))[1] == ["sheet@A", "sheet@B"]
+    assert result(read(book, {"sheet@A": "skip"})) == (AMOUNTS, [])

@@ -1,0 +1,65 @@
+"""Asks about single rows and cells whose money or name would otherwise be lost or wrong."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from itertools import zip_longest
+from typing import Final
+
+from workflows.lists.findings import Code, Finding
+from workflows.lists.interpretation.choices import Aspect, CellRef
+from workflows.lists.interpretation.model import RowRole
+from workflows.lists.projects import headings as heads
+from workflows.lists.projects.drafts import Draft
+from workflows.lists.projects.entries import Entry
+from workflows.lists.projects.layout import Layout
+from workflows.lists.projects.units import IMPOSSIBLE_BAHT
+from workflows.lists.values.amounts import SATANG, SMALL
+
+_MEANT_AS_AMOUNT: Final = re.compile(r"\d|^#")
+
+
+def ask_about_rows(entries: Sequence[Entry]) -> None:
+    """Ask about a few huge amounts, and about rows that are numbered like a project but were not read as one."""
+    paid = [one for one in entries if one.role is RowRole.DATA and one.money.amount]
+    huge = [one for one in paid if one.money.amount >= IMPOSSIBLE_BAHT * SATANG]
+    for entry in huge if 2 * len(huge) < len(paid) else ():
+        _ask_role(entry, "huge_amount", RowRole.REJECTED)
+    listed = [one for one in entries if one.number or (one.role is RowRole.DATA and one.money.amount)]
+    for entry, following in zip_longest(listed, listed[1:]):
+        number = entry.number or ""
+        if entry.role in (RowRole.HEADING, RowRole.NOTE) and entry.money.amount and number.isdecimal():
+            has_rows_below = following is not None and following.number != str(int(number) + 1)
+            if not has_rows_below:
+                _ask_role(entry, "numbered_row_unused", entry.role)
+
+
+def _ask_role(entry: Entry, reason: str, alternative: RowRole) -> None:
+    at = entry.cells.at
+    entry.layout.proposals.ask(
+        reason, Aspect.ROW, entry.role, CellRef(at.sheet, at.row), subject=str(at.row),
+        options=(RowRole.DATA, alternative), text=f"{entry.money.amount // SATANG:,}",
+    )  # fmt: skip
+
+
+def doubt_cells(drafts: Sequence[Draft], layout: Layout) -> list[Finding]:
+    """Record missing names and tiny or unreadable amounts. If most are tiny, the unit is in doubt instead."""
+    proposals = layout.proposals
+    tiny = [one for one in drafts if 0 < one.money.amount < SMALL // 10]
+    if 2 * len(tiny) > sum(bool(one.money.amount) for one in drafts):
+        tiny = []
+    for entry in (entry for one in tiny for entry in one.entries if entry.money.amount):
+        for at, year in layout.year_at.items():
+            if at in entry.cells.texts and (entry.money.years[year] if year else entry.money.total):
+                proposals.doubt("tiny_amount", entry.cells, at)
+    for draft in drafts:
+        if heads.NAME not in draft.texts and draft.entries[0].number and draft.money.amount:
+            proposals.doubt("missing_name", draft.entries[0].cells, layout.name)
+        for entry in (one for one in draft.entries if one.money.unreadable and one.money.total is None):
+            for at in layout.year_at:
+                text = entry.cells.texts.get(at, "")
+                is_amount = _MEANT_AS_AMOUNT.search(text) or proposals.correction(entry.cells.at.row, at)
+                if is_amount and text in entry.money.unreadable.values():
+                    proposals.doubt("unreadable_amount", entry.cells, at)
+    return [Finding(code=Code.TINY_AMOUNT, at=one.at) for one in tiny]
