@@ -177,6 +177,10 @@ _FINDINGS: Final[Mapping[Code, LazyString]] = {
 _TWICE: Final[Mapping[str | None, LazyString]] = {
     "project": _l("The same project seems to appear here and in %(other)s."),
     "indicator": _l("The same indicator, area and year appear here and in %(other)s."),
+    "indicators": _l(
+        "%(text)s rows repeat an indicator, area and year, first here and in %(other)s. "
+        "Check for a repeated sheet, or a column or heading that was not read."
+    ),
 }
 _STRUCK_OUT: Final[Mapping[str | None, LazyString]] = {
     "skip_row": _l("This row is struck out and was skipped."),

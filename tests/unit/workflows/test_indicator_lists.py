@@ -147,6 +147,7 @@ def test_what_is_odd_or_left_out_is_told() -> None:
         "jump 3 values.2024",
         "jump 4 values.2026",
         "total_mismatch 5 values.2023",
+        "question 5 mismatch",
     ]
     assert [(one.text, one.stated, one.summed) for one in found.findings if one.stated] == [("90", "390", "300")]
     found = read(quoted(YEARS, ("งาว", 1, 2), ("หาดใหญ่", 3, 4), (None, 5, 6), ("งาว", 7, 8)))

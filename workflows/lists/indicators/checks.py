@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 import re
+from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from decimal import Decimal
-from itertools import chain, takewhile
+from itertools import accumulate, chain, takewhile
 from typing import Final
 
-from workflows.lists.findings import Code, Finding
+from workflows.lists.findings import Code, Finding, Place
 from workflows.lists.indicators.locations import Level, Location
 from workflows.lists.indicators.periods import Frequency
 from workflows.lists.indicators.series import Figure, IndicatorLine
@@ -26,9 +27,10 @@ _RATE: Final = re.compile(
     re.IGNORECASE,
 )
 _SMALL_ERROR: Final = Decimal("0.01")  # of the total
+_ROUNDING: Final = Decimal("0.001")
 _FAR_FROM_ZERO: Final = 100
 _FEWEST_YEARS: Final = 4  # that show a pattern
-_FEWEST_TOTALS: Final = 2  # that must differ before the interpretation is in doubt
+_LARGE_ERROR: Final = Decimal("0.1")
 
 _Sum = tuple[IndicatorLine, Figure, Sequence[Figure]]
 """A stated total in its series, and the figures that should add up to it."""
@@ -51,7 +53,9 @@ def check_values(lines: Sequence[IndicatorLine], interpreter: Interpreter) -> li
         findings += _suspect_zeros(figures)
     if any(line.is_total or line.area == NATION for line in lines):
         additive = list(filter(is_additive, lines))
-        sums = chain(_over_areas(additive), _over_dimensions(additive), _over_months(additive))
+        sums = chain(
+            _over_areas(additive), _over_dimensions(additive), _over_measures(additive), _over_months(additive)
+        )
         findings += _compare(sums, jumped, interpreter)
     return findings
 
@@ -66,8 +70,10 @@ def _suspect_zeros(figures: Sequence[Figure]) -> Iterator[Finding]:
 
 
 def _compare(sums: Iterator[_Sum], jumped: Collection[Figure], interpreter: Interpreter) -> Iterator[Finding]:
-    """Report each wrong total. It fails a check only if most totals are far off, which suggests a misread table."""
-    agreeing, far_off, count = [], [], 0
+    """Report each wrong total. It fails a check if most totals are off, or if the only row of totals is far off."""
+    agreeing: list[Check] = []
+    far_off: list[Check] = []
+    rows: list[Place] = []
     for line, total, parts in sums:
         values = [one.value for one in parts if one.value is not None and one not in jumped]
         if total.value is None or len(values) < max(len(parts), 2):
@@ -86,14 +92,15 @@ def _compare(sums: Iterator[_Sum], jumped: Collection[Figure], interpreter: Inte
         is_far = abs(difference) > _SMALL_ERROR * abs(total.value)
         if check.agrees:
             agreeing.append(check)
-        elif total.value <= max(values) or (is_far and not line.is_total):
+        elif min(values) <= total.value <= max(values) or (is_far and not line.is_total):
             continue  # a mean, or a larger area of which the table lists only some parts
         else:
             far_off += [replace(check, is_partial=False)] if is_far else []
             found = _finding(Code.TOTAL_MISMATCH, total, difference)
             yield replace(found, stated=_shown(check.stated), summed=_shown(check.read))
-        count += 1
-    is_misread = len(far_off) >= _FEWEST_TOTALS and 2 * len(far_off) > count
+        rows.append(total.at)
+    is_large = any(abs(one.stated - one.read) > _LARGE_ERROR * abs(one.stated) for one in far_off)
+    is_misread = 2 * len(far_off) > len(rows) or (is_large and len(set(rows)) == 1)
     interpreter.checks += [*agreeing, *(far_off if is_misread else ())]
 
 
@@ -105,7 +112,8 @@ def _parent(location: Location) -> str | None:
 
 def _with_parts(total: IndicatorLine, parts: Sequence[IndicatorLine]) -> Iterator[_Sum]:
     for period, figure in total.figures.items():
-        yield total, figure, [one.figures[period] for one in parts if period in one.figures]
+        figures = [one.figures[period] for one in parts if period in one.figures]
+        yield total, figure, [one for one in figures if one.at.sheet == figure.at.sheet] or figures
 
 
 def _over_areas(lines: Sequence[IndicatorLine]) -> Iterator[_Sum]:
@@ -129,7 +137,39 @@ def _over_dimensions(lines: Sequence[IndicatorLine]) -> Iterator[_Sum]:
             (totals if TOTAL.fullmatch(text) else parts).append(line)
     for totals, parts in groups.values():
         if len(totals) == 1:
-            yield from _with_parts(totals[0], parts)
+            yield from filter(_is_flat, _with_parts(totals[0], parts))
+
+
+def _over_measures(lines: Sequence[IndicatorLine]) -> Iterator[_Sum]:
+    """Yield the totals in the first or last row of a table whose other rows each name a measure."""
+    groups: defaultdict[object, list[IndicatorLine]] = defaultdict(list)
+    for line in lines:
+        groups[line.at.sheet, line.unit, line.location, line.frequency].append(line)
+    for group in groups.values():
+        parts = [one for one in group if not one.is_total and not one.dimensions]
+        if len(parts) == len(group) - 1 and len({one.at for one in group}) == len(group):
+            for total in (one for one in (group[0], group[-1]) if one.is_total):
+                yield from filter(_is_flat, _with_parts(total, parts))
+
+
+def _is_flat(stated: _Sum) -> bool:
+    """Return False if the parts exceed their total because they include subtotals or further breakdowns."""
+    _line, total, parts = stated
+    values = [one.value for one in parts if one.value]
+    sums = list(accumulate(values, initial=Decimal(0)))
+    if total.value is None or sums[-1] <= total.value * (1 + _SMALL_ERROR):
+        return True
+    ordered = sorted(sums)
+
+    def is_reached(start: Decimal, amount: Decimal) -> bool:
+        slack = abs(amount) * _ROUNDING
+        return bisect_left(ordered, start + amount - slack) < bisect_right(ordered, start + amount + slack)
+
+    excess = sums[-1] - total.value
+    return not (
+        any(is_reached(start, total.value) or is_reached(start, excess) for start in sums)
+        or any(is_reached(start, value) for start, value in zip(sums[1:], values, strict=True))
+    )
 
 
 def _over_months(lines: Sequence[IndicatorLine]) -> Iterator[_Sum]:

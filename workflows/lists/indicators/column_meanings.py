@@ -5,6 +5,8 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
+from itertools import pairwise
 from typing import Final
 
 from workflows.lists.columns import IGNORE
@@ -29,12 +31,12 @@ from workflows.lists.indicators.headings import (
     Figures,
     field_of,
 )
-from workflows.lists.indicators.locations import Level, locate
-from workflows.lists.indicators.measures import is_unit, split_mark
+from workflows.lists.indicators.locations import ABOVE_PROVINCE, Level, in_title, locate
+from workflows.lists.indicators.measures import is_unit, split_mark, split_unit
 from workflows.lists.indicators.periods import period_in_column, split_period
 from workflows.lists.other_rows import TOTAL, is_note
 from workflows.lists.sheets import Value, shown
-from workflows.lists.tables import Column, Table, plain_heading
+from workflows.lists.tables import OF_YEAR, Column, Table, plain_heading
 from workflows.lists.values.amounts import read_number, says_nothing
 from workflows.lists.values.areas import DISTRICT, PROVINCE, TAMBON
 from workflows.thai import canonical
@@ -43,6 +45,7 @@ _SAMPLE: Final = 60  # different cells by which a column is recognized
 _SMALLEST_CODE: Final = 1_000
 _FINAL: Final = re.compile(r"จริง|ยืนยัน|สมบูรณ์|ทางการ|ปรับปรุง|final|actual|revised|normal", re.IGNORECASE)
 _CLASSIFIES: Final = re.compile(r"ประเภท|ชนิด|กลุ่ม|ระดับ|สาขา|type|category|group", re.IGNORECASE)
+_BROKEN_DOWN: Final = re.compile(r"(?:จำแนก|แยก)ตาม")
 _OF_YEARS: Final = re.compile(r"^ปี|year|^yr", re.IGNORECASE)
 
 
@@ -50,9 +53,13 @@ class ColumnMeanings:
     """Holds the visible columns of a table, and proposes a field for each."""
 
     def __init__(self, table: Table, provinces: tuple[str, ...]) -> None:
-        self._provinces = provinces
+        self._provinces, self._titles = provinces, [text for text in table.above if not is_note([text])]
         self._rows = [row.values for row in table.rows if _is_record(row.values)]
         headed = {column.at: column for column in table.columns}
+        for column in (one for one in table.columns if (one.field or "").startswith(OF_YEAR)):
+            after = headed.get(column.at + 1, Column(column.at + 1, "", None))
+            if not after.heading and not after.is_chosen and self._alternates(after.at):
+                headed[after.at] = replace(column, at=after.at)  # A CSV file does not keep merged headings.
         visible = (at for at in range(max(headed, default=-1) + 1) if at not in table.sheet.hidden_columns)
         self.columns = {at: headed.get(at, Column(at, "", None)) for at in visible}
         self.samples = {at: self.texts(at, _SAMPLE) for at in self.columns}
@@ -65,6 +72,16 @@ class ColumnMeanings:
     def count_totals(self, columns: Sequence[int]) -> int:
         """Count the cells of some columns that label a total."""
         return sum(bool(TOTAL.fullmatch(shown(row[at]))) for row in self._rows for at in columns if at < len(row))
+
+    def nested(self, at: int) -> set[str]:
+        """Return the labels that recur below different rows, such as the same occupations below each sex."""
+        counts = Counter(canonical(shown(row[at])) for row in self._rows if at < len(row) and row[at])
+        repeated = {text for text, count in counts.items() if count > 1}
+        return repeated if len(repeated) > 1 and next(iter(counts)) not in repeated else set()
+
+    def is_english(self, at: int) -> bool:
+        """Return whether most cells of a column have no Thai text."""
+        return self._most(at, str.isascii)
 
     def is_offset(self, at: int) -> bool:
         """Return whether a column is the one before it minus a constant, such as a target."""
@@ -91,11 +108,23 @@ class ColumnMeanings:
         values = [headings[at] for at, field in fields.items() if field == VALUE]
         if MEASURE not in fields.values() and not all(one.measure != one.part for one in values):
             names = (at for at, field in fields.items() if field == DIMENSION and self.columns[at].field is None)
-            if (first := next((at for at in names if not self._has_numbers(at)), None)) is not None:
+            if (first := next((at for at in names if self._names_measures(at)), None)) is not None:
                 fields[first] = MEASURE
         if any(one.period.year for one in values) and YEAR not in fields.values():  # sums and means of the years
             fields |= {at: IGNORE for at, field in fields.items() if field == VALUE and not headings[at].period.year}
         return fields
+
+    def _names_measures(self, at: int) -> bool:
+        """Return whether a column of labels names measures, and not just the classes of the one in the title."""
+        if self._has_numbers(at) or self._level(at):
+            return False
+        is_mixed = any(split_unit(text)[1] or locate(text, (PROVINCE,), ()).is_certain for text in self.samples[at])
+        return is_mixed or not any(map(_BROKEN_DOWN.search, self._titles))
+
+    def _alternates(self, at: int) -> bool:
+        """Return whether a column has numbers, and only in rows where the column before it is empty."""
+        rows = [row for row in self._rows if at < len(row) and read_number(row[at]) is not None]
+        return bool(rows) and all(row[at - 1] is None for row in rows)
 
     def _is_empty(self, at: int) -> bool:
         return not any(at < len(row) and shown(row[at]).strip() for row in self._rows)
@@ -150,7 +179,7 @@ class ColumnMeanings:
     def _is_repeated(self, at: int) -> bool:
         """Return whether a column repeats the Thai names of the measures in English."""
         before = (one.at for one in self.columns.values() if one.at < at and one.field == MEASURE)
-        return self._most(at, str.isascii) and any(not self._most(other, str.isascii) for other in before)
+        return self.is_english(at) and any(not self.is_english(other) for other in before)
 
     def _by_cells(self, column: Column, before: Mapping[int, str]) -> str:
         at = column.at
@@ -170,12 +199,17 @@ class ColumnMeanings:
         return MONTH if self._most(at, _is_period) else DIMENSION
 
     def _is_second_area(self, at: int, before: Mapping[int, str]) -> bool:
-        """Return whether another column already gives areas of this level, as with origin and destination."""
+        """Return whether the title or another column already gives the area, as with origin and destination."""
+        titled = {one.province for text in self._titles if (one := in_title(text, self._provinces)) and one.province}
+        if titled and self.columns[at].heading and self._level(at) in (*ABOVE_PROVINCE, Level.PROVINCE):
+            texts = self.texts(at)
+            if "จังหวัด" not in texts and titled.isdisjoint(locate(text, (PROVINCE,), ()).province for text in texts):
+                return True
         others = [one.at for one in self.columns.values() if before.get(one.at, one.field) in OF_AREAS and one.at != at]
         if self._level(at) is Level.NATION and len(self.samples[at]) > 1:  # countries
             return bool(others)
-        kind = (self._level(at), self._most(at, str.isascii))
-        return any((self._level(other), self._most(other, str.isascii)) == kind for other in others)
+        kind = (self._level(at), self.is_english(at))
+        return any((self._level(other), self.is_english(other)) == kind for other in others)
 
     def _level(self, at: int) -> Level | None:
         """Return the most frequent level in a column that mainly names areas."""
@@ -199,20 +233,27 @@ class ColumnMeanings:
             if count == len(self._rows):
                 break
             is_number = self._has_numbers(at)
-            is_before_value = at in codes and headings[values[-1]] == Figures()  # headed just "value"
-            if is_number and not is_before_value and (not labels or 2 * self._distinct([at]) > len(self._rows)):
+            is_only_value = at in codes and headings[values[-1]] == Figures()  # The last is headed just "value".
+            is_label = is_only_value or (at in codes and self._counts_up(at))
+            if is_number and not is_label and (not labels or 2 * self._distinct([at]) > len(self._rows)):
                 continue
             with_it = self._distinct([*labels, at])
             if with_it >= 2 * count or (not is_number and 2 * (with_it - count) >= len(self._rows) - count):
                 fields[at], count = DIMENSION, with_it
                 labels.append(at)
 
+    def _counts_up(self, at: int) -> bool:
+        """Return whether a column holds consecutive numbers, such as ages or village numbers."""
+        numbers = [number for text in self.samples[at] if (number := read_number(text)) is not None]
+        return len(numbers) > 1 and numbers[0] in (0, 1) and all(b - a == 1 for a, b in pairwise(numbers))
+
     def _distinct(self, columns: Sequence[int]) -> int:
         """Count the combinations of cells in some columns. An empty cell repeats the one above it."""
         seen, last = set(), dict.fromkeys(columns, "")
         for row in self._rows:
             last.update((at, str(row[at])) for at in columns if at < len(row) and row[at] is not None)
-            seen.add(tuple(last.values()))
+            is_total = 0 not in last and isinstance(row[0], str) and TOTAL.match(row[0])  # merged over the labels
+            seen.add((bool(is_total), *last.values()))
         return len(seen)
 
 

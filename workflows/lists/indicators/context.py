@@ -5,10 +5,11 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from dataclasses import replace
+from math import inf
 from typing import Final
 
 from workflows.lists.figures import OF_PROVINCE, OF_TAMBON
-from workflows.lists.indicators.headings import AREA_CODE
+from workflows.lists.indicators.headings import AREA_CODE, REGION
 from workflows.lists.indicators.layout import Layout
 from workflows.lists.indicators.locations import (
     ABOVE_PROVINCE,
@@ -16,10 +17,12 @@ from workflows.lists.indicators.locations import (
     Location,
     in_title,
     locate,
+    locate_region,
     made_of,
     members_of,
     of_code,
 )
+from workflows.lists.indicators.measures import multiplier
 from workflows.lists.indicators.periods import Period, combined, split_period
 from workflows.lists.indicators.series import Run
 from workflows.lists.interpretation.choices import Aspect, CellRef, Choice, Origin
@@ -38,15 +41,18 @@ UNSTATED: Final = Location(place="?")
 _NATIONAL: Final = re.compile(
     r"(?:ทั่ว|ทั้ง)ประเทศ|ราชอาณาจักร|(?<!แห่ง)ประเทศไทย|มวลรวมในประเทศ|\bgdp\b|whole kingdom|nationwide", re.IGNORECASE
 )
-_BEYOND_A_PROVINCE: Final = {
-    "บาท": 2e12,
-    "ล้านบาท": 2e6,
-    "ครัวเรือน": 2e6,
-    "คน": 4e7,
-    "พันคน": 4e4,
-    "ล้านคน": 40,
-    "ไร่": 1.3e7,
-}
+_PUBLISHED: Final = (
+    re.compile(r"^(?:ตาราง(?:ที่)?|table) ?(?:\d+\.\d|$)", re.IGNORECASE),
+    re.compile(r"(?:สถิติ|สังคม)แห่งชาติ|ธนาคารแห่งประเทศไทย|สศช|สภาพัฒน|\b(?:nesd[bc]|nso)\b|national stat", re.IGNORECASE),
+    re.compile(r"ประมวลผลโดย|compiled by", re.IGNORECASE),
+)
+"""Signs that a table comes from a national publication: its number in a chapter, its source and its compiler."""
+_PROVINCIAL: Final = re.compile(r"จังหวัด|provinc|\bgpp\b", re.IGNORECASE)
+_RESIDENTS: Final = re.compile(
+    r"(?:จำนวน)?(?:ประชากร|คน(?:ยาก)?จน|ผู้สูงอายุ|(?:กำลัง)?แรงงาน|ผู้มีงานทำ|นักเรียน|ครัวเรือน|population)", re.IGNORECASE
+)
+_MOST_RESIDENTS: Final = 3e6
+_BEYOND_A_PROVINCE: Final = {"บาท": 2e12, "baht": 2e12, "ครัวเรือน": 2e6, "คน": 4e7, "persons": 4e7, "ไร่": 1.3e7}
 """By unit, the values that are implausible for one province."""
 
 
@@ -56,11 +62,12 @@ class FileContext:
     def __init__(self, unit: str, provinces: tuple[str, ...], interpreter: Interpreter) -> None:
         self.unit, self.provinces, self.interpreter = unit, provinces, interpreter
         self.notes: list[str] = []
+        self.titles: list[str] = []
 
     def is_own(self, location: Location) -> bool:
         """Return whether an area is the importing unit or lies in it."""
         members = members_of(location.area or "")
-        return {*(members or [location.province])} <= {*self.provinces} or location.area == self.unit
+        return {*(members or [location.province or ""])} <= {*self.provinces} or location.area == self.unit
 
     def is_elsewhere(self, location: Location) -> bool:
         """Return whether an area is known to be larger than the importing unit, or outside it."""
@@ -79,17 +86,7 @@ class FileContext:
         unstated = [run for run in runs if _lacks_area(run)]
         if not unstated:
             return runs
-        others = dict.fromkeys(filter(self.is_elsewhere, dict.fromkeys(subject.location for subject, _ in runs)))
-        texts = [*self.notes, *dict.fromkeys(subject.measure or "" for subject, _ in unstated)]
-        noted = (in_title(note, self.provinces) for note in self.notes)
-        provinces = [one for one in noted if one and one.province]
-        code = None
-        if others := others or dict.fromkeys(filter(self.is_elsewhere, provinces)):
-            code = (made_of(others) or of_code(NATION)).area
-        elif not provinces and any(map(_NATIONAL.search, texts)):
-            code = self.unit if any("จังหวัด" in text for text in texts) else NATION
-        elif len(self.provinces) == 1 and any(map(_is_too_large, unstated)):
-            code = NATION
+        code = self._doubted_area(runs, unstated)
         first = unstated[0].figures[0]
         proposal = Choice(
             aspect=Aspect.AREA,
@@ -106,6 +103,26 @@ class FileContext:
             )
         return [_placed(run, by_sheet[run.at.sheet]) if _lacks_area(run) else run for run in runs]
 
+    def _doubted_area(self, runs: list[Run], unstated: list[Run]) -> str | None:
+        """Return the most likely area, or None if nothing speaks against the importing unit."""
+        named = {subject.location for subject, _ in runs}
+        notes = [*self.notes, *{subject.source for subject, _ in unstated if subject.source}]
+        noted = [one for note in notes if (one := in_title(note, self.provinces)) and one.province]
+        if others := [*filter(self.is_elsewhere, named)] or [*filter(self.is_elsewhere, noted)]:
+            return (made_of(others) or of_code(NATION)).area
+        texts = [*self.notes, *{subject.measure or "" for subject, _ in unstated}]
+        is_provincial = any(map(_PROVINCIAL.search, (*texts, *notes, *self.titles)))
+        if not noted and any(map(_NATIONAL.search, texts)):
+            return self.unit if is_provincial else NATION
+        if any(_is_too_large(run, len(self.provinces)) for run in unstated):
+            return NATION
+        signs = sum(any(map(sign.search, (*self.titles, *self.notes))) for sign in _PUBLISHED)
+        if not signs or noted or any(map(self.is_own, named)):
+            return None
+        if any(map(_PROVINCIAL.search, {*texts, *self.titles}.difference(self.notes))):
+            return None
+        return NATION if signs > 1 else self.unit
+
 
 def _lacks_area(run: Run) -> bool:
     """A local government needs a province too, because the same names occur all over the country."""
@@ -119,9 +136,12 @@ def _placed(run: Run, default: Location) -> Run:
     return Run(run.subject._replace(location=location), run.figures)
 
 
-def _is_too_large(run: Run) -> bool:
-    limit = _BEYOND_A_PROVINCE.get(run.subject.unit or "")
-    return limit is not None and any(one.value and one.value > limit for one in run.figures)
+def _is_too_large(run: Run, provinces: int) -> bool:
+    unit = (run.subject.unit or "").lower()
+    limit = next((limit for name, limit in _BEYOND_A_PROVINCE.items() if unit.endswith(name)), inf)
+    if _RESIDENTS.match(run.subject.measure or "") and (not unit or unit.endswith(("คน", "persons"))):
+        limit = _MOST_RESIDENTS
+    return any(one.value and one.value * multiplier(unit) > limit * provinces for one in run.figures)
 
 
 class SheetContext:
@@ -158,7 +178,7 @@ class SheetContext:
             levels = {OF_PROVINCE: (PROVINCE,), AREA_CODE: (PROVINCE,), OF_TAMBON: (TAMBON,)}.get(
                 field, (DISTRICT, PROVINCE)
             )
-            found = [locate(text, levels, provinces) for text in texts]
+            found = [locate_region(text) if field == REGION else locate(text, levels, provinces) for text in texts]
             is_unknown = 2 * sum(one.is_certain for one in found) <= len(found) and field != OF_TAMBON
             if is_unknown and (other := Areas(self._file.unit, provinces).other_province(texts)):
                 return of_code(other)

@@ -8,14 +8,14 @@ from itertools import pairwise, takewhile
 from typing import Final
 
 from workflows.lists.figures import TABLE_TITLE, figures_kind
-from workflows.lists.indicators.headings import FIELDS, LABELS, MEASURE, field_of, is_enough
+from workflows.lists.indicators.headings import FIELDS, LABELS, MEASURE, PART, field_of, is_enough
 from workflows.lists.indicators.locations import locate
 from workflows.lists.indicators.measures import split_unit
 from workflows.lists.indicators.periods import split_period
 from workflows.lists.interpretation.choices import CellRef
 from workflows.lists.other_rows import is_note
 from workflows.lists.sheets import Row, Sheet, Value, shown
-from workflows.lists.tables import OF_YEAR, Table, guessed_tables
+from workflows.lists.tables import OF_YEAR, Table, guessed_tables, table_below
 from workflows.lists.values.amounts import says_nothing
 from workflows.lists.values.areas import PROVINCE
 from workflows.thai import tidy
@@ -28,8 +28,9 @@ _SAMPLE: Final = 20  # rows
 def _detect(sheet: Sheet) -> list[Table]:
     tables = _BY_HEADINGS.detect(sheet)
     if not tables:
-        return list(filter(_is_statistical, guessed_tables(sheet, field_of)))
+        return list(filter(_is_statistical, map(_with_whole_header, guessed_tables(sheet, field_of))))
     starts = _further_label_columns([one for one in tables if one.header_rows == tables[0].header_rows])
+    starts = starts or _repeated_headings(tables[0])
     if not starts:
         return _with_titles(sheet, tables)
     found = []
@@ -40,6 +41,22 @@ def _detect(sheet: Sheet) -> list[Table]:
             replace(one, sheet=sheet, span=range(start, stop)) for one in _with_titles(side, _BY_HEADINGS.detect(side))
         ]
     return found
+
+
+def _with_whole_header(table: Table) -> Table:
+    """Extend a guessed header row to the rows above and below it that share its heading of the labels."""
+    rows = {row.number: row.values for row in table.sheet.rows}
+    first, last = table.header_rows[0], table.header_rows[-1]
+
+    def is_header(number: int) -> bool:
+        cells = [value for value in rows.get(number, ()) if value is not None]
+        return len(cells) > 1 and all(map(_is_text, cells)) and not TABLE_TITLE.match(shown(cells[0]))
+
+    while rows[first][0] is None and is_header(first - 1):
+        first -= 1
+    while is_header(last + 1) and rows[last + 1][0] is None:
+        last += 1
+    return table_below(table.sheet, field_of, range(first, last + 1))
 
 
 def _further_label_columns(tables: Sequence[Table]) -> list[int]:
@@ -56,6 +73,15 @@ def _further_label_columns(tables: Sequence[Table]) -> list[int]:
                 if sum(at < len(row.values) and _is_text(row.values[at]) for row in rows) * 3 >= len(rows) > 0
             ][:1]
     return starts
+
+
+def _repeated_headings(table: Table) -> list[int]:
+    """Return where the headings start again, as they do when a long list is printed in two halves."""
+    columns = [one for one in table.columns if one.heading]
+    pairs = [(one.heading, after.heading) for one, after in pairwise(columns)]
+    if not pairs or len(set(pairs[0])) == 1 or not any(one.field in LABELS for one in columns[:2]):
+        return []
+    return [columns[index].at for index, pair in enumerate(pairs) if index and pair == pairs[0]]
 
 
 def _is_text(value: Value) -> bool:
@@ -90,11 +116,13 @@ def _is_title(row: Row) -> bool:
 
 
 def _is_statistical(table: Table) -> bool:
-    """Return whether a table with unknown headings has periods across it or provinces down it."""
+    """Return whether a table with unknown headings has periods, areas or sexes across it, or areas down it."""
     texts = [column.heading for column in table.columns]
     if any(text[:1].isdigit() and not any(split_period(text)[0]) for text in texts):
         return False  # The first row holds values.
     if sum(any(period) and not rest for period, rest in map(split_period, texts)) > 1:
+        return True
+    if sum(bool(PART.fullmatch(text)) or locate(text, (PROVINCE,), ()).is_certain for text in texts) > 1:
         return True
     rows = table.rows[:_SAMPLE]
     names = {text for row in rows for value in row.values if (text := shown(value))[:1].isalpha()}

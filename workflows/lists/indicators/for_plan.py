@@ -91,6 +91,6 @@ def _method(line: IndicatorLine, interpreter: Interpreter) -> str:
 
 def _of_year(year: int, figures: Sequence[Figure], method: str) -> Figure:
     used = figures[-1:] if method == LAST else figures
-    value = sum((one.value or 0 for one in used), Decimal(0))
+    value = sum((one.value for one in used if one.value), Decimal(0))
     value = Decimal(f"{value / len(used):.{_MEAN_DIGITS}f}") if method == MEAN else value
     return used[0]._replace(period=Period(year), value=value, is_provisional=any(one.is_provisional for one in used))

@@ -30,6 +30,7 @@ PART: Final = re.compile(
     re.IGNORECASE,
 )
 """Words that name a part of a measure, and mean nothing without it."""
+GRAND_TOTAL: Final = re.compile(r"(?:ยอด)?รวม(?:ยอด|ทั้งสิ้น|ทั้งหมด)?(?: total)?|(?:grand )?total", re.IGNORECASE)
 
 _NAME: Final = r"(?:name)?(?:th|thai|t|en|eng|english|e)?(?:name)?"
 _field_of_words: Final = field_finder(
@@ -38,7 +39,7 @@ _field_of_words: Final = field_finder(
         (NUMBER, r"id"),
         (MEASURE, r"(?:ชื่อ|รายการ)?(?:ตัวชี้วัด|ตัวบ่งชี้|เครื่องชี้)(?:สำคัญ|การพัฒนา|จังหวัด|หน่วย(?:นับ|วัด)?)*|รายการ(?:ข้อมูล)?|ชื่อข้อมูล"),
         (MEASURE, r"indicators?|measure|kpi|items?|tablename"),
-        (DIMENSION, r"เพศ|(?:กลุ่ม|ช่วง|หมวด)อายุ(?:ปี)?|สัญชาติ|sex|gender|agegroup|attribute"),
+        (DIMENSION, r"เพศ|(?:กลุ่ม|ช่วง|หมวด)อายุ(?:ปี)?|สัญชาติ|หมู่ที่|sex|gender|agegroup|attribute"),
         (UNIT, r"หน่วย(?:นับ|วัด)?|units?"),
         (STATUS, r"สถานะ(?:ข้อมูล)?|status"),
         (YEAR, r"(?:budget|data)year|year(?:be|ce|ad|th|en)|timeperiod"),

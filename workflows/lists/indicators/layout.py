@@ -6,6 +6,8 @@ import re
 from collections import Counter
 from collections.abc import Mapping
 from dataclasses import replace
+from decimal import Decimal
+from functools import cached_property
 from typing import Final
 
 from workflows.lists.columns import IGNORE
@@ -14,6 +16,7 @@ from workflows.lists.findings import Code, Finding
 from workflows.lists.indicators.column_meanings import ColumnMeanings
 from workflows.lists.indicators.headings import (
     AREA_CODE,
+    DIMENSION,
     FIELDS,
     LOCAL,
     MEASURE,
@@ -25,7 +28,8 @@ from workflows.lists.indicators.headings import (
     read_heading,
     split_role,
 )
-from workflows.lists.indicators.measures import PERCENT, is_percentage, split_mark
+from workflows.lists.indicators.locations import Location, split_area
+from workflows.lists.indicators.measures import PERCENT, is_percentage, split_mark, split_unit
 from workflows.lists.indicators.periods import FISCAL, Period, period_in_column, periods_of_dates, runs_from_october
 from workflows.lists.interpretation.interpreter import Interpreter
 from workflows.lists.other_rows import TOTAL
@@ -36,6 +40,7 @@ from workflows.lists.values.amounts import read_number
 from workflows.lists.values.date_order import Pattern, month_first_columns
 
 _OF_PERSONS: Final = 10_000_000  # numbers from which on a column may hold telephones
+_MEANS: Final = ("ค่าเฉลี่ย", "เฉลี่ย")
 
 
 class Layout:
@@ -57,8 +62,12 @@ class Layout:
         self._decide(table, headings)
         self.counts = {at for at, one in self.figures.items() if one.period.year or self._is_small(at)}
         """The columns of values that surely hold no telephone or ID numbers."""
+        self.translations = self._translations()
         self.areas = self._area_columns()
         self.indented = {one for at in self.areas if self.cells.is_indented(at) for one in (at - 1, at)}
+        keys = [at for at in (*self.areas, *self.of(MEASURE, DIMENSION, *OF_PERIODS)) if at not in self.translations]
+        self.nested = self.cells.nested(keys[0]) if len(keys) == 1 else set()
+        """The labels that break down the row above them."""
         self.has_tambons = any(self.labels[at] == OF_TAMBON or "ตำบล" in self.names[at] for at in self.areas)
         self.periods = {at: self._periods_of(table, at) for at in self.of(*OF_PERIODS)}
         """For each text of a period column: the period, its other words and its footnote mark."""
@@ -76,6 +85,13 @@ class Layout:
     def of(self, *fields: str) -> list[int]:
         """Return the columns of some fields, from left to right."""
         return [at for at, field in self.labels.items() if field in fields]
+
+    @cached_property
+    def compared(self) -> dict[str, Location]:
+        """The measures that repeat another for a larger area, as `รายได้ของประเทศ` does beside `รายได้`."""
+        names = {text: split_area(split_unit(text)[0]) for at in self.of(MEASURE) for text in self.cells.texts(at)}
+        counts = Counter(name for name, _area in names.values())
+        return {text: area for text, (name, area) in names.items() if area and (counts[name] > 1 or name in _MEANS)}
 
     def _decide(self, table: Table, headings: Mapping[int, Figures]) -> None:
         proposed = self.cells.propose(headings)
@@ -95,12 +111,19 @@ class Layout:
 
     def _is_small(self, at: int) -> bool:
         return all(
-            abs(read_number(text) or 0) < _OF_PERSONS or "," in text or "." in text for text in self.cells.samples[at]
+            abs(read_number(text) or Decimal(0)) < _OF_PERSONS or "," in text or "." in text
+            for text in self.cells.samples[at]
         )
+
+    def _translations(self) -> set[int]:
+        """Return the columns to the right of the values that repeat the Thai areas in English, as in yearbooks."""
+        last, areas = max(self.figures, default=0), self.of(*OF_AREAS)
+        has_thai = any(at < last and not self.cells.is_english(at) for at in areas)
+        return {at for at in areas if has_thai and at > last and self.cells.is_english(at)}
 
     def _area_columns(self) -> list[int]:
         """Return the columns that give the area, largest first. Names win, because publishers have their own codes."""
-        named = sorted(self.of(*OF_AREAS), key=lambda at: OF_AREAS.index(self.labels[at]))
+        named = sorted(self.of(*OF_AREAS), key=lambda at: (at in self.translations, OF_AREAS.index(self.labels[at])))
         codes = self.of(AREA_CODE)
         provinces = [at for at in named if self.labels[at] != OF_AREAS[0]]
         return [*named, *codes[len(provinces) :]] or self.of(LOCAL)

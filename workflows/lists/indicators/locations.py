@@ -28,6 +28,7 @@ _OTHER_REGION: Final = re.compile(
 _LOCAL: Final = re.compile(
     r"(?:ท้องถิ่น)?(?:เทศบาล|เมืองพัทยา)|องค์การบริหารส่วน|อบ[ตจ]|ท[นมต]\.|.+ municipality$", re.IGNORECASE
 )
+_AT_END: Final = re.compile(r" ?\(?(?:ของ|ทั้ง|ทั่ว)?(?<!ระดับ)(?P<name>ประเทศ(?:ไทย)?|(?:ภาค|จังหวัด)[ก-๙]*)\)?$")
 _NUMBERING: Final = re.compile(r"^(?:[-•]|\d[\d.]*\)?)[\s:-]*(?=[^\d.])|(?<=\D)\s*(?:\*+|\d/|\(\d\))$")
 _BILINGUAL: Final = re.compile(r"([^a-z]*[ก-๙][^a-z]*?)[\s(/:-]*([a-z][^ก-๙]*)", re.IGNORECASE)
 _LONGEST: Final = 120
@@ -120,6 +121,23 @@ def locate(text: str, levels: tuple[int, ...], provinces: tuple[str, ...], distr
         if named.area and named.doubt is Code.AREA_GUESSED:
             best = of_code(named.area)._replace(guessed_from=text)
     return best
+
+
+def locate_region(text: str) -> Location:
+    """Return the area that a cell below the heading "region" names, where `เหนือ` is short for `ภาคเหนือ`."""
+    if text.isdecimal():
+        return Location(level=Level.REGION, place=text)
+    region = locate(f"ภาค{text}", (PROVINCE,), ())
+    return region if region.is_certain else locate(text, (PROVINCE,), ())
+
+
+def split_area(text: str) -> tuple[str, Location | None]:
+    """Return the name of a measure without the area at its end, and that area."""
+    found = _AT_END.search(text[:_LONGEST])
+    if found is None:
+        return text, None
+    named = locate(found["name"], (PROVINCE,), ())
+    return text[: found.start()], named if named.is_certain else None
 
 
 def in_title(text: str, provinces: tuple[str, ...]) -> Location | None:

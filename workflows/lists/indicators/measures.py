@@ -44,7 +44,11 @@ _TABLE: Final = re.compile(r"(?:ตาราง(?:ที่)?|table|ตัวช
 _DIVIDED: Final = re.compile(
     r" ?(?:(?:จำแนก|แยก)(?:ตาม|เป็น|ราย)|(?:เป็น)?ราย(?:ภาค|จังหวัด|อำเภอ|ตำบล|ปี|เดือน(?![ก-๙])|ไตรมาส)|\(ต่อ\)|เรียงลำดับ).*"
 )
-_AS_OF: Final = re.compile(r"(?:ข้อมูล ?ณ|(?<![ก-๙])ณ (?:วันที่|สิ้น|\d)|ตั้งแต่ต้นปี|as of ).*", re.IGNORECASE)
+_AS_OF: Final = re.compile(r"(?:ข้อมูล ?ณ|(?<![ก-๙])ณ (?:วันที่|สิ้น|เดือน|\d)|ตั้งแต่ต้นปี|as of ).*", re.IGNORECASE)
+_BASE_YEAR: Final = re.compile(
+    r"\(?(?:(?:ปีฐาน|ปีอ้างอิง|ราคาคงที่|(?:base|reference) year)[ปีพศ. =]{0,10}\d{4}(?: ?= ?100)?|(?:ปี ?)?\d{4} ?= ?100)\)?",
+    re.IGNORECASE,
+)
 _OF_AREA: Final = re.compile(r"(?:^| |ของ|ใน)(?:(?:อำเภอ|อ\.)[ก-๙]+|(?:จังหวัด|จ\.) ?(?P<province>[ก-๙]+))")
 _UNNAMED: Final = re.compile(r"(?:sheet|แผ่น(?:งาน)?|ชีต|data|ข้อมูล|ตัวชี้วัด)? ?[\d.]*", re.IGNORECASE)
 _TIMES: Final = re.compile(r"(?:พัน|หมื่น|แสน|ล้าน)+|million|thousand", re.IGNORECASE)
@@ -140,11 +144,12 @@ def read_titles(texts: Sequence[str]) -> Title:
             continue
         called = _TABLE.match(rest)
         rest = rest[called.end() :] if called else rest
-        stated, rest = split_period(_AS_OF.sub("", rest))
+        base = _BASE_YEAR.findall(rest)  # It belongs to the name, and is not the year of the values.
+        stated, rest = split_period(_BASE_YEAR.sub("", _AS_OF.sub("", rest)))
         period = combined(stated, period, is_fiscal=any(map(FISCAL.search, texts)))
         rest = _OF_AREA.sub(_without_area, _DIVIDED.sub("", rest)).strip(" :,-")
         if not _UNNAMED.fullmatch(rest) and any(map(str.isalpha, rest)) and not is_office(rest) and not _is_area(rest):
-            measures.append((not rest.isascii(), bool(called or named), number, " ".join(rest.split())))
+            measures.append((not rest.isascii(), bool(called or named), number, " ".join([*rest.split(), *base])))
     return Title(max(measures)[-1] if measures else None, unit, period if period.year else combined(period, as_of))
 
 

@@ -15,7 +15,8 @@ from workflows.lists.indicators.detection import TABLES
 from workflows.lists.indicators.for_plan import own_lines, yearly_lines
 from workflows.lists.indicators.headings import MEASURE
 from workflows.lists.indicators.rows import SheetReader
-from workflows.lists.indicators.series import IndicatorLine, Run, build_series
+from workflows.lists.indicators.series import IndicatorLine, Run, build_series, group_duplicates
+from workflows.lists.indicators.short_regions import with_full_regions
 from workflows.lists.interpretation.choices import Aspect, CellRef, Choice, Choices, Origin
 from workflows.lists.interpretation.interpreter import Interpreter
 from workflows.lists.interpretation.model import Interpretation
@@ -54,6 +55,7 @@ def read_indicators(
     """
 
     def read(opened: Opened, interpreter: Interpreter) -> Reading[IndicatorLine]:
+        opened = replace(opened, sheets=list(map(with_full_regions, opened.sheets)))
         file = FileContext(province, tuple(sorted(members or [province])), interpreter)
 
         def read_sheet(sheet: Sheet, tables: list[Table], findings: list[Finding]) -> Iterator[Run]:
@@ -66,7 +68,7 @@ def read_indicators(
         if for_plan:
             lines = yearly_lines(own_lines(lines, file, findings), interpreter, findings)
         lines = _named(lines, interpreter, findings, is_required=for_plan)
-        return Reading(lines, list(dict.fromkeys(findings)))
+        return Reading(lines, group_duplicates(findings))
 
     source = open_file(content) if isinstance(content, bytes) else content
     found = interpret(source, with_said(source, TABLES, said, choices), read, keeps_status=True)

@@ -10,7 +10,7 @@ from typing import Final, NamedTuple
 from workflows.lists.figures import OF_DISTRICT, OF_PROVINCE, OF_TAMBON, PLACE
 from workflows.lists.indicators.headings import AREA_CODE, LOCAL, PART, REGION
 from workflows.lists.indicators.layout import Layout
-from workflows.lists.indicators.locations import ABOVE_PROVINCE, Level, Location, locate, of_code
+from workflows.lists.indicators.locations import ABOVE_PROVINCE, Level, Location, locate, locate_region, of_code
 from workflows.lists.other_rows import TOTAL
 from workflows.lists.values.areas import DISTRICT, PROVINCE, TAMBON
 from workflows.thai import canonical
@@ -44,17 +44,17 @@ class RowAreas:
 
     def find(self, text: str, field: str = PLACE) -> Location:
         """Return the area that a cell names at this point of the table."""
+        if field == REGION:
+            return locate_region(text)
         levels: tuple[int, ...] = (DISTRICT, PROVINCE)
-        if field in (REGION, OF_PROVINCE, AREA_CODE):
+        if field in (OF_PROVINCE, AREA_CODE):
             levels = (PROVINCE,)
         elif field == OF_TAMBON or (self._district and self.layout.has_tambons and field == PLACE):
             levels = (TAMBON, *levels)
         elif field == PLACE:
             levels = (*levels, TAMBON) if self.whole.province else (PROVINCE, DISTRICT, TAMBON)
-        if field in (REGION, LOCAL) and text.isdecimal():
+        if field == LOCAL and text.isdecimal():
             return Location(place=text)
-        if field == REGION and (region := locate(f"ภาค{text}", levels, ())).is_certain:
-            return region
         return locate(text, levels, self._provinces, self._district)
 
     def begin_block(self, location: Location) -> None:
@@ -70,25 +70,28 @@ class RowAreas:
         if not self.layout.areas:
             return RowArea(self._last)
         found: Location | None = None
-        before = ("", "")
+        before, part = ("", ""), ""
         for at in (at for at in self.layout.areas if at in labels):
             text, field = canonical(labels[at]), self.layout.labels[at]
             named = self.find(text, field)
             is_translation = field in (before[1], PLACE) and text.isascii() != before[0].isascii()
-            if found and (is_translation or field == AREA_CODE) and not named.is_certain:
+            is_repeat = at in self.layout.translations and (part or (found and (found.is_certain or not named.area)))
+            if is_repeat or (found and (is_translation or field == AREA_CODE) and not named.is_certain):
                 continue
             if not named.is_certain:  # One tambon is called รวมไทยพัฒนา.
                 if TOTAL.fullmatch(text) or _WHOLE.fullmatch(text):
-                    return self.of_total(text, field, found)
-                if PART.fullmatch(text) and "อื่น" not in text:
-                    above = of_code(self._last.within) if "เขต" in text and self._last.within else self._last
-                    return RowArea(found or above, part=text)
+                    return self.of_total(text, field, found)._replace(part=part)
+                if (PART.fullmatch(text) and "อื่น" not in text) or (not named.level and text in self.layout.nested):
+                    part = f"{part} {text}".strip()
+                    continue
             if found and _is_no_smaller(named, found):
                 if named.area == found.area is not None or field == before[1] or field not in (OF_DISTRICT, OF_TAMBON):
                     continue  # a translation, or the region that follows from the province
                 named = found._replace(place=f"{found.place} {text}") if found.place else Location(place=text)
             found, before = self._placed(named, field, found), (text, field)
-        return RowArea(found) if found else None
+        if part and not found:
+            found = of_code(self._last.within) if "เขต" in part and self._last.within else self._last
+        return RowArea(found, part=part) if found else None
 
     def of_total(self, text: str, field: str = PLACE, beside: Location | None = None) -> RowArea:
         """Return the area of a total: the one that it names, the one beside it, or that of the rows above it."""
@@ -106,6 +109,8 @@ class RowAreas:
             found = next((one for one in (block, self.whole) if one and one.level in ABOVE_PROVINCE), Location())
         elif "จังหวัด" in text and (province := (block or self.whole).province):
             found = of_code(province)
+        elif text == "จังหวัด" and len(self._provinces) == 1:  # compared with ประเทศ
+            found = of_code(self._provinces[0])
         elif district and field not in (OF_DISTRICT, OF_PROVINCE) and not _OF_ALL.search(text):
             found = of_code(district)
         elif block and (block.province or (self._has_subtotals and not _OF_ALL.search(text))):

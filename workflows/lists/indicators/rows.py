@@ -13,8 +13,10 @@ from workflows.lists.findings import Code, Finding
 from workflows.lists.indicators.context import UNSTATED, FileContext, SheetContext
 from workflows.lists.indicators.headings import (
     DIMENSION,
+    GRAND_TOTAL,
     LOCAL,
     MEASURE,
+    MONTH,
     OF_PROJECTS,
     PART,
     SOURCE,
@@ -74,9 +76,11 @@ class SheetReader:
         self._of_sheet = self._title = self._group = read_titles([sheet.name or ""])
         self._last: dict[int, str] = {}  # labels that are written once, beside the first of their rows
         self._parent = ""  # the last measure, of which rows such as ชาย are parts
+        self._outer = ""  # the last label that is not nested
         self._year = 0  # of the last row, for the months below it
         self._row_area: Location | None = None  # named in the column of the measures
         self._period: Period | None = None
+        self._season = NO_PERIOD
         self._marks: set[str | int] = set()
 
     def runs(self, tables: Sequence[Table]) -> Iterator[Run]:
@@ -98,6 +102,7 @@ class SheetReader:
         self._title = self._of_sheet = self._of_sheet.over(Title(unit=read_titles(notes).unit))
         self._group = Title()
         titles = {text for table in tables for text in table.above}
+        self._file.titles += titles
         areas = None
         for table, layout, rows in read:
             areas = self._begin(table, layout, areas)
@@ -123,6 +128,7 @@ class SheetReader:
         elif self._group.measure == known.measure or any(title.period):
             self._group = Title()
         self._title, self._period = title.over(known), None
+        self._season = _season(self._title.period, layout)
         whole = self._context.whole(layout, self._context.stated_area(table, continues=continues))
         if before and continues and before.whole == whole:
             before.layout = layout
@@ -155,6 +161,7 @@ class SheetReader:
             and text not in titles
         ):
             areas.begin_block(mentioned)
+        title = replace(title, measure=None) if title.measure == "จำนวน" else title  # counts above percentages
         if layout.labels.get(at) == MEASURE and title.measure:
             self._last[at] = self._parent = text
         self._year = 0 if title.period.year else self._year
@@ -221,7 +228,7 @@ class SheetReader:
             if key not in runs:
                 runs[key] = Run(self._subject(row, column, layout), [])
             subject, figures = runs[key]
-            period = combined(of_row, column.period, self._group.period, is_fiscal=layout.is_fiscal)
+            period = combined(of_row, column.period, self._group.period, self._season, is_fiscal=layout.is_fiscal)
             if not period.year:
                 self._period = self._period or self._context.period(table, self._title.period)
                 period = combined(period, self._period, is_fiscal=layout.is_fiscal)
@@ -262,8 +269,10 @@ class SheetReader:
             if field not in (MEASURE, DIMENSION, LOCAL) or at in layout.areas or not text:
                 continue
             name = text
+            if layout.nested and canonical(text) not in layout.nested:
+                self._outer = text
             if field == MEASURE and not layout.areas:
-                name = self._without_area(text)
+                name = self._without_area(text, layout)
                 location = self._row_area or location
             if field == MEASURE and not _is_part(name):
                 self._parent = name
@@ -274,19 +283,22 @@ class SheetReader:
             if name:
                 words.append((None if field == MEASURE and not _is_part(name) else layout.names[at], name))
         words += [(_OF_AREA, area.part)] if area.part else []
-        is_total = area.is_total or any(dimension and TOTAL.fullmatch(text) for dimension, text in words)
+        is_total = area.is_total or any(
+            (TOTAL if dimension else GRAND_TOTAL).fullmatch(text) for dimension, text in words
+        )
         source = next((labels[at] for at in layout.of(SOURCE) if at in labels), None)
         return _Row(tuple(words), unit, location, is_total, source)
 
-    def _without_area(self, text: str) -> str:
+    def _without_area(self, text: str, layout: Layout) -> str:
         """Note the area that a cell among the measures names. If it names only an area, return the measure above."""
         named = locate(text, (PROVINCE,), self._file.provinces)
         if named.is_certain and named.level is not Level.LOCAL_GOVERNMENT and not text.isdecimal():
             self._row_area = named
-            return self._parent
-        if not _is_part(text):
+            return "" if text == self._outer else self._parent
+        if not _is_part(text) and canonical(text) not in layout.nested:
             mentioned = in_title(text, self._file.provinces) if "จังหวัด" in text else None
-            self._row_area = mentioned if mentioned and self._file.is_elsewhere(mentioned) else None
+            is_elsewhere = mentioned and self._file.is_elsewhere(mentioned)
+            self._row_area = mentioned if is_elsewhere else layout.compared.get(canonical(text))
         return text
 
     def _subject(self, row: _Row, column: Figures, layout: Layout) -> Subject:
@@ -295,7 +307,7 @@ class SheetReader:
         name = " ".join(text for dimension, text in words if dimension is None)
         above = "" if name else self._group.measure or self._title.measure or ""
         measure = " ".join([above, *(text for _dimension, text in words)]).strip()
-        headings = (self._group.measure, self._title.measure, self._of_sheet.measure)
+        headings = (self._group.measure, self._title.measure, self._of_sheet.measure, self._outer)
         return Subject(
             measure=measure or None,
             name=name or above or None,
@@ -322,6 +334,13 @@ class SheetReader:
             field = f"values.{period.text}"
             self._findings.append(Finding(code=Code.UNREADABLE, at=cells.at, field=field, text=cells.texts[at]))
         return number and _AS_SHOWN.plus(number), mark
+
+
+def _season(stated: Period, layout: Layout) -> Period:
+    """Return the month or quarter of a title if the table compares it across years, and is not just dated by it."""
+    years = {one.period.year for one in layout.figures.values()}
+    is_compared = not stated.year or years == {stated.year - 1, stated.year}
+    return stated._replace(year=0) if is_compared and not stated.day and not layout.of(MONTH) else NO_PERIOD
 
 
 def _repeats_years(texts: Mapping[int, str], layout: Layout) -> bool:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from decimal import Decimal
 from typing import Final, NamedTuple
 
@@ -15,6 +15,7 @@ from workflows.thai import canonical
 
 SECTION: Final = "section"
 """The dimension that a title, a heading row or the name of a sheet gives."""
+_MOST_DUPLICATES: Final = 10  # that are reported one by one
 
 
 class Subject(NamedTuple):
@@ -129,6 +130,20 @@ def build_series(runs: Sequence[Run], findings: list[Finding]) -> list[Indicator
                 lines.append(same[-1])
             same[index].figures[period] = figure
     return lines
+
+
+def group_duplicates(findings: Iterable[Finding]) -> list[Finding]:
+    """Report many duplicates once for each cause: repeated columns, repeated rows or repeated sheets."""
+    groups: defaultdict[object, list[Finding]] = defaultdict(list)
+    for one in dict.fromkeys(findings):
+        if one.code is Code.DUPLICATE and one.at and one.other:
+            groups[one.at == one.other, one.at.sheet == one.other.sheet].append(one)
+        else:
+            groups[one].append(one)
+    for group in groups.values():
+        if len(group) > _MOST_DUPLICATES:
+            group[:] = [replace(group[0], kind="indicators", text=f"{len(group):,}")]
+    return [one for group in groups.values() for one in group]
 
 
 def _key(subject: Subject) -> tuple[str | None, ...]:
