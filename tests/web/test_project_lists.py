@@ -46,6 +46,13 @@ def take(browser, address: str, act: str = "all", shown=None, **ticks):
     return browser.get(browser.post(address, {"seen": seen, "act": act, **ticks}).location)
 
 
+def answer_questions(browser, address: str, *answers: str):
+    for answer in answers:
+        (form,) = html.fromstring(browser.get(address).text).xpath("//form[.//input[@name='question']]")
+        browser.post(form.action, dict(form.form_values()) | {f"choice:{form.fields['question']}": answer})
+    return browser.get(address)
+
+
 def agency(product: Product) -> str:
     with product.engine.reading() as read:
         return read.session.get_one(Unit, "TH-52-AGRI").name_th
@@ -317,13 +324,12 @@ def test_names_are_matched_for_all_projects_and_the_same_list_leaves_what_people
 
     old = workbook(HEADS[:1] + HEADS[3:], ("ทาง", 3_000, 2_000, 5_500), ("อบรม", 0.8, None, 0.8))
     address = upload(planner, old).location
-    for _cell in ("year", "total"):
-        (form,) = html.fromstring(planner.get(address).text).xpath("//form[.//input[@value='0.8']]")
-        planner.post(form.action, dict(form.form_values()) | {f"choice:{form.fields['question']}": "0.8"})
+    answer_questions(planner, address, "0.8", "0.8")
     assert "“0.80” ต่ำกว่า 1,000 บาท" in said(planner.get(f"{address}?show=odd"), "//*[@class='doubt']")[-1]
     small, wrong = said(planner.get(address), "//*[@data-on-total]//li[not(@data-may-double)]")
     assert ("ล้านบาท (1)" in small, small[-1], "ผลรวมรายปี (1)" in wrong, wrong[-1]) == (True, "3", True, "2")
-    millions = planner.get(upload(planner, workbook(HEADS[:1] + HEADS[3:], ("อ่าง", 4.528, None, 4.528))).location)
+    unitless = upload(planner, workbook(HEADS[:1] + HEADS[3:], ("อ่าง", 4.528, None, 4.528))).location
+    millions = answer_questions(planner, unitless, "baht", "4.528", "4.528")
     assert "4.528 น่าจะเป็นล้านบาท" in said(millions, "//*[@data-unitless]")[0]
     assert "อ่านเป็นตัวเลขไม่ได้" not in millions.text
     strange = planner.get(upload(planner, workbook(HEADS, ("ฝายใหม่", None, "อ.เสลภูมิ", 5_000, None, 6_000))).location)

@@ -52,6 +52,10 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
     ),
     "several_ticks": _l("The row of %(cell)s has several ticks where one is expected. Which one applies?"),
     "similar_sheets": _l("Most projects on the sheet “%(text)s” are also on another sheet. Should this sheet be read?"),
+    "summary_rows": _l(
+        "The rows from row %(subject)s have the same total as all others, so they may be a summary. Read them?"
+    ),
+    "unknown_money_column": _l("No budget column was recognised. What does the column “%(text)s” contain?"),
     "summary_sheet": _l(
         "The sheet “%(text)s” has the same total as all others together, so it may be a summary. Should it be read?"
     ),

@@ -111,3 +111,15 @@ def test_two_versions_of_a_list_are_a_question():
     book = workbook(*cells(*TOP, *ROWS, f"{LAST}0"), sheet="A", more={"B": cells(*TOP, *ROWS, LAST)})
     assert result(read(book))[1] == ["sheet@A", "sheet@B"]
     assert result(read(book, {"sheet@A": "skip"})) == (AMOUNTS, [])
+
+
+def test_a_summary_below_the_list_does_not_double_its_money():
+    rows = (*TOP, *ROWS, LAST, "1|น้ำ||60000", "2|อื่น||155000")
+    assert result(read(rows)) == (AMOUNTS, ["other_table:7"])
+    assert result(read(rows, {"other_table:7": "read"})) == ([*AMOUNTS, 60_000, 155_000], [])
+
+
+def test_amounts_below_an_unknown_heading_are_a_question():
+    rows = (TOP[0], "ที่|โครงการ|หน่วยงาน|ราคา|อำเภอ", *ROWS, LAST)
+    assert result(read(rows))[1] == ["column:D"]
+    assert result(read(rows, {"column:D": "money"})) == (AMOUNTS, [])

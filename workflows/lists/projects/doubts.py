@@ -1,4 +1,4 @@
-"""Asks about single rows and cells whose money or name would otherwise be lost or wrong."""
+"""Asks about rows, columns and cells whose money or name would otherwise be lost or wrong."""
 
 from __future__ import annotations
 
@@ -7,17 +7,59 @@ from collections.abc import Sequence
 from itertools import zip_longest
 from typing import Final
 
+from workflows.lists.columns import IGNORE
+from workflows.lists.figures import unused_row
 from workflows.lists.findings import Code, Finding
 from workflows.lists.interpretation.choices import Aspect, CellRef
 from workflows.lists.interpretation.model import RowRole
 from workflows.lists.projects import headings as heads
 from workflows.lists.projects.drafts import Draft
-from workflows.lists.projects.entries import Entry
+from workflows.lists.projects.entries import CALLED_PROJECT, Entry
 from workflows.lists.projects.layout import Layout
 from workflows.lists.projects.units import IMPOSSIBLE_BAHT
-from workflows.lists.values.amounts import SATANG, SMALL
+from workflows.lists.values.amounts import SATANG, SMALL, read_money
 
 _MEANT_AS_AMOUNT: Final = re.compile(r"\d|^#")
+
+
+def skip_summary(entries: Sequence[Entry]) -> list[Finding]:
+    """Ask about a short numbered block of bare labels, above or below a list, that has as much money as the list."""
+    blocks: list[list[Entry]] = [[]]
+    for entry in entries:
+        if entry.number and entry.number.isdecimal() and entry.money.amount and entry.role is RowRole.DATA:
+            if entry.number == "1" and blocks[-1]:
+                blocks.append([])
+            blocks[-1].append(entry)
+    whole, count = sum(one.money.amount for block in blocks for one in block), sum(map(len, blocks))
+    for block in (blocks[0], blocks[-1]):
+        if not 1 < len(block) <= count // 3 or 2 * sum(one.money.amount for one in block) != whole:
+            continue
+        if any(one.texts.keys() != {heads.NAME} or CALLED_PROJECT.match(one.name) for one in block):
+            continue
+        at = block[0].cells.at
+        value = block[0].layout.proposals.ask(
+            "summary_rows", Aspect.OTHER_TABLE, "skip", CellRef(at.sheet, at.row), subject=str(at.row),
+            options=("skip", "read"),
+        )  # fmt: skip
+        if value == "skip":
+            for entry in block:
+                entry.role, entry.number = RowRole.NOTE, None
+            return [unused_row(one.cells.at, [one.name]) for one in block]
+    return []
+
+
+def ask_for_money_column(layout: Layout) -> None:
+    """If a table has no money, ask about the first column of large numbers whose heading is unknown."""
+    proposals = layout.proposals
+    for column in () if layout.year_at else proposals.table.columns:
+        cells = [] if column.field or column.is_hidden or "รหัส" in column.heading else proposals.sample(column.at)
+        amounts = [read_money(cell) or 0 for cell in cells if not cell.startswith("0")]
+        if 2 * sum(10 * SMALL <= amount < IMPOSSIBLE_BAHT * SATANG for amount in amounts) > len(cells):
+            proposals.ask(
+                "unknown_money_column", Aspect.COLUMN, IGNORE, proposals.heading_of(column),
+                subject=proposals.table.subject(column.at), options=(heads.MONEY, IGNORE), text=column.heading,
+            )  # fmt: skip
+            return
 
 
 def ask_about_rows(entries: Sequence[Entry]) -> None:

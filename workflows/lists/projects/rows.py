@@ -13,7 +13,7 @@ from workflows.lists.interpretation.interpreter import Interpreter
 from workflows.lists.interpretation.model import RowRole
 from workflows.lists.merging import across
 from workflows.lists.projects import headings as heads
-from workflows.lists.projects.doubts import ask_about_rows, doubt_cells
+from workflows.lists.projects.doubts import ask_about_rows, ask_for_money_column, doubt_cells, skip_summary
 from workflows.lists.projects.drafts import Draft
 from workflows.lists.projects.entries import Entry, RowClassifier, is_page_title, unit_declared_by
 from workflows.lists.projects.layout import Layout
@@ -68,6 +68,9 @@ class SheetReader:
                     unused_row(cells.at, cells.texts.values()) for cells in rows if len(pages) < len(tables)
                 ]
         self._read_money(parts)
+        for layout, entries in parts:
+            RowClassifier(layout, self._rows, self._across, self._findings).classify(entries)
+        self._findings += skip_summary([one for _layout, entries in parts for one in entries])
         drafted = [(layout, self._drafts(entries, layout)) for layout, entries in parts]
         self._outline.close()
         sections = section_subjects((title_year(one), one.at.row) for _layout, drafts in drafted for one in drafts)
@@ -122,7 +125,7 @@ class SheetReader:
                 self._findings.append(Finding(code=Code.SMALL_AMOUNTS, sheet=self._sheet.name))
 
     def _drafts(self, entries: Sequence[Entry], layout: Layout) -> list[Draft]:
-        RowClassifier(layout, self._rows, self._across, self._findings).classify(entries)
+        ask_for_money_column(layout)
         ask_about_rows(entries)
         is_numbered = mark_starts(entries, layout.proposals)
         drafts = self._collect(entries, layout)

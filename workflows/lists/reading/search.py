@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace
+from math import inf
 from typing import Final
 
 from workflows.lists.interpretation.choices import Aspect, CellRef, Choice, Choices, Origin, chosen
@@ -129,9 +130,12 @@ class Search:
             )
             if not is_minor and _identity(check) not in self._explained:
                 first.setdefault(check.source.sheet, check)
-        complete = {sheet for kind, sheet in confirmed if kind in (CheckKind.COUNT, CheckKind.MONEY)}
+        last_total: dict[str | None, float] = {}  # the row down to which totals confirm a sheet
+        for check in (one for one in checks if one.agrees and one.kind in (CheckKind.COUNT, CheckKind.MONEY)):
+            row = (check.source.row or 0) if check.is_partial else inf
+            last_total[check.source.sheet] = max(row, last_total.get(check.source.sheet, 0))
         for check in checks:
-            if _is_gap(check) and check.source.sheet not in complete:
+            if _is_gap(check) and (check.source.row or 0) > last_total.get(check.source.sheet, 0):
                 first.setdefault(check.source.sheet, check)
         for sheet, check in first.items():
             choice = Choice(
