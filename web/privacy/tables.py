@@ -27,7 +27,7 @@ from workflows.trials import models as trials
 
 ROOMS: Final = (
     accounts, operations, privacy, processes, tasks, calendar, clocks, content, deadlines, notifications,
-    opinions, organization, plans, recounts, trials, core,
+    opinions, organization, plans, recounts, trials, core, imports,
 )  # fmt: skip
 """The modules whose import registers the tables."""
 
