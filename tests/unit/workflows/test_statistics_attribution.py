@@ -16,6 +16,7 @@ def read(table, **options):
 
 
 CLEAR = {
+    "a rich province": ("ปี|GPP (ล้านบาท);2565|250000", (250000, "GPP", "TH-52", "2022")),
     "origins of visitors": (
         ("ผู้มาเยือนจังหวัดลำปาง จำแนกตามภูมิลำเนา;ภูมิลำเนา|2565|2566;ภาคเหนือ|11|12;ภาคใต้|13|14;กรุงเทพมหานคร|15|16"),
         (13, "ผู้มาเยือนจังหวัดลำปาง ภาคใต้", "TH-52", "2022"),
@@ -116,6 +117,7 @@ CLEAR = {
     ),
 }
 DOUBTFUL = {
+    "national amounts": ("year|product|value|unit;2568|ข้าว|250000|ล้านบาท", "area_unstated", "TH"),
     "numbered table": (
         "ตาราง 1.9 สัดส่วนคนจน จำแนกตามอายุ;กลุ่มอายุ|2565|2566;0-14|7.1|7.2;15-59|3.1|3.2;รวม|4.1|4.2",
         "area_unstated",
@@ -175,3 +177,12 @@ def test_a_total_covers_only_its_own_sheet():
 
     assert {one.code for one in found.findings} == {"duplicate", "column_unused"}
     assert {line.measure for line in found.lines} == {"ประชากร"}
+
+
+def test_serial_numbers_and_coordinates_are_not_measures():
+    found = read("ปี|อำเภอ|ลำดับที่ป่า|ชื่อป่า|ค่าพิกัด (E)|เนื้อที่;2565|งาว|4|ป่าสัก|600100|70;2565|เถิน|9|ป่าไผ่|600200|80")
+
+    assert [(line.measure, line.values) for line in found.lines] == [
+        ("ป่าสัก เนื้อที่", {2022: 70}),
+        ("ป่าไผ่ เนื้อที่", {2022: 80}),
+    ]

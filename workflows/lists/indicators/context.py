@@ -52,8 +52,8 @@ _RESIDENTS: Final = re.compile(
     r"(?:จำนวน)?(?:ประชากร|คน(?:ยาก)?จน|ผู้สูงอายุ|(?:กำลัง)?แรงงาน|ผู้มีงานทำ|นักเรียน|ครัวเรือน|population)", re.IGNORECASE
 )
 _MOST_RESIDENTS: Final = 3e6
-_BEYOND_A_PROVINCE: Final = {"บาท": 2e12, "baht": 2e12, "ครัวเรือน": 2e6, "คน": 4e7, "persons": 4e7, "ไร่": 1.3e7}
-"""By unit, the values that are implausible for one province."""
+_BEYOND_A_PROVINCE: Final = {"บาท": 2e11, "baht": 2e11, "ครัวเรือน": 2e6, "คน": 4e7, "persons": 4e7, "ไร่": 1.3e7}
+"""By unit, the values that few provinces reach."""
 
 
 class FileContext:
@@ -137,6 +137,8 @@ def _placed(run: Run, default: Location) -> Run:
 
 
 def _is_too_large(run: Run, provinces: int) -> bool:
+    if _PROVINCIAL.search(run.subject.measure or ""):
+        return False
     unit = (run.subject.unit or "").lower()
     limit = next((limit for name, limit in _BEYOND_A_PROVINCE.items() if unit.endswith(name)), inf)
     if _RESIDENTS.match(run.subject.measure or "") and (not unit or unit.endswith(("คน", "persons"))):

@@ -86,7 +86,8 @@ def _method(line: IndicatorLine, interpreter: Interpreter) -> str:
         source=CellRef(line.at.sheet, line.at.row),
         options=(SUM, MEAN, LAST, SKIP),
     )
-    return interpreter.ask(proposal, "yearly_value", measure=line.name or "–").value
+    name = line.name or line.measure
+    return interpreter.ask(proposal, "yearly_value" if name else "yearly_value_unnamed", measure=name or "").value
 
 
 def _of_year(year: int, figures: Sequence[Figure], method: str) -> Figure:
