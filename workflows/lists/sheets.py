@@ -101,6 +101,8 @@ class Opened:
 
 def narrow(text: str) -> str:
     """Return a text with ordinary digits, letters and signs for those of full width."""
+    if text.isascii() or not _WIDE.search(text):
+        return text
     return _WIDE.sub(lambda found: chr(ord(found[0]) - _WIDER_BY), text)
 
 

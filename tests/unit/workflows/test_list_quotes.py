@@ -6,6 +6,7 @@ import random
 
 import pytest
 
+from workflows.lists.errors import FileUnreadable, Reason
 from workflows.lists.formats.delimited_text import read_text
 from workflows.lists.pasted import read_lines
 
@@ -80,3 +81,15 @@ def test_correct_csv_is_read_unchanged(delimiter, quoting):
         csv.writer(written, delimiter=delimiter, quoting=quoting).writerows(rows)
 
         assert cells(written.getvalue()) == rows, seed
+
+
+@pytest.mark.parametrize("filler", [",", "\n", "\r"])
+def test_a_text_that_is_larger_than_an_excel_sheet_is_refused(filler):
+    with pytest.raises(FileUnreadable) as refusal:
+        read_text("a,b\n" + filler * 1_100_000)
+
+    assert refusal.value.reason is Reason.TOO_LARGE
+
+
+def test_empty_rows_do_not_count_towards_the_row_limit():
+    assert cells("a,b\n" + ",\n" * 30_000) == [["a", "b"]]

@@ -78,3 +78,23 @@ def test_a_document_without_a_table_is_not_a_list():
         cells(p("บทที่ 1"))
 
     assert (refused.value.reason, refused.value.facts["kind"]) == (Reason.NOT_A_LIST, "document")
+
+
+@pytest.mark.parametrize(
+    "other",
+    [
+        [("", "อำเภอ", "ประชากร"), ("1", "งาว", "54,000")],
+        [(">>ประชากร",), ("ที่", "อำเภอ", "จำนวนคน"), ("1", "งาว", "54,000")],
+        [("", "นายสมชาย ใจดี", "ผู้จัดทำ")],
+    ],
+)
+def test_an_unrelated_table_of_the_same_width_is_another_sheet(other):
+    assert cells(table(HEADER, WEIR, ROAD), table(*other))[0] == [HEADER, WEIR, ROAD]
+
+
+def test_a_row_continues_on_the_next_page():
+    assert len(cells(table(HEADER, WEIR), table(("", "บ้านใหม่", ""), ROAD))) == 1
+
+
+def test_the_next_page_can_have_another_column_at_its_right_edge():
+    assert projects(table(HEADER, WEIR), table((*ROAD, ""))) == BOTH

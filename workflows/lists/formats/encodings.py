@@ -36,8 +36,10 @@ def decode(content: bytes) -> str:
             text = content.decode(encoding)
         except UnicodeDecodeError:
             continue
-        if len(_BINARY.findall(text)) <= _STRAY * len(text):
-            return _ungarbled(_BINARY.sub("", text))
+        allowed = int(_STRAY * len(text))
+        text, removed = _BINARY.subn("", text, count=allowed + 1)
+        if removed <= allowed:
+            return _ungarbled(text)
     raise FileUnreadable(
         "Expected a text file in UTF-8, UTF-16 or Windows-874, but it is none of them.", reason=Reason.NOT_A_LIST
     )

@@ -25,7 +25,7 @@ def without_text_prefix(text: str) -> str:
 
 def find_delimiter(text: str) -> str:
     """Return the delimiter that splits the most records into equally many cells."""
-    lines = re.split("[\r\n]+", _QUOTED.sub("", text[:_SAMPLE_LENGTH]))[:_SAMPLE]
+    lines = re.split("[\r\n]+", _QUOTED.sub("", text[:_SAMPLE_LENGTH]), maxsplit=_SAMPLE)[:_SAMPLE]
     return max(_DELIMITERS, key=lambda delimiter: _most_common(line.count(delimiter) + 1 for line in lines))
 
 
@@ -40,7 +40,7 @@ class Splitter:
         self._standard = re.compile(rf'(?:=?"{quoted}{rest}')
         self._with_dittos = re.compile(rf'(?:=?"(?! *+[{sign}\n]){quoted}{rest}')
         self._unescaped = re.compile(rf'(?: *+"((?>(?:[^"\n]++|(?<!{sign})(?<!{sign} )"(?![{sign}\n]|\Z))*))"{rest}')
-        sample = [cells for cells in islice(self._standard_records(), _SAMPLE) if len(cells) > 1]
+        sample = [cells for cells in islice(self._first_records(), _SAMPLE) if len(cells) > 1]
         clear = [cells for cells in sample if not any(map(self._is_doubtful, cells))]
         self._width = _most_common(map(len, clear or sample))[1]
 
@@ -52,9 +52,9 @@ class Splitter:
             cells, at = self._record(at, line) if '"' in line else (line.split(self._delimiter), at + len(line) + 1)
             yield cells
 
-    def _standard_records(self) -> Iterator[list[str]]:
+    def _first_records(self) -> Iterator[list[str]]:
         at = 0
-        while at < len(self._text):
+        while at < min(len(self._text), _SAMPLE_LENGTH):
             cells, at = self._split(self._standard, self._text, at)
             yield cells
 

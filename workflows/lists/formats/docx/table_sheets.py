@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from itertools import takewhile
 from typing import Final
@@ -18,6 +18,7 @@ from workflows.lists.other_rows import TOTAL, is_note
 from workflows.lists.sheets import Area, Opened, Row, Sheet, Value
 
 _MAX_TITLES: Final = 8
+_RECENT_ROWS: Final = 10
 _LONGEST_TITLE: Final = 250
 """A longer paragraph is prose, which ends the titles above a table."""
 _PAGE_NUMBER: Final = re.compile(r"[-–— ]*\d{1,4}[-–— ]*")
@@ -69,13 +70,31 @@ def _is_footer(row: Sequence[TableCell]) -> bool:
 
 def _continues(previous: WordTable, table: WordTable, *, has_titles: bool) -> bool:
     """Tell whether a table repeats the header row of the previous one, or has its columns and no header of its own."""
-    before, first = (["".join(cell.text.split()) for cell in one[0]] for one in (previous, table))
+    header, first = (
+        _texts(next((row for row in one if len(row) > 1), one[0])) for one in (previous[:_MAX_TITLES], table)
+    )
+    recent = [_texts(row) for row in previous[-_RECENT_ROWS:]]
+    amounts = {column for row in recent for column in _amount_columns(row)}
+    is_numbered = bool(_RUNNING_NUMBER.fullmatch(first.get(0, "")))
     if previous[0][-1].end != table[0][-1].end:
-        return False
-    if before == first or _RUNNING_NUMBER.fullmatch(first[0]):
+        # A page can have more or fewer columns at its right edge.
+        return not has_titles and is_numbered and bool(amounts) and _amount_columns(first) == amounts
+    if _texts(previous[0]) == _texts(table[0]) or (len(table[0]) > 1 and (header == first or is_numbered)):
         return True
-    is_header = all(first) and not any(_AMOUNT.fullmatch(text) for text in first)
-    return not has_titles and (len(first) == 1 or not is_header)
+    if has_titles:
+        return False
+    if header == first or is_numbered or len(first) == 1 or _amount_columns(first):
+        return True
+    # The rest of a row from the previous page has empty cells, and no words below the amounts.
+    return not all(first.values()) and not any(first.get(column, "")[:1].isalpha() for column in amounts)
+
+
+def _texts(row: Sequence[TableCell]) -> dict[int, str]:
+    return {cell.first: "".join(cell.text.split()) for cell in row}
+
+
+def _amount_columns(row: Mapping[int, str]) -> set[int]:
+    return {column for column, text in row.items() if column and _AMOUNT.fullmatch(text)}
 
 
 def _sheet(name: str, table: WordTable, collector: Collector) -> Sheet:
