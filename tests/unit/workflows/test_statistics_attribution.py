@@ -186,3 +186,10 @@ def test_serial_numbers_and_coordinates_are_not_measures():
         ("ป่าสัก เนื้อที่", {2022: 70}),
         ("ป่าไผ่ เนื้อที่", {2022: 80}),
     ]
+
+
+def test_land_in_rai_ngan_and_wa_is_reported_and_is_no_label():
+    found = read("ปี|อำเภอ|เนื้อที่|ต้นไม้;2565|งาว|105-3-40|70")
+
+    assert [line.measure for line in found.lines] == ["เนื้อที่", "ต้นไม้"]
+    assert [(one.code, one.text) for one in found.findings] == [("unreadable", "105-3-40")]

@@ -46,6 +46,8 @@ _SMALLEST_CODE: Final = 1_000
 _FINAL: Final = re.compile(r"จริง|ยืนยัน|สมบูรณ์|ทางการ|ปรับปรุง|final|actual|revised|normal", re.IGNORECASE)
 _CLASSIFIES: Final = re.compile(r"ประเภท|ชนิด|กลุ่ม|ระดับ|สาขา|type|category|group", re.IGNORECASE)
 _BROKEN_DOWN: Final = re.compile(r"(?:จำแนก|แยก)ตาม")
+_OF_LAND: Final = re.compile("เนื้อที่|พื้นที่|ไร่")
+_RAI_NGAN_WA: Final = re.compile(r"[\d,]+-[0-3]-[\d.]+")
 _OF_YEARS: Final = re.compile(r"^ปี|year|^yr", re.IGNORECASE)
 
 
@@ -134,6 +136,8 @@ class ColumnMeanings:
         return 2 * sum(bool(fits(text)) for text in texts) > len(texts)
 
     def _has_numbers(self, at: int) -> bool:
+        if _OF_LAND.search(self.columns[at].heading) and any(map(_RAI_NGAN_WA.fullmatch, self.samples[at])):
+            return True  # They are reported as unreadable values, and must not become labels.
         return not self._most(at, lambda text: read_number(split_mark(text)[0]) is None)
 
     def _by_heading(self, column: Column, heading: Figures) -> str | None:
