@@ -240,8 +240,7 @@ def test_the_command_supersedes_only_when_asked_and_reports_unread_money(cli, tm
     (book := tmp_path / "book.pdf").write_bytes(BOOK)
     by_command(cli)
     assert f"--supersedes {KEY}" in by_command(cli).stderr
-    assert "cell:C" in by_command(cli, supersedes=KEY, projects=projects, book=book).stderr
-    corrected = by_command(cli, supersedes=KEY, projects=projects, book=book, choose="cell=keep")
+    corrected = by_command(cli, supersedes=KEY, projects=projects, book=book)
     assert json.loads(corrected.stdout) == {"plan": "FY2566-REG2/TH-52"}
     assert "1.2.3" in corrected.stderr
     assert json.loads(cli("content", "show", KEY, "--json").stdout)["registered"]["superseded"]

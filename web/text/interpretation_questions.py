@@ -12,7 +12,9 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
     "amounts_too_large": _l(
         "A typical project would cost %(text)s baht, which is unusually high. What unit are the amounts in?"
     ),
-    "amounts_too_small": _l("A typical project would cost only %(text)s baht. What unit are the amounts in?"),
+    "amounts_too_small": _l(
+        "If the amounts are in “%(value)s”, a typical project costs only %(text)s baht. What unit are they in?"
+    ),
     "area_unstated": _l(
         "The file names no area for the values at %(cell)s, and they may not be yours. Which area are they for?"
     ),
@@ -43,7 +45,6 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
     "doubtful_cells": _l(
         "%(count)s cells, such as %(cell)s, are unclear. Correct the file, or continue and correct the projects later."
     ),
-    "missing_name": _l("A numbered row has money, but no name at %(cell)s. What is the project called?"),
     "missing_numbers": _l(
         "The numbering has a gap before %(cell)s and implies %(stated)s records; we read %(read)s. Is that all?"
     ),
@@ -87,6 +88,9 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
     "two_budget_years": _l("The title and the name of the sheet give different years. Which fiscal year is right?"),
     "yearly_value": _l(
         "A plan stores one value per year, but “%(measure)s” has shorter periods. Which value should a year get?"
+    ),
+    "yearly_value_unnamed": _l(
+        "A plan stores one value per year, but row %(cell)s has shorter periods. Which value should a year get?"
     ),
     "unknown_meaning": _l("This kind of list has no column “%(text)s”. What does column %(subject)s contain?"),
 }

@@ -19,6 +19,7 @@ from workflows.lists.projects.layout import Layout
 from workflows.lists.projects.units import IMPOSSIBLE_BAHT
 from workflows.lists.values.amounts import SATANG, SMALL, read_money
 
+_CODE: Final = re.compile(r"0\d")
 _MEANT_AS_AMOUNT: Final = re.compile(r"\d|^#")
 
 
@@ -49,17 +50,24 @@ def skip_summary(entries: Sequence[Entry]) -> list[Finding]:
 
 
 def ask_for_money_column(layout: Layout) -> None:
-    """If a table has no money, ask about the first column of large numbers whose heading is unknown."""
+    """If no heading names money, ask about each unknown column of large numbers, or else about one of smaller ones."""
     proposals = layout.proposals
-    for column in () if layout.year_at else proposals.table.columns:
+    if any(not one.is_chosen for one in proposals.table.columns if one.at in layout.year_at):
+        return
+    large, small = [], []
+    for column in proposals.table.columns:
         cells = [] if column.field or column.is_hidden or "รหัส" in column.heading else proposals.sample(column.at)
-        amounts = [read_money(cell) or 0 for cell in cells if not cell.startswith("0")]
-        if 2 * sum(10 * SMALL <= amount < IMPOSSIBLE_BAHT * SATANG for amount in amounts) > len(cells):
-            proposals.ask(
-                "unknown_money_column", Aspect.COLUMN, IGNORE, proposals.heading_of(column),
-                subject=proposals.table.subject(column.at), options=(heads.MONEY, IGNORE), text=column.heading,
-            )  # fmt: skip
-            return
+        numbers = (read_money(cell) or 0 for cell in cells if not _CODE.match(cell))
+        amounts = [one for one in numbers if 0 < one < IMPOSSIBLE_BAHT * SATANG]
+        if 2 * sum(one >= 10 * SMALL for one in amounts) > len(cells):
+            large.append(column)
+        elif 2 * len(amounts) > len(cells) and any(one % SATANG or one >= SMALL // 10 for one in amounts):
+            small.append(column)  # These may be thousands or millions.
+    for column in (large if layout.year_at else large or small)[:1]:
+        proposals.ask(
+            "unknown_money_column", Aspect.COLUMN, IGNORE, proposals.heading_of(column),
+            subject=proposals.table.subject(column.at), options=(heads.MONEY, IGNORE), text=column.heading,
+        )  # fmt: skip
 
 
 def ask_about_rows(entries: Sequence[Entry]) -> None:
@@ -97,11 +105,11 @@ def doubt_cells(drafts: Sequence[Draft], layout: Layout) -> list[Finding]:
                 proposals.doubt("tiny_amount", entry.cells, at)
     for draft in drafts:
         if heads.NAME not in draft.texts and draft.entries[0].number and draft.money.amount:
-            proposals.doubt("missing_name", draft.entries[0].cells, layout.name)
+            proposals.offer_correction(draft.entries[0].cells, layout.name)
         for entry in (one for one in draft.entries if one.money.unreadable and one.money.total is None):
             for at in layout.year_at:
                 text = entry.cells.texts.get(at, "")
                 is_amount = _MEANT_AS_AMOUNT.search(text) or proposals.correction(entry.cells.at.row, at)
                 if is_amount and text in entry.money.unreadable.values():
-                    proposals.doubt("unreadable_amount", entry.cells, at)
+                    proposals.offer_correction(entry.cells, at)
     return [Finding(code=Code.TINY_AMOUNT, at=one.at) for one in tiny]

@@ -35,6 +35,7 @@ class Proposals:
         self._sheet = self.table.sheet.name
         self._has_corrections = any(key.startswith(f"{Aspect.CELL}:") for key in interpreter.given)
         self._is_unit_open = False
+        self._offers = 0
         self._corrected: set[CellRef] = set()
         self._samples: dict[int, list[str]] = {}
         self._doubts: list[tuple[str, CellRef, str, Sequence[str]]] = []
@@ -85,6 +86,16 @@ class Proposals:
         value = KEEP if options else _proposed_text(cells, column)
         self._doubts.append((reason, CellRef(self._sheet, cells.at.row, column), value, options))
 
+    def offer_correction(self, cells: Cells, column: int) -> None:
+        """Let the user correct an unusable cell. A finding reports it, so it does not stop the other rows."""
+        cell, text = CellRef(self._sheet, cells.at.row, column), _proposed_text(cells, column)
+        if cell in self._corrected:  # The correction is unreadable, too.
+            choice = Choice(aspect=Aspect.CELL, value=text, sheet=self._sheet, subject=cell.address, source=cell)
+            self._interpreter.add_question(Question(choice=choice, reason="unreadable_amount"))
+        elif self._offers < _MAX_CELL_QUESTIONS:
+            self._offers += 1
+            self.decide(Aspect.CELL, text, cell, subject=cell.address)
+
     def ask_about_cells(self, skipped_rows: Collection[int]) -> None:
         """Ask about each doubtful cell. Many are easier to correct in the file, so they share one question."""
         if self._is_unit_open:  # Its answer changes which amounts are doubtful.
@@ -94,9 +105,6 @@ class Proposals:
             self.ask("doubtful_cells", Aspect.CELL, KEEP, doubts[0][1], options=(KEEP,), count=f"{len(doubts):,}")
             return
         for reason, cell, value, options in doubts:
-            if reason == "unreadable_amount" and cell in self._corrected:  # The correction is unreadable, too.
-                choice = Choice(aspect=Aspect.CELL, value=value, sheet=self._sheet, subject=cell.address, source=cell)
-                self._interpreter.add_question(Question(choice=choice, reason=reason))
             self.ask(reason, Aspect.CELL, value, cell, subject=cell.address, options=options)
 
     def refine(self, meanings: Mapping[int, str]) -> None:
