@@ -14,6 +14,7 @@ from workflows.lists.sheets import MOST_COLUMNS, MOST_ROWS, Area, Row, Sheet, Va
 
 _SIGNS: Final = re.compile(r"<(?:html|body|table)\b", re.IGNORECASE)
 _LOOKED_AT: Final = 10_000
+_CHUNK: Final = 1_000_000
 _SHEET_NAME: Final = re.compile(r"<x:Name>([^<]{1,31})</x:Name>", re.IGNORECASE)
 _BLOCKS: Final = frozenset({"p", "div", "h1", "h2", "h3", "h4", "h5", "h6", "li", "caption", "br", "center"})
 _UNSEEN: Final = frozenset({"script", "style", "title", "head", "template", "rt", "rp"})
@@ -35,7 +36,8 @@ def read_web_page(text: str) -> list[Sheet]:
 
     page = _Page()
     parser = etree.HTMLParser(target=page, encoding="utf-8")  # type: ignore[call-overload]  # wants positional names
-    parser.feed(text.encode("utf-8", "replace"))
+    for at in range(0, len(text), _CHUNK):  # lxml raises our refusal only after it has parsed all that it was fed.
+        parser.feed(text[at : at + _CHUNK].encode("utf-8", "replace"))
     parser.close()
     name = _SHEET_NAME.search(text[:_LOOKED_AT])
     return [
