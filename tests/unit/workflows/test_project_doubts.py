@@ -38,8 +38,7 @@ def test_other_headings_of_money(heading):
 @pytest.mark.parametrize(
     ("row", "key", "answer"),
     [
-        *((f"4|ปลูกป่า||{text}", "cell:D6", "125,000") for text in ("12o,ooo", "#REF!", "-125000", "12")),
-        ("4|||125000", "cell:B6", "ปลูกป่า"),
+        ("4|ปลูกป่า||12", "cell:D6", "125,000"),
         ("4|แผนงานปลูกป่า||125000", "row:6", "data"),
         ("5|ปลูกป่า||125000", "mismatch", "accept"),
     ],
@@ -51,6 +50,21 @@ def test_one_answer_corrects_a_doubtful_row(row, key, answer):
     assert (found.lines[-1].name.endswith("ปลูกป่า"), found.findings) == (True, [])
 
 
+@pytest.mark.parametrize(
+    ("row", "code", "key", "answer"),
+    [
+        *((f"4|ปลูกป่า||{text}", "unreadable", "cell:D6", "125,000") for text in ("12o,ooo", "#REF!", "-125000")),
+        ("4|||125000", "missing", "cell:B6", "ปลูกป่า"),
+    ],
+)
+def test_an_unusable_cell_is_reported_and_can_be_corrected(row, code, key, answer):
+    found = read((*TOP, *ROWS, row))
+    assert (result(found)[1], found.findings[0].code) == ([], code)
+    assert key in [one.key for one in found.interpretation.choices]
+    found = read((*TOP, *ROWS, row), {key: answer})
+    assert (result(found), found.lines[-1].name, found.findings) == ((AMOUNTS, []), "ปลูกป่า", [])
+
+
 @pytest.mark.parametrize(("answer", "questions"), [("12o", []), ("keep", []), ("13o", ["cell:D6"]), ("x", ["cell:D6"])])
 def test_an_unreadable_amount_can_be_kept_but_not_replaced_by_another(answer, questions):
     found = read((*TOP, *ROWS, "4|ปลูกป่า||12o"), {"cell:D6": answer})
@@ -58,7 +72,7 @@ def test_an_unreadable_amount_can_be_kept_but_not_replaced_by_another(answer, qu
 
 
 def test_many_doubtful_cells_share_one_question():
-    rows = (*TOP, *ROWS, *(f"{number}|ปลูกป่า {number}||#REF!" for number in range(4, 10)))
+    rows = (*TOP, *ROWS, *(f"{number}|ปลูกป่า {number}||{12 if number < 10 else 125000}" for number in range(4, 30)))
     assert (result(read(rows))[1], result(read(rows, {"cell": "keep"}))[1]) == (["cell"], [])
 
 
@@ -123,3 +137,33 @@ def test_amounts_below_an_unknown_heading_are_a_question():
     rows = (TOP[0], "ที่|โครงการ|หน่วยงาน|ราคา|อำเภอ", *ROWS, LAST)
     assert result(read(rows))[1] == ["column:D"]
     assert result(read(rows, {"column:D": "money"})) == (AMOUNTS, [])
+
+
+def test_each_unknown_column_of_amounts_is_asked_about():
+    rows = ("ที่|สิ่งที่จะทำ|ขอปีแรก|ขอปีที่สอง|กลุ่มที่ได้", "1|สร้างฝาย|40000|50000|1200", "2|ขุดสระ|20000|70000|1300")
+
+    assert result(read(rows, {"column:B": "name"})) == ([0, 0], ["column:C"])
+    assert result(read(rows, {"column:B": "name", "column:C": "year:2028"})) == ([40_000, 20_000], ["column:D"])
+    assert result(read(rows, {"column:B": "name", "column:C": "year:2028", "column:D": "year:2029"})) == (
+        [90_000, 90_000],
+        [],
+    )
+
+
+@pytest.mark.parametrize(("figure", "asked"), [("0.75", ["column:D"]), ("350", ["column:D"]), ("7", [])])
+def test_small_numbers_may_be_the_only_money(figure, asked):
+    assert (
+        result(
+            read(("ที่|โครงการ|หน่วยงาน|ก้อนแรก", f"1|สร้างฝาย|กองช่าง|{figure}", "2|ขุดสระ|กองช่าง|4"), {"column:B": "name"})
+        )[1]
+        == asked
+    )
+
+
+@pytest.mark.parametrize(
+    ("totals", "cell"), [("170000|60000|120000", "C4"), ("|65000|120000", "D4"), ("|60000|125000", "E4")]
+)
+def test_a_mismatch_cites_the_cell_of_its_figure(totals, cell):
+    rows = ("ที่|โครงการ|รวม|ปี 2571|ปี 2572", "1|สร้างฝาย|90000|40000|50000", "2|ขุดสระ|90000|20000|70000", f"|รวม|{totals}")
+
+    assert [one.facts["cell"] for one in read(rows).interpretation.questions] == [cell]

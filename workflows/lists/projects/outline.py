@@ -174,6 +174,7 @@ class Outline:
         total = Total(source=source, text=label, scale=entry.scale, statement=statement_in(sentence, is_note=is_note))
         if is_note:
             return total
+        total.year_columns = {year_at[at]: at for at in numbers}
         most = (len(self._drafts) + len(entry.layout.proposals.table.rows)) * len(year_at) * 10
         is_count = _COUNTS.fullmatch(canonical(label[:60])) or any(_COUNTED.search(cells.texts[at]) for at in numbers)
         is_tiny = 0 < entry.money.amount < SMALL <= self._running[len(self._drafts)] // 10

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from decimal import Decimal
 from math import isqrt
 
@@ -29,6 +29,8 @@ class Total:
     money: Money = field(default_factory=Money)
     counts: dict[int | None, int] = field(default_factory=dict)
     """The number of projects that have money in each year. The key None counts all projects."""
+    year_columns: dict[int | None, int] = field(default_factory=dict)
+    """The column of each year's amount. The key None is the total of all years."""
     statement: Statement | None = None
     scale: int = 1
     spans: list[Span] = field(default_factory=list)
@@ -42,6 +44,7 @@ class _Comparison:
     span: Span
     tolerance: int = 0
     is_one_year: bool = False
+    column: int | None = None
 
     @property
     def error(self) -> int:
@@ -78,7 +81,8 @@ class Ledger:
                         continue
                     carried += found.stated - found.read
                     findings.append(self._mismatch(total, found))
-                checks.append(self._check(kind, total.source, found))
+                source = total.source if found.column is None else replace(total.source, column=found.column)
+                checks.append(self._check(kind, source, found))
         return checks, findings
 
     def _compare(self, total: Total, spans: Sequence[Span]) -> Iterator[tuple[CheckKind, _Comparison]]:
@@ -125,7 +129,7 @@ class Ledger:
         """Compare a row's total, or the first of its years that differs."""
         money, slack = total.money, _rounding(total, span)
         years = [
-            _Comparison(amount, self._sum(year, span), span, slack, len(money.years) > 1)
+            _Comparison(amount, self._sum(year, span), span, slack, len(money.years) > 1, total.year_columns.get(year))
             for year, amount in money.years.items()
             if amount is not None
         ]
@@ -135,7 +139,10 @@ class Ledger:
             read = sum(one.read for one in years)
             whole = _Comparison(money.of_years, read, span, slack * len(years), read != self._sum("years", span))
         else:
-            whole, by_year = (_Comparison(money.total, self._sum(key, span), span, slack) for key in ("total", "years"))
+            whole, by_year = (
+                _Comparison(money.total, self._sum(key, span), span, slack, column=total.year_columns.get(None))
+                for key in ("total", "years")
+            )
             if whole.error and by_year.error:
                 return whole
             whole = _nearest([whole, by_year])

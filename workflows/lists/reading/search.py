@@ -180,7 +180,8 @@ def _agreeing(interpretation: Interpretation) -> set[tuple[CheckKind, CellRef]]:
 
 
 def _identity(check: Check) -> tuple[CheckKind, CellRef]:
-    return check.kind, check.source
+    """A row of totals is one check, although it cites whichever of its cells differs."""
+    return check.kind, replace(check.source, column=None) if check.kind is CheckKind.MONEY else check.source
 
 
 def _facts(check: Check) -> dict[str, str]:
