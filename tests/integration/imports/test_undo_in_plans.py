@@ -20,6 +20,7 @@ from workflows.content.editing.comments import comment, settle
 from workflows.content.imports.chapters import Choices
 from workflows.content.imports.taking import frame_for_list
 from workflows.content.kinds import Activity, Project
+from workflows.content.models import Offer
 from workflows.content.values import Kind, Link, Money
 from workflows.content.working_copy import writing
 from workflows.imports.models import ImportKind
@@ -211,3 +212,30 @@ def test_the_undo_by_history_entry_closes_the_stored_import(product):
     assert state(product)[1] == ["ขอตลาด"]
     with pytest.raises(AlreadyUndone):
         undo(product.engine, number)
+
+
+def test_a_renamed_indicator_is_not_added_again(product):
+    import_indicators(product)
+    uid, before = uid_of(product, INCOME), set(content_of(product).items)
+    edit(product, uid, name="รายได้ครัวเรือน")
+
+    import_list(product, (INCOME, "ลำปาง", 120, 130), headings=("ตัวชี้วัด", "จังหวัด", "ปี 2567", "ปี 2568"))
+
+    items = content_of(product).items
+    assert (set(items), items[uid].body.name) == (before, "รายได้ครัวเรือน")
+    assert [one.actual for one in items[uid].body.values] == [100, 120, 130]
+
+
+def test_an_offer_prevents_the_undo_until_it_is_withdrawn(product):
+    before, number, pond = state(product), import_projects(product), uid_of(product, POND)
+    texts = dict.fromkeys(("sha256", "name", "note", "provinces", "reason", "into", "into_name"), "")
+    with at_work(product) as (uow, round_):
+        place = {"document_id": round_.document.id, "province": "TH-52", "uid": pond, "edition": 1}
+        uow.session.add(Offer(sent_at=uow.now, state="open", turn=0, **place, **texts))
+    assert dependencies(product.engine, number) == [("offered", POND)]
+
+    with at_work(product) as (uow, _):
+        offer = uow.session.scalars(select(Offer)).one()
+        offer.state, offer.turn = "withdrawn", 1
+    undo(product.engine, number)
+    assert state(product) == before

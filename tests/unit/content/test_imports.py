@@ -283,3 +283,24 @@ def test_a_workbook_changes_what_only_its_office_has_changed() -> None:
     assert told(lay(plan(without="project activity"), exported(plan(), ("R2", "ลบ"))))[0] == ("unchanged", {})
     copied = lay(plan(), exported(plan(), ("B2", "ปลูกข้าวหอม"), copies=True))
     assert [(line.state, line.uid == "project") for line in copied.lines[:2]] == [("new", False), ("unchanged", True)]
+
+
+def test_two_empty_locations_are_no_sign_of_a_rename() -> None:
+    def file(name, baht):
+        return workbook(("ชื่อโครงการ", "หน่วยงาน", "ปี 2571"), (name, OFFICE, baht))
+
+    content = lay(plan(), file("ก่อสร้างฝายห้วยน้ำลี", 500_000)).after
+
+    assert not lay(content, file("ก่อสร้างฝายห้วยน้ำยาว", 900_000)).lines[0].is_renamed
+    assert lay(content, file("ก่อสร้างฝายห้วยน้ำยาว", 500_000)).lines[0].is_renamed
+
+
+def test_a_question_names_an_indicator_by_its_column() -> None:
+    file = workbook(
+        ("YEAR", "PROVINCE_THAI", "MALE", "FEMALE", "POP"),
+        *(("2565-12", name, 300, 400, 700) for name in ("จังหวัดลำปาง", "จังหวัดน่าน", "จังหวัดแพร่")),
+        sheet="Sheet1",
+    )
+
+    asked = read_list(file, FRAME).interpretation.questions
+    assert [one.facts["measure"] for one in asked if one.reason == "yearly_value"] == ["MALE"]

@@ -12,8 +12,9 @@ from sqlalchemy.orm import Session
 
 from workflows.content.codec import read
 from workflows.content.imports.lines import MONEY, TARGETS, TOTAL, VALUES, Doubt, Line, Outcome, compared
-from workflows.content.kinds import Activity, Body, Project
+from workflows.content.kinds import Activity, Body, Indicator, Project
 from workflows.content.log import Entry, Log
+from workflows.content.matching import is_of_the_plan
 from workflows.content.models import ContentChange
 from workflows.content.tree import Content, Item
 from workflows.content.values import Kind, Part, Place, Stage
@@ -49,7 +50,7 @@ class Edits:
 
     @cached_property
     def former(self) -> Content:
-        """The projects that somebody has renamed, placed elsewhere or removed, as they were called and placed."""
+        """Renamed, moved or removed projects and renamed indicators, with their earlier names and places."""
         items: dict[str, Item[Body]] = {
             one.uid: Item(uid=one.uid, body=read(Project, one.old["body"]))
             for one in self._removed
@@ -57,7 +58,11 @@ class Edits:
         }
         for one in self._entries(ContentChange.act == Act.CHANGED, ContentChange.field.in_(("name", "places"))):
             item = items.get(one.uid) or self._content.items.get(one.uid)
-            if item is not None and isinstance(item.body, Project) and one.old:
+            if item is None or not one.old:
+                continue
+            if isinstance(item.body, Project) or (
+                isinstance(item.body, Indicator) and (item.parent is None or is_of_the_plan(self._content, item))
+            ):
                 was: Any = one.old if one.field == "name" else tuple(read(Place, its) for its in one.old)
                 items[one.uid] = Item(uid=one.uid, body=replace(item.body, **{one.field: was}))
         return Content(self._content.frame, items.values())

@@ -103,7 +103,10 @@ class ProjectLines:
         return [one for one, its in zip(named, leads, strict=True) if not (office and its) or office in its]
 
     def renamed(self, line: Line, but: Collection[str]) -> Iterator[Item[Project]]:
-        """Yield the projects of a line's place and office that have a like name, or its money in several years."""
+        """Yield the projects of a line's place and office that have a like name, or its money in several years.
+
+        Without a place, a similar name counts only together with the same money.
+        """
         money, name = asked_by_year(line.of_years(MONEY)), line.text("name")
         for place in sorted(its for its in self._spellings(line) if its in self._alike):
             bits, near = bits_of(triples_of(name)), chain(self._alike.get((place, money), ()), self._alike[place])
@@ -115,9 +118,10 @@ class ProjectLines:
             }.values()
             for shares_years, _alike, is_equal, one in nlargest(_MOST_COMPARED, there, key=itemgetter(0, 1, 2)):
                 old = one.body.name
-                may_be = shares_years or (
-                    may_be_renamed(old, name) and (is_equal or not name_other_villages(old, name))
+                is_supported = (
+                    (is_equal or not name_other_villages(old, name)) if place or line.area else is_equal and bool(money)
                 )
+                may_be = shares_years or (is_supported and may_be_renamed(old, name))
                 if may_be and "unit" not in self.outcome(line, one).changed:
                     yield one
 

@@ -122,7 +122,14 @@ def propose(
     """
     content = share.to_choose_from(content) if share else content
     projects = ProjectLines(content, around, listed.confirmed)
-    former = ProjectLines(edits.former, around) if edits else None
+    former: dict[ListKind, _Lines] = (
+        {
+            ListKind.PROJECTS: ProjectLines(edits.former, around),
+            ListKind.INDICATORS: IndicatorLines(edits.former, around),
+        }
+        if edits
+        else {}
+    )
     kinds: dict[ListKind, _Lines] = {
         ListKind.PROJECTS: projects,
         ListKind.INDICATORS: IndicatorLines(content, around, listed.confirmed),
@@ -151,14 +158,14 @@ def propose(
             line, outcome = _by_uid(line, of_kind, content, overrides=line.at in overriding)
         else:
             outcome = _by_name(line, of_kind, claimed, owners)
-        if edits and former and not line.uid and _adds_project(line, outcome, content):
-            was = [one.uid for one in former.meant(line) if one.uid not in claimed and one.uid not in owners]
+        if edits and not line.uid and _adds(outcome, content):
+            was = [one.uid for one in former[line.kind].meant(line) if one.uid not in claimed and one.uid not in owners]
             outcome = _as_it_was(line, was, of_kind, content, edits, overrides=line.at in overriding) or outcome
         outcome = allowed(line, outcome)
         claimed.add(outcome.uid)
         laid.append((line, outcome))
     for line, first in laid:
-        is_new = _adds_project(line, first, content)
+        is_new = line.kind is ListKind.PROJECTS and _adds(first, content)
         free = [one for one in projects.namesakes(line) if one.uid not in claimed][:_MOST_COMPARED] if is_new else []
         renamed = list(islice(projects.renamed(line, claimed), _MOST_OFFERED)) if is_new else []
         free = [*renamed, *(one for one in free if one not in renamed)]
@@ -214,14 +221,14 @@ def _by_name(line: Line, lines: _Lines, claimed: set[str], named: Collection[str
     return min(outcomes, key=lambda one: len(one.changed)) if outcomes else lines.outcome(line, None)
 
 
-def _adds_project(line: Line, outcome: Outcome, content: Content) -> bool:
-    return line.kind is ListKind.PROJECTS and bool(outcome.items) and outcome.uid not in content.items
+def _adds(outcome: Outcome, content: Content) -> bool:
+    return bool(outcome.items) and outcome.uid not in content.items
 
 
 def _as_it_was(
     line: Line, uids: Sequence[str], lines: _Lines, content: Content, edits: Edits, *, overrides: bool
 ) -> Outcome | None:
-    """A project that somebody has renamed is not added again, nor unasked one that somebody has removed."""
+    """An item that somebody has renamed is not added again, nor unasked one that somebody has removed."""
     if kept := next((content.items[uid] for uid in uids if uid in content.items), None):
         return lines.outcome(line, kept)
     by = next((name for uid in uids if (name := edits.remover(uid)) is not None), None)
