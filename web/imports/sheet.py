@@ -114,6 +114,15 @@ class SheetPreview:
         return self.url_of({"sheet": self._sheet_number(self.rejected[0].sheet), "sheet_role": RowRole.REJECTED})
 
     @property
+    def period_url(self) -> str:
+        """The URL of the first field that sets a missing period, if there is one."""
+        for one in self.interpretation.choices:
+            if one.aspect is Aspect.PERIOD and one.value in _ORDINARY:
+                query: Query = {"sheet": self._sheet_number(one.sheet), "sheet_cell": one.subject, "sheet_edit": 1}
+                return self.url_of(query, Field.id_of(one.key))
+        return ""
+
+    @property
     def entries(self) -> Mapping[str, str]:
         """What the user entered in a form that was refused."""
         return self.submitted.entries if self.submitted else {}

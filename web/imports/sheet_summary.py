@@ -9,6 +9,7 @@ from flask_babel import gettext as _
 from flask_babel import ngettext
 
 from web.text.formatting import number
+from workflows.lists.interpretation.choices import Aspect
 from workflows.lists.interpretation.model import Check, CheckKind, Interpretation
 
 
@@ -17,6 +18,7 @@ class Summary:
 
     def __init__(self, interpretation: Interpretation, kind: str) -> None:
         self._kind, self._outcome, checks = kind, interpretation.outcome, interpretation.checks
+        self._is_unit_open = any(one.choice.aspect is Aspect.MONEY_UNIT for one in interpretation.questions)
         count = Decimal(self._outcome.count)
         numbered = [check for check in checks if check.agrees]  # A gap in the numbers states no count.
         self._counts = _covering(checks, CheckKind.COUNT, count) or _covering(
@@ -27,7 +29,7 @@ class Summary:
         self.sources = list(dict.fromkeys(check.source for check in stated or checks))
         self.differences = [check for check in checks if not check.agrees]
         self.other_differences = [check for check in self.differences if check not in stated]
-        is_covered = bool(self._totals if self._outcome.baht else stated)
+        is_covered = bool(stated if self._outcome.baht is None else self._totals)
         self.is_confirmed = is_covered and not self.differences and not interpretation.questions
 
     @property
@@ -35,6 +37,9 @@ class Summary:
         """What the file states and what was read. It never claims a figure that the file does not state."""
         if not self._outcome.count:
             return str(_("We read no rows to import. Check below how the file is read."))
+        if self._is_unit_open:
+            records = figures(self._kind, self._outcome.count, None)
+            return str(_("We read %(read)s. The total depends on the unit of the amounts.", read=records))
         read = figures(self._kind, self._outcome.count, self._outcome.baht or None)
         if self._counts or self._totals:
             count = int(_stated(self._counts)) if self._counts else None

@@ -41,6 +41,9 @@ class Window:
         counted = Counter(self.roles.values())
         self.counts = {role: counted[role] for role in RowRole if counted[role]}
         self.role = next((role for role in self.counts if role == query.get("sheet_role")), None)
+        is_mostly_rejected = len(sheet.rows) > ROWS and 0 < counted[RowRole.DATA] < counted[RowRole.REJECTED]
+        if is_mostly_rejected and query.keys().isdisjoint(PARAMETERS):  # such as a table of all provinces
+            self.role = RowRole.DATA
 
         rows = [row for row in sheet.rows if self.role in (None, self.roles[row.number])]
         columns = visible_columns(sheet)
