@@ -89,11 +89,13 @@ def test_an_office_adds_and_changes_its_own_projects_and_nothing_else(drafting: 
     own = office.get(f"{LAMPANG}/export").data
     assert [sheet.max_row - 1 for sheet in load_workbook(io.BytesIO(own))][:2] == [3, 1]
     assert html.fromstring(office.get(upload(office, own).location).text).xpath("//@data-line") == ["unchanged"] * 4
+    page = office.get(upload(office, workbook(HEADS[::3], ("ฝาย", 50_000), ("ลำไย", 50_000))).location)
+    assert said(page, "//*[@data-lacking]//li") == ["อ่าง"]
+    assert "และส่วนที่ได้รับมอบหมายมี 1 โครงการ" in said(page, "//*[@data-lacking]/p")[0]
     rows = (("ชุดเกษตร", "ข้าว", None, None, 500_000), ("ชุดลับ", "ถนนลับ", None, None, 700_000, "แหล่งน้ำ"))
     address = upload(office, workbook(("ชุดโครงการ", *HEADS[:4], "ตัวชี้วัด"), *rows)).location
     for page in (office.get(address), take(office, address)):
-        assert sorted(said(page, "//*[@data-lacking]//li")) == ["ฝาย", "ลำไย", "อ่าง"]
-        assert "และส่วนที่ได้รับมอบหมายมี 3 โครงการ รวม 1,000,000 บาท" in said(page, "//*[@data-lacking]/p")[0]
+        assert not said(page, "//*[@data-lacking]")
         assert ("1 โครงการ" in said(page, "//*[@data-without-set]")[0], "ไม่นำเข้า" in page.text) == (True, False)
     assert (said(page, "//*[@data-done]/*"), said(page, "//*[@id='back']")) == (["เพิ่มใหม่ 2"], [])
     assert said(page, "//*[@data-total]") == ["ขณะนี้หน่วยงานของท่านและส่วนที่ได้รับมอบหมายมี 5 โครงการ รวม 2,200,000 บาท"]

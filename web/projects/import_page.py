@@ -69,12 +69,15 @@ def _held(content: Content, *, but: Collection[str] = ()) -> Held:
     return Held(projects, satang, sum(unread[one.uid] for one in projects))
 
 
-def totals(content: Content, meant: Collection[str] | None) -> dict[str, Held | None]:
-    """Return for a list of projects all that there is with it, and what it lacks of that, if anything."""
+def totals(content: Content, meant: Collection[str] | None, added: int) -> dict[str, Held | None]:
+    """Return all projects after an import that adds some, and those that its list lacks.
+
+    A list lacks projects only if it is a new version of the whole, which names at least half of the earlier ones.
+    """
     if meant is None:
         return {"total": None, "lacking": None}
-    others = _held(content, but=meant)
-    return {"total": _held(content), "lacking": others if others.projects else None}
+    total, others = _held(content), _held(content, but=meant)
+    return {"total": total, "lacking": others if 0 < 2 * len(others.projects) <= len(total.projects) - added else None}
 
 
 class Review:
@@ -85,7 +88,7 @@ class Review:
         self._odd: defaultdict[Place | None, list[Finding]] = defaultdict(list)
         places = {line.at for line in proposal.lines}
         self._numbers = {line.at: str(number) for number, line in enumerate(proposal.lines)}
-        for finding in (one for one in proposal.findings if one.code is not Code.QUESTION):
+        for finding in (one for one in proposal.findings if one.code not in (Code.QUESTION, Code.ASSUMED)):
             self._odd[finding.at if finding.at in places and finding.code is not Code.JOINED else None].append(finding)
 
     def lines(self, state: str = "") -> list[ProposedLine]:
@@ -119,6 +122,16 @@ class Review:
     def elsewhere(self) -> str:
         """Return that the list seems to be another province's; nothing where it does not."""
         return next((finding_words(one) for one in self._odd[None] if one.code is Code.OTHER_PROVINCE), "")
+
+    def headline(self) -> str:
+        """Return why nothing is imported from a table of other areas; otherwise nothing."""
+        if self.proposal.lines or all(one.code is not Code.OTHER_AREAS for one in self._odd[None]):
+            return ""
+        return str(_("Nothing goes into the plan: this table has only values for the whole country or other areas."))
+
+    def incomplete_years(self) -> str:
+        """Return which years are left out because they lack some months."""
+        return next((finding_words(one) for one in self._odd[None] if one.code is Code.INCOMPLETE_YEAR), "")
 
     def on_total(self) -> list[tuple[str, list[Place]]]:
         """Return by kind what can change the total, each with its rows."""
@@ -163,10 +176,6 @@ class Review:
     def unread(self) -> int:
         """Count the cells of its years that hold something else than a number."""
         return sum(isinstance(cell.new, str) for cell in self._of_years())
-
-    def unitless(self) -> list[str]:
-        """Return those of them that are numbers, but only as millions."""
-        return [one.new for one in self._of_years() if isinstance(one.new, str) and one.doubt is Doubt.SMALL_AMOUNT]
 
     def meant(self, *, or_asked_about: bool = False) -> list[str] | None:
         """Return the objects that a list of projects is, or may be, about; None for a list of indicators alone."""

@@ -26,6 +26,7 @@ from web.imports.importer import Page, TableImporter
 from web.projects.attached import attached_list, open_attached
 from web.projects.blueprint import blueprint
 from web.projects.exports import as_sheets
+from web.projects.import_draft import save_ticks, saved_ticks, with_answers
 from web.projects.import_page import EDITED, SHOWN, Review, totals
 from web.projects.import_store import ListReader, apply_list, dump_list, load_list, rejected_lines
 from web.projects.plan_importer import PlanImporter
@@ -43,6 +44,7 @@ from workflows.imports.errors import PreviewOutdated
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.store import Parsed, outcome_of
 from workflows.lists.errors import FileUnreadable
+from workflows.lists.findings import Place
 from workflows.spreadsheets import as_workbook
 
 
@@ -78,13 +80,14 @@ class ListImporter(PlanImporter, TableImporter):
 
     @override
     def carry_over(self, _read: Reading, parsed: Parsed, previous: StoredImport | None, /) -> Parsed:
-        """Keep the names that the user has confirmed."""
         if not (parsed.rows or parsed.source):
             raise flow.ReadingRefused(_("The file has no row of this kind."))
-        if previous is None or not (previous.content and parsed.content):
-            return parsed
-        confirmed = load_list(previous.content).confirmed
-        return replace(parsed, content=dump_list(replace(load_list(parsed.content), confirmed=confirmed)))
+        return parsed if previous is None else with_answers(parsed, previous)
+
+    @override
+    def save_draft(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        listed = load_list(stored.content)
+        _save(uow, stored, listed, self._review(uow, listed))
 
     @override
     def preview(self, read: Reading, stored: StoredImport, /) -> Page:
@@ -96,8 +99,10 @@ class ListImporter(PlanImporter, TableImporter):
         context = {
             "review": review, "show": show, "part": part, "lines": part.slice(lines), "states": STATES,
             "home": proposal.after.linked(share.home) if share and share.home else None, "place_words": place_words,
+            "ticks": saved_ticks(stored, review), "on_page": set(map(review.number, part.slice(lines))),
             "not_in_plan": lacking_words(proposal.lacking) if proposal.lacking else "",
-            **totals(proposal.after, review.meant(or_asked_about=True)),
+            "headline": review.headline(),
+            **totals(proposal.after, review.meant(or_asked_about=True), len(review.lines(State.NEW))),
         }  # fmt: skip
         return Page("projects/list_review.html", self.context | context)
 
@@ -113,10 +118,9 @@ class ListImporter(PlanImporter, TableImporter):
         if listed.confirmed != answered.confirmed and not is_open:
             review = self._review(uow, listed)
         if is_open or review.new() != shown.new():  # what follows from the answers is shown first
-            stored.content, stored.changed_at = dump_list(listed), uow.now
+            _save(uow, stored, listed, shown)
             return
-        ticks = set(request.form.getlist("override"))
-        if overriding := review.ticked(ticks, EDITED) | review.ticked(ticks - {"all"}, State.CONFLICT):
+        if overriding := _overriding(review):
             review = Review(preview(uow, self.plan_key, listed, overriding=overriding))
         apply_list(
             uow, stored, self.plan_key, listed, review=review, skipped=review.ticked(request.form.getlist("skip")),
@@ -131,7 +135,8 @@ class ListImporter(PlanImporter, TableImporter):
         context = {
             "outcome": outcome, "states": STATES, "place_words": place_words, "without_issue": without_issue(typed),
             "names": sum(one.field != Kind.INDICATOR for one in typed),
-            "causes": 0 if share else len(kinds_among(waiting_in(content))), **totals(content, outcome.get("meant")),
+            "causes": 0 if share else len(kinds_among(waiting_in(content))),
+            **totals(content, outcome.get("meant"), outcome["done"].get(State.NEW, 0)),
         }  # fmt: skip
         return Page("projects/list_taken.html", self.context | context)
 
@@ -204,6 +209,18 @@ def list_export(cycle: str, unit: str) -> Response:
         offices = [office.reads.office.name] if office else office_names(read, space.document.unit)
         sheets = as_sheets(tables_of(space.content, only=own, offices=offices))
         return download(as_workbook(sheets), f"{space.document.title}.xlsx", XLSX)
+
+
+def _save(uow: UnitOfWork, stored: StoredImport, listed: Listed, review: Review) -> None:
+    stored.content = dump_list(replace(_answered(listed, review), confirmed=_confirmed(review)))
+    stored.changed_at = uow.now
+    overriding = _overriding(review) if review.stamp() == request.form.get("seen") else set()
+    save_ticks(stored, review, skip=review.ticked(request.form.getlist("skip")), override=overriding)
+
+
+def _overriding(review: Review) -> set[Place]:
+    ticks = set(request.form.getlist("override"))
+    return review.ticked(ticks, EDITED) | review.ticked(ticks - {"all"}, State.CONFLICT)
 
 
 def _answered(listed: Listed, review: Review) -> Listed:

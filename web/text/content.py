@@ -62,7 +62,7 @@ _DOUBTS: Final[Mapping[Doubt, LazyString]] = {
     Doubt.SMALL_AMOUNT: _l("%(field)s: “%(new)s” is below 1,000 baht. If millions are meant, type ล้าน after it."),
     Doubt.NAMESAKE: _l("The plan has a project of this name at “%(other)s”, which the file does not have."),
     Doubt.RENAMED: _l(
-        "Maybe “%(other)s” renamed: same place and office, similar name or budget, and the file lacks it."
+        "This may be “%(other)s” renamed: the name or budget is similar, and the old name is not in the file."
     ),
     Doubt.NO_POINT: _l("%(field)s: “%(new)s” is not imported. Write latitude and longitude, such as 18.29, 99.49."),
     Doubt.DIVIDED: _l("%(field)s: the plan has “%(old)s” in several parts, so “%(new)s” is not imported."),
