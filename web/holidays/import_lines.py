@@ -14,6 +14,7 @@ from web.core.composition import Reading
 from workflows.calendar import SeedHoliday
 from workflows.calendar.imports import ReadLine, Trouble
 from workflows.calendar.queries import holidays_of
+from workflows.imports.drafts import record_keys
 from workflows.organization.geography import areas_of_code
 from workflows.recounts.announcing import FIRST_DAY, LAST_DAY, LONGEST_NAME
 
@@ -53,15 +54,17 @@ def chosen(lines: Sequence[Line]) -> list[SeedHoliday]:
     return [line.read.holiday for line in lines if line.chosen and line.read.holiday is not None]
 
 
-def compare(read: Reading, lines: Sequence[ReadLine], form: MultiDict[str, str]) -> list[Line]:
-    """Compare rows with the calendar. The form has the ticks of the days that the page has shown."""
+def compare(
+    read: Reading, lines: Sequence[ReadLine], form: MultiDict[str, str], saved: Mapping[str, bool] | None = None
+) -> list[Line]:
+    """Compare rows with the calendar. The form has the ticks of the days that it shows; `saved` has earlier ones."""
     ticks = dict.fromkeys(form.get("shown", "").splitlines(), False) | dict.fromkeys(form.getlist("take"), True)
     days = [line.holiday.date for line in lines if line.holiday is not None]
     held = holidays_of(read.session, min(days), max(days)) if days else []
     known = {(holiday.date, holiday.area): holiday.name for holiday in held}
     exact = {(holiday.date, holiday.area, holiday.name) for holiday in held}
     found = []
-    for line in lines:
+    for record, line in zip(record_keys(one.at for one in lines), lines, strict=True):
         holiday = line.holiday
         if holiday is None:
             found.append(Line(line, "", is_known=False, other="", chosen=False))
@@ -71,12 +74,21 @@ def compare(read: Reading, lines: Sequence[ReadLine], form: MultiDict[str, str])
         other = "" if is_known else _off_already(known, holiday)
         fits = FIRST_DAY <= holiday.date <= LAST_DAY and len(holiday.name) <= LONGEST_NAME
         usual = line.trouble is None and not other
-        wanted = ticks.get(key, usual)
+        wanted = ticks.get(key, (saved or {}).get(record, usual))
         may = fits and not is_known and line.trouble is not Trouble.REPEATED
         found.append(
             Line(line, key, is_known=is_known, other=other, chosen=may and wanted, is_unseen=may and key not in ticks)
         )
     return found
+
+
+def changed_ticks(
+    read: Reading, lines: Sequence[ReadLine], form: MultiDict[str, str], saved: Mapping[str, bool]
+) -> dict[str, bool]:
+    """Return the ticks that the user has changed, on this form or earlier, by record key."""
+    before, after = (compare(read, lines, one, saved) for one in (MultiDict[str, str](), form))
+    rows = zip(record_keys(one.at for one in lines), before, after, strict=True)
+    return {**saved, **{record: new.chosen for record, old, new in rows if new.chosen != old.chosen}}
 
 
 def _off_already(known: Mapping[tuple[dt.date, str], str], holiday: SeedHoliday) -> str:

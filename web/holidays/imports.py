@@ -20,7 +20,7 @@ from web.core.composition import Reading, reading, transact
 from web.core.kept_pages import keep_page
 from web.core.route_guards import opens, requires_role
 from web.core.scope import served_choices
-from web.holidays.import_lines import TROUBLES, chosen, compare
+from web.holidays.import_lines import TROUBLES, changed_ticks, chosen, compare
 from web.holidays.moved_due_dates import look, move_on
 from web.holidays.views import blueprint
 from web.imports import flow, pages
@@ -36,11 +36,13 @@ from workflows.calendar.errors import HolidayRefused
 from workflows.calendar.imports import decode, open_holidays, read_lines
 from workflows.calendar.stored_imports import HolidayReader, load_holidays
 from workflows.configuration.holidays import ChangeCalendar
+from workflows.imports.drafts import draft_of, update_draft
 from workflows.imports.errors import PreviewOutdated, QuestionsOpen
 from workflows.imports.models import ImportKind, ImportState, StoredImport
 from workflows.imports.reading import read_table
 from workflows.imports.store import Parsed, choices_of, options_of, outcome_of, require_preview
 from workflows.lists.errors import FileUnreadable, Reason
+from workflows.lists.findings import Code
 from workflows.lists.personal_numbers import mask_numbers
 from workflows.organization.geography import NATION
 from workflows.organization.roles import ADMINISTRATOR
@@ -98,14 +100,24 @@ class HolidayImporter(TableImporter):
     @override
     def preview(self, read: Reading, stored: StoredImport, /) -> Page:
         listed = load_holidays(stored.content)
-        lines = compare(read, listed.lines, request.form)
+        draft = draft_of(stored)
+        lines = compare(read, listed.lines, request.form, draft.get("ticks"))
         days = chosen(lines)
         context = {
             "lines": lines, "chosen": days, "moves": look(read, Change(add=days)) if days else None, "changed": False,
-            "notices": notices_of(listed.findings), "note": request.form.get("note", ""), "troubles": TROUBLES,
+            "notices": notices_of(one for one in listed.findings if one.code is not Code.ASSUMED or not stored.source),
+            "note": request.form.get("note", draft.get("note", "")), "troubles": TROUBLES,
             "areas": served_choices(), "area_name": area_name, "has_rejected": any(one.trouble for one in listed.lines),
         }  # fmt: skip
-        return Page("holidays/import_preview.html", options_of(stored) | context)
+        return Page("holidays/import_preview.html", options_of(stored) | draft | context)
+
+    @override
+    def save_draft(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        form, lines = request.form, load_holidays(stored.content).lines
+        typed = {name: form[name] for name in ("note", "area") if name in form}
+        if "text" in form:
+            typed["text"] = mask_numbers(form["text"])
+        update_draft(stored, ticks=changed_ticks(uow, lines, form, draft_of(stored).get("ticks", {})), **typed)
 
     @override
     def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> ChangeCalendar | None:
@@ -171,6 +183,7 @@ def file_submit() -> tuple[str, int] | Response:
 
 def _update(importer: HolidayImporter, import_id: int) -> tuple[int, bool]:
     """Read a preview again if its text or area was edited. Return the id to show, and whether nothing was edited."""
+    flow.save_draft(importer, import_id, request.form.get("revision", type=int))
     with reading() as read:
         stored = importer.find(read, import_id)
         require_preview(stored, request.form.get("revision", type=int))
@@ -182,7 +195,9 @@ def _update(importer: HolidayImporter, import_id: int) -> tuple[int, bool]:
             return import_id, True
         parsed = flow.read_again(read, importer, stored, choices_of(stored), area=area) if is_same_text else None
     if parsed is None:
-        return flow.store_file(importer, _typed(name)), False
+        import_id = flow.store_file(importer, _typed(name))
+        flow.save_draft(importer, import_id)
+        return import_id, False
     transact(partial(flow.save_reading, importer=importer, import_id=import_id, parsed=parsed, revision=revision))
     return import_id, False
 

@@ -17,6 +17,7 @@ from web.imports.importer import IMPORTERS, Importer, TableImporter, own_office
 from web.imports.pages import upload_page
 from workflows.approvals.commands import ChangeCommand
 from workflows.content.codec import clean
+from workflows.imports.drafts import draft_of, with_draft
 from workflows.imports.errors import PreviewOutdated, QuestionsOpen
 from workflows.imports.models import StoredImport
 from workflows.imports.reading import read_table
@@ -30,10 +31,12 @@ from workflows.imports.store import (
     options_of,
     recalled_of,
     replace_reading,
+    require_preview,
     require_ready,
     source_of,
 )
 from workflows.lists.errors import FileUnreadable
+from workflows.lists.findings import Code
 from workflows.lists.formats.format_detection import load_file
 from workflows.lists.interpretation.choices import Choices
 from workflows.lists.reading.validation import InvalidChoice
@@ -97,12 +100,24 @@ def read_again(
     except InvalidChoice as error:
         raise ReadingRefused(own_words(error)) from error
     parsed = parsed if office else replace(parsed, recalled=recalled_of(stored))
-    return _checked(importer, importer.carry_over(read, parsed, stored))
+    return _checked(importer, importer.carry_over(read, with_draft(parsed, draft_of(stored)), stored))
 
 
 def save_reading(uow: UnitOfWork, importer: Importer, import_id: int, parsed: Parsed, revision: int) -> None:
     """Store the result of `read_again`, unless the import has changed since `revision`."""
     replace_reading(importer.find(uow, import_id, lock=True), parsed, revision=revision, now=uow.now)
+
+
+def save_draft(importer: TableImporter, import_id: int, revision: int | None = None) -> None:
+    """Store the entries of the preview's form. Raises `PreviewOutdated`."""
+
+    def save(uow: UnitOfWork) -> None:
+        stored = importer.find(uow, import_id, lock=True)
+        require_preview(stored, revision)
+        if stored.content:
+            importer.save_draft(uow, stored)
+
+    transact(save)
 
 
 def apply(importer: Importer, import_id: int, back: str = "") -> Response:
@@ -140,18 +155,20 @@ def refusal_of(importer: Importer, error: PreviewOutdated | QuestionsOpen) -> st
 
 
 def _is_correctable(content: bytes, parsed: Parsed, refusal: FileUnreadable) -> bool:
-    """Tell whether choices can make a table of a file. They cannot for JSON, or for hidden or uncalculated cells."""
-    if refusal.causes or parsed.source is None or _JSON.match(content):
+    """Tell whether choices can make a table of a file. They cannot for JSON, or for formulas without values."""
+    if any(one.code is Code.UNCOMPUTED for one in refusal.causes) or parsed.source is None or _JSON.match(content):
         return False
     return any(sheet.rows[1:] for sheet in parsed.source.sheets)
 
 
 def _checked(importer: Importer, parsed: Parsed) -> Parsed:
-    """Refuse too many rows, and note for the preview which other kind of list an unrecognised file is."""
+    """Refuse too many rows, and note for the preview why a file may have been unrecognised."""
     if parsed.rows > importer.most_rows:
         most = {"count": f"{parsed.rows:,}", "most": f"{importer.most_rows:,}"}
         raise ReadingRefused(
             _("The list has %(count)s rows; %(most)s are imported at a time. Send it in several files.", **most)
         )
-    other = parsed.refusal.facts.get("looks_like") if parsed.refusal else None
-    return replace(parsed, options={**parsed.options, "looks_like": other}) if other else parsed
+    if parsed.refusal is None:
+        return parsed
+    reasons = {"looks_like": parsed.refusal.facts.get("looks_like"), "causes": parsed.refusal.causes}
+    return replace(parsed, options={**parsed.options, **reasons})

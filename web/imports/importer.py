@@ -124,6 +124,9 @@ class TableImporter(Importer):
     def rejected(self, read: Reading, stored: StoredImport, /) -> bytes:
         """Return the rejected rows with their reasons as a workbook."""
 
+    def save_draft(self, _uow: UnitOfWork, _stored: StoredImport, /) -> None:
+        """Store the entries of the preview's form without importing anything."""
+
     def carry_over(self, _read: Reading, parsed: Parsed, _previous: StoredImport | None, /) -> Parsed:
         """Add to a reading whatever remains valid from earlier files, or from this file's previous reading."""
         return parsed

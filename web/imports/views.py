@@ -11,7 +11,7 @@ from engine import UnitOfWork
 from web.core.composition import reading, transact
 from web.core.error_pages.field_errors import own_words
 from web.core.route_guards import signed_in
-from web.imports.flow import ReadingRefused, open_import, read_again, save_reading
+from web.imports.flow import ReadingRefused, open_import, read_again, save_draft, save_reading
 from web.imports.importer import Importer, TableImporter, own_office
 from web.imports.pages import import_page, rejected_rows, sheet_of
 from web.imports.sheet_form import submit
@@ -41,11 +41,17 @@ def rejected(import_id: int) -> Response:
 @blueprint.post("/<int:import_id>/choices")
 @signed_in
 def correct(import_id: int) -> Response | tuple[str, int]:
-    """Read the file again with the user's choices, or from the start as the `kind` of table that the form names."""
+    """Read the file again with the user's choices, or from the start as the `kind` of table that the form names.
+
+    With `draft`, only save the entries of the import form.
+    """
     importer = _importer(import_id)
     if not isinstance(importer, TableImporter):
         abort(404)
     try:
+        if "draft" in request.form:
+            save_draft(importer, import_id, request.form.get("revision", type=int))
+            return Response(status=204)
         return _restart(importer, import_id) if "kind" in request.form else _correct(importer, import_id)
     except ReadingRefused as refused:
         return import_page(importer, import_id, errors=refused.args), 422

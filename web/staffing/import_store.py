@@ -4,20 +4,21 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Mapping, Sequence
-from dataclasses import asdict
+from dataclasses import asdict, replace
 from typing import Any, Final
 
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
 from workflows.imports.codec import build, dump, parse
+from workflows.imports.drafts import draft_of, record_keys, with_draft
 from workflows.imports.models import ImportKind, ImportState, StoredImport
 from workflows.imports.reading import TableReader
 from workflows.imports.store import Parsed, mark_applied, options_of, recent_imports
 from workflows.lists.interpretation.choices import Choices
 from workflows.lists.sheets import Opened
 from workflows.lists.staff import StaffLine, StaffList, mask_staff, read_staff
-from workflows.organization.staff_lists.answers import choice_from, in_words, lasting
+from workflows.organization.staff_lists.answers import by_keys, choice_from, from_keys, in_words, lasting
 from workflows.organization.staff_lists.proposal import Choice, State
 from workflows.organization.staff_lists.report import Report, report_of
 from workflows.organization.staff_lists.taking import Taken
@@ -75,6 +76,19 @@ def earlier_choice(session: Session, province: str, lines: Sequence[StaffLine]) 
         elif (choice := choice_of(kept)).answers or choice.left_out:
             said = {**said, **in_words(choice, load_staff(kept.content).lines)}
     return choice_from(said, lines)
+
+
+def with_answers(parsed: Parsed, previous: StoredImport) -> Parsed:
+    """Apply the answers to a new reading of the same file. A reading without rows keeps them for the next one."""
+    before = choice_of(previous)
+    answers = by_keys(before, _keys(previous.content)) if previous.content else draft_of(previous)
+    choice = from_keys(answers, _keys(parsed.content)) if parsed.content else Choice()
+    parsed = replace(parsed, options=as_options(replace(choice, ending=before.ending), reason_of(previous)))
+    return parsed if parsed.content else with_draft(parsed, answers)
+
+
+def _keys(content: str) -> list[str]:
+    return record_keys(line.at for line in load_staff(content).lines)
 
 
 def as_options(choice: Choice, reason: str = "") -> dict[str, object]:

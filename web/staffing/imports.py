@@ -35,6 +35,7 @@ from web.staffing.import_store import (
     load_staff,
     reason_of,
     stored_report,
+    with_answers,
 )
 from web.staffing.import_words import STATES, rejection_words, staffing_words, why_words
 from web.staffing.views import blueprint
@@ -46,14 +47,14 @@ from workflows.approvals.commands import ChangeCommand
 from workflows.approvals.lifecycle import RequestOutdated
 from workflows.approvals.stored_forms import StoredForm, converts
 from workflows.calendar import day_of
+from workflows.imports.drafts import draft_of
 from workflows.imports.errors import PreviewOutdated
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.store import Parsed, find_import, outcome_of
 from workflows.lists.staff import StaffList
 from workflows.organization.geography import provinces
-from workflows.organization.staff_lists.answers import choice_from, in_words
 from workflows.organization.staff_lists.people import written_name
-from workflows.organization.staff_lists.proposal import Proposal
+from workflows.organization.staff_lists.proposal import Choice, Proposal
 from workflows.organization.staff_lists.report import report_of
 from workflows.organization.staff_lists.returned import as_workbook
 from workflows.organization.staff_lists.taking import ListChanged, compare
@@ -99,17 +100,20 @@ class StaffImporter(TableImporter):
     @override
     def carry_over(self, read: Reading, parsed: Parsed, previous: StoredImport | None, /) -> Parsed:
         """Apply the answers about people and offices to the rows that have the same words."""
+        if previous is not None and (previous.content or draft_of(previous) or reason_of(previous)):
+            return with_answers(parsed, previous)
         if not parsed.content:
             return parsed
-        lines = load_staff(parsed.content).lines
-        if previous is not None and previous.content:
-            before = choice_of(previous)
-            choice = choice_from(in_words(before, load_staff(previous.content).lines), lines)
-            return replace(parsed, options=as_options(replace(choice, ending=before.ending), reason_of(previous)))
-        choice = earlier_choice(read.session, self.province, lines)
-        if choice.answers or choice.left_out:
+        listed = load_staff(parsed.content)
+        choice = earlier_choice(read.session, self.province, listed.lines)
+        if choice.left_out or (choice.answers and self._uses_answers(read, listed, choice)):
             flash(_("Answers from an earlier list have been applied to this one. Check them before you import."), "due")
         return replace(parsed, options=as_options(choice))
+
+    @override
+    def save_draft(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        choice = choice_in_form(request.form, choice_of(stored))
+        choose(stored, choice, now=uow.now, reason=request.form.get("reason", reason_of(stored)))
 
     @override
     def preview(self, read: Reading, stored: StoredImport, /) -> Page:
@@ -134,8 +138,8 @@ class StaffImporter(TableImporter):
     @override
     def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> ImportStaffList | None:
         form, before = request.form, choice_of(stored)
-        choice = choice_in_form(form, before)
-        choose(stored, choice, now=uow.now, reason=form.get("reason", reason_of(stored)))
+        self.save_draft(uow, stored)
+        choice = choice_of(stored)
         if form.get("act") != "take":
             return None
         if choice.answers != before.answers:
@@ -172,6 +176,13 @@ class StaffImporter(TableImporter):
             return as_workbook(listed.lines, dict(enumerate(_outcome(stored)["reasons"])), language=language())
         found = _compare(read, stored, listed)
         return as_workbook(found.lines, {one: why_words(one, found) for one in found.whys}, language=language())
+
+    def _uses_answers(self, read: Reading, listed: StaffList, choice: Choice) -> bool:
+        answered, plain = (
+            compare(read.session, listed, self.province, one, may=own_rules(read).may_staff, now=read.now)
+            for one in (choice, Choice())
+        )
+        return (answered.mark, answered.questions, answered.secretary) != (plain.mark, plain.questions, plain.secretary)
 
     def _page(self, template: str, **context: object) -> Page:
         return Page(template, {"province": self.province, "province_name": area_name(self.province), **context})

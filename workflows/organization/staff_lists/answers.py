@@ -23,10 +23,17 @@ _LASTING: Final = ("office:", "role:", "remark:", WHOLE)
 
 def in_words(choice: Choice, lines: Sequence[StaffLine]) -> Mapping[str, str]:
     """Return what somebody has answered and left out, with marks of the lines' words in place of their numbers."""
-    marks = {str(number): mark for number, mark in enumerate(map(_mark, lines))}
-    said = {_exchange(key, marks): _answer(answer, marks) for key, answer in choice.answers.items()}
+    marks = [*map(_mark, lines)]
+    said = by_keys(choice, marks)
     if WHOLE in said:
-        said[_whole(marks.values())] = said.pop(WHOLE)
+        said[_whole(marks)] = said.pop(WHOLE)
+    return said
+
+
+def by_keys(choice: Choice, keys: Sequence[str]) -> dict[str, str]:
+    """Return the answers and the unticked lines, with each line's key in place of its number."""
+    marks = {str(number): key for number, key in enumerate(keys)}
+    said = {_exchange(key, marks): _answer(answer, marks) for key, answer in choice.answers.items()}
     return said | {f"{_LINE}{marks[str(number)]}": LEAVE for number in choice.left_out if str(number) in marks}
 
 
@@ -40,13 +47,20 @@ def choice_from(said: Mapping[str, str], lines: Sequence[StaffLine]) -> Choice:
 
     Lines that came back and are sent again are to be taken now: that they were left out holds no more.
     """
+    marks = [*map(_mark, lines)]
+    whole, is_resent = _whole(marks), is_returned(lines)
+    valid = {WHOLE if key == whole else key: one for key, one in said.items() if not (one == LEAVE and is_resent)}
+    return from_keys(valid, marks)
+
+
+def from_keys(said: Mapping[str, str], keys: Sequence[str]) -> Choice:
+    """Reverse `by_keys` for the lines that have these keys."""
     numbers: dict[str, str] = {}
-    for number, line in enumerate(lines):
-        numbers.setdefault(_mark(line), str(number))
+    for number, key in enumerate(keys):
+        numbers.setdefault(key, str(number))
     answers, left_out = {}, set()
     for key, answer in said.items():
-        about = WHOLE if key == _whole(numbers) else _exchange(key, numbers)
-        if (answer == LEAVE and is_returned(lines)) or not about or not (known := _answer(answer, numbers)):
+        if not (about := _exchange(key, numbers)) or not (known := _answer(answer, numbers)):
             continue
         if about.startswith(_LINE):
             left_out.add(int(about.removeprefix(_LINE)))

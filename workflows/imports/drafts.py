@@ -1,0 +1,38 @@
+"""Stores what a user has entered on a preview, so that it survives reading the file again."""
+
+from __future__ import annotations
+
+import hashlib
+from collections import Counter
+from collections.abc import Iterable, Mapping
+from dataclasses import replace
+from typing import Any
+
+from workflows.imports.codec import dump
+from workflows.imports.models import StoredImport
+from workflows.imports.store import Parsed, options_of
+from workflows.lists.findings import Place
+
+
+def draft_of(stored: StoredImport) -> dict[str, Any]:
+    """Return the saved entries of a preview."""
+    return dict(options_of(stored).get("draft", {}))
+
+
+def update_draft(stored: StoredImport, **entries: object) -> None:
+    """Replace some of the saved entries."""
+    stored.options = dump(options_of(stored) | {"draft": draft_of(stored) | entries})
+
+
+def with_draft(parsed: Parsed, draft: Mapping[str, Any]) -> Parsed:
+    """Return a reading with saved entries."""
+    return replace(parsed, options={**parsed.options, "draft": draft}) if draft else parsed
+
+
+def record_keys(places: Iterable[Place]) -> list[str]:
+    """Identify records by their place in the file. A correction can change their text and their index in the list."""
+    seen, keys = Counter[Place](), []
+    for at in places:
+        seen[at] += 1
+        keys.append(hashlib.sha256(ascii((at.sheet, at.row, seen[at])).encode()).hexdigest()[:16])
+    return keys
