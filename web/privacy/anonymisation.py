@@ -109,7 +109,9 @@ def preview(read: UnitOfWork, subject: Subject) -> Preview:
     if subject.id:
         positions = sorted({held.position for held in capacities_of(session, subject.id, read.now)})
         tasks = len(read.tasks.find(TaskFilter(assignee=subject.id), limit=_MOST_TOLD))
-    shares = [Share(kept.table, _count(session, kept, subject), kept.way) for kept in PERSONAL]
+    shares = [
+        Share(name, count, kept.way) for kept in PERSONAL for name, count in _counts(session, kept, subject).items()
+    ]
     shares.append(Share("content_change", lines_read_with(session, subject.names), Way.REPLACED))  # as it is read
     return Preview(subject, tuple(share for share in shares if share.rows), tuple(positions), tasks)
 
@@ -177,20 +179,20 @@ def record_act(uow: UnitOfWork, kind: str, subject: Subject, *, reason: str, cou
     uow.session.flush()
 
 
-def _count(session: Session, kept: Kept, subject: Subject) -> int:
+def _counts(session: Session, kept: Kept, subject: Subject) -> dict[str, int]:
     named = rows.named(session, kept, subject)
     if kept.way in (Way.REPLACED, Way.ATTESTED):
-        return rows.count(session, kept, named)  # an id that says nothing stays
+        return rows.counts(session, kept, named)  # an id that says nothing stays
     conditions = [condition for condition in (rows.own(kept, subject), named) if condition is not None]
     if kept.table == "org_person" and subject.is_erased:
-        return 0
+        return {}
     if kept.table == "web_account":
         conditions = [
             condition & ~table.c.login.startswith("erased-")
             for condition in conditions
             for table in [rows.table_of(kept)]
         ]
-    return rows.count(session, kept, or_(*conditions) if conditions else None)
+    return rows.counts(session, kept, or_(*conditions) if conditions else None)
 
 
 def _replace(session: Session, kept: Kept, subject: Subject, reference: str) -> None:

@@ -14,6 +14,7 @@ from web.privacy import rows
 from web.privacy.inventory import PERSONAL
 from web.privacy.kept import Kept, Sort
 from web.privacy.person import Subject
+from web.privacy.sections import sections, with_aliases
 
 FORM: Final = "saanphaen-person/1"
 _OWN_WORDS: Final = frozenset({"web_task_draft", "note_notification", "bpm_history"})
@@ -48,8 +49,8 @@ def export(
 
 def counts(session: Session, subject: Subject) -> dict[str, int]:
     """Count a person's own rows, table by table; tables without any are left out."""
-    found = {kept.table: rows.count(session, kept, rows.own(kept, subject)) for kept in PERSONAL}
-    return {table: number for table, number in found.items() if number}
+    found = (rows.counts(session, kept, rows.own(kept, subject)) for kept in PERSONAL)
+    return {name: number for one in found for name, number in one.items() if number}
 
 
 def _table(session: Session, kept: Kept, subject: Subject, *, texts: bool) -> Iterator[str]:
@@ -58,15 +59,14 @@ def _table(session: Session, kept: Kept, subject: Subject, *, texts: bool) -> It
     if not wanted:
         return
     about = {"why": kept.why, "basis": kept.basis, "kept": kept.until}
-    first = True
     hidden = () if texts or kept.table in _OWN_WORDS else kept.of(Sort.DATA)
-    for row in rows.rows(session, kept, or_(*wanted), hidden=hidden):
-        if first:
-            opening = json.dumps(about, ensure_ascii=False)[:-1]
-            yield f',\n  {json.dumps(kept.table)}: {opening}, "rows": ['
-            first = False
-            yield "\n   " + json.dumps(row, ensure_ascii=False)
-            continue
-        yield ",\n   " + json.dumps(row, ensure_ascii=False)
-    if not first:
-        yield "]}"
+    opening = json.dumps(about, ensure_ascii=False)[:-1]
+    for name, within in sections(kept.table).items():
+        separator = ""
+        for row in rows.rows(session, kept, or_(*wanted) & within, hidden=hidden):
+            if not separator:
+                yield f',\n  {json.dumps(name)}: {opening}, "rows": ['
+            yield f"{separator}\n   {json.dumps(with_aliases(session, kept.table, row), ensure_ascii=False)}"
+            separator = ","
+        if separator:
+            yield "]}"

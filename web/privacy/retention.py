@@ -15,6 +15,7 @@ from engine import SYSTEM, ProcessEngine, SystemClock
 from web.core import kept_pages
 from web.core.config.settings import Settings
 from web.privacy.models import PrivacyAct
+from web.privacy.sections import sections
 from web.privacy.tables import table
 from workflows.files.store import DirectoryStore
 from workflows.imports.store import KEPT_FOR
@@ -36,6 +37,7 @@ class Rule:
     table: str
     before: dt.datetime
     over: ColumnElement[bool]
+    section: str = ""  # its name in reports, if that is not the table's
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,7 +55,7 @@ def rules(settings: Settings, now: dt.datetime) -> list[Rule]:
         _rule("note_delivery", "created_at", now - settings.keep_notifications),
         _rule("web_task_draft", "updated_at", now - settings.keep_drafts),
         _rule("web_kept_page", "created_at", now - kept_pages.LIFETIME),
-        _rule("import_file", "changed_at", now - KEPT_FOR),
+        *_imports(now - KEPT_FOR),
         _books_of_drafts(now - DRAFTS_KEPT),
         _rule("web_draft_presence", "seen_at", now - dt.timedelta(days=1)),
         _rule("content_presence", "seen_at", now - dt.timedelta(days=1)),
@@ -73,7 +75,7 @@ def rules(settings: Settings, now: dt.datetime) -> list[Rule]:
 def look(engine: ProcessEngine, settings: Settings, store: DirectoryStore) -> list[Swept]:
     """Count what is over its time; nothing is changed."""
     with engine.reading() as read:
-        found = [Swept(rule.table, _count(read.session, rule)) for rule in rules(settings, read.now)]
+        found = [Swept(rule.section or rule.table, _count(read.session, rule)) for rule in rules(settings, read.now)]
     return [*found, Swept("files", sum(len(paths) for paths in _unused(engine, store)))]
 
 
@@ -93,7 +95,7 @@ def sweep(
             removed += batch
             if progress is not None:
                 progress(removed, max(total, removed))
-        done.append(Swept(rule.table, count))
+        done.append(Swept(rule.section or rule.table, count))
     gone = 0
     for paths in _unused(engine, store):
         gone += len(store.remove_unused(paths, before=_before()))
@@ -102,6 +104,11 @@ def sweep(
 
 def _rule(name: str, column: str, before: dt.datetime) -> Rule:
     return Rule(name, before, table(name).c[column] < before)
+
+
+def _imports(before: dt.datetime) -> list[Rule]:
+    rule = _rule("import_file", "changed_at", before)
+    return [Rule(rule.table, before, rule.over & within, name) for name, within in sections(rule.table).items()]
 
 
 def _ended_sessions(before: dt.datetime) -> Rule:

@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 
 from web.privacy.kept import Kept, Sort
 from web.privacy.person import Subject
+from web.privacy.sections import sections
 from web.privacy.tables import table
 
 WRITTEN: Final = (Sort.NAME, Sort.TEXT, Sort.DATA)
@@ -63,11 +64,12 @@ def stands_in(session: Session, column: ColumnElement[Any], text: str) -> Column
     return func.strpos(column, text) > 0
 
 
-def count(session: Session, kept: Kept, condition: ColumnElement[bool] | None) -> int:
-    """Count rows."""
+def counts(session: Session, kept: Kept, condition: ColumnElement[bool] | None) -> dict[str, int]:
+    """Count rows by their section in reports."""
     if condition is None:
-        return 0
-    return session.scalar(select(func.count()).select_from(table_of(kept)).where(condition)) or 0
+        return {}
+    query = select(func.count()).select_from(table_of(kept)).where(condition)
+    return {name: session.scalar(query.where(within)) or 0 for name, within in sections(kept.table).items()}
 
 
 def rows(

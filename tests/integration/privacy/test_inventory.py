@@ -13,6 +13,7 @@ from migrations.models import metadata_of_all_rooms
 from web.privacy.inventory import BY_TABLE, INVENTORY
 from web.privacy.inventory_page import as_markdown
 from web.privacy.kept import Sort, Way
+from web.privacy.sections import sections
 from web.privacy.words import KEPT_WORDS, TABLE_WORDS
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -73,8 +74,8 @@ def test_what_holds_personal_data_has_a_reason_and_an_end() -> None:
         else:
             assert personal, kept.table
             assert "–" not in (kept.why, kept.basis, kept.seen_by, kept.until), kept.table
-            assert kept.table in TABLE_WORDS, kept.table
-            assert kept.table in KEPT_WORDS, kept.table
+            assert sections(kept.table).keys() <= TABLE_WORDS.keys(), kept.table
+            assert sections(kept.table).keys() <= KEPT_WORDS.keys(), kept.table
 
 
 def test_the_engine_takes_names_out_of_just_what_the_inventory_calls_replaced() -> None:

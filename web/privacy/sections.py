@@ -1,0 +1,33 @@
+"""The names under which privacy reports list the rows of a table. Scripts rely on them, so they outlive a table."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from sqlalchemy import ColumnElement, true
+from sqlalchemy.orm import Session
+
+from workflows.imports.models import ImportKind, StoredImport
+from workflows.plans.models import Consultation
+
+
+def sections(table: str) -> Mapping[str, ColumnElement[bool]]:
+    """Return the names for a table's rows, each with the condition that selects them."""
+    if table != StoredImport.__tablename__:
+        return {table: true()}
+    is_staff = StoredImport.__table__.c.kind == ImportKind.STAFF.value
+    return {"web_content_list": ~is_staff, "web_staff_list": is_staff}
+
+
+def with_aliases(session: Session, table: str, row: Mapping[str, object]) -> Mapping[str, object]:
+    """Add to an exported import the fields that the export format has for its section."""
+    if table != StoredImport.__tablename__:
+        return row
+    if row["kind"] == ImportKind.STAFF:
+        aliases = {"province": "scope", "taken_at": "applied_at", "choice": "options"}
+        return {**row, **{alias: row[name] for alias, name in aliases.items() if name in row}}
+    target = int(str(row["scope"])) if row["scope"] else None
+    if row["kind"] == ImportKind.OPINIONS:
+        consultation = session.get(Consultation, target)
+        target = consultation.document_id if consultation else None
+    return {**row, "document_id": target}
