@@ -43,9 +43,13 @@ def register_person(session: Session, name: str, *, email: str | None = None, pe
 
 
 def register_people(
-    session: Session, wanted: Sequence[tuple[str, str | None]], *, ids: Sequence[str] = ()
+    session: Session,
+    wanted: Sequence[tuple[str, str | None]],
+    *,
+    ids: Sequence[str] = (),
+    reusing: Sequence[Person] = (),
 ) -> Sequence[Person]:
-    """Write people by name and address, all at once.
+    """Write people by name and address, all at once. A record in `reusing` is reopened for a person of its name.
 
     Raises:
         UnknownPerson: A name is empty.
@@ -53,10 +57,11 @@ def register_people(
     if not all(name.strip() for name, _email in wanted):
         raise UnknownPerson("Expected a name, but got none.")
     keys = ids or [secrets.token_hex(8) for _ in wanted]
-    people = [
-        Person(id=key, name=tidy(name), email=address_of(email))
-        for key, (name, email) in zip(keys, wanted, strict=True)
-    ]
+    unused, people = {person.name: person for person in reusing}, []
+    for key, (name, email) in zip(keys, wanted, strict=True):
+        person = unused.pop(tidy(name), None) or Person(id=key, name=tidy(name))
+        person.email, person.left_at = address_of(email), None
+        people.append(person)
     session.add_all(people)
     session.flush()
     return people

@@ -1,11 +1,14 @@
-"""Recognises the rows that an undone import leaves in the register, so that later imports can ignore them."""
+"""Recognises the rows that an undone import leaves in the register, so that later imports can reuse them."""
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from sqlalchemy import ColumnElement, select
+from sqlalchemy.orm import Session
 
 from workflows.imports.undo import UNDO_REASON
-from workflows.organization.models import Correction, Holding, Unit
+from workflows.organization.models import Correction, Holding, Person, Position, Unit
 
 
 def is_undone_term() -> ColumnElement[bool]:
@@ -17,3 +20,12 @@ def is_undone_office() -> ColumnElement[bool]:
     """Return the condition that an undo has closed an office."""
     closing = select(Correction.id).filter_by(what="closed_at", reason=UNDO_REASON, by_list=True)
     return closing.where(Correction.unit == Unit.code, Correction.recorded_at == Unit.closed_at).exists()
+
+
+def undone_people(session: Session, province: str) -> Sequence[Person]:
+    """Return the people whom an undo has removed from a province's offices, and who have never held another term."""
+    terms = select(Holding.id).where(Holding.person_id == Person.id).correlate(Person)
+    in_province = terms.join(Position, Position.code == Holding.position).join(Unit, Unit.code == Position.unit)
+    removal = in_province.where((Unit.parent == province) | (Unit.code == province), Holding.ended_at == Person.left_at)
+    removed = select(Person).where(Person.email.is_(None), removal.exists(), ~terms.where(~is_undone_term()).exists())
+    return session.scalars(removed.order_by(Person.id)).all()

@@ -21,6 +21,7 @@ from workflows.imports.undo import (
 from workflows.notifications.orders import tell_of_other_end
 from workflows.organization.following import update_dependent_terms
 from workflows.organization.models import Absence, ActingOrder, Holding, Person, Unit
+from workflows.organization.undone_imports import undone_people
 from workflows.running_command import running_request
 from workflows.staffing.accounts import account_users
 from workflows.staffing.preview import Row
@@ -44,11 +45,14 @@ def recording_staff(uow: UnitOfWork, stored: StoredImport) -> Iterator[None]:
     session = uow.session
     added: dict[Row, dict[str, Any]] = {}
     changed: dict[Row, dict[str, Any]] = {}
+    reusable = set(undone_people(session, stored.scope))
 
     def collect(*_flush: object) -> None:
         added.update({row: {} for row in session.new if isinstance(row, Row)})
         for row in session.dirty:
-            if isinstance(row, Row) and (before := _earlier_values(row)):
+            if isinstance(row, Person) and row in reusable:
+                added[row] = {}
+            elif isinstance(row, Row) and (before := _earlier_values(row)):
                 # An import changes an office only to reopen one that an undo has closed, which counts as adding it.
                 changed[row] = {} if isinstance(row, Unit) else before | changed.get(row, {})
 

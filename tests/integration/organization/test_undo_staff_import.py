@@ -28,7 +28,7 @@ from workflows.imports.store import add_import
 from workflows.imports.undo import ImportInUse, UndoUnavailable
 from workflows.lists.formats.format_detection import open_file
 from workflows.organization.absences import go_away
-from workflows.organization.appointments import Appointment, appoint_all
+from workflows.organization.appointments import Appointment, appoint_all, leave
 from workflows.organization.models import (
     Absence,
     ActingOrder,
@@ -117,6 +117,8 @@ def test_the_undo_waits_for_a_second_person_and_the_file_can_be_imported_again(e
 
     again = import_staff(engine)
     assert state(engine) == after
+    with engine.reading() as read:
+        assert read.session.scalars(select(Person.email).filter_by(name=KONG)).all() == ["kong@example.go.th"]
     undo(engine, again)
     assert state(engine) == before
 
@@ -209,3 +211,18 @@ def test_anonymisation_deletes_the_earlier_address(engine):
 
     with pytest.raises(UndoUnavailable):
         undo(engine, number)
+
+
+def test_a_term_does_not_resume_after_a_departure_or_in_a_closed_office(engine, clock):
+    import_staff(engine)
+    number = import_staff(engine, end="10 มิ.ย. 2568")
+    with engine.unit_of_work() as uow:
+        uow.session.get_one(Unit, term(uow).position.partition("@")[2]).closed_at = uow.now
+    before = state(engine)
+    assert dependencies(engine, number) == [("edited", "สำนักงานเกษตรจังหวัดน่าน")]
+    assert state(engine) == before
+
+    clock.advance(days=1)
+    with engine.unit_of_work() as uow:
+        leave(uow.session, term(uow).person_id, at=uow.now, reason="ลาออก", actor=SYSTEM, now=uow.now)
+    assert dependencies(engine, number) == [("edited", KONG)]

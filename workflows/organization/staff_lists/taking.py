@@ -26,6 +26,7 @@ from workflows.organization.staff_lists.proposal import Choice, MayStaff, Propos
 from workflows.organization.staff_lists.register import Register
 from workflows.organization.staff_lists.summing import Sum, sum_up
 from workflows.organization.staff_lists.term import Change, Term
+from workflows.organization.undone_imports import undone_people
 
 
 class ListChanged(DomainError):
@@ -102,7 +103,7 @@ def take(
         if shown.mark != seen.mark:
             raise ListChanged
     offices = _make_offices(session, found, province)
-    ids = _write_people(session, found, reason=reason, actor=actor, now=now)
+    ids = _write_people(session, found, province, reason=reason, actor=actor, now=now)
     ended = _end(session, found, today=register.today, reason=reason, actor=actor, now=now)
     _appoint(session, found.terms, offices, ids, today=register.today, actor=actor, now=now)
     new = sum(one.person is None for one in found.people)
@@ -131,11 +132,13 @@ def _make_offices(session: Session, found: Proposal, province: str) -> Mapping[s
 
 
 def _write_people(
-    session: Session, found: Proposal, *, reason: str, actor: Actor, now: dt.datetime
+    session: Session, found: Proposal, province: str, *, reason: str, actor: Actor, now: dt.datetime
 ) -> Mapping[int, str]:
     """Register who is new and correct whom the list knows better; return the ids of all."""
     new = [one for one in found.people if one.person is None]
-    made = register_people(session, [(one.name, one.email or None) for one in new])
+    made = register_people(
+        session, [(one.name, one.email or None) for one in new], reusing=undone_people(session, province)
+    )
     ids = {id(one): person.id for one, person in zip(new, made, strict=True)}
     known = [one for one in found.people if one.person is not None]
     going_on = {id(term.who) for term in found.terms if Change.GOES_ON in term.changes}
