@@ -7,17 +7,18 @@ from __future__ import annotations
 
 import hashlib
 from collections import Counter, defaultdict
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
 from workflows.lists.interpretation.model import Interpretation, TableLayout
 from workflows.lists.merging import across
-from workflows.lists.sheets import Opened, Sheet, letters, shown
+from workflows.lists.sheets import Opened, Sheet, Value, letters, shown
 from workflows.lists.tables import plain_heading
 from workflows.lists.values.years import split_years
 
 _LONGEST_HEADING: Final = 200
+_SEARCHED_ROWS: Final = 50
 
 
 @dataclass(frozen=True, slots=True)
@@ -26,6 +27,8 @@ class HeaderLayout:
 
     key: str
     """The same for the same headings, in any order and for any years."""
+    exact_key: str
+    """The same only if the years in the headings are the same too."""
     headings: Mapping[str, str]
     """The hash of each heading, by the letters of its column."""
 
@@ -41,6 +44,17 @@ def header_layouts(opened: Opened, interpretation: Interpretation) -> dict[str |
         if found and found[0] and all(other == found[0] for other in found):
             layouts[sheet.name] = _layout(found[0])
     return layouts
+
+
+def header_candidates(sheet: Sheet, height: int) -> dict[int, str]:
+    """Return a hash of the text of each block of rows near the top, by its first row. Years are ignored."""
+    texts = {row.number: _row_text(row.values) for row in sheet.rows[:_SEARCHED_ROWS]}
+    blocks = {first: [text for number, text in texts.items() if first <= number < first + height] for first in texts}
+    return {first: _hash("\n".join(block)) for first, block in blocks.items() if any(block)}
+
+
+def _row_text(values: Sequence[Value]) -> str:
+    return "|".join(sorted(plain_heading(split_years(shown(value))[1]) for value in values if value))
 
 
 def _headings(sheet: Sheet, tables: list[TableLayout]) -> list[dict[int, str]]:
@@ -74,7 +88,9 @@ def _layout(texts: Mapping[int, str]) -> HeaderLayout:
         headings[letters(column)] = _hash(plain if seen[plain] == 1 else f"{plain}/{seen[plain]}")
     parts = [plain_heading(split_years(text)[1]) for text in texts.values()]
     is_unique = len(seen) == len(texts)  # Equal headings differ only by their position.
-    return HeaderLayout(_hash("|".join(sorted(parts) if is_unique else parts)), headings)
+    exact = [plain_heading(text) for text in texts.values()]
+    key, exact_key = (_hash("|".join(sorted(one) if is_unique else one)) for one in (parts, exact))
+    return HeaderLayout(key, exact_key, headings)
 
 
 def _hash(text: str) -> str:

@@ -1,23 +1,26 @@
 """Remembers an office's choices for its next file with the same headings.
 
 A choice that describes the form is applied, unless the new file speaks against it. A choice that can differ between
-two files of one form, such as the area or a column's year, is only offered.
+two files of one form, such as the area, is only offered. So is a column's year, unless
+the headings are exactly the same.
 """
 
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Final
 
 from sqlalchemy import delete, select
+from sqlalchemy.dialects import postgresql, sqlite
 from sqlalchemy.orm import Session
 
-from workflows.imports.layouts import HeaderLayout, header_layouts
+from workflows.imports.layouts import HeaderLayout, header_candidates, header_layouts
 from workflows.imports.models import RememberedChoice
-from workflows.lists.interpretation.choices import Aspect, Choices, Origin, choice_key
-from workflows.lists.interpretation.model import Interpretation
+from workflows.lists.interpretation.choices import Aspect, Choice, Choices, Origin, choice_key
+from workflows.lists.interpretation.model import Interpretation, RowRole
+from workflows.lists.reading.validation import parse_rows
 from workflows.lists.sheets import Opened
 from workflows.lists.tables import OF_YEAR
 
@@ -45,42 +48,51 @@ def remember(
     """Replace what is remembered for a file's layouts by the user's choices in its interpretation."""
     layouts = header_layouts(opened, interpretation)
     values: dict[tuple[str, str, str], set[str]] = {}
-    for choice in interpretation.choices:
-        if choice.origin is not Origin.USER or choice.aspect not in (Aspect.COLUMN, *_APPLIED, *_OFFERED):
-            continue
-        for layout in _layouts_of(choice.sheet, layouts):
-            if (heading := layout.headings.get(choice.subject) if choice.subject else "") is not None:
-                values.setdefault((layout.key, choice.aspect.value, heading), set()).add(choice.value)
+    for choice in (one for one in interpretation.choices if one.origin is Origin.USER):
+        for key, heading, value in _entries(choice, opened, layouts):
+            values.setdefault((key, choice.aspect.value, heading), set()).add(value)
     own = delete(RememberedChoice).filter_by(office=office, kind=kind)
-    session.execute(own.where(RememberedChoice.layout.in_({layout.key for layout in layouts.values()})))
+    session.execute(own.where(RememberedChoice.layout.in_(_keys(layouts))))
     shared = {"office": office, "kind": kind, "magnitude": _magnitude(interpretation), "changed_at": now}
-    session.add_all(
-        RememberedChoice(layout=key, aspect=aspect, heading=heading, value=chosen.pop(), **shared)
-        for (key, aspect, heading), chosen in values.items()
+    rows = [
+        {"layout": key, "aspect": aspect, "heading": heading, "value": chosen.pop(), **shared}
+        for (key, aspect, heading), chosen in sorted(values.items())
         if len(chosen) == 1  # Otherwise it depends on the sheet, not on the layout.
-    )
+    ]
+    if rows:  # A colleague may be importing the same form into another target.
+        dialect = sqlite if session.connection().dialect.name == "sqlite" else postgresql
+        session.execute(dialect.insert(RememberedChoice).on_conflict_do_nothing(), rows)
 
 
 def forget(session: Session, office: str, kind: str, opened: Opened, interpretation: Interpretation) -> None:
     """Delete the choices that an office would be given for a file."""
-    layouts = header_layouts(opened, interpretation).values()
-    same_layout = RememberedChoice.layout.in_({layout.key for layout in layouts})
-    same_heading = RememberedChoice.heading.in_({key for layout in layouts for key in layout.headings.values()})
+    layouts = header_layouts(opened, interpretation)
+    headers = _headers(_stored(session, office, kind), opened)
+    same_layout = RememberedChoice.layout.in_(_keys(layouts) | {row.layout for _first, row in headers.values()})
+    same_heading = RememberedChoice.heading.in_({key for one in layouts.values() for key in one.headings.values()})
     matches = same_layout | (same_heading & (RememberedChoice.layout == _ANY_LAYOUT))
     session.execute(delete(RememberedChoice).filter_by(office=office, kind=kind).where(matches))
 
 
 def recall(session: Session, office: str, kind: str, opened: Opened, interpret: Interpret) -> Recalled:
     """Return the remembered choices for a file. `interpret` reads the file with the given choices."""
-    query = select(RememberedChoice).filter_by(office=office, kind=kind).order_by(RememberedChoice.changed_at.desc())
-    rows = session.scalars(query.limit(_MOST_RECALLED)).all()
+    rows = _stored(session, office, kind)
     if not rows:
         return Recalled()
     current = interpret({})
-    layouts = header_layouts(opened, current)
-    applied, is_safe = _columns(rows, layouts, current)
+    headers = _headers(rows, opened)
+    applied = {
+        choice_key(Aspect.HEADER_ROWS, sheet=sheet): _span(first, int(row.value))
+        for sheet, (first, row) in headers.items()
+    }
+    headed = interpret(applied) if applied else current
+    layouts = header_layouts(opened, headed)
+    columns, is_safe = _columns(rows, layouts, headed)
+    applied |= columns
+    data = (at for at, role in current.roles.items() if role is RowRole.DATA and at.sheet in headers)
+    drops_rows = any(at.row < headers[at.sheet][0] for at in data)
     if applied:
-        if not is_safe or _is_worse(trial := interpret(applied), current):
+        if drops_rows or not is_safe or _is_worse(trial := interpret(applied), current):
             return Recalled(offered=applied)
         current = trial
     for aspect in _APPLIED:
@@ -96,6 +108,45 @@ def recall(session: Session, office: str, kind: str, opened: Opened, interpret: 
     return Recalled(applied, offered)
 
 
+def _stored(session: Session, office: str, kind: str) -> Sequence[RememberedChoice]:
+    query = select(RememberedChoice).filter_by(office=office, kind=kind).order_by(RememberedChoice.changed_at.desc())
+    return session.scalars(query.limit(_MOST_RECALLED)).all()
+
+
+def _keys(layouts: _Layouts) -> set[str]:
+    return {key for layout in layouts.values() for key in (layout.key, layout.exact_key)}
+
+
+def _entries(choice: Choice, opened: Opened, layouts: _Layouts) -> Iterator[tuple[str, str, str]]:
+    """Yield the layout, heading and value to store. Header rows are stored by their text, with their count."""
+    for layout in _layouts_of(choice.sheet, layouts):
+        heading = layout.headings.get(choice.subject) if choice.subject else ""
+        if choice.aspect is Aspect.HEADER_ROWS and (numbers := parse_rows(choice.value)):
+            sheet = next(one for one in opened.sheets if one.name == choice.sheet)
+            if text := header_candidates(sheet, len(numbers)).get(numbers[0]):
+                yield layout.key, text, str(len(numbers))
+        elif heading is not None and choice.aspect in (Aspect.COLUMN, *_APPLIED, *_OFFERED):
+            yield layout.key, heading, choice.value
+            if choice.aspect is Aspect.COLUMN:
+                yield layout.exact_key, heading, choice.value
+
+
+def _headers(rows: Sequence[RememberedChoice], opened: Opened) -> dict[str | None, tuple[int, RememberedChoice]]:
+    """Return the sheets that have a remembered header, each with the row where it begins. The latest one wins."""
+    headers = [row for row in rows if row.aspect == Aspect.HEADER_ROWS]
+    found = {}
+    for sheet in opened.sheets:
+        blocks = {height: header_candidates(sheet, int(height)) for height in {row.value for row in headers}}
+        matches = ((first, row) for row in headers for first, text in blocks[row.value].items() if text == row.heading)
+        if match := next(matches, None):
+            found[sheet.name] = match
+    return found
+
+
+def _span(first: int, height: int) -> str:
+    return f"{first}-{first + height - 1}" if height > 1 else str(first)
+
+
 def _columns(
     rows: Sequence[RememberedChoice], layouts: _Layouts, proposal: Interpretation
 ) -> tuple[dict[str, str], bool]:
@@ -107,13 +158,14 @@ def _columns(
     for sheet, layout in layouts.items():
         for column, heading in layout.headings.items():
             key = choice_key(Aspect.COLUMN, column, sheet)
-            value = known.get((layout.key, heading)) or known.get((_ANY_LAYOUT, heading))
+            exact = known.get((layout.exact_key, heading)) or known.get((_ANY_LAYOUT, heading))
+            value = known.get((layout.exact_key, heading)) or known.get((layout.key, heading)) or exact
             if value is None and not proposal.outcome.count and heading in latest:
                 value, is_safe = latest[heading], False  # An unreadable file may be a variant of a known form.
             if value is None:
                 continue
             choices[key], stated = value, proposed.get(key, "")
-            if value != stated and any(meaning.startswith(OF_YEAR) for meaning in (value, stated)):
+            if value not in (stated, exact) and any(meaning.startswith(OF_YEAR) for meaning in (value, stated)):
                 is_safe = False
     return choices, is_safe
 
@@ -123,9 +175,11 @@ def _settings(
 ) -> dict[str, RememberedChoice]:
     """Return what is remembered for the choices of one aspect that the file leaves open."""
     known = {(row.layout, row.heading): row for row in rows if row.aspect == aspect}
+    # No cell states where a record starts; the reader only infers it from one.
+    origins = (Origin.ASSUMED, Origin.FILE) if aspect is Aspect.RECORD_START else (Origin.ASSUMED,)
     found = {}
     for choice in current.choices:
-        if choice.aspect is aspect and choice.origin is Origin.ASSUMED:
+        if choice.aspect is aspect and choice.origin in origins:
             matches = {
                 known.get((layout.key, layout.headings.get(choice.subject, choice.subject)))
                 for layout in _layouts_of(choice.sheet, layouts)

@@ -1,6 +1,7 @@
 """An office's choices help with its next file, and never make that file silently wrong."""
 
 import datetime as dt
+from functools import partial
 from importlib import import_module
 
 import pytest
@@ -14,6 +15,8 @@ from workflows.imports.models import RememberedChoice
 from workflows.imports.remembered import Recalled, forget, recall, remember
 from workflows.lists.errors import FileUnreadable
 from workflows.lists.formats.format_detection import open_file
+from workflows.lists.indicators import read_indicators
+from workflows.lists.opinions import read_opinions
 from workflows.lists.projects import read_projects
 
 NOW = dt.datetime(2026, 12, 1, tzinfo=dt.UTC)
@@ -74,15 +77,15 @@ def test_a_unit_is_not_applied_against_the_file(session, rows):
     assert recalled(session, rows) == Recalled()
 
 
-def test_the_year_of_a_column_is_only_offered(session):
+def test_the_year_of_a_column_is_applied_to_the_same_headings(session):
     rows = [("งานที่จะทำ", "ก้อนแรก"), ("สร้างฝาย", 500_000)]
     imported(session, rows, {"column:A": "name", "column:B": "year:2028"})
 
-    assert recalled(session, rows) == Recalled(offered={"column:A@new": "name", "column:B@new": "year:2028"})
+    assert recalled(session, rows) == Recalled({"column:A@new": "name", "column:B@new": "year:2028"})
 
 
 def test_choices_about_one_file_are_not_stored(session):
-    choices = {"row:3": "note", "range": "A1:C3", "header_rows": "1", "period": "2028", "mismatch": "accept"}
+    choices = {"row:3": "note", "range": "A1:C3", "period": "2028", "mismatch": "accept"}
     imported(session, [*LARGE, ("รวม", None, 99_000)], choices)
 
     assert session.scalars(select(RememberedChoice)).all() == []
@@ -106,12 +109,67 @@ def test_a_column_that_breaks_a_matching_total_is_only_offered(session):
     assert recalled(session, [*rows, ("รวม", None, 700_000)]) == Recalled(offered={"column:B@new": "total"})
 
 
-def test_columns_from_before_the_upgrade_apply_to_any_layout(session):
+@pytest.mark.parametrize("field", ["unit", "year:2029"])
+def test_columns_from_before_the_upgrade_apply_to_any_layout(session, field):
     migration = import_module("migrations.versions.20261231_0951_remembered_choices")
     with Operations.context(MigrationContext.configure(session.connection())):
         migration.downgrade()
-        values = "'TH-52', 'projects', 'เจ้าเรื่อง', 'unit', '2026-12-01 00:00:00'"
+        values = f"'TH-52', 'projects', 'เจ้าเรื่อง', '{field}', '2026-12-01 00:00:00'"
         session.execute(text(f"INSERT INTO web_list_column VALUES ({values})"))
         migration.upgrade()
 
-    assert recalled(session, LARGE) == Recalled({"column:B@new": "unit"})
+    assert recalled(session, LARGE) == Recalled({"column:B@new": field})
+
+
+def test_the_year_of_a_column_is_only_offered_once_the_other_years_have_moved(session):
+    rows = [("โครงการ", "ปี 2571", "ก้อนถัดไป"), ("สร้างฝาย", 500_000, 600_000)]
+    imported(session, rows, {"column:C": "year:2029"})
+    later = [("โครงการ", "ปี 2572", "ก้อนถัดไป"), rows[1]]
+
+    assert recalled(session, rows) == Recalled({"column:C@new": "year:2029"})
+    assert recalled(session, later) == Recalled(offered={"column:C@new": "year:2029"})
+
+
+def test_header_rows_are_found_by_their_text_and_can_be_forgotten(session):
+    rows = [("แบบ", "กอง"), ("งานที่จะทำ", "ก้อนแรก"), ("ย่อ", "เต็ม"), ("สร้างฝาย", 500_000)]
+    imported(session, rows, {"header_rows": "2-3", "column:A": "name", "column:B": "total"})
+
+    expected = {"header_rows@new": "3-4", "column:A@new": "name", "column:B@new": "total"}
+    assert recalled(session, [("บัญชีใหม่",), *rows]) == Recalled(expected)
+    assert recalled(session, LARGE) == Recalled()
+    assert recalled(session, [*LARGE, *rows]).applied == {}, "it would drop the table above"
+
+    opened = open_file(workbook(*rows))
+    forget(session, "TH-52", "projects", opened, interpret(opened, {}))
+    assert recalled(session, rows) == Recalled()
+
+
+def recalled_with(session, read, choices, first, second=None):
+    old, new = (open_file(workbook(*rows, sheet="S")) for rows in (first, second or first))
+    remember(session, "TH-52", "list", old, read(old, choices=choices).interpretation, now=NOW)
+    return recall(session, "TH-52", "list", new, lambda given: read(new, choices=given).interpretation)
+
+
+def test_a_date_order_is_applied_unless_the_file_shows_another(session):
+    rows, choices = [("วันที่", "ความคิดเห็น"), ("3/4/2026", "ขอฝาย")], {"date_order:A@S": "mdy"}
+
+    assert recalled_with(session, read_opinions, choices, rows) == Recalled(choices)
+    assert recalled_with(session, read_opinions, choices, rows, [*rows, ("25/4/2026", "ขอถนน")]) == Recalled()
+
+
+def test_a_record_start_is_applied_unless_it_breaks_a_count(session):
+    rows = [("ที่", *HEADS), (1, *LARGE[1]), (None, "ปลูกป่า"), (2, *LARGE[2])]
+    unnumbered = [row[1:] for row in rows]
+    imported(session, unnumbered, {"record_start": "amount"})
+    imported(session, rows, {"record_start": "row"})
+
+    assert recalled(session, unnumbered) == Recalled({"record_start@new": "amount"})
+    assert recalled(session, [*rows, (None, "รวม 2 โครงการ")]) == Recalled()
+
+
+def test_an_area_and_a_decimal_mark_are_only_offered(session):
+    rows = [("ตัวชี้วัด", "หน่วยนับ", "ปี 2566"), ("รายได้", "บาท", "4,25"), ("หนี้", "บาท", "2,525")]
+    read = partial(read_indicators, province="TH-52")
+
+    found = recalled_with(session, read, {"area": "TH", "decimal_mark": "comma"}, rows)
+    assert (found.applied, set(found.offered.values())) == ({}, {"TH", "comma"})
