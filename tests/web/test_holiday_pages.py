@@ -247,8 +247,8 @@ def test_days_off_on_several_sheets_are_named_with_them(drafting: Product) -> No
 
     shown = as_(drafting, ADMIN).post("/holidays/import", {"file": (io.BytesIO(file.getvalue()), "a.xlsx")}).text
 
-    _heading, hidden, formula, area = lxml.html.fromstring(shown).xpath("//*[@data-unread-parts]//p//text()")
-    assert "ประเทศ" in area
+    _heading, hidden, formula = lxml.html.fromstring(shown).xpath("//*[@data-unread-parts]//p//text()")
+    assert "ประเทศ" in lxml.html.fromstring(shown).xpath("string(//*[@data-assumed])")
     assert ("“ร่าง”" in hidden, "A3" in formula, "ยังไม่ประกาศ" in shown) == (True, True, False)
     assert "2570 · 2<" in shown
     assert "2571 · 2<" in shown

@@ -1,6 +1,7 @@
 """Every kind of table is uploaded, corrected and imported in the same way, on a page and by command."""
 
 import io
+import json
 import re
 import shlex
 from contextlib import closing
@@ -8,15 +9,27 @@ from functools import partial
 
 import pytest
 from lxml import html
-from sqlalchemy import func, select
+from sqlalchemy import func, select, update
 from werkzeug.datastructures import MultiDict
 
 from tests.support.command import Command
 from tests.support.import_cases import ADMIN, CASES, SECOND
-from tests.support.opinions import open_hearing
+from tests.support.list_files import workbook
+from tests.support.opinions import open_hearing, uid_of
+from tests.support.undo import dependencies
+from tests.support.writing import added, content_of
+from tests.web.test_plan_pages import LAMPANG, PLANNER
+from tests.web.test_projects_of_offices import AGRI, DUE
+from web.privacy.exports import export
+from web.privacy.person import find_subject
 from web.privacy.tables import table
+from workflows.content.assignments.assign_parts import offices_to_ask
+from workflows.content.kinds import ProjectSet
 from workflows.imports.models import StoredImport
 from workflows.lists.formats.format_detection import open_file
+from workflows.organization.appointments import Appointment, appoint_all
+from workflows.organization.endings import bring_to_end
+from workflows.organization.models import Holding
 
 every_kind = pytest.mark.parametrize("case", CASES.values(), ids=CASES)
 
@@ -121,14 +134,97 @@ def test_unknown_headings_are_corrected_in_the_preview_and_remembered(product, k
     assert count(product, "import_remembered_choice") == len(columns)
 
 
+def statuses(browser, number=1):
+    url = f"/imports/{number}"
+    pages = [browser.get(url + end) for end in ("", "/rejected", "/undo")]
+    forms = [browser.post(url + end, {}) for end in ("/choices", "/undo")]
+    return {one.status_code for one in (*pages, *forms)}
+
+
+def assign_set(product, uid, position=AGRI):
+    answer = product.browser(PLANNER).post(f"{LAMPANG}/project-sets/assign?set={uid}", DUE | {"v:position": position})
+    assert answer.status_code == 303
+
+
 @every_kind
 def test_the_shared_routes_have_the_permissions_of_the_kind(product, case):
-    upload(product.browser(case.person), case, case.file())
+    browser = product.browser(case.person)
+    send(browser, case, upload(browser, case, case.file()))
+    upload(browser, case, case.file())
+    assert statuses(browser, 2**70) == {404}
 
-    for position in ("agency@TH-52-AGRI", "province_strategy@TH-51"):
+    for position in (AGRI, "province_strategy@TH-51"):
         other = product.browser(product.holder(position).actor.id)
-        answers = other.get("/imports/1"), other.get("/imports/1/rejected"), other.post("/imports/1/choices", {})
-        assert {one.status_code for one in answers} <= {403, 404}
+        assert statuses(other) | statuses(other, 2) <= {403, 404}
+
+    with product.engine.unit_of_work() as uow:
+        for term in uow.session.scalars(select(Holding).filter_by(person_id=case.person)).all():
+            bring_to_end(term, uow.now, "ย้าย", uow.actor, now=uow.now)
+        appoint_all(uow.session, [Appointment(case.person, AGRI, uow.now)], actor=uow.actor, now=uow.now)
+    browser = product.browser(case.person)
+    assert statuses(browser) | statuses(browser, 2) <= {403, 404}
+    assert states(product) == ["applied", "preview"]
+
+
+def test_the_writer_of_an_office_reaches_only_their_own_imports(product):
+    with product.engine.reading() as read:
+        others = offices_to_ask(read.session, "TH-52", read.now).keys() - {AGRI}
+    case, positions = CASES["projects"], (AGRI, min(others))
+    for position in positions:
+        assign_set(product, added(product, ProjectSet(name=position)), position)
+    own, other = (product.browser(product.holder(position).actor.id) for position in positions)
+    send(own, case, upload(own, case, case.file()))
+    upload(product.browser(PLANNER), case, case.file())
+
+    assert statuses(other) == statuses(own, 2) == {404}
+    own.post("/imports/1/undo", {})
+    assert states(product) == ["undone", "preview"]
+
+
+def test_an_assigned_item_prevents_the_undo(product):
+    case, browser = CASES["projects"], product.browser(PLANNER)
+    send(browser, case, upload(browser, case, workbook(("ชุดโครงการ", *case.columns), ("ชุดน้ำ", *case.rows[0]))))
+    assign_set(product, uid_of(product, "ชุดน้ำ"))
+
+    assert ("assigned", "ชุดน้ำ") in dependencies(product.engine, 1)
+
+
+@every_kind
+def test_an_unrecognised_table_beside_a_hidden_sheet_opens_and_its_text_stays_text(product, case):
+    text, browser = '"><b id=typed>{{7}}%(x)s', product.browser(case.person)
+    file = workbook(("กก", text), (text, "ขข"), sheet=text, more={f"ซ่อน{text}": [("x",)]}, hidden_sheets=[f"ซ่อน{text}"])
+    page = html.fromstring(upload(browser, case, file).text)
+
+    assert f"ซ่อน{text}" in page.xpath("string(//main)")
+    assert text in page.xpath("//*[@id='sheet']//td/text()")
+    assert not page.xpath("//*[@id='typed']")
+
+
+def test_a_command_applies_the_years_that_the_office_has_mapped(product, sqlite_url, tmp_path):
+    case, browser = CASES["projects"], product.browser(PLANNER)
+    upload(browser, case, case.file(recognised=False))
+    send(browser, case, correct(browser, {"column:B": "name", "column:C": "year:2028"}))
+    (file := tmp_path / "next.xlsx").write_bytes(case.file((4, "ซ่อมถนน", 800_000), recognised=False))
+
+    assert Command(sqlite_url, tmp_path)(*case.command, str(file)).exit_code == 0
+    assert content_of(product).money(uid_of(product, "ซ่อมถนน")) == {2028: 80_000_000}
+
+
+def test_privacy_reports_list_imports_as_staff_lists_and_content_lists(product, sqlite_url, tmp_path):
+    for case in CASES.values():
+        upload(product.browser(case.person), case, case.file())
+    with product.engine.unit_of_work() as uow:
+        admin, planner = (
+            json.loads("".join(export(uow.session, find_subject(uow.session, one), uow.now, texts=True)))["tables"]
+            for one in (ADMIN, PLANNER)
+        )
+        uow.session.execute(update(StoredImport).values(changed_at=uow.now.replace(year=2000)))
+    assert [(row["province"], row["taken_at"]) for row in admin["web_staff_list"]["rows"]] == [("TH-52", None)]
+    projects, opinions = planner["web_content_list"]["rows"]
+    assert projects["document_id"] == opinions["document_id"] == int(projects["scope"])
+
+    report = Command(sqlite_url, tmp_path)("privacy", "sweep").stdout
+    assert re.findall(r"web_(\w+)_list\W+(\d+)", report) == [("content", "3"), ("staff", "1")]
 
 
 @pytest.mark.parametrize("kind", ["staff", "holidays"])
@@ -171,6 +267,7 @@ def test_the_sheet_offers_the_columns_of_its_kind_and_an_unchanged_form_chooses_
     form = html.fromstring(page.text).get_element_by_id("sheet")
 
     assert import_form(page, case) is None, "an import would ignore unsaved corrections"
+    assert "data-line" not in page.text, "paging through the sheet does not compare the rows again"
     assert set(case.columns.values()) <= set(form.inputs["choice:column:A@รายชื่อ"].value_options)
     assert [label for label in form.xpath(".//option/text()") if label.isascii()] == []
     assert 'value="reset"' not in browser.get(browser.post(form.action, dict(form.form_values())).location).text

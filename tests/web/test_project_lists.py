@@ -329,8 +329,9 @@ def test_names_are_matched_for_all_projects_and_the_same_list_leaves_what_people
     small, wrong = said(planner.get(address), "//*[@data-on-total]//li[not(@data-may-double)]")
     assert ("ล้านบาท (1)" in small, small[-1], "ผลรวมรายปี (1)" in wrong, wrong[-1]) == (True, "3", True, "2")
     unitless = upload(planner, workbook(HEADS[:1] + HEADS[3:], ("อ่าง", 4.528, None, 4.528))).location
-    millions = answer_questions(planner, unitless, "baht", "4.528", "4.528")
-    assert "4.528 น่าจะเป็นล้านบาท" in said(millions, "//*[@data-unitless]")[0]
+    millions = answer_questions(planner, unitless, "baht")
+    assert "4.528" in " ".join(said(millions, "//*[@class='doubt']"))
+    assert said(millions, "//*[@data-read]//*[@data-amounts-left-out]")
     assert "อ่านเป็นตัวเลขไม่ได้" not in millions.text
     strange = planner.get(upload(planner, workbook(HEADS, ("ฝายใหม่", None, "อ.เสลภูมิ", 5_000, None, 6_000))).location)
     assert "อยู่ใน จ.ร้อยเอ็ด" in said(strange, "//*[@id='take']//*[@role='note']")[0]

@@ -47,7 +47,7 @@ def sentence(page):
 def test_a_clean_file_is_compared_and_marked_without_any_control(planner):
     page = planner.get(upload(planner, CLEAN).location)
 
-    assert sentence(page).startswith("The file says 2 projects and 6,500,000 baht; we read 2 projects and 6,500,000")
+    assert sentence(page).startswith("The file says 6,500,000 baht; we read 2 projects and 6,500,000")
     assert find(page, "//tr/@data-role") == ["heading", "heading", "data", "data", "total"]
     assert find(page, "//@data-column")[1:] == ["name", "ignore", "year:2028"]
     assert "สร้างฝาย <b>" in said(page, f"{SHEET}//td")
@@ -118,7 +118,7 @@ def test_an_area_is_entered_by_name_and_a_period_in_the_buddhist_era(planner):
     assert said(correct(planner, url), "//*[@class='sheet-choices']") == [shown]
 
 
-def test_unknown_headings_open_the_controls_and_their_years_are_offered_next_time(planner):
+def test_unknown_headings_open_the_controls_and_their_years_are_applied_next_time(planner):
     file = workbook(("งานที่จะทำ", "ก้อนแรก"), ("สร้างฝาย", 500_000), sheet="S")
     url = upload(planner, file).location
     assert find(planner.get(url), f"{SHEET}//select")
@@ -126,8 +126,8 @@ def test_unknown_headings_open_the_controls_and_their_years_are_offered_next_tim
     assert not find(take(planner, url), SHEET)
 
     page = planner.get(upload(planner, file).location)
-    assert "500,000" not in sentence(page)
-    assert "500,000" in sentence(send(planner, page, REMEMBERED, {"act": "reuse"}))
+    assert "500,000" in sentence(page)
+    assert find(page, REMEMBERED)
 
 
 def test_further_rows_of_a_record_are_marked_and_a_sheet_can_be_skipped(planner):

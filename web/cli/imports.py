@@ -37,12 +37,12 @@ def read_rows(
 ) -> Parsed:
     """Read a table. Print its questions with the options that answer them; only a dry run continues after that."""
     parsed = read_table(session, reader, opened, choices, office=office)
-    if parsed.refusal is not None:
-        raise parsed.refusal
     if remembered := [f"{key}={value}" for key, value in parsed.choices.items() if key not in choices]:
         click.echo(_("Remembered from your office's last import: %(choices)s", choices=", ".join(remembered)), err=True)
     for question in parsed.interpretation.questions:
         click.echo("\n".join(question_lines(question, parsed.table_kind)), err=True)
+    if parsed.refusal is not None:
+        raise parsed.refusal
     if parsed.interpretation.questions and not dry_run:
         refusal = _("Nothing was imported. Answer the question about the file first.")
         raise click.ClickException(f"{refusal} [{QuestionsOpen.code}]")

@@ -14,8 +14,9 @@ from web.core.http.downloads import download
 from web.imports.importer import Importer, Page, TableImporter
 from web.imports.sheet import SheetPreview
 from web.imports.undo import undo_status
-from web.text.lists import other_kind_words, place_words
+from web.text.lists import notices_of, other_kind_words, place_words
 from workflows.files.kinds import XLSX
+from workflows.imports.codec import build, parse
 from workflows.imports.models import ImportState, StoredImport
 from workflows.imports.store import (
     KEPT_FOR,
@@ -26,7 +27,7 @@ from workflows.imports.store import (
     recent_imports,
     source_of,
 )
-from workflows.lists.findings import Place
+from workflows.lists.findings import Finding, Place
 from workflows.spreadsheets import Sheet, as_workbook
 
 
@@ -46,17 +47,20 @@ def import_page(
     """Render the preview of an import, or its result. `sheet` carries a correction that was refused."""
     with reading() as read:
         stored = importer.find(read, import_id)
+        sheet = sheet or sheet_of(read, importer, stored)
         if stored.state == ImportState.UNDONE:
             page = Page("imports/undone.html")
         elif not stored.is_preview:
             page = importer.result(read, stored)
+        elif stored.content and sheet and sheet.is_editing and not sheet.is_unrecognised:
+            page = Page("imports/page.html")  # Comparing the rows with the target takes seconds for a long list.
         elif stored.content:
             page = importer.preview(read, stored)
         else:
             other = options_of(stored).get("looks_like")
             words = other_kind_words(stored.name, stored.table_kind, other) if other else ""
-            page = Page("imports/unrecognised.html", {"other_kind": words})
-        sheet = sheet or sheet_of(read, importer, stored)
+            causes = build(parse(stored.options).get("causes", []), list[Finding])
+            page = Page("imports/unrecognised.html", {"other_kind": words, "notices": notices_of(causes)})
         return render_template(
             page.template,
             importer=importer,
