@@ -25,7 +25,7 @@ from workflows.lists.tables import OF_YEAR, FieldOf, IsLine, Table, find_tables,
 from workflows.lists.values.amounts import read_number, says_nothing
 from workflows.lists.values.areas import is_province
 from workflows.lists.values.years import split_years
-from workflows.thai import canonical, tidy
+from workflows.thai import BUDDHIST_ERA, canonical, tidy
 
 NUMBER, YEAR, REMARK = "number", "year", "remark"
 PLACE, OF_TAMBON, OF_DISTRICT, OF_PROVINCE = "place", "tambon", "district", "province"
@@ -152,7 +152,7 @@ def _lines_of(sheet: Sheet, field_of: FieldOf) -> IsLine:
     label_at: int | None = None  # the first column with a known heading
     for row in sheet.rows:
         years = _years_alone(row, field_of)
-        if years is None:
+        if years is None or (label_at is not None and _is_year_label(row, years, label_at)):
             lines.add(row.number)
         elif years and (years, _is_of_province(row)) not in headings:
             fields = [field_of(text) for value in row.values if any(map(str.isalpha, text := shown(value)))]
@@ -186,6 +186,12 @@ def _lines_of(sheet: Sheet, field_of: FieldOf) -> IsLine:
             label_at = next((at for at, one in enumerate(row.values) if isinstance(one, str) and field_of(one)), None)
         is_titled = years == () and sum(value is not None for value in row.values) == 1
     return lambda row: row.number in lines
+
+
+def _is_year_label(row: Row, years: Sequence[int], label_at: int) -> bool:
+    """Return whether a row has a year as its label, and repeats it in the common era beyond the values."""
+    is_translated = bool(years) and list(years[1:]) == [years[0] - BUDDHIST_ERA]
+    return is_translated and [*map(shown, row.values[label_at : label_at + 2])] == [str(years[0]), ""]
 
 
 def _is_of_province(row: Row) -> bool:

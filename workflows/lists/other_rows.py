@@ -10,7 +10,7 @@ from workflows.thai import canonical
 
 _NOTE: Final = re.compile(
     r"(?:หมายเหตุ|ที่มา(?:ของ|ข้อมูล|จาก|(?![ก-๙]))|แหล่งข้อมูล|ข้อมูล\s*(?:ณ|จาก)|\*|note\b|source\b|remark|จัดทำโดย"
-    r"|หน้า(?:ที่)?\s*\d(?![\d. ]*(?:เมตร|ม\.|นิ้ว))|\.{3})",
+    r"|หน้า(?:ที่)?\s*\d(?![\d. ]*(?:เมตร|ม\.|นิ้ว))|\.{3}|\d/ ?[ก-๙a-z]{3})",
     re.IGNORECASE,
 )
 _SIGNATURE: Final = re.compile(r"\(?\s*(?:ลงชื่อ|ลงนาม|ผู้จัดทำ|ผู้รายงาน|ผู้รับรอง|ผู้ตรวจ|ผู้ให้ข้อมูล|ขอรับรอง)")
@@ -22,7 +22,7 @@ def is_note(texts: Sequence[str]) -> bool:
     """Tell whether a row is a remark or a rule of signs, not a line."""
     if len(texts) == 1 and not any(map(str.isalnum, texts[0])):
         return True
-    return len(texts) <= _FEW and _NOTE.match(canonical(texts[0])) is not None
+    return (len(texts) <= _FEW or texts[0].endswith(":")) and _NOTE.match(canonical(texts[0])) is not None
 
 
 def is_signature(texts: Sequence[str], *, is_signed: bool) -> bool:

@@ -25,6 +25,7 @@ OF_YEAR: Final = "year:"
 """Begins the field of a column of one year: `year:2028`."""
 
 _HIGHEST: Final = 4  # rows of headings
+_HIGHEST_OF_FIGURES: Final = 10  # Yearbooks type each line of a heading, in two languages, in a row of its own.
 _LONGEST: Final = 120  # letters of one
 _SIGNS: Final = re.compile(r"[^0-9a-z\u0e01-\u0e3a\u0e40-\u0e4e]+")
 _NUMBERED: Final = re.compile(r"\(?(\d{1,2})\)?")
@@ -319,7 +320,7 @@ class _Finder:
         first, last = head.first, head.last
         while first > free and last - first < _HIGHEST and belongs(rows[first - 1]):
             first -= 1
-        while last + 1 < len(rows) and last - first < _HIGHEST and belongs(rows[last + 1]):
+        while last + 1 < len(rows) and last - first < _HIGHEST_OF_FIGURES and belongs(rows[last + 1]):
             last += 1
         return self.head(first, last)
 

@@ -15,6 +15,7 @@ from workflows.lists.indicators.headings import (
     AREA_CODE,
     DIMENSION,
     FIELDS,
+    GRAND_TOTAL,
     LOCAL,
     MEASURE,
     MONTH,
@@ -24,6 +25,7 @@ from workflows.lists.indicators.headings import (
     PART,
     REGION,
     REVISED,
+    ROLE,
     SOURCE,
     STATUS,
     UNIT,
@@ -32,7 +34,7 @@ from workflows.lists.indicators.headings import (
     field_of,
 )
 from workflows.lists.indicators.locations import ABOVE_PROVINCE, Level, in_title, locate
-from workflows.lists.indicators.measures import is_unit, split_mark, split_unit
+from workflows.lists.indicators.measures import is_unit, shared_unit, split_mark, split_unit
 from workflows.lists.indicators.periods import period_in_column, split_period
 from workflows.lists.other_rows import TOTAL, is_note
 from workflows.lists.sheets import Value, shown
@@ -65,6 +67,8 @@ class ColumnMeanings:
         visible = (at for at in range(max(headed, default=-1) + 1) if at not in table.sheet.hidden_columns)
         self.columns = {at: headed.get(at, Column(at, "", None)) for at in visible}
         self.samples = {at: self.texts(at, _SAMPLE) for at in self.columns}
+        self.classes: list[int] = []
+        """The columns whose labels classify the measure of the title, and name their series without it."""
 
     def texts(self, at: int, limit: int | None = None) -> list[str]:
         """Return the different texts of a column, in the order of the rows."""
@@ -109,17 +113,18 @@ class ColumnMeanings:
         self._add_separating_columns(fields, headings)
         values = [headings[at] for at, field in fields.items() if field == VALUE]
         if MEASURE not in fields.values() and not all(one.measure != one.part for one in values):
-            names = (at for at, field in fields.items() if field == DIMENSION and self.columns[at].field is None)
+            unknown = (at for at, field in fields.items() if field == DIMENSION and self.columns[at].field is None)
+            names = [at for at in unknown if not self._has_numbers(at) and not self._level(at)]
             if (first := next((at for at in names if self._names_measures(at)), None)) is not None:
                 fields[first] = MEASURE
+            elif any(one.field for one in self.columns.values()):
+                self.classes = names
         if any(one.period.year for one in values) and YEAR not in fields.values():  # sums and means of the years
             fields |= {at: IGNORE for at, field in fields.items() if field == VALUE and not headings[at].period.year}
         return fields
 
     def _names_measures(self, at: int) -> bool:
         """Return whether a column of labels names measures, and not just the classes of the one in the title."""
-        if self._has_numbers(at) or self._level(at):
-            return False
         is_mixed = any(split_unit(text)[1] or locate(text, (PROVINCE,), ()).is_certain for text in self.samples[at])
         return is_mixed or not any(map(_BROKEN_DOWN.search, self._titles))
 
@@ -138,6 +143,8 @@ class ColumnMeanings:
     def _has_numbers(self, at: int) -> bool:
         if _OF_LAND.search(self.columns[at].heading) and any(map(_RAI_NGAN_WA.fullmatch, self.samples[at])):
             return True  # They are reported as unreadable values, and must not become labels.
+        if self.samples[at] and all(map(GRAND_TOTAL.fullmatch, self.samples[at])):
+            return False
         return not self._most(at, lambda text: read_number(split_mark(text)[0]) is None)
 
     def _by_heading(self, column: Column, heading: Figures) -> str | None:
@@ -170,6 +177,8 @@ class ColumnMeanings:
         is_dimension = False
         if field == STATUS:
             is_dimension = not any(split_mark(text)[1] or _FINAL.search(text) for text in self.samples[at])
+            if is_dimension and self._is_translation(at):
+                return IGNORE
         elif field == MONTH:
             is_dimension = not self._most(at, lambda text: any(period_in_column(text, column.heading)[0]))
         elif field == REGION:  # ภาคเกษตร
@@ -185,6 +194,16 @@ class ColumnMeanings:
         before = (one.at for one in self.columns.values() if one.at < at and one.field == MEASURE)
         return self.is_english(at) and any(not self.is_english(other) for other in before)
 
+    def _is_translation(self, at: int) -> bool:
+        """Return whether a column after the values has one English text for each Thai label before them."""
+        if not self.is_english(at) or self._has_numbers(at):
+            return False
+        thai = [other for other in self.columns if other < at and self.samples[other] and not self.is_english(other)]
+        if not thai or not any(self._has_numbers(other) for other in self.columns if thai[-1] < other < at):
+            return False
+        pairs = {(tuple(row[other] for other in thai), row[at]) for row in self._rows if at < len(row) and row[at]}
+        return len(pairs) == len(dict(pairs))
+
     def _by_cells(self, column: Column, before: Mapping[int, str]) -> str:
         at = column.at
         is_leading = VALUE not in before.values()
@@ -198,7 +217,8 @@ class ColumnMeanings:
             )
         if all(map(is_unit, self.samples[at])) and not any(one.field == UNIT for one in self.columns.values()):
             return UNIT
-        if not is_leading and not _CLASSIFIES.match(column.heading):
+        is_undated_value = ROLE.fullmatch(column.heading) and self._most(at, lambda text: shared_unit([text]))
+        if is_undated_value or not (is_leading or _CLASSIFIES.match(column.heading)) or self._is_translation(at):
             return IGNORE
         return MONTH if self._most(at, _is_period) else DIMENSION
 
@@ -236,6 +256,8 @@ class ColumnMeanings:
         for at in (*sorted(texts, key=self._has_numbers), *codes):
             if count == len(self._rows):
                 break
+            if self._is_translation(at):
+                continue
             is_number = self._has_numbers(at)
             is_only_value = at in codes and headings[values[-1]] == Figures()  # The last is headed just "value".
             is_label = is_only_value or (at in codes and self._counts_up(at))

@@ -22,7 +22,7 @@ from workflows.lists.indicators.locations import (
     members_of,
     of_code,
 )
-from workflows.lists.indicators.measures import multiplier
+from workflows.lists.indicators.measures import CONTINUED, Title, multiplier, read_titles
 from workflows.lists.indicators.periods import Period, combined, split_period
 from workflows.lists.indicators.series import Run
 from workflows.lists.interpretation.choices import Aspect, CellRef, Choice, Origin
@@ -63,6 +63,8 @@ class FileContext:
         self.unit, self.provinces, self.interpreter = unit, provinces, interpreter
         self.notes: list[str] = []
         self.titles: list[str] = []
+        self.last_table: tuple[Title, Location | None] = (Title(), None)
+        """The title and the stated area of the last table, which the next sheet can continue."""
 
     def is_own(self, location: Location) -> bool:
         """Return whether an area is the importing unit or lies in it."""
@@ -152,6 +154,23 @@ class SheetContext:
     def __init__(self, sheet: Sheet, file: FileContext, *, is_only_table: bool) -> None:
         self._sheet, self._file, self._is_only_table = sheet, file, is_only_table
         self._before: Location | None = None
+
+    def first_title(self, table: Table, of_sheet: Title) -> Title:
+        """Return what applies above the first table. A sheet marked `(ต่อ)` continues the one before it."""
+        title, area = self._file.last_table
+        is_marked = any(map(CONTINUED.search, (self._sheet.name or "", *table.above)))
+        if not is_marked or read_titles(table.above).measure not in (None, title.measure):
+            return of_sheet
+        self._before = None if in_title(self._sheet.name or "", self._file.provinces) else area
+        return replace(of_sheet, measure=title.measure).over(title)
+
+    def with_sheet_period(self, title: Title, of_sheet: Period, *, is_fiscal: bool) -> Title:
+        """Complete the period of a title from the name of its sheet, in a workbook with a sheet per month or year."""
+        stated = title.period
+        fits = not stated.year or of_sheet.reporting_year(is_fiscal=is_fiscal) in (0, stated.year)
+        if self._is_only_table or title.span or of_sheet.day or not fits:
+            return title
+        return replace(title, period=combined(stated, of_sheet, is_fiscal=is_fiscal))
 
     def stated_area(self, table: Table, *, continues: bool) -> Location | None:
         """Return the area that the titles of a table state, or that carries over from the table above it."""

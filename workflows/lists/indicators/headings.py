@@ -10,7 +10,7 @@ from typing import Final
 from workflows.lists.figures import COMMON_WORDS, NUMBER, OF_DISTRICT, OF_PROVINCE, OF_TAMBON, PLACE, YEAR, field_finder
 from workflows.lists.indicators.locations import Level, Location, locate
 from workflows.lists.indicators.measures import is_unit, split_mark, split_unit
-from workflows.lists.indicators.periods import FISCAL, NO_PERIOD, Period, combined, split_period
+from workflows.lists.indicators.periods import FISCAL, NO_PERIOD, Period, combined, split_period, split_span
 from workflows.lists.tables import OF_YEAR, Column, plain_heading
 from workflows.lists.values.areas import DISTRICT, PROVINCE
 from workflows.thai import canonical
@@ -62,12 +62,12 @@ _field_of_words: Final = field_finder(
 )
 
 _SAYS_NOTHING: Final = re.compile(r"ค่า|ค่าข้อมูล|ค่าตัวชี้วัด|ข้อมูล(?:รายปี|ย้อนหลัง|ปี)?|รายปี|จำนวน|(?:obs)?values?|")
-_ROLE: Final = re.compile(r"(?:ค่า|ข้อมูล)?(?:เป้าหมาย|ฐาน|พื้นฐาน|ผล(?:การดำเนินงาน|งาน)?)(?:รายปี)?|baseline|target|actual")
+ROLE: Final = re.compile(r"(?:ค่า|ข้อมูล)?(?:เป้าหมาย|ฐาน|พื้นฐาน|ผล(?:การดำเนินงาน|งาน)?)(?:รายปี)?|baseline|target|actual")
 _REMARK: Final = re.compile(r"[(\[].*[)\]]|[a-z]\.?", re.IGNORECASE)
 """Beside a year it names no measure."""
 _ENDS_IN_LETTER: Final = re.compile(r"\S[ _][a-z]$", re.IGNORECASE)
 _GROUPED_YEAR: Final = re.compile(r"^2[, ](5\d\d)$")  # in the format of the figures below it
-REVISED: Final = re.compile(r"(?<=\d{4}) ?r\d?$|(?<=\d{4}p)\d$", re.IGNORECASE)
+REVISED: Final = re.compile(r"(?:(?<=\d{4})|(?<=\d{4}\))) ?r\d?$|(?<=\d{4}p)\d$", re.IGNORECASE)
 """The mark of a revised year. Its values are ordinary ones."""
 
 
@@ -86,6 +86,8 @@ class Figures:
     mark: str | None = None
     beside: str = ""
     """The words of the measure that share a cell with the year."""
+    span: str = ""
+    """The part of the year that the values cover."""
 
 
 def field_of(heading: str) -> str | None:
@@ -103,8 +105,12 @@ def read_heading(column: Column, provinces: tuple[str, ...], *, is_fiscal: bool)
     """Return what the header cells of a column of values say."""
     found, words = Figures(), []
     is_fiscal = is_fiscal or bool(FISCAL.search(column.heading))
+    is_dated = split_period(split_span(canonical(column.heading))[0])[0].year or column.field
     for level in column.levels:
         text, unit = split_unit(REVISED.sub("", _GROUPED_YEAR.sub(r"2\1", canonical(level))))
+        if is_dated:
+            text, span = split_span(text)
+            found = replace(found, span=span or found.span)
         unmarked, mark = split_mark(text)
         period, rest = split_period(unmarked)
         if not any(period) and _ENDS_IN_LETTER.search(text):  # วิตามิน E
@@ -132,5 +138,5 @@ def split_role(figures: Figures) -> tuple[str, str]:
     """Return the words of a column that name a measure, and the others: `เป้าหมาย`, or `(r)` beside the year."""
     remark = figures.beside if _REMARK.fullmatch(figures.beside) else ""
     words = "".join(figures.measure.rsplit(remark, 1) if remark else figures.measure).split()
-    roles = [word for word in words if _ROLE.fullmatch(word)]
+    roles = [word for word in words if ROLE.fullmatch(word)]
     return " ".join(word for word in words if word not in roles), " ".join([*roles, remark]).strip()

@@ -8,6 +8,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 from decimal import Decimal
 from functools import cached_property
+from itertools import pairwise
 from typing import Final
 
 from workflows.lists.columns import IGNORE
@@ -30,7 +31,14 @@ from workflows.lists.indicators.headings import (
 )
 from workflows.lists.indicators.locations import Location, split_area
 from workflows.lists.indicators.measures import PERCENT, is_percentage, split_mark, split_unit
-from workflows.lists.indicators.periods import FISCAL, Period, period_in_column, periods_of_dates, runs_from_october
+from workflows.lists.indicators.periods import (
+    FISCAL,
+    Period,
+    period_in_column,
+    periods_of_dates,
+    runs_from_october,
+    split_span,
+)
 from workflows.lists.interpretation.interpreter import Interpreter
 from workflows.lists.other_rows import TOTAL
 from workflows.lists.reading.layouts import refine_columns
@@ -60,11 +68,15 @@ class Layout:
         """The field of each column that describes its row."""
         self.figures: dict[int, Figures] = {}
         self._decide(table, headings)
+        self.classes = {self.names[at] for at in self.cells.classes}
         self.counts = {at for at, one in self.figures.items() if one.period.year or self._is_small(at)}
         """The columns of values that surely hold no telephone or ID numbers."""
         self.translations = self._translations()
         self.areas = self._area_columns()
         self.indented = {one for at in self.areas if self.cells.is_indented(at) for one in (at - 1, at)}
+        pairs = (*pairwise(self.of(MEASURE, DIMENSION)), *pairwise(self.of(YEAR)))
+        self.sublabels = {at for before, at in pairs if columns[at].heading in ("", columns[before].heading)}
+        """The columns whose labels are indented below those of the column before them."""
         keys = [at for at in (*self.areas, *self.of(MEASURE, DIMENSION, *OF_PERIODS)) if at not in self.translations]
         self.nested = self.cells.nested(keys[0]) if len(keys) == 1 else set()
         """The labels that break down the row above them."""
@@ -72,6 +84,10 @@ class Layout:
         self.periods = {at: self._periods_of(table, at) for at in self.of(*OF_PERIODS)}
         """For each text of a period column: the period, its other words and its footnote mark."""
         self.has_dated_rows = any(one[0].year for known in self.periods.values() for one in known.values())
+        self.has_years = self.has_dated_rows or any(one.period.year for one in self.figures.values())
+        years = {at: one.field for at, one in columns.items() if (one.field or "").startswith(OF_YEAR)}
+        self.year_columns = set(years) if len(set(years.values())) > 1 else set()
+        """The columns that keep their year in a row that states another, such as the year of its baseline."""
         self._settle()
         self._settle_words()
         self.groups: list[list[int]] = []
@@ -132,7 +148,8 @@ class Layout:
         texts = {text: split_mark(REVISED.sub("", text)) for text in self.cells.texts(at)}
         month_first = bool(month_first_columns(table, [at], self._interpreter, Pattern.MONTHLY))
         read = {
-            text: period_in_column(bare, self.names[at], month_first=month_first) for text, (bare, _) in texts.items()
+            text: period_in_column(split_span(bare)[0], self.names[at], month_first=month_first)
+            for text, (bare, _) in texts.items()
         }
         periods = [period for period, _rest in read.values()]
         if not self.of(YEAR) and not any(one.year for one in periods):
@@ -165,7 +182,7 @@ class Layout:
         """Drop and report roles and remarks that do not distinguish columns. Report doubtful words beside years."""
         figures = self.figures
         parted = {at: split_role(one) for at, one in figures.items()}
-        keys = {at: (parted[at][0], one.unit, one.period, one.location) for at, one in figures.items()}
+        keys = {at: (parted[at][0], one.unit, one.period, one.span, one.location) for at, one in figures.items()}
         counts = Counter(keys.values())
         needed = {parted[at][1] for at, key in keys.items() if counts[key] > 1}
         has_others = bool(self.of(MEASURE)) or any(not one.beside for one in figures.values())
@@ -179,6 +196,8 @@ class Layout:
                 self.findings.append(replace(finding, text=stray))
             elif one.beside and (stray or has_others or is_once):
                 self.findings.append(replace(finding, text=one.beside, kind=MEASURE))
+            if one.span and not any(one.period[1:]):
+                self.findings.append(replace(finding, text=one.span, kind=MEASURE))
 
 
 def _unique(headings: Mapping[int, str]) -> dict[int, str]:

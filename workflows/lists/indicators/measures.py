@@ -9,11 +9,11 @@ from functools import lru_cache
 from typing import Final
 
 from workflows.lists.indicators.locations import locate
-from workflows.lists.indicators.periods import FISCAL, NO_PERIOD, Period, combined, split_period
+from workflows.lists.indicators.periods import FISCAL, NO_PERIOD, Period, combined, split_period, split_span
 from workflows.lists.offices import is_office
 from workflows.lists.other_rows import is_note
 from workflows.lists.sheets import narrow
-from workflows.lists.values.amounts import scale_of
+from workflows.lists.values.amounts import says_nothing, scale_of
 from workflows.lists.values.areas import PROVINCE, is_province
 from workflows.lists.values.years import split_years
 from workflows.thai import canonical
@@ -28,21 +28,24 @@ _UNITS: Final = (
 )
 _UNIT: Final = re.compile(
     r"\(? ?(?:หน่วย(?:นับ|วัด)?|unit) ?(?::|=|เป็น| ) ?(?P<called>[^():]{1,40}?) ?(?:\)"
-    rf"|$)|[(\[] ?(?P<known>{_UNITS}) ?[)\]]",
+    rf"|$)|[(\[] ?(?P<known>{_UNITS})(?:(?<=[ก-๙.])[ :]{{1,3}}[a-z][a-z. ]{{1,30}})? ?[)\]]",
     re.IGNORECASE,
 )
 _UNIT_ALONE: Final = re.compile(_UNITS, re.IGNORECASE)
+_WITH_UNIT: Final = re.compile(rf"(ร้อยละ) ?[\d.]+|[\d,.]+ ?({_UNITS})")
+CONTINUED: Final = re.compile(r" ?\((?:ต่อ|cont(?:inued|'?d)?\.?)\)", re.IGNORECASE)
 _PROVISIONAL: Final = (
     r"เบื้องต้น|ประมาณการ|คาดการณ์|ชั่วคราว|ไม่เป็นทางการ|ยังไม่(?:ครบ|สมบูรณ์|ยืนยัน)|provisional|preliminary|estimate"
 )
 _MARK: Final = re.compile(
-    rf" ?(?:\(?(?P<sign>\*+|(?<![a-z])[pe](?![a-z])|(?<= )\d/)\)?|\(?(?:ข้อมูล|ตัวเลข)?(?P<word>{_PROVISIONAL})\)?)$",
+    rf" ?(?:\(?(?P<sign>\*+|(?<![a-z])[pe](?![a-z])|(?:(?<= )|(?<=^25\d\d))\d/)\)?"
+    rf"|\(?(?:ข้อมูล|ตัวเลข)?(?P<word>{_PROVISIONAL})\)?)$",
     re.IGNORECASE,
 )
 _IN_NOTE: Final = re.compile(r"(\*+|(?<![\d/])\d/(?!\d))")
 _TABLE: Final = re.compile(r"(?:ตาราง(?:ที่)?|table|ตัวชี้วัด(?=ที่| ?[:\d])(?:ที่)?) ?[\d.-]* ?:? ?(?:แสดง)?", re.IGNORECASE)
 _DIVIDED: Final = re.compile(
-    r" ?(?:(?:จำแนก|แยก)(?:ตาม|เป็น|ราย)|(?:เป็น)?ราย(?:ภาค|จังหวัด|อำเภอ|ตำบล|ปี|เดือน(?![ก-๙])|ไตรมาส)|\(ต่อ\)|เรียงลำดับ).*"
+    r" ?(?:(?:จำแนก|แยก)(?:ตาม|เป็น|ราย)|(?:เป็น)?ราย(?:ภาค|จังหวัด|อำเภอ|ตำบล|ปี|เดือน(?![ก-๙])|ไตรมาส)|เรียงลำดับ).*"
 )
 _AS_OF: Final = re.compile(r"(?:ข้อมูล ?ณ|(?<![ก-๙])ณ (?:วันที่|สิ้น|เดือน|\d)|ตั้งแต่ต้นปี|as of ).*", re.IGNORECASE)
 _BASE_YEAR: Final = re.compile(
@@ -67,11 +70,13 @@ class Title:
     measure: str | None = None
     unit: str | None = None
     period: Period = NO_PERIOD
+    span: str = ""
+    """The part of the year that the values cover."""
 
     def over(self, other: Title) -> Title:
         """Return this title, with its missing parts taken from another."""
-        period = self.period if any(self.period) else other.period
-        return Title(self.measure or other.measure, self.unit or other.unit, period)
+        dated = self if any(self.period) else other
+        return Title(self.measure or other.measure, self.unit or other.unit, dated.period, dated.span)
 
 
 def split_unit(text: str) -> tuple[str, str | None]:
@@ -80,6 +85,17 @@ def split_unit(text: str) -> tuple[str, str | None]:
     if found is None:
         return text, None
     return " ".join(f"{text[: found.start()]} {text[found.end() :]}".split()), found["called"] or found["known"]
+
+
+def shared_unit(values: Iterable[str]) -> str | None:
+    """Return the unit that is typed with each of some values, as in `6 แห่ง` or `ร้อยละ 3`."""
+    units = set()
+    for text in values:
+        if found := _WITH_UNIT.fullmatch(text):
+            units.add(found[1] or found[2])
+        elif not says_nothing(text):
+            return None
+    return units.pop() if len(units) == 1 else None
 
 
 @lru_cache(maxsize=256)
@@ -134,9 +150,9 @@ def provisional(notes: Iterable[str]) -> set[str | int]:
 def read_titles(texts: Sequence[str]) -> Title:
     """Return what titles say; of several the measure is that of the table's own, else of the lowest."""
     measures: list[tuple[bool, bool, int, str]] = []
-    unit, period, as_of = None, NO_PERIOD, NO_PERIOD
+    unit, period, as_of, span = None, NO_PERIOD, NO_PERIOD, ""
     for number, text in enumerate(canonical(text)[:_LONGEST] for text in texts):
-        rest, named = split_unit(text)
+        rest, named = split_unit(CONTINUED.sub("", text))
         unit = named or (text if is_unit(text) else unit)
         if date := _AS_OF.search(text):
             as_of = Period(split_period(date[0])[0].year)
@@ -147,10 +163,15 @@ def read_titles(texts: Sequence[str]) -> Title:
         base = _BASE_YEAR.findall(rest)  # It belongs to the name, and is not the year of the values.
         stated, rest = split_period(_BASE_YEAR.sub("", _AS_OF.sub("", rest)))
         period = combined(stated, period, is_fiscal=any(map(FISCAL.search, texts)))
+        dated, months = split_span(_AS_OF.sub("", text))
+        if months and not span:
+            span, period = months, period if period.year else split_period(dated)[0]
         rest = _OF_AREA.sub(_without_area, _DIVIDED.sub("", rest)).strip(" :,-")
-        if not _UNNAMED.fullmatch(rest) and any(map(str.isalpha, rest)) and not is_office(rest) and not _is_area(rest):
+        is_publisher = is_office(rest) and not (called or named or _DIVIDED.search(text))
+        if not _UNNAMED.fullmatch(rest) and any(map(str.isalpha, rest)) and not is_publisher and not _is_area(rest):
             measures.append((not rest.isascii(), bool(called or named), number, " ".join([*rest.split(), *base])))
-    return Title(max(measures)[-1] if measures else None, unit, period if period.year else combined(period, as_of))
+    period = period if period.year else combined(period, as_of)
+    return Title(max(measures)[-1] if measures else None, unit, period, span)
 
 
 def _is_area(text: str) -> bool:

@@ -36,6 +36,16 @@ _REGISTRY: Final = re.compile(rf"(?P<year>[3-9]\d)(?=\d\d$){_MM}")
 _DATE: Final = re.compile(r"\d{1,4}[-/.]\d\d?[-/.]\d\d|\d\d? ?[^\d(]{3,18}\d{2,4}$|\d{8}$")
 _FILLER: Final = re.compile(rf"(?:{CALLED}|[\s/_()-])*", re.IGNORECASE)
 _SHORT_BUDDHIST_FROM: Final = 40
+_SPAN: Final = re.compile(
+    rf"(?P<open>\( ?)?(?:(?:(?:ประจำ)?เดือน ?|(?<!\d)1 )?(?P<first>{_MONTH_NAME}) ?(?:\d{{2,4}} ?)?(?:[-–]|ถึง) ?"
+    rf"(?:\d\d? |เดือน)?(?P<last>{_MONTH_NAME})(?: ?(?P<year>\d{{4}}|\d\d))?"
+    # Away from a year, a number of months can be an age.
+    r"|(?:(?<=^\()|(?<=\d{4}[ (])|(?<=\d{4} \())(?:รอบ ?)?(?:[1-9]|1[01]) ?(?:เดือน(?:แรก)?|months)(?![ก-๙])"
+    r"|^\d\d? ?เดือนแรก|\d\d? ?เดือนแรก(?=ของปี)|ครึ่งปี(?:แรก|หลัง)"
+    r"|(?:ไตรมาส(?:ที่)?|\bq) ?1 ?[-–] ?q?[23]\b)(?(open) ?\))",
+    re.IGNORECASE,
+)
+_AS_OF: Final = re.compile(r"\((?:(?:ข้อมูล ?)?ณ|as of) [^()]{1,40}\)$", re.IGNORECASE)
 
 
 class Frequency(StrEnum):
@@ -92,6 +102,8 @@ def split_period(text: str, *, month_first: bool = False) -> tuple[Period, str]:
     text = canonical(text)
     if _DATE.match(text) and (day := read_date(text, month_first=month_first)):
         return Period(day.year, 0, day.month, day.day), ""
+    if (date := _AS_OF.search(text)) and (dated := split_years(text[: date.start()]))[0]:
+        return Period(0 if dated[0][1:] else dated[0][0]), f"{dated[1]} {date[0]}".strip()
     for pattern in _NUMERIC:
         if found := pattern.fullmatch(text):
             return Period(_year(found["year"]), month=int(found["month"])), ""
@@ -105,6 +117,24 @@ def split_period(text: str, *, month_first: bool = False) -> tuple[Period, str]:
     years, rest = split_years(text)
     period = combined(part, Period(years[0] if len(years) == 1 else 0), is_fiscal=bool(FISCAL.search(text)))
     return period, "" if any(period) and _FILLER.fullmatch(rest) else rest
+
+
+@lru_cache(maxsize=4_096)
+def split_span(text: str) -> tuple[str, str]:
+    """Return a text without the part of a year that it names, such as `(ม.ค.-มิ.ย.)`, and that part.
+
+    Twelve months are no part of a year, and neither are the months that explain a quarter.
+    """
+    found = _SPAN.search(text)
+    if found is None or (found["first"] and _QUARTER.search(text)):
+        return text, ""
+    rest, span = f"{text[: found.start()].strip()} {text[found.end() :].strip()}".strip(), found[0]
+    if found["year"] and not split_years(rest)[0]:
+        rest = f"{rest} {_year(found['year'])}".strip()
+    if found["first"]:
+        is_whole = (month_of(found["last"]) or 0) % len(MONTHS) + 1 == month_of(found["first"])
+        span = "" if is_whole else re.sub(r" ?\d+ ?", "", span)  # All years share the name.
+    return rest, span
 
 
 def period_in_column(text: str, heading: str, *, month_first: bool = False) -> tuple[Period, str]:

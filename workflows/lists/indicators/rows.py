@@ -24,18 +24,21 @@ from workflows.lists.indicators.headings import (
     UNIT,
     Figures,
 )
+from workflows.lists.indicators.labels import Labels, join_wrapped
 from workflows.lists.indicators.layout import Layout
 from workflows.lists.indicators.locations import Level, Location, in_title, locate
 from workflows.lists.indicators.measures import (
+    CONTINUED,
     Title,
     multiplier,
     own_unit,
     provisional,
     read_titles,
+    shared_unit,
     split_mark,
     split_unit,
 )
-from workflows.lists.indicators.periods import NO_PERIOD, Period, combined, split_period
+from workflows.lists.indicators.periods import NO_PERIOD, Period, combined, split_period, split_span
 from workflows.lists.indicators.row_areas import RowArea, RowAreas
 from workflows.lists.indicators.series import Figure, Run, Subject
 from workflows.lists.interpretation.model import RowRole
@@ -50,7 +53,8 @@ from workflows.thai import canonical
 _AS_SHOWN: Final = Context(prec=15)
 """The digits that Excel keeps: those behind them are the noise of its arithmetic."""
 _WHOLE_YEAR: Final = re.compile(r"(?:ทั้ง|ตลอด|ราย)ปี|(?:ค่า)?เฉลี่ย.*|annual|average", re.IGNORECASE)
-_OF_COLUMN, _OF_AREA = "column", "area_part"
+_BARE_MARK: Final = re.compile(r"\d/|\**")
+_OF_COLUMN, _OF_AREA, _OF_YEAR = "column", "area_part", "year_part"
 """The names of dimensions that have no heading."""
 
 
@@ -63,6 +67,7 @@ class _Row(NamedTuple):
     location: Location
     is_total: bool
     source: str | None
+    span: str
 
 
 class SheetReader:
@@ -74,13 +79,13 @@ class SheetReader:
         self._roles = file.interpreter.roles
         self._rows = Rows(sheet, findings, file.interpreter)
         self._of_sheet = self._title = self._group = read_titles([sheet.name or ""])
-        self._last: dict[int, str] = {}  # labels that are written once, beside the first of their rows
+        self._labels = Labels(self._rows)
         self._parent = ""  # the last measure, of which rows such as ชาย are parts
         self._outer = ""  # the last label that is not nested
         self._year = 0  # of the last row, for the months below it
         self._row_area: Location | None = None  # named in the column of the measures
         self._period: Period | None = None
-        self._season = NO_PERIOD
+        self._season, self._span = NO_PERIOD, ""
         self._marks: set[str | int] = set()
 
     def runs(self, tables: Sequence[Table]) -> Iterator[Run]:
@@ -107,7 +112,7 @@ class SheetReader:
         for table, layout, rows in read:
             areas = self._begin(table, layout, areas)
             self._findings += layout.findings
-            for cells in rows:
+            for cells in join_wrapped(rows, layout, self._file.interpreter):
                 role = self._file.interpreter.chosen_role(cells.at)
                 if role is RowRole.HEADING:
                     self._is_heading(replace(cells, texts=dict([min(cells.texts.items())])), areas, titles)
@@ -121,15 +126,19 @@ class SheetReader:
 
     def _begin(self, table: Table, layout: Layout, before: RowAreas | None) -> RowAreas:
         """Read the titles of a table. Without a measure of its own, it continues the printed page before it."""
-        title, known = read_titles(table.above), self._title
+        title = read_titles(table.above)
+        known = self._title if before else self._context.first_title(table, self._of_sheet)
         continues = title.measure in (None, known.measure)
         if not continues:
-            known, self._group, self._last, self._parent = self._of_sheet, Title(), {}, ""
+            known, self._group, self._labels, self._parent = self._of_sheet, Title(), Labels(self._rows), ""
         elif self._group.measure == known.measure or any(title.period):
             self._group = Title()
-        self._title, self._period = title.over(known), None
-        self._season = _season(self._title.period, layout)
-        whole = self._context.whole(layout, self._context.stated_area(table, continues=continues))
+        title = self._context.with_sheet_period(title.over(known), self._of_sheet.period, is_fiscal=layout.is_fiscal)
+        self._title, self._period = title, None
+        self._season, self._span = _season(title.period, layout), _span(title, layout)
+        stated = self._context.stated_area(table, continues=continues)
+        self._file.last_table = (title, stated)
+        whole = self._context.whole(layout, stated)
         if before and continues and before.whole == whole:
             before.layout = layout
             return before
@@ -145,14 +154,16 @@ class SheetReader:
         if any(other in layout.figures or other < max(layout.figures) for other in others):
             return at in layout.figures and _repeats_years(texts, layout)
         title = read_titles([text])
-        named = locate(text, (DISTRICT, PROVINCE), self._file.provinces) if at not in layout.areas else areas.find(text)
+        name = CONTINUED.sub("", text)
+        named = locate(name, (DISTRICT, PROVINCE), self._file.provinces) if at not in layout.areas else areas.find(name)
         is_area = named.is_certain and not text.isdecimal()
-        if at in layout.figures and not (is_area or title.unit or (title.measure and len(cells.texts) == 1)):
+        names_group = title.measure or (title.period.year and layout.labels and not layout.has_years)
+        if at in layout.figures and not (is_area or title.unit or (names_group and len(cells.texts) == 1)):
             return False
         if is_area:
             is_district_row = named.level is Level.DISTRICT and not layout.has_tambons and at in layout.areas
             if is_district_row or named.level in (Level.TAMBON, Level.LOCAL_GOVERNMENT):
-                return False
+                return name != text
             areas.begin_block(named)
             return True
         if (
@@ -161,42 +172,32 @@ class SheetReader:
             and text not in titles
         ):
             areas.begin_block(mentioned)
+        self._begin_group(title, cells, at, layout, is_title=text in titles)
+        return True
+
+    def _begin_group(self, title: Title, cells: Cells, at: int, layout: Layout, *, is_title: bool) -> None:
+        """Apply the measure, unit or period of a heading row to the rows below it."""
+        text = CONTINUED.sub("", cells.texts[at])
         title = replace(title, measure=None) if title.measure == "จำนวน" else title  # counts above percentages
-        if layout.labels.get(at) == MEASURE and title.measure:
-            self._last[at] = self._parent = text
+        has_sublabels = at + 1 in layout.sublabels and not is_title and not any(title.period)
+        if title.measure and (has_sublabels or (layout.labels.get(at) == MEASURE and not is_title)):
+            self._labels.begin_group(at, text, layout)
+            self._parent = text
+            if has_sublabels:
+                return
+        if title.period.year and layout.labels.get(at) == YEAR and at + 1 in layout.sublabels:
+            self._labels.begin_group(at, text, layout)
         self._year = 0 if title.period.year else self._year
         self._group = title.over(Title(period=self._group.period) if title.measure else self._group)
-        if title.measure and text not in titles:
+        if title.measure and not is_title:
             if layout.of(MEASURE):
                 self._findings.append(unused_row(cells.at, [text]))
             elif not title.unit and at in layout.areas:
                 self._findings.append(unused_row(cells.at, [text], Code.HEADING_GUESSED))
-        return True
-
-    def _labels(self, cells: Cells, layout: Layout) -> dict[int, str]:
-        """Return the labels of a row by column. An empty cell repeats the one above it while the group continues."""
-        labels: dict[int, str] = {}
-        is_new = is_typed = False
-        last = max((at for at in cells.texts if layout.labels.get(at, SOURCE) not in (SOURCE, STATUS)), default=-1)
-        for at, field in layout.labels.items():
-            if field == NUMBER:
-                continue
-            text = self._rows.text(cells, at, field)
-            if text is None and at not in cells.texts and field != STATUS and at not in layout.indented:
-                continues = not is_new and (field in (UNIT, SOURCE) or (at < last and not is_typed))
-                text = self._last.get(at) if continues or field in (MEASURE, YEAR) else None
-            if field in (MEASURE, DIMENSION) or at in layout.areas:
-                text = text or (cells.texts[at] if cells.texts.get(at, "").startswith("ไม่") else None)  # ไม่ระบุ
-                is_new = is_new or (text or "") != self._last.get(at)
-                is_typed = is_typed or at in cells.texts
-            self._last[at] = text or ""
-            if text:
-                labels[at] = text
-        return labels
 
     def _of_row(self, cells: Cells, table: Table, areas: RowAreas, role: RowRole | None) -> Iterator[Run]:
         layout = areas.layout
-        labels = self._labels(cells, layout)
+        labels = self._labels.of_row(cells, layout)
         total = next((text for at in layout.of(NUMBER) if TOTAL.fullmatch(text := cells.texts.get(at, ""))), "")
         if total and not layout.areas:  # merged over the labels
             labels |= dict.fromkeys(layout.of(MEASURE, DIMENSION), "") | dict.fromkeys(
@@ -221,18 +222,30 @@ class SheetReader:
                 Finding(code=code, at=cells.at, field="area", text=where.guessed_from or where.place or "")
             )
         self._roles[cells.at] = RowRole.TOTAL if row.is_total else RowRole.DATA
+        yield from self._runs(cells, table, layout, row, (of_row, row_mark))
+
+    def _runs(
+        self, cells: Cells, table: Table, layout: Layout, row: _Row, when: tuple[Period, str | None]
+    ) -> Iterator[Run]:
+        of_row, row_mark = when
+        typed = (cells.texts[at] for at in layout.figures if at in cells.texts)
+        typed_unit = None if row.unit or self._title.unit else shared_unit(typed)
         runs: dict[object, Run] = {}
         for group in layout.groups:
             column = layout.figures[group[0]]
-            key = (column.measure, column.unit, column.location, column.is_total)
-            if key not in runs:
-                runs[key] = Run(self._subject(row, column, layout), [])
-            subject, figures = runs[key]
-            period = combined(of_row, column.period, self._group.period, self._season, is_fiscal=layout.is_fiscal)
+            own = (column.period, of_row) if group[0] in layout.year_columns else (of_row, column.period)
+            period = combined(*own, self._group.period, self._season, is_fiscal=layout.is_fiscal)
             if not period.year:
                 self._period = self._period or self._context.period(table, self._title.period)
                 period = combined(period, self._period, is_fiscal=layout.is_fiscal)
-            for at in [at for at in group if at in cells.values] or group[:1]:
+            span = "" if period.month or period.quarter else column.span or row.span or self._span
+            key = (column.measure, column.unit, column.location, column.is_total, span)
+            if key not in runs:
+                subject = self._subject(row, column, layout, span)
+                runs[key] = Run(subject._replace(unit=subject.unit or typed_unit) if typed_unit else subject, [])
+            subject, figures = runs[key]
+            filled = [at for at in group if not _BARE_MARK.fullmatch(cells.texts.get(at, ""))] if group[1:] else group
+            for at in filled or group[:1]:
                 value, mark = self._value(cells, at, period, subject.unit)
                 is_provisional = not self._marks.isdisjoint((period.year, mark, row_mark, column.mark))
                 figures.append(Figure(cells.at, at, period, value, is_provisional))
@@ -248,7 +261,8 @@ class SheetReader:
             text = canonical(labels.get(at, ""))
             period, rest, own_mark = known.get(text) or (*split_period(text), None)
             is_whole = bool(TOTAL.fullmatch(rest) or _WHOLE_YEAR.fullmatch(rest))
-            if not any(period) and (layout.labels[at] == YEAR or (text and not is_whole)):
+            needs_year = layout.labels[at] == YEAR and at not in layout.sublabels
+            if not any(period) and (needs_year or (text and not is_whole)):
                 return None
             if any(map(str.isalpha, rest)) and not is_whole:
                 self._findings.append(replace(unused_row(cells.at, [rest], Code.BESIDE_YEAR), column=letters(at)))
@@ -287,7 +301,8 @@ class SheetReader:
             (TOTAL if dimension else GRAND_TOTAL).fullmatch(text) for dimension, text in words
         )
         source = next((labels[at] for at in layout.of(SOURCE) if at in labels), None)
-        return _Row(tuple(words), unit, location, is_total, source)
+        span = "".join(split_span(labels.get(at, ""))[1] for at in layout.periods)
+        return _Row(tuple(words), unit, location, is_total, source, span)
 
     def _without_area(self, text: str, layout: Layout) -> str:
         """Note the area that a cell among the measures names. If it names only an area, return the measure above."""
@@ -301,12 +316,17 @@ class SheetReader:
             self._row_area = mentioned if is_elsewhere else layout.compared.get(canonical(text))
         return text
 
-    def _subject(self, row: _Row, column: Figures, layout: Layout) -> Subject:
+    def _subject(self, row: _Row, column: Figures, layout: Layout, span: str) -> Subject:
         of_column = ((None, column.measure.removesuffix(column.part).strip()), (_OF_COLUMN, column.part))
         words = [*row.words, *(one for one in of_column if one[1])]
         name = " ".join(text for dimension, text in words if dimension is None)
         above = "" if name else self._group.measure or self._title.measure or ""
-        measure = " ".join([above, *(text for _dimension, text in words)]).strip()
+        words += [(_OF_YEAR, span)] if span else []
+        # Plans match indicators by name, so a label names its series with or without a classifying title.
+        is_named = any(dimension in layout.classes and not _is_part(text) for dimension, text in row.words)
+        start = "" if is_named else above
+        texts = (text for dimension, text in words if dimension != _OF_YEAR or text not in start)
+        measure = " ".join([start, *texts]).strip()
         headings = (self._group.measure, self._title.measure, self._of_sheet.measure, self._outer)
         return Subject(
             measure=measure or None,
@@ -341,6 +361,13 @@ def _season(stated: Period, layout: Layout) -> Period:
     years = {one.period.year for one in layout.figures.values()}
     is_compared = not stated.year or years == {stated.year - 1, stated.year}
     return stated._replace(year=0) if is_compared and not stated.day and not layout.of(MONTH) else NO_PERIOD
+
+
+def _span(title: Title, layout: Layout) -> str:
+    """Return the part of a year in a title, if the table has only that year and the one that it is compared with."""
+    years = (0, title.period.year - 1, title.period.year)
+    fits = all(one.period.year in years and not one.span for one in layout.figures.values())
+    return title.span if fits and not layout.has_dated_rows else ""
 
 
 def _repeats_years(texts: Mapping[int, str], layout: Layout) -> bool:

@@ -152,21 +152,24 @@ def _key(subject: Subject) -> tuple[str | None, ...]:
 
 
 def _separate_sections(runs: Sequence[Run]) -> Iterable[Run]:
-    """Make a dimension of the headings under which the same label has different values."""
+    """Make a dimension of the headings under which the same label has different values or classifies other measures."""
     if len({subject.sections for subject, _figures in runs}) <= 1:
         return runs
     seen: dict[object, tuple[tuple[str, ...], Decimal]] = {}
+    first: dict[object, Subject] = {}
     needed: defaultdict[str | None, set[int]] = defaultdict(set)
     for subject, figures in runs:
         key = _key(subject)
+        known = first.setdefault(key, subject)
+        others = {known.sections} if known.dimensions and known.name != subject.name else set()
         for one in figures:
             if one.value is None:
                 continue
             sections, value = seen.setdefault((key, one.period), (subject.sections, one.value))
-            if value != one.value and sections != subject.sections:
-                needed[subject.measure].add(
-                    next(at for at, text in enumerate(sections) if text != subject.sections[at])
-                )
+            if value != one.value:
+                others.add(sections)
+        for sections in others - {subject.sections}:
+            needed[subject.measure].add(next(at for at, text in enumerate(sections) if text != subject.sections[at]))
     return (Run(_in_section(subject, needed[subject.measure]), figures) for subject, figures in runs)
 
 
