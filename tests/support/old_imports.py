@@ -7,6 +7,7 @@ from alembic.migration import MigrationContext
 from alembic.operations import Operations
 
 MIGRATION = import_module("migrations.versions.20261231_0950_imports")
+LATER = import_module("migrations.versions.20261231_0952_import_links")
 
 
 def migrate_in(engine, **rows_by_table):
@@ -14,8 +15,10 @@ def migrate_in(engine, **rows_by_table):
     with engine.unit_of_work() as uow:
         connection = uow.session.connection()
         with Operations.context(MigrationContext.configure(connection)):
+            LATER.downgrade()
             MIGRATION.downgrade()
             for name, rows in rows_by_table.items():
                 table = sa.Table(name, sa.MetaData(), autoload_with=connection, resolve_fks=False)
                 connection.execute(table.insert(), [row | {"changed_at": uow.now} for row in rows])
             MIGRATION.upgrade()
+            LATER.upgrade()

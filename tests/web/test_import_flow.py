@@ -271,3 +271,27 @@ def test_the_sheet_offers_the_columns_of_its_kind_and_an_unchanged_form_chooses_
     assert set(case.columns.values()) <= set(form.inputs["choice:column:A@รายชื่อ"].value_options)
     assert [label for label in form.xpath(".//option/text()") if label.isascii()] == []
     assert 'value="reset"' not in browser.get(browser.post(form.action, dict(form.form_values())).location).text
+
+
+@every_kind
+def test_a_repeated_file_is_recognised_and_a_longer_version_is_undone_first(product, case):
+    browser, file = product.browser(case.person), case._replace(rows=case.rows[:2]).file()
+    for version in (file, case.file()):
+        page = upload(browser, case, version)
+        assert "data-identical" not in page.text
+        send(browser, case, page)
+    assert "data-identical" in upload(browser, case, file).text
+
+    assert [browser.post(f"/imports/{number}/undo", {}).status_code for number in (1, 2, 1)] == [409, 303, 303]
+    assert "data-identical" not in browser.get("/imports/3").text
+
+
+def test_recent_files_are_paged(product):
+    case = CASES["projects"]
+    browser = product.browser(case.person)
+    for _file in range(11):
+        upload(browser, case, case.file())
+
+    first = browser.get(case.url)
+    second = browser.get(html.fromstring(first.text).xpath("//a[@rel='next']/@href")[0])
+    assert [page.text.count(">list.xlsx<") for page in (first, second)] == [10, 1]

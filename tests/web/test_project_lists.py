@@ -87,11 +87,8 @@ def test_a_list_is_previewed_by_cell_taken_and_the_rest_comes_back_to_be_sent_ag
     address = upload(planner, mended.getvalue()).location
     shown, taken = planner.get(address), take(planner, address)
     for page in (shown, taken):
-        assert "แผนมี 1 โครงการ รวม 4,000,000 บาท ที่ไม่อยู่ใน" in said(page, "//*[@data-lacking]/p")[0]
-        (link,) = html.fromstring(page.text).xpath("//*[@data-lacking]//a")
-        assert (link.text_content(), planner.get(link.get("href")).status_code) == (weir[0], 200)
+        assert not said(page, "//*[@data-lacking]"), "the corrected rows are only a part of the list"
     assert said(shown, "//*[@data-total]") == ["เมื่อนำเข้าตามที่แสดงนี้ แผนจะมี 2 โครงการ รวม 4,400,000 บาท"]
-    assert said(shown, "//*[@data-on-total]//a[@href='#lacking']") == ["โครงการที่ไม่อยู่ในบัญชีนี้ (1)"]
     assert said(taken, "//*[@data-total]") == ["ขณะนี้แผนมี 2 โครงการ รวม 4,400,000 บาท"]
     listed = planner.get(f"{LAMPANG}/projects")
     assert said(listed, "//*[@id='by_year']//td") == ["2,600,000", "1,800,000", "0", "0", "0", "4,400,000"]
@@ -119,7 +116,9 @@ def test_a_list_is_previewed_by_cell_taken_and_the_rest_comes_back_to_be_sent_ag
     asked = planner.get(upload(planner, workbook(HEADS[:5], phased)).location)
     assert said(asked, "//*[@data-namesake]//label")[0] == f"โครงการเดียวกัน: เปลี่ยนชื่อโครงการเดิม “{weir[0]}”"
     assert not said(asked, "//*[@data-namesake]//*[@checked] | //button[@value='all']")
-    assert weir[0] in said(take(planner, asked.request.path, "others"), "//*[@data-lacking]//li"), "it is another"
+    assert "แผนจะมี 3 โครงการ" in said(take(planner, asked.request.path, "others"), "//*[@data-total]")[0], (
+        "it is another"
+    )
     rows = (("ขุดสระ", "อ.ห้างฉัตต"), ("ขุดบ่อ", "อ.ห้างฉัตต"), ("ปลูกป่า", "อ.แจ้หม"))
     misspelt = workbook(HEADS[:4], *((name, office, place, 5_000) for name, place in rows))
     address = upload(planner, misspelt).location
@@ -159,9 +158,11 @@ def test_a_long_list_is_paged_summed_whole_and_not_read_again_while_it_stays(dra
     assert said(planner.get(f"{LAMPANG}/similar-projects?name=ขุดลอกลำห้วย"), "//a") == ["ขุดลอกลำห้วย"]
     assert (len(statements) <= 12, sum("plan_document.plan_key =" in one for one in statements)) == (True, 1)
     assert said(planner.get(f"{LAMPANG}/projects?q=ฝาย ๑๑๙"), "//*[@data-row-link]") == ["ฝายที่ 119"]
-    shown = planner.get(upload(planner, workbook(HEADS[:4], ("ฝายที่ 0", None, None, 50_000))).location)
+    shown = planner.get(
+        upload(planner, workbook(HEADS[:4], *((f"ฝายที่ {n}", None, None, 50_000) for n in range(60, 120)))).location
+    )
     more, *rest = said(shown, "//*[@data-lacking]//summary | //*[@data-lacking]//details//a")
-    assert (more, len(rest), rest[0]) == ("และอีก 114 รายการ", 114, "ฝายที่ 6")
+    assert (more, len(rest), rest[0]) == ("และอีก 55 รายการ", 55, "ฝายที่ 5")
     own = planner.post(f"{LAMPANG}/projects", {"name": "น้ำ", "kind": "project_set"}).location
     uid = own.rpartition("=")[2]
     planner.post(f"{LAMPANG}/projects", {"name": "อ่าง", "kind": "project", "set": uid})

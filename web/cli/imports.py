@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import replace
@@ -51,4 +52,5 @@ def read_rows(
 
 def begin_import(uow: UnitOfWork, kind: ImportKind, scope: str, file: Path, parsed: Parsed) -> StoredImport:
     """Return the record of an import. Add it to the session if it changes anything, so that it can be undone."""
-    return new_import(uow, kind, scope, file.name, replace(parsed, source=None))
+    sha256 = hashlib.sha256(file.read_bytes()).hexdigest() if file.is_file() else None  # A pipe is read only once.
+    return new_import(uow, kind, scope, file.name, replace(parsed, source=None, sha256=sha256))

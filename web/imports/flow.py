@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import re
 from dataclasses import replace
 from typing import IO, Any, Final
@@ -82,7 +83,7 @@ def store_file(importer: Importer, file: tuple[str, IO[bytes]] | None) -> int:
         raise ReadingRefused(*importer.refusal(error, name)) from error
     if parsed.refusal is not None and not _is_correctable(content, parsed, parsed.refusal):
         raise ReadingRefused(*importer.refusal(parsed.refusal, name))
-    parsed = _checked(importer, parsed)
+    parsed = replace(_checked(importer, parsed), sha256=hashlib.sha256(content).hexdigest())
     return transact(lambda uow: add_import(uow, importer.kind, importer.scope, name, parsed).id)
 
 
@@ -142,7 +143,9 @@ def apply_once(importer: Importer, import_id: int) -> None:
         source, interpretation = source_of(stored) if choices_of(stored) else None, interpretation_of(stored)
         command = importer.apply(uow, stored)
         if source is not None and (command is not None or stored.applied_at is not None):
-            remember(uow.session, own_office(), stored.table_kind, source, interpretation, now=uow.now)
+            remember(
+                uow.session, own_office(), stored.table_kind, source, interpretation, now=uow.now, import_id=stored.id
+            )
         return command
 
     if (command := transact(act)) is not None:

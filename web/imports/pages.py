@@ -11,6 +11,7 @@ from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, reading
 from web.core.http.downloads import download
+from web.core.pagination import offset_page
 from web.imports.importer import Importer, Page, TableImporter
 from web.imports.sheet import SheetPreview
 from web.imports.undo import undo_status
@@ -20,7 +21,10 @@ from workflows.imports.codec import build, parse
 from workflows.imports.models import ImportState, StoredImport
 from workflows.imports.store import (
     KEPT_FOR,
+    RECENT,
     choices_of,
+    count_imports,
+    identical_import,
     interpretation_of,
     options_of,
     recalled_of,
@@ -34,10 +38,17 @@ from workflows.spreadsheets import Sheet, as_workbook
 def upload_page(importer: Importer, errors: Sequence[str] = ()) -> str:
     """Render the upload form with the recent imports."""
     with reading() as read:
-        by = current_user.actor.id if importer.only_own else None
-        page, recent = importer.form(read), recent_imports(read.session, importer.kind, importer.scope, by=by)
+        page, by = importer.form(read), _only_by(importer)
+        part = offset_page("page", count_imports(read.session, importer.kind, importer.scope, by=by), size=RECENT)
+        recent = recent_imports(read.session, importer.kind, importer.scope, by=by, offset=part.offset)
         return render_template(
-            page.template, importer=importer, errors=errors, recent=recent, days=KEPT_FOR.days, **page.context
+            page.template,
+            importer=importer,
+            errors=errors,
+            recent=recent,
+            recent_page=part,
+            days=KEPT_FOR.days,
+            **page.context,
         )
 
 
@@ -67,6 +78,7 @@ def import_page(
             stored=stored,
             sheet=sheet,
             errors=errors,
+            identical=identical_import(read.session, stored, by=_only_by(importer)),
             undo_status=undo_status(read, stored),
             **page.context,
         )
@@ -104,3 +116,7 @@ def reasons_workbook(rows: Iterable[tuple[Place, str, str]]) -> bytes:
     """Return a workbook with the place, the text and the reason of each rejected row."""
     headings = [_("Row"), _("What the list says"), _("What to check")]
     return as_workbook([Sheet(headings[-1], headings, ([place_words(at), text, why] for at, text, why in rows))])
+
+
+def _only_by(importer: Importer) -> str | None:
+    return current_user.actor.id if importer.only_own else None

@@ -16,7 +16,7 @@ from workflows.imports.store import Parsed, mark_applied
 from workflows.lists.findings import Finding
 from workflows.lists.interpretation.choices import Choices
 from workflows.lists.sheets import Opened
-from workflows.opinions.importing import NOT_TAKEN, Line, lines_of, take, undo_record
+from workflows.opinions.importing import NOT_TAKEN, Fate, Line, lines_of, take, undo_record
 from workflows.opinions.rounds import Round
 from workflows.plans.states import Way
 
@@ -67,5 +67,6 @@ def apply_opinions(
     done = Review(take(uow, round_, listed.opinions, tell), listed.findings)
     rejected = StoredOpinions([one.line for one in done.lines if one.fate in NOT_TAKEN])
     stored.undo = dump(undo_record(uow.session, round_, done.lines))
-    mark_applied(stored, outcome=done.counts, rejected=dump(rejected), now=uow.now)
+    keys = [one.line.known_by.partition(" ")[0] for one in done.lines if one.fate is Fate.KNOWN]
+    mark_applied(stored, outcome=done.counts, rejected=dump(rejected), now=uow.now, item_keys=keys)
     return done

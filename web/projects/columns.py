@@ -56,7 +56,15 @@ def _map_columns(importer: ListImporter, import_id: int) -> None:
 
     def save(uow: UnitOfWork) -> None:
         flow.save_reading(uow, importer, import_id, parsed, revision)
-        remember(uow.session, own_office(), parsed.table_kind, source, parsed.interpretation, now=uow.now)
+        remember(
+            uow.session,
+            own_office(),
+            parsed.table_kind,
+            source,
+            parsed.interpretation,
+            now=uow.now,
+            import_id=importer.find(uow, import_id).id,
+        )
 
     transact(save)
 

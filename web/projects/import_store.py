@@ -83,7 +83,8 @@ def apply_list(
         "meant": taken.meant() or review.meant(),
     }
     rejected = dump_list(replace(listed, lines=[line for line, _why in left]))
-    mark_applied(stored, outcome=outcome, rejected=rejected, now=uow.now)
+    keys = [line.uid for line in taken.lines() if line.uid]
+    mark_applied(stored, outcome=outcome, rejected=rejected, now=uow.now, item_keys=keys)
     return taken.proposal
 
 

@@ -122,5 +122,6 @@ def close(kept: StoredImport, choice: Choice, taken: Taken, *, now: dt.datetime)
         "sum": asdict(taken.sum) | {"again": [(found.lines[line].at.row, who) for line, who in taken.sum.again]},
     }
     left = StaffList([found.lines[number] for number in sorted(found.whys)], [])
-    mark_applied(kept, outcome=outcome, rejected=dump_staff(left), now=now)
+    keys = [str(term.known.id) for term in found.terms if term.known]
+    mark_applied(kept, outcome=outcome, rejected=dump_staff(left), now=now, item_keys=keys)
     kept.options = dump({_SAID: lasting(in_words(choice, found.lines))})

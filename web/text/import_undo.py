@@ -12,6 +12,7 @@ from workflows.imports.undo import ImportInUse, Use
 _USES: Final = {
     Use.EDITED: _l("Changed since the import: %(names)s. Undo that edit or later import first."),
     Use.REMOVED: _l("Removed since the import: %(names)s. Restore the item first."),
+    Use.LISTED: _l("A later import also lists: %(names)s. Undo that import first."),
     Use.LINKED: _l("Other items of a plan refer or belong to: %(names)s. Unlink or move them first."),
     Use.ASSIGNED: _l("Assigned to an office: %(names)s. The plan's drafters must withdraw the assignment first."),
     Use.COMMENTED: _l("Open comments on: %(names)s. Resolve them first."),

@@ -42,7 +42,14 @@ def load_holidays(content: str) -> HolidayList:
 
 def close_import(stored: StoredImport, added: Sequence[SeedHoliday], revision: int, now: dt.datetime) -> None:
     """Record that an import has added holidays in a revision of the calendar."""
-    lines = [one for one in load_holidays(stored.content).lines if one.trouble and one.holiday not in added]
+    listed = load_holidays(stored.content).lines
+    keys = [holiday_key(one.holiday.date, one.holiday.area) for one in listed if one.holiday]
+    lines = [one for one in listed if one.trouble and one.holiday not in added]
     outcome = {"added": len(added), "revision": revision}
-    mark_applied(stored, outcome=outcome, rejected=dump({"lines": lines, "findings": []}), now=now)
+    mark_applied(stored, outcome=outcome, rejected=dump({"lines": lines, "findings": []}), now=now, item_keys=keys)
     stored.options, stored.undo = "{}", dump(HolidayRecord(revision))
+
+
+def holiday_key(day: dt.date, area: str) -> str:
+    """Return the key by which two imports list the same holiday."""
+    return f"{day} {area}"

@@ -46,6 +46,7 @@ class StoredImport(Base):
     state: Mapped[Txt]
     person_id: Mapped[Txt]
     name: Mapped[Txt]  # of the file
+    sha256: Mapped[Txt | None]  # of the file
     revision: Mapped[int]  # counts up when it is read again or applied
     source: Mapped[Txt | None] = mapped_column(deferred=True)  # JSON: the masked cells
     choices: Mapped[Txt]  # JSON: the user's `Choices`
@@ -55,6 +56,7 @@ class StoredImport(Base):
     options: Mapped[Txt]  # JSON: the input that only its kind asks for
     outcome: Mapped[Txt | None] = mapped_column(deferred=True)  # JSON: what the result page shows
     undo: Mapped[Txt | None] = mapped_column(deferred=True)  # JSON: what is needed to undo it
+    item_keys: Mapped[Txt | None] = mapped_column(deferred=True)  # JSON: the items that it lists, even unchanged
     changed_at: Mapped[Moment]
     applied_at: Mapped[Moment | None]
 
@@ -75,5 +77,6 @@ class RememberedChoice(Base):
     aspect: Mapped[Txt] = mapped_column(primary_key=True)
     heading: Mapped[Txt] = mapped_column(primary_key=True)  # a hash of the column's heading; empty for the table
     value: Mapped[Txt]
+    import_id: Mapped[int | None] = mapped_column(BIG)  # the import in which it was made, whose undo deletes it
     magnitude: Mapped[int | None]  # the power of ten of the average amount in baht
     changed_at: Mapped[Moment]

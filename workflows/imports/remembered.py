@@ -1,7 +1,7 @@
 """Remembers an office's choices for its next file with the same headings.
 
 A choice that describes the form is applied, unless the new file speaks against it. A choice that can differ between
-two files of one form, such as the area, is only offered. So is a column's year, unless
+two files of one form, such as the area or the unit of money, is only offered. So is a column's year, unless
 the headings are exactly the same.
 """
 
@@ -27,8 +27,8 @@ from workflows.lists.tables import OF_YEAR
 Interpret = Callable[[Choices], Interpretation]
 _Layouts = Mapping[str | None, HeaderLayout]
 
-_APPLIED: Final = (Aspect.RECORD_START, Aspect.DATE_ORDER, Aspect.MONEY_UNIT)
-_OFFERED: Final = (Aspect.AREA, Aspect.DECIMAL_MARK)
+_APPLIED: Final = (Aspect.RECORD_START, Aspect.DATE_ORDER)
+_OFFERED: Final = (Aspect.AREA, Aspect.DECIMAL_MARK, Aspect.MONEY_UNIT)
 _ANY_LAYOUT: Final = ""
 _MOST_RECALLED: Final = 1_000
 
@@ -43,7 +43,14 @@ class Recalled:
 
 
 def remember(
-    session: Session, office: str, kind: str, opened: Opened, interpretation: Interpretation, *, now: dt.datetime
+    session: Session,
+    office: str,
+    kind: str,
+    opened: Opened,
+    interpretation: Interpretation,
+    *,
+    now: dt.datetime,
+    import_id: int | None = None,
 ) -> None:
     """Replace what is remembered for a file's layouts by the user's choices in its interpretation."""
     layouts = header_layouts(opened, interpretation)
@@ -51,13 +58,24 @@ def remember(
     for choice in (one for one in interpretation.choices if one.origin is Origin.USER):
         for key, heading, value in _entries(choice, opened, layouts):
             values.setdefault((key, choice.aspect.value, heading), set()).add(value)
+    taught_by = {
+        (row.layout, row.aspect, row.heading, row.value): row.import_id for row in _stored(session, office, kind)
+    }
     own = delete(RememberedChoice).filter_by(office=office, kind=kind)
     session.execute(own.where(RememberedChoice.layout.in_(_keys(layouts))))
     shared = {"office": office, "kind": kind, "magnitude": _magnitude(interpretation), "changed_at": now}
     rows = [
-        {"layout": key, "aspect": aspect, "heading": heading, "value": chosen.pop(), **shared}
+        {
+            "layout": key,
+            "aspect": aspect,
+            "heading": heading,
+            "value": value,
+            "import_id": taught_by.get((key, aspect, heading, value), import_id),
+            **shared,
+        }
         for (key, aspect, heading), chosen in sorted(values.items())
         if len(chosen) == 1  # Otherwise it depends on the sheet, not on the layout.
+        for value in chosen
     ]
     if rows:  # A colleague may be importing the same form into another target.
         dialect = sqlite if session.connection().dialect.name == "sqlite" else postgresql
@@ -101,10 +119,17 @@ def recall(session: Session, office: str, kind: str, opened: Opened, interpret: 
             continue
         choices = applied | {key: row.value for key, row in found.items()}
         trial = interpret(choices)
-        is_plausible = aspect is not Aspect.MONEY_UNIT or all(_has_similar_amounts(trial, r) for r in found.values())
-        if is_plausible and not _is_worse(trial, current):
+        if not _is_worse(trial, current):
             applied, current = choices, trial
-    offered = {key: row.value for one in _OFFERED for key, row in _settings(one, rows, layouts, current).items()}
+    offered: dict[str, str] = {}
+    for aspect in _OFFERED:
+        found = _settings(aspect, rows, layouts, current)
+        choices = {key: row.value for key, row in found.items()}
+        if found and aspect is Aspect.MONEY_UNIT:
+            trial = interpret(applied | choices)
+            if _is_worse(trial, current) or not all(_has_similar_amounts(trial, row) for row in found.values()):
+                continue
+        offered |= choices
     return Recalled(applied, offered)
 
 

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import datetime as dt
 import json
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Final
 
-from sqlalchemy import select
+from sqlalchemy import Select, func, select
 from sqlalchemy.orm import Session
 
 from workflows.imports.codec import build, dump, parse
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 KEPT_FOR: Final = dt.timedelta(days=30)
 """How long an import is kept after its last change."""
 LONGEST_NAME: Final = 200
-_RECENT: Final = 10
+RECENT: Final = 10
 _IDS: Final = range(2**63)
 
 
@@ -43,6 +43,7 @@ class Parsed:
     options: Mapping[str, Any] = field(default_factory=dict)
     rows: int = 0
     table_kind: str = ""
+    sha256: str | None = None
     recalled: Recalled = field(default_factory=Recalled)
     refusal: FileUnreadable | None = None
     """Why no table was recognised."""
@@ -51,7 +52,7 @@ class Parsed:
 def new_import(uow: UnitOfWork, kind: ImportKind, scope: str, name: str, parsed: Parsed) -> StoredImport:
     """Return a preview that is not stored yet."""
     stored = StoredImport(kind=kind.value, scope=scope, person_id=uow.actor.id, name=name[:LONGEST_NAME])
-    stored.state, stored.revision = ImportState.PREVIEW.value, 0
+    stored.state, stored.revision, stored.sha256 = ImportState.PREVIEW.value, 0, parsed.sha256
     _write(stored, parsed, uow.now)
     return stored
 
@@ -82,11 +83,34 @@ def find_import(
     return session.scalar(query.with_for_update().execution_options(populate_existing=True) if lock else query)
 
 
-def recent_imports(session: Session, kind: ImportKind, scope: str, *, by: str | None = None) -> Sequence[StoredImport]:
-    """Return the imports that changed last, of everybody or of one person."""
-    query = select(StoredImport).filter_by(kind=kind.value, scope=scope)
-    query = query.filter_by(person_id=by) if by else query
-    return session.scalars(query.order_by(StoredImport.changed_at.desc(), StoredImport.id.desc()).limit(_RECENT)).all()
+def recent_imports(
+    session: Session, kind: ImportKind, scope: str, *, by: str | None = None, offset: int = 0
+) -> Sequence[StoredImport]:
+    """Return one page of the imports that changed last, of everybody or of one person."""
+    query = _imports(kind, scope, by).order_by(StoredImport.changed_at.desc(), StoredImport.id.desc())
+    return session.scalars(query.offset(offset).limit(RECENT)).all()
+
+
+def count_imports(session: Session, kind: ImportKind, scope: str, *, by: str | None = None) -> int:
+    """Count the imports on all pages of `recent_imports`."""
+    return session.scalar(_imports(kind, scope, by).with_only_columns(func.count(StoredImport.id))) or 0
+
+
+def identical_import(session: Session, stored: StoredImport, *, by: str | None = None) -> StoredImport | None:
+    """Return the latest import of a preview's file that is still in effect."""
+    if not (stored.is_preview and stored.sha256):
+        return None
+    query = _imports(stored.kind, stored.scope, by).filter_by(state=ImportState.APPLIED.value, sha256=stored.sha256)
+    return session.scalar(query.order_by(StoredImport.applied_at.desc()).limit(1))
+
+
+def later_imports(session: Session, stored: StoredImport) -> Sequence[StoredImport]:
+    """Return the imports into the same target that were applied after one and are still in effect."""
+    at = StoredImport.applied_at
+    is_later = (at > stored.applied_at) | ((at == stored.applied_at) & (StoredImport.id > stored.id))
+    return session.scalars(
+        _imports(stored.kind, stored.scope).filter_by(state=ImportState.APPLIED.value).where(is_later)
+    ).all()
 
 
 def require_preview(stored: StoredImport, revision: int | None = None) -> None:
@@ -103,13 +127,16 @@ def require_ready(stored: StoredImport, revision: int | None = None) -> None:
         raise PreviewOutdated
 
 
-def mark_applied(stored: StoredImport, *, outcome: Mapping[str, Any], rejected: str, now: dt.datetime) -> None:
+def mark_applied(
+    stored: StoredImport, *, outcome: Mapping[str, Any], rejected: str, now: dt.datetime, item_keys: Iterable[str] = ()
+) -> None:
     """Close an import, in the transaction that writes its rows. `rejected` replaces its content."""
     require_preview(stored)
     require_answered(interpretation_of(stored))
     stored.state, stored.applied_at, stored.changed_at = ImportState.APPLIED.value, now, now
     stored.source, stored.interpretation, stored.content = None, None, rejected
     stored.revision += 1
+    stored.item_keys = dump(sorted(set(item_keys)))
     stored.outcome = json.dumps(outcome, ensure_ascii=False, default=str)
 
 
@@ -141,6 +168,11 @@ def options_of(stored: StoredImport) -> dict[str, Any]:
 def outcome_of(stored: StoredImport) -> dict[str, Any]:
     """Return what an import has done."""
     return dict(json.loads(stored.outcome or "{}"))
+
+
+def _imports(kind: str, scope: str, by: str | None = None) -> Select[StoredImport]:
+    query = select(StoredImport).filter_by(kind=str(kind), scope=scope)
+    return query.filter_by(person_id=by) if by else query
 
 
 def _write(stored: StoredImport, parsed: Parsed, now: dt.datetime) -> None:

@@ -7,9 +7,11 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
+from sqlalchemy import delete
+
 from workflows.errors import DomainError
 from workflows.imports.codec import dump
-from workflows.imports.models import ImportState, StoredImport
+from workflows.imports.models import ImportState, RememberedChoice, StoredImport
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -65,6 +67,7 @@ class Use(StrEnum):
 
     EDITED = "edited"
     REMOVED = "removed"
+    LISTED = "listed"
     LINKED = "linked"
     ASSIGNED = "assigned"
     COMMENTED = "commented"
@@ -125,6 +128,7 @@ def require_unused(dependencies: Iterable[Dependency]) -> None:
 
 
 def mark_undone(uow: UnitOfWork, stored: StoredImport, operator: str = "") -> None:
-    """Close an import, and replace its record with who undid it. `operator` is the system account of a command."""
+    """Close an import, forget its choices and record who undid it. `operator` is the system account of a command."""
     stored.state, stored.changed_at = ImportState.UNDONE.value, uow.now
     stored.undo = dump({"by": uow.actor.id, "operator": operator})
+    uow.session.execute(delete(RememberedChoice).filter_by(import_id=stored.id))

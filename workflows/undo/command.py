@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from abc import abstractmethod
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, ClassVar, TypeVar
 
@@ -13,11 +13,13 @@ from workflows.approvals.commands import ChangeCommand
 from workflows.approvals.differences import Value
 from workflows.imports.codec import build, parse
 from workflows.imports.models import ImportKind, ImportState, StoredImport
+from workflows.imports.store import later_imports
 from workflows.imports.undo import (
     AlreadyUndone,
     Dependency,
     NothingToUndo,
     UndoUnavailable,
+    Use,
     mark_undone,
     require_unused,
 )
@@ -49,6 +51,10 @@ class UndoImport(ChangeCommand[None]):
         """Return the later work that depends on the import, or raise `NothingToUndo`."""
 
     @abstractmethod
+    def written_items(self, uow: UnitOfWork, stored: StoredImport, /) -> Mapping[str, str]:
+        """Return the names of the items that the import added or changed, by their keys as in `item_keys`."""
+
+    @abstractmethod
     def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
         """Restore what the import changed, and write that to the target's history."""
 
@@ -60,6 +66,20 @@ class UndoImport(ChangeCommand[None]):
         uow.session.refresh(stored, with_for_update=True)
         require_undoable(stored)
         require_unused(self.dependencies(uow, stored))
+        require_unused(self._listed_later(uow, stored))
+
+    def _listed_later(self, uow: UnitOfWork, stored: StoredImport) -> Iterator[Dependency]:
+        imports = later_imports(uow.session, stored)
+        written = self.written_items(uow, stored) if imports else {}
+        for later in imports:
+            if shared := written.keys() & parse(later.item_keys or "[]"):
+                try:
+                    list(self.dependencies(uow, later))
+                except NothingToUndo:
+                    continue  # It has no effect and cannot be undone, so it would block this undo for good.
+                except UndoUnavailable:
+                    pass
+                yield from sorted(Dependency(Use.LISTED, written[key]) for key in shared)
 
     @override
     def apply(self, uow: UnitOfWork, /) -> None:

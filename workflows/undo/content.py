@@ -95,6 +95,13 @@ class UndoContentImport(UndoImport):
                 yield Dependency(use, present[uid].body.called)
 
     @override
+    def written_items(self, uow: UnitOfWork, stored: StoredImport, /) -> dict[str, str]:
+        items = content_of(uow.session, uow.session.get_one(Document, int(stored.scope))).items
+        written = (items[one.uid] for one in _entries(uow, stored) if one.uid in items)
+        listed = (items[one.parent] if one.parent and one.body.kind is Kind.ACTIVITY else one for one in written)
+        return {one.uid: one.body.called for one in listed}
+
+    @override
     def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
         stored = self.stored(uow)
         entries = _entries(uow, stored)

@@ -19,6 +19,7 @@ from workflows.calendar.commands import Change, announced_until_now
 from workflows.calendar.drafts import Draft
 from workflows.calendar.models import CalendarRevision, Holiday
 from workflows.calendar.seed import Kind, SeedHoliday
+from workflows.calendar.stored_imports import holiday_key
 from workflows.clocks.models import Clock, ClockEvent
 from workflows.clocks.states import ClockEventKind, ClockState
 from workflows.configuration.holidays import ChangeCalendar
@@ -66,6 +67,11 @@ class UndoHolidayImport(UndoImport):
         if not (edited or change.withdraw or change.add or change.announced_until):
             raise NothingToUndo
         return [*edited, *_deadlines(uow, change, since=revision.at)]
+
+    @override
+    def written_items(self, uow: UnitOfWork, stored: StoredImport, /) -> dict[str, str]:
+        added = select(Holiday).filter_by(added_in=_revision(uow.session, stored).id, withdrawn_in=None)
+        return {holiday_key(one.date, one.area): one.name for one in uow.session.scalars(added)}
 
     @override
     def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:

@@ -46,6 +46,11 @@ class UndoOpinionImport(UndoImport):
         return found
 
     @override
+    def written_items(self, uow: UnitOfWork, stored: StoredImport, /) -> dict[str, str]:
+        round_, act = _target(uow, stored)
+        return {one.digest: excerpt(round_, one) for one in uow.session.scalars(imported_by(round_, act)) if one.digest}
+
+    @override
     def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
         round_, act = _target(uow, self.stored(uow))
         opinions = uow.session.scalars(imported_by(round_, act))

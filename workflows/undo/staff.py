@@ -84,6 +84,11 @@ class UndoStaffImport(UndoImport):
         return staff_dependencies(uow, stored, record, written_rows(uow.session, record))
 
     @override
+    def written_items(self, uow: UnitOfWork, stored: StoredImport, /) -> dict[str, str]:
+        terms = (row for row in _rows(uow, stored) if isinstance(row, Holding))
+        return {str(row.id): get_person(uow.session, row.person_id).name for row in terms}
+
+    @override
     def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
         return register_differences(uow, self.apply)
 

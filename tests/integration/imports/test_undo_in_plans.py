@@ -239,3 +239,13 @@ def test_an_offer_prevents_the_undo_until_it_is_withdrawn(product):
         offer.state, offer.turn = "withdrawn", 1
     undo(product.engine, number)
     assert state(product) == before
+
+
+@pytest.mark.parametrize("row", [(POND, 900_000), (WEIR, 3_000_000)], ids=["added", "changed"])
+def test_a_later_import_that_lists_an_item_unchanged_is_undone_first(product, row):
+    first, second = import_projects(product), import_list(product, row, ("ตลาดส้ม", 400_000))
+    import_list(product, ("อบรมครู", 100_000))
+    assert dependencies(product.engine, first) == [("listed", row[0])]
+
+    undo(product.engine, second)
+    undo(product.engine, first)

@@ -60,10 +60,18 @@ def test_a_column_is_recognised_in_another_position_and_year_for_the_same_office
     assert recalled(session, [(*HEADS, "พื้นที่"), *LARGE[1:]]) == Recalled()
 
 
-def test_a_unit_is_applied_to_similar_amounts(session):
+def test_a_unit_is_only_offered_for_similar_amounts(session):
     imported(session, SMALL, {"money_unit": "million"})
 
-    assert set(recalled(session, [HEADS, ("สร้างถนน", "แขวง", 12)]).applied.values()) == {"million"}
+    assert recalled(session, [HEADS, ("สร้างถนน", "แขวง", 12)]) == Recalled(offered={"money_unit@new": "million"})
+
+
+def test_a_unit_that_the_file_confirms_needs_no_answer(session):
+    imported(session, SMALL, {"money_unit": "million"})
+    rows = [*SMALL, ("รวมเป็นเงิน 6,500,000 บาท",)]
+
+    read = interpret(open_file(workbook(*rows)), {})
+    assert (recalled(session, rows), read.questions, read.outcome.baht) == (Recalled(), [], 6_500_000)
 
 
 @pytest.mark.parametrize(
@@ -117,6 +125,7 @@ def test_columns_from_before_the_upgrade_apply_to_any_layout(session, field):
         values = f"'TH-52', 'projects', 'เจ้าเรื่อง', '{field}', '2026-12-01 00:00:00'"
         session.execute(text(f"INSERT INTO web_list_column VALUES ({values})"))
         migration.upgrade()
+        session.execute(text("ALTER TABLE import_remembered_choice ADD import_id INTEGER"))
 
     assert recalled(session, LARGE) == Recalled({"column:B@new": field})
 

@@ -99,8 +99,8 @@ TABLES: Final = (
     table(
         "import_file",
         Way.DELETED,
-        "person:person_id plain:kind,table_kind,scope,state text:name "
-        "data:source,choices,recalled,interpretation,content,options,outcome,undo",
+        "person:person_id plain:kind,table_kind,scope,state,sha256 text:name "
+        "data:source,choices,recalled,interpretation,content,options,outcome,undo,item_keys",
         ("previewing an uploaded file, and undoing its import", OFFICE, "who may import it", "30 days unchanged"),
     ),
     table("import_remembered_choice", Way.NONE, "plain:office,kind,layout,aspect,heading,value", NOTHING),
