@@ -23,6 +23,7 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
         "Which option is right?"
     ),
     "date_order": _l("Does the day or the month come first in the dates of column %(column)s, such as %(text)s?"),
+    "sheet_office": _l("The sheet “%(value)s” has no column for the office. Which office do its people work in?"),
     "short_years": _l("The date at %(cell)s is in %(text)s. Was it typed with a two-digit Buddhist year?"),
     "swapped_dates": _l("Excel may have swapped day and month in dates such as the one at %(cell)s. Swap them back?"),
     "masked_column": _l(
@@ -94,3 +95,10 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
     ),
     "unknown_meaning": _l("This kind of list has no column “%(text)s”. What does column %(subject)s contain?"),
 }
+NUMBERING_QUESTIONS: Final[Mapping[str, LazyString]] = {
+    "check_differs": _l(
+        "The running numbers imply %(stated)s records; we read %(read)s. Which option is right for “%(label)s”?"
+    ),
+    "mismatch": _l("The running numbers imply %(stated)s records; we read %(read)s. Are the rows right anyway?"),
+}
+"""The wording for a count that is derived from running numbers, which no cell states."""

@@ -25,6 +25,17 @@ def titles_of(table: Table) -> list[Title]:
     return [*titles, Title(sheet.name, CellRef(sheet.name))] if sheet.name else titles
 
 
+def ask_context(interpreter: Interpreter, table: Table, field: str, guess: str, reason: str) -> str:
+    """Return the value of a field that the sheet's name may give. It is a question until the user has chosen."""
+    sheet = table.sheet.name
+    proposal = Choice(
+        aspect=Aspect.CONTEXT, subject=field, sheet=sheet, value=guess, origin=Origin.ASSUMED, source=CellRef(sheet),
+        options=(guess, NO_CONTEXT),
+    )  # fmt: skip
+    value = interpreter.ask(proposal, reason).value
+    return "" if value == NO_CONTEXT else value
+
+
 def decide_context(interpreter: Interpreter, table: Table, field: str, stated: Title | None) -> str:
     """Return the value of a field that has no column: what the user typed, what a title states, or nothing."""
     proposal = Choice(

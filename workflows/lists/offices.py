@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from typing import Final
 
+from workflows.lists.values.areas import is_province
 from workflows.thai import canonical, tidy
 
 _OFFICE: Final = re.compile(
@@ -20,6 +21,9 @@ _WITHIN_TITLE: Final = re.compile(
 )
 _OTHER_ROLE: Final = re.compile("โดย|ณ |ที่มา|คำสั่ง|หนังสือ|ประชุม|อบรม|ส่ง|เรียน|หัวหน้า")  # the author, venue or addressee
 _OF_STAFF: Final = re.compile(r"(?:ราย|บัญชี|ทำเนียบ|ข้าราชการ|พนักงาน|ลูกจ้าง|ประเภท|ผู้บริหาร|ตำแหน่ง|ชุดที่|แผ่นที่|หน้า)")
+_GENERAL_SHEET: Final = re.compile(
+    r"แผ่น|ชี[ตท]|ตาราง|ข้อมูล|บุคลากร|เจ้าหน้าที่|ผู้|หัวหน้า|รวม|ทั้งหมด|สรุป|สำเนา|แบบ|การตอบ|จังหวัด|[^ก-๙]*$|.*\d\d"
+)
 
 
 def is_office(text: str) -> bool:
@@ -35,6 +39,12 @@ def title_office(title: str) -> str | None:
         return None if name.startswith("จังหวัด") else name.strip(" .:…") or None
     found = _WITHIN_TITLE.search(text)
     return found[0] if found and not _OTHER_ROLE.search(text, 0, found.start()) else None
+
+
+def sheet_office(name: str) -> str | None:
+    """Return a sheet name that may be the short name of an office, such as `ประมง`."""
+    office = heading_office(name)
+    return None if not office or is_province(office) or _GENERAL_SHEET.match(office) else office
 
 
 def split_office(text: str) -> tuple[str, str]:

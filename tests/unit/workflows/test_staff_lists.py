@@ -327,6 +327,10 @@ def test_all_sheets_are_read_and_one_that_repeats_them_is_none() -> None:
     assert list(found.findings) == [
         Finding(code=Code.REPEATED_SHEET, sheet="รวม"),
         Finding(code=Code.SHEET_UNUSED, sheet="จำนวน"),
+        *(
+            Finding(code=Code.QUESTION, sheet=one, field=f"context:unit@{one}", kind="sheet_office")
+            for one in ("เกษตร", "คลัง")
+        ),
     ]
 
 

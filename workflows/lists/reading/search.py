@@ -7,8 +7,8 @@ from dataclasses import replace
 from math import inf
 from typing import Final
 
-from workflows.lists.interpretation.choices import Aspect, CellRef, Choice, Choices, Origin, chosen
-from workflows.lists.interpretation.model import Check, CheckKind, Interpretation, Question
+from workflows.lists.interpretation.choices import Aspect, CellRef, Choice, Choices, Origin, chosen, split_key
+from workflows.lists.interpretation.model import Check, CheckKind, Interpretation, Question, RowRole
 
 _CHECKABLE: Final = (
     Aspect.RECORD_START, Aspect.MONEY_UNIT, Aspect.MONEY_COLUMNS, Aspect.DECIMAL_MARK, Aspect.NAME_COLUMN,
@@ -39,6 +39,7 @@ class Search:
         for question in self._best.questions:
             if question.choice.aspect in _SEARCHED:
                 self._answer(question)
+        self._explain_by_rejected_rows()
         asked = {question.choice.key for question in self._best.questions}
         for choice in [one for aspect in _SEARCHED for one in self._best.choices if one.aspect is aspect]:
             if choice.key not in asked and (choice.origin is not Origin.USER or choice.aspect in _SKIPPING):
@@ -80,6 +81,15 @@ class Search:
                 self._settle(choice, option, proof)
                 return
         self._asked[choice.key] = replace(question, outcomes={name: one.outcome for name, one in trials.items()})
+
+    def _explain_by_rejected_rows(self) -> None:
+        """A difference needs no question if the rows that the user has rejected account for it exactly."""
+        rows = [
+            key for key, role in self._given.items() if role == RowRole.REJECTED and split_key(key)[0] is Aspect.ROW
+        ]
+        if rows and (failed := set(map(_identity, _failures(self._best, None)))):
+            complete = self._attempt(self.settled | dict.fromkeys(rows, RowRole.DATA.value))
+            self._explained |= (failed & _agreeing(complete)) - set(map(_identity, _failures(complete, None)))
 
     def _explain(self, choice: Choice) -> None:
         """Find out whether another option of a choice removes the differences on its sheet."""

@@ -28,6 +28,8 @@ TOLD_AS: Final = {
     PERIOD: START,
 }
 """Of which field of a line findings about the other columns tell."""
+REASON_HEADINGS: Final = {"th": "เหตุที่ยังไม่ได้นำเข้า", "en": "Why it was not taken"}
+"""The last heading in a workbook of rejected rows, by language. It identifies that workbook when it is uploaded."""
 HEADINGS: Final = {
     NAME: "ชื่อ - สกุล",
     FIRST: "ชื่อตัว",

@@ -22,6 +22,7 @@ from workflows.lists.staff.duplicates import pairs
 from workflows.lists.staff.headings import (
     FIELDS,
     NAME,
+    REASON_HEADINGS,
     by_content,
     field_of,
     is_enough,
@@ -67,6 +68,11 @@ def mask_staff(opened: Opened) -> Opened:
     return replace(opened, sheets=[mask_sheet(sheet, _tables_of(sheet)) for sheet in opened.sheets])
 
 
+def _holds_rejected_rows(table: Table) -> bool:
+    """Such a table keeps the running numbers of the original list, so gaps are expected."""
+    return any(column.heading in REASON_HEADINGS.values() for column in table.columns)
+
+
 def _tables_of(sheet: Sheet) -> list[Table]:
     found = find_tables(sheet, field_of, is_enough, is_person) or filter(None, [by_content(sheet)])
     return [*map(with_inferred_columns, found)]
@@ -85,7 +91,7 @@ def _read(opened: Opened, interpreter: Interpreter, *, province: str, name: str)
             reader = PeopleReader(table, tally)
             lines += reader.lines()
             findings += reader.findings
-        tally.check(tables, _COUNTED)
+        tally.check([one for one in tables if not _holds_rejected_rows(one)], _COUNTED)
     check_grand_totals(interpreter, tallies)
     if not lines:
         raise no_table("people", [], name=name, province=province)

@@ -10,12 +10,12 @@ from typing import Final
 
 from workflows.lists.cells.ditto import Dittos, is_ditto, without_stray_quote
 from workflows.lists.cells.ticks import several_answers, ticked
-from workflows.lists.context import Title, decide_context, titles_of
+from workflows.lists.context import Title, ask_context, decide_context, titles_of
 from workflows.lists.findings import Code, Finding, Place
 from workflows.lists.interpretation.model import RowRole
 from workflows.lists.left_out import columns_left_out, row_findings
 from workflows.lists.merging import filled_down
-from workflows.lists.offices import heading_office, is_office, split_office, title_office
+from workflows.lists.offices import heading_office, is_office, sheet_office, split_office, title_office
 from workflows.lists.other_rows import is_note, is_signature
 from workflows.lists.pasted import counts
 from workflows.lists.personal_numbers import find_number, mask_numbers, without_number
@@ -83,7 +83,18 @@ class PeopleReader:
                 lines += found
             else:
                 self._tally.reject(record)
-        return [self._standing_alone(line) for line in self._with_offices(lines)]
+        return [self._standing_alone(line) for line in self._with_sheet_office(self._with_offices(lines))]
+
+    def _with_sheet_office(self, lines: list[StaffLine]) -> list[StaffLine]:
+        """Propose the sheet's name as the office if nothing else names one."""
+        guess = sheet_office(self._sheet.name or "")
+        if not guess or not lines or self._has_office_column() or any(line.unit for line in lines):
+            return lines
+        office = ask_context(self._tally.interpreter, self._table, heads.UNIT, guess, "sheet_office")
+        return [replace(line, unit=office or None) for line in lines]
+
+    def _has_office_column(self) -> bool:
+        return bool(self._at(heads.UNIT) or self._at(heads.POSITION_UNIT)) or heads.UNIT in self._ticks
 
     def _records(self) -> list[Row | str]:
         """Return one row for each record, and between them the offices that group headings name."""
@@ -140,7 +151,7 @@ class PeopleReader:
 
     def _office_of_all(self) -> str | None:
         """Return the office of a list that names it in its title or on its sheet alone."""
-        if self._at(heads.UNIT) or self._at(heads.POSITION_UNIT) or heads.UNIT in self._ticks:
+        if self._has_office_column():
             return None
         named = (Title(office, source) for text, source in titles_of(self._table) if (office := title_office(text)))
         return decide_context(self._tally.interpreter, self._table, heads.UNIT, next(named, None)) or None

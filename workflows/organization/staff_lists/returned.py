@@ -3,13 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import Final
 
 from workflows import spreadsheets
 from workflows.lists.staff import StaffLine
-
-HEADINGS: Final = {"th": "เหตุที่ยังไม่ได้นำเข้า", "en": "Why it was not taken"}
-"""Of the column with the reasons, by language; such a workbook is known by it when it comes back."""
+from workflows.lists.staff.headings import REASON_HEADINGS as HEADINGS
 
 
 def is_returned(lines: Sequence[StaffLine]) -> bool:
