@@ -74,10 +74,12 @@ def test_an_answer_is_required_then_remembered_and_can_be_forgotten(planner):
     assert not find(take(planner, url), SHEET)
 
     again = planner.get(upload(planner, UNITLESS).location)
+    assert (find(again, f"{QUESTION}//*[@checked]/@value"), find(again, "//form[@id='take']")) == (["million"], [])
+    again = send(planner, again, QUESTION, {})
     assert "million" in said(again, REMEMBERED)[0].lower()
     assert not find(again, QUESTION)
     assert find(send(planner, again, REMEMBERED, {"act": "forget"}), QUESTION)
-    assert not find(planner.get(upload(planner, UNITLESS).location), REMEMBERED)
+    assert not find(planner.get(upload(planner, UNITLESS).location), f"{REMEMBERED} | {QUESTION}//*[@checked]")
 
 
 def test_corrections_change_the_result_and_can_be_reset(planner):
@@ -148,3 +150,15 @@ def test_a_large_sheet_is_paged_and_paging_keeps_corrections(planner):
     assert said(planner.get(f"{url}?sheet_cell=AB50"), "//*[@id='sheet-cell']/../th/span") == ["50"]
     page = send(planner, planner.get(f"{url}?sheet_edit=1"), SHEET, {"choice:column:C@S": "unit", "sheet_rows": "2"})
     assert (said(page, numbers)[:2], find(page, f"{SHEET}//option[@selected]/@value")) == (["1", "21"], ["unit"])
+
+
+def test_an_undo_forgets_only_the_choices_first_made_in_its_import(planner):
+    for file in (UNITLESS, workbook(HEADS, (1, "ถนน", "แขวง", 3), sheet="S")):
+        url = upload(planner, file).location
+        answer(planner, planner.get(url), "million")
+        take(planner, url)
+
+    for number, selected in ((2, ["million"]), (1, [])):
+        assert planner.post(f"/imports/{number}/undo", {}).status_code == 303
+        page = planner.get(upload(planner, UNITLESS).location)
+        assert find(page, f"{QUESTION}//*[@checked]/@value") == selected

@@ -76,10 +76,10 @@ def question_lines(question: Question, kind: str) -> list[str]:
         label = value_label(choice.aspect, value, kind)
         if value == choice.value:
             label = _("%(value)s (proposed)", value=label)
-        if outcome := question.outcomes.get(value):
+        if outcome := question.differing_outcomes.get(value):
             label = f"{label}: {figures(kind, outcome.count, outcome.baht)}"
         lines.append(f"    {answer_option(choice, value)}  {label}")
-    if not choice.options or choice.aspect in ("area", "period"):
+    if not choice.options or choice.aspect in ("area", "period", "context"):
         lines.append(f"    {answer_option(choice, _OPTIONS.get(choice.aspect, ['VALUE'])[0])}")
     return lines
 

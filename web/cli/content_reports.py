@@ -13,6 +13,7 @@ from flask_babel import ngettext
 from web.cli.output import say, say_json, table
 from web.cli.read import finding_as_json, show_findings
 from web.cli.read_documents import note_as_json
+from web.projects.import_page import cell_text
 from web.projects.text_page import CHAPTER_STATES, chapter_words, opening_words, told_of
 from web.text.content import KINDS, STATES, cell_words, gap_words, guess_words, lacking_words
 from web.text.finding_kinds import by_cause
@@ -20,7 +21,7 @@ from web.text.lists import FIELDS_OF_PLANS, baht, place_words, year_words
 from workflows.content.checks.findings import Finding, by_weight, findings_of
 from workflows.content.codec import plain
 from workflows.content.imports.chapters import TextProposal
-from workflows.content.imports.lines import Doubt, Guess, State
+from workflows.content.imports.lines import Doubt, Guess, ListKind, State
 from workflows.content.imports.proposal import Proposal, ProposedLine
 from workflows.content.projects.budget_totals import unread_amounts
 from workflows.content.queries import EditionContent
@@ -51,7 +52,7 @@ def tell_import(proposal: Proposal, *, done: bool, as_json: bool) -> None:
     doubts: defaultdict[str, list[ProposedLine]] = defaultdict(list)
     for line in proposal.lines:
         if line.state is not State.UNCHANGED:
-            say(f"{place_words(line.at)}: {STATES[line.state]}: {' '.join(line.name.split())}")
+            say(f"{place_words(line.at)}: {STATES[line.state]}: {_name(line, proposal.after.frame.unit)}")
         for cell in line.cells:
             if cell.doubt is Doubt.GUESSED:
                 continue
@@ -73,6 +74,16 @@ def tell_import(proposal: Proposal, *, done: bool, as_json: bool) -> None:
                 None, (told, "" if done and (proposal.items or proposal.removed) else _("Nothing has been changed."))
             )
         )
+    )
+
+
+def _name(line: ProposedLine, unit: str) -> str:
+    """Indicators of one name differ by their area."""
+    name, place = " ".join(line.name.split()), next((cell.new for cell in line.cells if cell.field == "place"), None)
+    return (
+        f"{name} ({cell_text('place', place)})"
+        if line.kind is ListKind.INDICATORS and place and place != unit
+        else name
     )
 
 

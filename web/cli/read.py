@@ -279,9 +279,12 @@ def show_findings(count: int, findings: Sequence[Finding]) -> None:
     from web.text.lists import finding_words, place_words
 
     say(_("Rows read: %(count)s", count=count))
+    places: dict[str, list[str | None]] = {}
     for finding in (one for one in findings if one.code != "question"):
-        at = place_words(finding.at) if finding.at else finding.sheet
-        say(f"{at}: {finding_words(finding)}" if at else finding_words(finding))
+        places.setdefault(finding_words(finding), []).append(place_words(finding.at) if finding.at else finding.sheet)
+    for words, found in places.items():
+        at = "; ".join(filter(None, dict.fromkeys(found)))
+        say(f"{at}: {words}" if at else words)
 
 
 def _person(line: StaffLine) -> Mapping[str, str | None]:

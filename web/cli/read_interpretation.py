@@ -23,7 +23,7 @@ def show_interpretation(interpretation: Interpretation, kind: str) -> None:
         [
             choice_label(choice),
             value_label(choice.aspect, choice.value, kind),
-            origin_label(choice.origin),
+            origin_label(choice, interpretation.questions),
             _cell(choice.source or CellRef(choice.sheet)),
         ]
         for choice in interpretation.choices

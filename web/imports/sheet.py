@@ -174,9 +174,7 @@ class SheetPreview:
         choice = question.choice
         values = list(choice.options) if len(choice.options) <= _MOST_ANSWERS else []
         values = values or [*filter(None, dict.fromkeys([choice.value, *question.outcomes]))][:_MOST_ANSWERS]
-        results = {value: figures(self.kind, one.count, one.baht) for value, one in question.outcomes.items()}
-        if len(results) > 1 and len(set(results.values())) == 1:
-            results = {}  # Equal results do not help to choose.
+        results = {value: figures(self.kind, one.count, one.baht) for value, one in question.differing_outcomes.items()}
         return [(value, value_label(choice.aspect, value, self.kind), results.get(value, "")) for value in values]
 
     @property

@@ -95,12 +95,13 @@ class Fields:
         key, own = choice.key, self.choices.get(choice.key, "")
         entries, errors = (self.submitted.entries, self.submitted.errors) if self.submitted else ({}, {})
         value = choice.value or own
+        origin = origin_label(replace(choice, origin=Origin.USER) if own else choice, self.interpretation.questions)
         built = Field(
             choice=choice,
             id=Field.id_of(key),
             label=choice_label(choice),
             text=value_label(choice.aspect, value, self.kind) if value else "–",
-            origin=_("remembered") if key in self.remembered else origin_label(Origin.USER if own else choice.origin),
+            origin=_("remembered") if key in self.remembered else origin,
             is_chosen=bool(own),
             options=self._options(choice, own),
             entry=own,

@@ -21,11 +21,10 @@ class Summary:
         self._is_unit_open = any(one.choice.aspect is Aspect.MONEY_UNIT for one in interpretation.questions)
         count = Decimal(self._outcome.count)
         numbered = [check for check in checks if check.agrees]  # A gap in the numbers states no count.
-        self._counts = _covering(checks, CheckKind.COUNT, count) or _covering(
-            numbered, CheckKind.RUNNING_NUMBERS, count
-        )
+        self._counts = _covering(checks, CheckKind.COUNT, count)
+        self._numbers = [] if self._counts else _covering(numbered, CheckKind.RUNNING_NUMBERS, count)
         self._totals = _covering(checks, CheckKind.MONEY, self._outcome.baht)
-        stated = dict.fromkeys([*self._counts, *self._totals])
+        stated = dict.fromkeys([*self._counts, *self._numbers, *self._totals])
         self.sources = list(dict.fromkeys(check.source for check in stated or checks))
         self.differences = [check for check in checks if not check.agrees]
         self.other_differences = [check for check in self.differences if check not in stated]
@@ -45,6 +44,8 @@ class Summary:
             count = int(_stated(self._counts)) if self._counts else None
             stated = figures(self._kind, count, _stated(self._totals) if self._totals else None)
             return str(_("The file says %(stated)s; we read %(read)s.", stated=stated, read=read))
+        if self._numbers:
+            return str(_("We read %(read)s. Every running number in the file is accounted for.", read=read))
         if self.sources:
             return str(_("We read %(read)s. The file's own figures check only parts of this.", read=read))
         return str(_("We read %(read)s. We found no count or total in the file to compare with.", read=read))
@@ -52,9 +53,10 @@ class Summary:
     @staticmethod
     def difference(check: Check) -> str:
         """Return both figures of a check."""
-        return str(
-            _("The file says %(stated)s; we read %(read)s.", stated=_plain(check.stated), read=_plain(check.read))
-        )
+        both = {"stated": _plain(check.stated), "read": _plain(check.read)}
+        if check.kind is CheckKind.RUNNING_NUMBERS:
+            return str(_("The running numbers imply %(stated)s records; we read %(read)s.", **both))
+        return str(_("The file says %(stated)s; we read %(read)s.", **both))
 
 
 def figures(kind: str, count: int | None, baht: Decimal | None) -> str:

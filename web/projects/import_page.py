@@ -249,7 +249,7 @@ class Review:
             after = self.proposal.after
             total = project_cells(after, cast("Item[Project]", after.items[line.uid]))[TOTAL]
             cell = cell if total == cell.old else replace(cell, new=total, state=State.CHANGED)
-        old, new = _words(cell.field, cell.old), _words(cell.field, cell.new)
+        old, new = cell_text(cell.field, cell.old), cell_text(cell.field, cell.new)
         if line.state is State.CONFLICT and cell.doubt is None and cell.new and old != new:  # it waits with its line
             return ShownCell(cell_title(cell.field, line.kind), State.LEFT, old if cell.old else "", new, doubts)
         if cell.doubt is Doubt.EDITED or (
@@ -263,7 +263,8 @@ class Review:
         return ShownCell(cell_title(cell.field, line.kind), cell.state, old if gives_way else "", new, doubts, plain)
 
 
-def _words(field: str, value: Value) -> str:
+def cell_text(field: str, value: Value) -> str:
+    """Return the value of a cell, with an area's name in place of its code."""
     words = value_words(value)
     return full_name(words) if field == "place" and _AREA.fullmatch(words) else words
 

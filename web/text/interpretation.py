@@ -2,15 +2,21 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+from typing import Final
+
 from flask_babel import gettext as _
 
 from web.text.interpretation_labels import ASPECTS, COLUMNS, COLUMNS_BY_KIND, COMMON_VALUES, ORIGINS, VALUES
-from web.text.interpretation_questions import QUESTIONS
+from web.text.interpretation_questions import NUMBERING_QUESTIONS, QUESTIONS
 from web.text.lists import area_words, field_words, year_words
 from workflows.lists.interpretation.choices import Aspect, Choice, Origin
-from workflows.lists.interpretation.model import Question
+from workflows.lists.interpretation.model import CheckKind, Question
 from workflows.lists.tables import OF_YEAR
 from workflows.thai import BUDDHIST_ERA
+
+_STATED: Final = (Aspect.MONEY_UNIT, Aspect.AREA, Aspect.PERIOD, Aspect.CONTEXT)
+"""What a cell can state. A reader infers everything else."""
 
 
 def choice_label(choice: Choice) -> str:
@@ -23,9 +29,13 @@ def choice_label(choice: Choice) -> str:
     return f"{label} ({_column_label(subject, '')})" if subject else label
 
 
-def origin_label(origin: Origin) -> str:
+def origin_label(choice: Choice, questions: Iterable[Question] = ()) -> str:
     """Return why a choice has its value."""
-    return str(ORIGINS[origin])
+    if any(one.choice.key == choice.key for one in questions):
+        return str(_("proposed, awaiting your answer"))
+    if choice.origin is Origin.FILE and choice.aspect not in _STATED:
+        return str(_("inferred from the file"))
+    return str(ORIGINS[choice.origin])
 
 
 def value_label(aspect: Aspect, value: str, kind: str) -> str:
@@ -51,6 +61,8 @@ def question_text(question: Question, kind: str) -> str:
         "value": value_label(choice.aspect, choice.value, kind),
         **question.facts,
     }
+    if facts.get("check") == CheckKind.RUNNING_NUMBERS and question.reason in NUMBERING_QUESTIONS:
+        return str(NUMBERING_QUESTIONS[question.reason]) % facts
     if question.reason in QUESTIONS:
         return str(QUESTIONS[question.reason]) % facts
     return str(_("Is “%(value)s” right for “%(label)s”?", **facts))

@@ -60,6 +60,7 @@ VALUES: Final[Mapping[Aspect, Labels]] = {
         "rejected": _l("Not imported"),
     },
     Aspect.CELL: {"keep": _l("Continue without a correction")},
+    Aspect.STRUCK_OUT: {"skip": _l("Leave out the struck-out text"), "read": _l("Read the struck-out text")},
     Aspect.RECORD_START: {
         "row": _l("In every row"),
         "number": _l("At each running number"),

@@ -69,6 +69,11 @@ class Question:
     outcomes: Mapping[str, Outcome] = field(default_factory=dict)
     """What each option would give, where that was computed."""
 
+    @property
+    def differing_outcomes(self) -> Mapping[str, Outcome]:
+        """The outcomes, unless all options give the same one."""
+        return {} if len(self.outcomes) > 1 and len(set(self.outcomes.values())) == 1 else self.outcomes
+
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class TableLayout:
