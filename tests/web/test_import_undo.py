@@ -76,7 +76,7 @@ def test_every_entry_point_names_the_dependent_work(product, database_url, tmp_p
     browser = imported(product, CASES["opinions"])
     grouped(product, "น้ำ", [1])
     with at_work(product) as (uow, round_):
-        entry = {"act": str(imports_of(uow.session, round_)[0][0].id)}
+        entry = {"act": str(imports_of(uow.session, round_)[0][0].id), "proof_from": CASES["opinions"].url}
 
     result = Command(database_url, tmp_path)("imports", "undo", "1", "--json")
     pages = browser.get(UNDO), browser.post(UNDO, {}), browser.post(f"{CASES['opinions'].url}/undo", entry)

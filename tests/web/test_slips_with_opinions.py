@@ -11,6 +11,7 @@ from tests.support.drafting import CYCLE, LAMPANG
 from tests.support.opinion_pages import AtDesk
 from tests.support.opinions import ROAD, WEIR, at_work, grouped, open_hearing, said
 from tests.support.senders import post, rows, sent, shown
+from tests.web.test_plan_pages import PLANNER
 from workflows.opinions.exporting import exported
 from workflows.opinions.reasons import OnlyATemplate
 from workflows.opinions.releasing import release_as_proposed
@@ -30,11 +31,11 @@ def test_a_list_that_came_twice_is_pointed_out_and_taken_back(hearing):
     def bring(day):
         file = io.BytesIO(f"วันที่,ความคิดเห็น\n{day} ก.พ. 2569,ขอฝายที่หมู่ 3\n".encode())
         preview = desk.send(desk.open("/import"), "/import", file=[(file, "เวที.csv")])
-        desk.send(preview, preview.xpath("//main//form/@action")[0])
+        desk.send(preview, preview.xpath("//main//form[not(@id='sheet')]/@action")[0])
         return preview.xpath("//*[@data-count='repeated']/text()")
 
     assert [bring(1), bring(2)] == [[], ["1"]]
-    desk.send(desk.open("/import"), "/undo")
+    hearing.browser(PLANNER).post("/imports/2/undo", {})
     bring(2)
 
     assert rows(hearing, Opinion.state, Opinion.ground) == [("in", ""), ("withheld", "mistake"), ("in", "")]

@@ -96,6 +96,7 @@ class Presentation:
     done: Callable[[Any, Any], str | None] | None = None
     refusal: Callable[[DomainError], str] | None = None
     needs_proof: bool = False
+    action: LazyString | None = None
 
 
 _PRESENTATIONS: Final[dict[str, Presentation]] = {}
@@ -117,11 +118,13 @@ def presents(
     done: Callable[[C, Any], str | None] | None = None,
     refusal: Callable[[DomainError], str] | None = None,
     needs_proof: bool = False,
+    action: LazyString | None = None,
 ) -> None:
     """Register a command, and say how the approval pages treat it.
 
     Args:
         command: The class of the command.
+        action: Replaces the label of the action that requires approval, where that would mislead.
         title: Returns a heading that names the action. The default is the label of the action and the subject.
         subject: Returns what the command changes. The default is the item of the first row.
         overview: Groups the rows into sections. The default is one table.
@@ -130,7 +133,7 @@ def presents(
         needs_proof: Whether the approver must have confirmed their identity recently.
     """
     commands.register(command)
-    _PRESENTATIONS[command.kind] = Presentation(title, subject, overview, done, refusal, needs_proof)
+    _PRESENTATIONS[command.kind] = Presentation(title, subject, overview, done, refusal, needs_proof, action)
 
 
 def presentation_of(kind: str) -> Presentation:
@@ -159,6 +162,11 @@ def translate_rows(read: Reading, rows: Sequence[Difference]) -> list[Row]:
         return str(_VALUE_KINDS[value.kind](read, value.code))
 
     return [Row(*(" · ".join(filter(None, map(words, cell))) or "–" for cell in row)) for row in rows]
+
+
+def action_of(asked: ChangeRequest) -> str:
+    """Return the kind of change that a request asks for."""
+    return str(presentation_of(asked.kind).action or ACTS[asked.act])
 
 
 def title_of(read: Reading, command: ChangeCommand[Any], rows: Sequence[Difference]) -> str:

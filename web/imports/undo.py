@@ -98,7 +98,12 @@ def present_undo(command: type[UndoImport], after: Callable[[], None] = lambda: 
         after()
         flash(_("The import has been undone."), "done")
 
-    presents(command, title=lambda _read, one: _("Undo the import of “%(name)s”", name=one.file_name), done=done)
+    presents(
+        command,
+        title=lambda _read, one: _("Undo the import of “%(name)s”", name=one.file_name),
+        done=done,
+        action=_l("Undo this import"),
+    )
 
 
 value_kind("undo_label", lambda _read, code: _LABELS[code])

@@ -12,7 +12,7 @@ from werkzeug.wrappers import Response
 
 from engine import EngineError
 from web.core.approvals import may_approve_repair, waiting_proposals, waiting_repairs
-from web.core.changes import ACTS, overview_of, presentation_of, title_of
+from web.core.changes import action_of, overview_of, presentation_of, title_of
 from web.core.composition import directory, reading, transact
 from web.core.forms.repair_fields import reason_problem
 from web.core.pagination import cursor_page, int_cursor
@@ -103,7 +103,7 @@ def _list(asked: MultiDict[str, str], text: str) -> str:
             names=directory().names_then(
                 read.session, {who or "" for one in found for who in (one.asked_by, one.answered_by)}
             ),
-            acts=ACTS,
+            action_of=action_of,
         )
 
 
@@ -154,7 +154,7 @@ def _show(number: int, *, note: str = "", problem: str = "") -> str:
             may_answer=opens("operations.answer_act"),
             outdated=found.outdated,
             asked=asked,
-            title=ACTS[asked.act],
+            title=action_of(asked),
             heading=title_of(read, found.command, found.rows) if found.command else asked.says.partition("\n")[0],
             overview=overview,
             tables=tables,

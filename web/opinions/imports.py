@@ -29,7 +29,7 @@ from web.text.lists import place_words
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.store import outcome_of
 from workflows.lists.sheets import MOST_ROWS
-from workflows.opinions.importing import NOT_TAKEN, imports_of, preview, take_back
+from workflows.opinions.importing import NOT_TAKEN, imports_without_file, preview, take_back
 from workflows.opinions.keying import begin_bringing
 from workflows.opinions.rounds import round_of
 
@@ -60,7 +60,7 @@ class OpinionImporter(TableImporter):
     @override
     def form(self, read: Reading, /) -> Page:
         opened = open_to_bring(read, **self.place)
-        earlier = imports_of(read.session, opened.round)
+        earlier = imports_without_file(read.session, opened.round)
         return Page("opinions/bring.html", {"opened": opened, "words": words, "earlier": earlier})
 
     @override

@@ -160,6 +160,14 @@ def imports_of(session: Session, round_: Round) -> list[tuple[OpinionAct, Opinio
     return [(act, first) for act, first in found if first]
 
 
+def imports_without_file(session: Session, round_: Round) -> list[tuple[OpinionAct, Opinion]]:
+    """Return the latest imports that cannot be undone from a stored file, because they are older than those."""
+    latest = {dump(OpinionRecord(act.id)): (act, first) for act, first in imports_of(session, round_)}
+    records = select(StoredImport.undo).filter_by(kind=ImportKind.OPINIONS.value, scope=str(round_.id))
+    stored = set(session.scalars(records.where(StoredImport.undo.in_(latest))))
+    return [one for record, one in latest.items() if record not in stored]
+
+
 def first_entered_at(session: Session, round_: Round, which: ColumnElement[bool]) -> dt.datetime | None:
     """Return when the first of some opinions arrived. An imported one arrived with its import, whatever its date."""
     among = (Opinion.consultation_id == round_.id, which)
