@@ -5,7 +5,7 @@ import pytest
 from tests.support.list_files import workbook
 from tests.web.test_plan_pages import PLANNER
 from tests.web.test_project_lists import said, take, upload
-from tests.web.test_sheet_preview import QUESTION, UNITLESS, find, sentence
+from tests.web.test_sheet_preview import QUESTION, UNITLESS, answer, find, sentence
 
 HEADS = ("ชื่อโครงการ", "ปี 2571 (บาท)")
 ROWS = [(f"ฝายที่ {number}", 50_000 + number) for number in range(14)]
@@ -70,3 +70,9 @@ def test_no_total_is_claimed_while_the_unit_is_open(planner):
 
 def test_projects_without_money_are_not_said_to_match(planner):
     assert "Matches" not in sentence(preview(planner, ("ที่", *HEADS), (1, "ฝาย"), (2, "ถนน")))
+
+
+def test_a_year_that_is_left_out_is_named_above_the_sheet(planner):
+    page = preview(planner, ("ตัวชี้วัด", "จังหวัด", "ม.ค. 2566", "ก.พ. 2566"), ("ผู้เยี่ยมเยือน", "ลำปาง", 500, 600))
+
+    assert "2566" in said(answer(planner, page, "sum"), "//*[@data-read]/p/strong")[0]

@@ -143,8 +143,16 @@ class SheetPreview:
 
     @property
     def offered(self) -> Choices:
-        """The remembered choices that await the user's confirmation."""
-        return {key: value for key, value in self.recalled.offered.items() if key not in self.choices}
+        """The remembered choices that await the user's confirmation, except for units that a question asks about."""
+        asked = (one.choice for one in self.interpretation.questions)
+        excluded = {*self.choices, *(one.key for one in asked if one.aspect is Aspect.MONEY_UNIT)}
+        return {key: value for key, value in self.recalled.offered.items() if key not in excluded}
+
+    @property
+    def preselected(self) -> str | None:
+        """The remembered unit, if the next question asks for it."""
+        choice = self.interpretation.questions[0].choice
+        return self.recalled.offered.get(choice.key) if choice.aspect is Aspect.MONEY_UNIT else None
 
     def describe(self, choices: Choices) -> str:
         """Return some choices in one line."""
