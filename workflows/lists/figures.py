@@ -169,7 +169,7 @@ def _lines_of(sheet: Sheet, field_of: FieldOf) -> IsLine:
             begins_with_label = any(map(str.isalpha, first)) and not is_named and not field_of(first)
             is_all_headings = is_named and len(set(fields)) > 1 and all(fields) and min(years) > _SHORT_YEARS
             if min(years) <= _SHORT_YEARS < max(years) or (
-                begins_with_label and label_at is not None and not is_titled
+                begins_with_label and label_at is not None and not is_titled and (has_years or not is_first)
             ):
                 lines.add(row.number)  # values that look like years
             elif (

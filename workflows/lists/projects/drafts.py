@@ -104,7 +104,7 @@ class Draft:
 def _is_part(entry: Entry, head: Entry, paid: Sequence[Entry]) -> bool:
     """Tell an activity from a further line of the project, which may carry the project's only amount."""
     if is_sub_item(entry, head):
-        return True
+        return not (entry.is_wrapped and entry.name.startswith("-"))  # A name can wrap within "from - to".
     is_described = bool(entry.name or entry.activity) and not entry.years
     return is_described and entry.money.is_told and (head.money.is_told or len(paid) > 1)
 
@@ -114,7 +114,7 @@ def _without_breakdowns(parts: Sequence[Entry]) -> list[Money]:
     amounts: list[Money] = []
     parent: Entry | None = None
     for part in parts:
-        if parent is None or _depth(part) <= _depth(parent):
+        if parent is None or (_depth(part) <= _depth(parent) and not part.is_breakdown):
             parent = part
             amounts.append(part.money)
     return amounts
@@ -132,10 +132,12 @@ def _joined(lines: Sequence[Entry], parts: Sequence[Entry]) -> dict[str, str]:
             known = pieces.setdefault(name, [])
             if not text.endswith(CONTINUED) and text not in (*known[:1], *known[-1:]):
                 known.append(text)
+    is_unbroken = True  # The project's other columns can continue beside a list of activities.
     for entry in parts:
+        is_unbroken = is_unbroken and entry.is_wrapped
         for name, text in entry.own_texts.items():
             known = pieces.setdefault(name, [text])
-            if name in heads.BRIEF and text not in (*known[:1], *known[-1:]):
+            if (name in heads.BRIEF or (is_unbroken and name != heads.NAME)) and text not in (*known[:1], *known[-1:]):
                 known.append(text)
     return {name: ("\n" if name in heads.BRIEF else " ").join(texts) for name, texts in pieces.items() if texts}
 

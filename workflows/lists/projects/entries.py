@@ -31,8 +31,10 @@ _TOTAL_LABEL: Final = re.compile(
 _DERIVED: Final = re.compile(r"(?:คิดเป็น)?ร้อยละ|(?:งบประมาณ|เงิน|ยอด)?คงเหลือ|(?:ค่า)?เฉลี่ย|กรอบวงเงิน")
 _TITLE: Final = re.compile(r"บัญชี|\(?แบบ ?[ก-ฮ]{1,2}\.|รายละเอียดโครงการ|แผน(?:พัฒนา|การดำเนิน|ปฏิบัติ)|\(ต่อ\)$")
 _YEAR_HEADING: Final = re.compile(r"(?:โครงการ ?)?(?:ประจำ)?ปี|พ\.ศ")
-_PAGE_NUMBER: Final = re.compile(r"[-–~] ?\d{1,3} ?[-–~]|\d{1,3}")
+_PAGE_NUMBER: Final = re.compile(r"\d{1,3}")
 _OWNER: Final = re.compile(r"[\d.) ]*(?:อำเภอ|สำนักงาน|ที่ทำการ|เทศบาล|องค์การ) ?\S+")
+_COUNTED_GROUP: Final = re.compile(r"\S+ ?(?:ที่ ?\d|:)")
+_OWNER_PREFIX: Final = 3  # letters that offices of one kind share
 _LONGEST_DECLARATION: Final = 40
 
 
@@ -53,6 +55,11 @@ class Entry:
     shares_amount: bool = False
     """Its money cell is merged with the one above."""
     starts_project: bool = False
+    is_page_number: bool = False
+    is_wrapped: bool = False
+    """It continues the texts of the row above."""
+    is_breakdown: bool = False
+    """Its amount is included in that of the activity above."""
 
     @property
     def name(self) -> str:
@@ -84,6 +91,11 @@ def is_page_title(text: str) -> bool:
     return bool(_TITLE.match(text) or (_YEAR_HEADING.match(text) and year_in(text)))
 
 
+def is_total_label(text: str) -> bool:
+    """Tell whether a text begins like the label of a total."""
+    return bool(TOTAL.match(text) or CARRIED.match(text) or _TOTAL_LABEL.match(text))
+
+
 class RowClassifier:
     """Gives the rows of one table their roles."""
 
@@ -91,16 +103,17 @@ class RowClassifier:
         self, layout: Layout, rows: Rows, across: Mapping[int, Sequence[tuple[int, int]]], findings: list[Finding]
     ) -> None:
         self._layout, self._rows, self._across, self._findings = layout, rows, across, findings
-        self._is_numbered = False
+        self._is_numbered = self._has_umbrellas = False
         self._first_child: dict[Place, str] = {}  # the name of row 2.1, by the place of row 2
         self._next: Entry | None = None  # the row below the current one, on the same page
+        self._project: str | None = None  # the number of the last project
+        self._owners: set[str] = set()  # how the headings of offices begin
         self._open_row = -1  # the last row that a project's text can continue from
 
     def classify(self, entries: Sequence[Entry]) -> None:
         """Set the role of each entry that is not yet a title, and read the data rows."""
         body = [one for one in entries if one.role is RowRole.DATA]
-        for entry in body:
-            entry.number = self._layout.number(entry.cells)
+        self._read_numbers(body)
         numbered = [one for one in body if one.number]
         self._is_numbered = 4 * len(numbered) > sum(one.money.is_told for one in body)
         self._first_child = {
@@ -108,20 +121,49 @@ class RowClassifier:
             for one, then in pairwise(numbered)
             if then.number == f"{one.number}.1"
         }
+        called = sum(bool(CALLED_PROJECT.match(name)) for name in self._first_child.values())
+        self._has_umbrellas = 4 * called >= len(self._first_child)
         page_starts = self._layout.proposals.page_starts
+        resumed = page_starts | {then.cells.at.row for one, then in pairwise(entries) if one.is_page_number}
         for entry, following in zip_longest(body, body[1:]):
             row = entry.cells.at.row
             self._next = None if following is None or following.cells.at.row in page_starts else following
-            if row in page_starts and self._open_row > 0:
+            if row in resumed and self._open_row > 0:
                 self._open_row = row - 1
             entry.role = self._layout.proposals.chosen_role(row) or self._role(entry)
             if entry.role is RowRole.DATA:
                 self._read(entry)
+            if entry.group or (entry.number and not self._is_activity(entry)):
+                self._project = entry.number if entry.role is RowRole.DATA else None
             if entry.role is RowRole.DATA or self._open_row == row - 1:
                 self._open_row = -1 if entry.group and "(ต่อ)" not in entry.group[1] else row
-            if following and self._open_row > 0 and entry.role is RowRole.NOTE and not any(self._words(entry.cells)):
-                self._open_row = following.cells.at.row - 1  # Empty rows around a page number do not end a project.
         self._find_sums_above(body)
+
+    def _read_numbers(self, body: Sequence[Entry]) -> None:
+        """An activity's number can begin its name even if projects have a column for theirs."""
+        last = None
+        for entry in body:
+            entry.number = self._layout.number(entry.cells)
+            last = entry.number or last
+            if last and not entry.number and entry.money.is_told:
+                number = self._layout.number_in_name(entry.cells)
+                entry.number = number if number and number.startswith(f"{last}.") else None
+
+    def _is_activity(self, entry: Entry) -> bool:
+        return bool(self._project and entry.number and entry.number.startswith(f"{self._project}."))
+
+    def _begins_group(self, entry: Entry) -> bool:
+        """Recognise a heading that is directly above a numbered project, even if it looks like data."""
+        name = entry.cells.texts.get(self._layout.name)
+        if entry.number or not name or self._next is None or not self._next.number:
+            return False
+        if len(entry.cells.texts) > 1:
+            group = None if entry.is_wrapped else heads.group_of(name)
+            entry.group = group if group and _COUNTED_GROUP.match(name) else None
+        elif (self._project is None or name[:_OWNER_PREFIX] in self._owners) and office_in(name) == name:
+            self._owners.add(name[:_OWNER_PREFIX])
+            entry.group = heads.UNIT, name
+        return entry.group is not None
 
     def _find_sums_above(self, body: Sequence[Entry]) -> None:
         """A bare name heads a group if its amount is the sum of the fuller project rows below it."""
@@ -160,10 +202,16 @@ class RowClassifier:
                 yield at, text
 
     def _role(self, entry: Entry) -> RowRole:
+        if self._begins_group(entry):
+            return RowRole.HEADING
+        if entry.is_wrapped or (self._is_activity(entry) and entry.money.is_told):
+            return RowRole.DATA
+        return self._role_by_words(entry)
+
+    def _role_by_words(self, entry: Entry) -> RowRole:
         cells, words = entry.cells, dict(self._words(entry.cells))
         if not words:
-            text = canonical(" ".join(cells.texts.values()))
-            is_page = _PAGE_NUMBER.fullmatch(text) and (not text.isdecimal() or (entry.scale == 1 and not self._next))
+            is_page = _PAGE_NUMBER.fullmatch(" ".join(cells.texts.values())) and entry.scale == 1 and not self._next
             return RowRole.NOTE if is_page else RowRole.DATA
         at, text = next(iter(words.items()))
         is_alone = len({*words.values()}) == 1
@@ -172,7 +220,7 @@ class RowClassifier:
         if entry.number is None and is_alone and entry.money.is_told and _DERIVED.match(text):
             return self._unused(cells)
         name, child = cells.texts.get(self._layout.name, ""), self._first_child.get(cells.at, "")
-        if name and not is_alone and CALLED_PROJECT.match(child):
+        if name and not is_alone and self._has_umbrellas and CALLED_PROJECT.match(child):
             entry.group = heads.group_of(name) or (heads.SET, name)
             return RowRole.HEADING
         has_activities = child.lstrip("0123456789.) ").startswith(("กิจกรรม", "ค่า"))

@@ -111,12 +111,16 @@ class Layout:
 
     def number(self, cells: Cells) -> str | None:
         """Return a row's running number, such as `2` or `2.1`. Without a column for it, it may begin the name."""
-        if NUMBER in self.columns:
-            text = cells.texts.get(self.columns[NUMBER])
-            found = _NUMBER.fullmatch(canonical(text)) if text else None
-        else:
-            found = _NUMBER_IN_NAME.match(canonical(cells.texts.get(self.name, "")[:30]))
+        if NUMBER not in self.columns:
+            return self.number_in_name(cells)
+        text = cells.texts.get(self.columns[NUMBER])
+        found = _NUMBER.fullmatch(canonical(text)) if text else None
         return found[1].removesuffix(".00").removesuffix(".0") if found else None
+
+    def number_in_name(self, cells: Cells) -> str | None:
+        """Return the running number that begins a row's name."""
+        found = _NUMBER_IN_NAME.match(canonical(cells.texts.get(self.name, "")[:30]))
+        return found[1].removesuffix(".0") if found else None
 
     def read_texts(self, cells: Cells, findings: list[Finding]) -> dict[str, str]:
         """Return the texts of a data row by field, including those of merged cells and tick columns."""

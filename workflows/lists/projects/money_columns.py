@@ -53,7 +53,7 @@ def select_money_columns(proposals: Proposals) -> MoneyColumns:
     if not candidates:
         unknown = (one for one in proposals.table.columns if one.field is None and not one.is_hidden)
         candidates = [one for one in unknown if named_scale(one.heading)]
-    schedule = [one for one in candidates if _is_schedule(one) and not one.is_chosen]
+    schedule = [one for one in candidates if is_schedule(one) and not one.is_chosen]
     columns = [one for one in candidates if one not in schedule]
     ticks = _year_ticks(columns, proposals)
     columns = [one for one in columns if one.at not in ticks and (one.is_chosen or _is_budget(one))]
@@ -91,7 +91,8 @@ def _may_be_money(column: Column, proposals: Proposals) -> bool:
     return not are_marks(cells) and 2 * sum(read_money(cell) is not None for cell in cells) > len(cells)
 
 
-def _is_schedule(column: Column) -> bool:
+def is_schedule(column: Column) -> bool:
+    """Tell whether a column is a month or a quarter."""
     return any(
         _SCHEDULE.fullmatch(plain := plain_heading(split_years(level)[1])) and not plain.isdecimal()
         for level in column.levels

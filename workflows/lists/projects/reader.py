@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from decimal import Decimal
 from functools import partial
 
@@ -13,7 +13,7 @@ from workflows.lists.findings import Finding
 from workflows.lists.formats.format_detection import open_file
 from workflows.lists.interpretation.choices import Choices
 from workflows.lists.interpretation.interpreter import Interpreter
-from workflows.lists.interpretation.model import Interpretation
+from workflows.lists.interpretation.model import CheckKind, Interpretation
 from workflows.lists.projects.detection import TABLE_KIND
 from workflows.lists.projects.drafts import Draft
 from workflows.lists.projects.duplicates import pairs
@@ -69,6 +69,12 @@ def read_projects(
     return ProjectList(found.lines, [*found.findings, *pairs(found.lines, areas)], found.interpretation)
 
 
+def _are_numbered_across_sheets(drafts: Sequence[Draft]) -> bool:
+    """Tell whether the other sheets fill every gap in the running numbers of a sheet."""
+    numbers = {one.entries[0].number for one in drafts}
+    return len({one.at.sheet for one in drafts}) > 1 and numbers == {str(at + 1) for at in range(len(drafts))}
+
+
 def _read(opened: Opened, interpreter: Interpreter, *, areas: Areas) -> Reading[ProjectLine]:
     """Make one pass. Totals are checked last, because one can cover several sheets."""
     drafts: list[Draft] = []
@@ -79,6 +85,11 @@ def _read(opened: Opened, interpreter: Interpreter, *, areas: Areas) -> Reading[
         return SheetReader(sheet, outline, areas, interpreter, findings).lines(tables)
 
     lines, findings = read_figures(opened, interpreter, TABLE_KIND, read_sheet, kind="projects")
+    if _are_numbered_across_sheets(drafts):
+        interpreter.checks = [
+            replace(one, stated=one.read) if one.kind is CheckKind.RUNNING_NUMBERS else one
+            for one in interpreter.checks
+        ]
     repeated = sheets_to_skip(lines, interpreter)
     if totals := [total for total in totals if total.source.sheet not in repeated]:
         checks, mismatches = Ledger([None if one.at.sheet in repeated else one.money for one in drafts]).verify(totals)

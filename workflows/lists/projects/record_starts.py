@@ -22,6 +22,7 @@ _ONCE_PER_PROJECT: Final = frozenset({heads.UNIT, PLACE, OF_DISTRICT, heads.SOUR
 def mark_starts(entries: Sequence[Entry], proposals: Proposals) -> bool:
     """Set `starts_project` on the data rows of a table. Return whether running numbers should match the projects."""
     data = [one for one in entries if one.role is RowRole.DATA]
+    _mark_breakdowns(data)
     candidates = list(_candidates(entries))
     if not candidates:
         return False
@@ -55,11 +56,27 @@ def is_sub_item(entry: Entry, project: Entry) -> bool:
     """Tell whether a row is marked as an activity of a project, by its number or by its first word."""
     if entry.number and project.number and entry.number.startswith(f"{project.number}."):
         return True
+    if project.number and not entry.number and ACTIVITY.match(entry.name):
+        return True
     if entry.name.startswith("กิจกรรม") and not entry.number and entry.money.is_told:
         return not project.name.startswith("กิจกรรม") and bool(
             project.number or CALLED_PROJECT.match(project.name) or ACTIVITY.match(entry.name)
         )
     return ACTIVITY.match(entry.name) is not None and ACTIVITY.match(project.name) is None
+
+
+def _mark_breakdowns(data: Sequence[Entry]) -> None:
+    """Mark the unnumbered rows that add up to the activity above them, within a numbered project."""
+    runs: list[list[Entry]] = []
+    for entry in data:
+        if entry.number or (runs and entry.money.amount and entry.name.startswith("กิจกรรม")):
+            runs.append([entry])
+        elif runs and entry.name and entry.money.amount:
+            runs[-1].append(entry)
+    for activity, *items in runs:
+        if not activity.number and activity.money.amount == sum(one.money.amount for one in items):
+            for item in items:
+                item.is_breakdown = len(items) > 1 or not item.name.startswith("โครงการ")
 
 
 def _candidates(entries: Sequence[Entry]) -> Iterator[Entry]:
@@ -73,7 +90,7 @@ def _candidates(entries: Sequence[Entry]) -> Iterator[Entry]:
         if entry.group and CONTINUED not in entry.group[1] and groups.get(entry.group[0]) != entry.group[1]:
             head = numbered = None
             groups[entry.group[0]] = entry.group[1]
-        if entry.role is not RowRole.DATA:
+        if entry.role is not RowRole.DATA or (head and entry.is_breakdown):
             continue
         if head and (_continues(entry, numbered or head) or _is_next_year(entry, head, years)):
             years.update(entry.years)
@@ -138,7 +155,7 @@ def _unexplained(block: Sequence[Entry], amounts: dict[int, int]) -> list[Entry]
         return []
     if not own and len(paid) == 1 and not CALLED_PROJECT.match(paid[0].name):
         return []
-    named = (one for one in rest if CALLED_PROJECT.match(one.name) and not one.money.amount)
+    named = (one for one in rest if CALLED_PROJECT.match(one.name) and not (one.money.amount or one.is_wrapped))
     return [*paid, *(one for one in named if _has_money_cell(one) or _ONCE_PER_PROJECT & one.own_texts.keys())]
 
 
@@ -152,7 +169,7 @@ def _in_gaps(blocks: Sequence[Sequence[Entry]]) -> Iterator[Entry]:
 
 
 def _has_money_cell(entry: Entry) -> bool:
-    return not entry.layout.year_at.keys().isdisjoint(entry.cells.texts) or entry.shares_amount
+    return not entry.layout.year_at.keys().isdisjoint(entry.cells.values) or entry.shares_amount
 
 
 def _starts_by_amount(candidates: Sequence[Entry]) -> Iterator[Entry]:

@@ -18,6 +18,7 @@ from workflows.lists.projects.drafts import Draft
 from workflows.lists.projects.entries import Entry, RowClassifier, is_page_title, unit_declared_by
 from workflows.lists.projects.layout import Layout
 from workflows.lists.projects.outline import Outline
+from workflows.lists.projects.printed_lines import mark_printed_lines
 from workflows.lists.projects.proposals import Proposals, section_subjects
 from workflows.lists.projects.record_starts import mark_starts
 from workflows.lists.projects.records import ProjectLine
@@ -97,7 +98,9 @@ class SheetReader:
                     )
                 else:
                     entries.append(self._note_or_title(self._cells(row, page.span), layout))
-        return [one for one in entries if one.cells.texts]
+        entries = [one for one in entries if one.cells.texts]
+        mark_printed_lines(entries, self._across)
+        return entries
 
     def _note_or_title(self, cells: Cells, layout: Layout) -> Entry:
         """The titles of the next page can follow a note or a signature directly."""
@@ -204,7 +207,7 @@ class SheetReader:
         for entry in entries:
             cells = entry.cells
             first = next(iter(cells.texts.values()))
-            if entry.starts_project or cells.at.row in layout.proposals.page_starts:
+            if entry.starts_project or entry.is_wrapped or cells.at.row in layout.proposals.page_starts:
                 is_closed = False
             elif entry.role is RowRole.TOTAL:
                 is_closed = True
