@@ -124,3 +124,8 @@ def test_a_list_of_activities_is_not_a_wrapped_name():
     activities = ("|- สำรวจ", "|- ออกแบบ", "|- ก่อสร้าง")
     lines = read(PLAIN, "1|ขุดสระ||70000", *activities, "2|ซ่อมถนน||50000", *activities)
     assert [one.name for one in lines] == ["ขุดสระ", "ซ่อมถนน"]
+
+
+def test_a_page_number_above_a_repeated_header_is_not_a_year():
+    lines = read(*HEADER, *projects(1, 2), "|ตอนบน|2 รายการ", "|||- 47 -", *HEADER, *projects(3))
+    assert [(one.name, one.money[2028]) for one in lines[1:]] == [(f"{NAME} ตอนบน", 5_000_000), (NAME, 5_000_000)]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Final
@@ -14,6 +15,7 @@ from workflows.lists.tables import OF_YEAR, Column, Table, plain_heading
 from workflows.lists.values.amounts import declared_scale, named_scale, read_number, says_nothing
 from workflows.thai import tidy
 
+_YEAR: Final = re.compile(r"\d{4}|ปี")
 _FIELDS: Final = (*heads.LABELS, NUMBER, YEAR, heads.MONEY, heads.TOTAL)
 _FIGURES: Final = figures_kind(heads.field_of, heads.is_enough, heads.LABELS, _FIELDS, heads.NAME)
 
@@ -57,7 +59,7 @@ def _repeated_header(
     same = tuple(row.number for row in (*header, *below[: len(known) - 1]) if row.values in known)
     others = [row for row in header if row.number not in same]
     added = (text for column in _money_columns(before) for text in _texts(others, column.at))
-    is_changed = any(declared_scale(text) or any(map(str.isdigit, text)) for text in added)
+    is_changed = any(declared_scale(text) or _YEAR.search(text) for text in added)
     return same if len(same) == len(known) and not is_changed else ()
 
 
