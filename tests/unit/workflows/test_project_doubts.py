@@ -167,3 +167,10 @@ def test_a_mismatch_cites_the_cell_of_its_figure(totals, cell):
     rows = ("ที่|โครงการ|รวม|ปี 2571|ปี 2572", "1|สร้างฝาย|90000|40000|50000", "2|ขุดสระ|90000|20000|70000", f"|รวม|{totals}")
 
     assert [one.facts["cell"] for one in read(rows).interpretation.questions] == [cell]
+
+
+@pytest.mark.parametrize(("headings", "key"), [("ก้อนแรก|ก้อนหลัง", "money_columns"), ("งบดำเนินงาน|งบลงทุน", "mismatch")])
+def test_a_wrong_total_does_not_drop_its_money_column(headings, key):
+    rows = (TOP[0], f"ที่|โครงการ|{headings}", "1|สร้างฝาย|40000|50000", "2|ขุดสระ|20000|70000", "|รวม|65000|120000")
+
+    assert result(read(rows, {"column:C": "money", "column:D": "money"}))[1] == [key]

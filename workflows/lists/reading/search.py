@@ -76,8 +76,7 @@ class Search:
         fitting = [option for option, checks in failed.items() if not checks]
         if choice.aspect in _CHECKABLE and _is_one_result(choice, fitting, trials):
             option = choice.value if choice.value in fitting else fitting[0]
-            confirmed = _agreeing(trials[option])
-            if proof := next((check for check in against if _identity(check) in confirmed), None):
+            if proof := next((check for check in against if _resolves(choice, trials[option], [check])), None):
                 self._settle(choice, option, proof)
                 return
         self._asked[choice.key] = replace(question, outcomes={name: one.outcome for name, one in trials.items()})
@@ -98,7 +97,7 @@ class Search:
             return
         trials, wanted = self._trials(choice), set(map(_identity, failed))
         fitting = [
-            name for name, one in trials.items() if wanted <= _agreeing(one) and not _failures(one, choice.sheet)
+            name for name, one in trials.items() if _resolves(choice, one, failed) and not _failures(one, choice.sheet)
         ]
         if not fitting:
             return
@@ -183,6 +182,14 @@ def _failures(interpretation: Interpretation, sheet: str | None) -> list[Check]:
     )
     failed = (check for check in stated if not check.agrees and sheet in (None, check.source.sheet))
     return sorted(failed, key=lambda check: check.is_partial)
+
+
+def _resolves(choice: Choice, trial: Interpretation, failed: list[Check]) -> bool:
+    """Tell whether failed checks agree in a trial. Another money column that matches its own total proves nothing."""
+    matched = {check.stated for check in trial.checks if check.agrees}
+    if choice.aspect is Aspect.MONEY_COLUMNS and any(check.stated not in matched for check in failed):
+        return False
+    return set(map(_identity, failed)) <= _agreeing(trial)
 
 
 def _agreeing(interpretation: Interpretation) -> set[tuple[CheckKind, CellRef]]:
