@@ -30,11 +30,17 @@ SHIPPED: Final[Mapping[str, str]] = {
     "LGPL-3.0-or-later": "The libraries are used unmodified, and users can replace them",
     "MPL-2.0": "The licence applies only to the package's own files, which are used unmodified",
     "LicenseRef-bpmn-io": "The licence is permissive if the bpmn.io logo stays visible in diagrams, which it does",
+    "LicenseRef-Giffin": (
+        "The licence is permissive with this notice: "
+        "This product includes software developed by David Giffin <david@giffin.org>"
+    ),
 }
 DEVELOPMENT: Final[Mapping[str, str]] = {
     **SHIPPED,
     "GPL-2.0-only": _TOOL,
     "GPL-3.0-or-later": _TOOL,
+    "LGPL-2.1-or-later": _TOOL,
+    "BSD-4-Clause": _TOOL,
     "CNRI-Python": _PERMISSIVE,
 }
 # Packages whose metadata name no licence of the SPDX list exactly; each was read in the text that the package brings.
@@ -53,6 +59,8 @@ READ_IN_THE_TEXT: Final[Mapping[str, str]] = {
     "docutils": "BSD-2-Clause AND BSD-3-Clause",  # the rest is public domain; its one GPL file is not in the wheel
     "python-dateutil": "Apache-2.0 AND BSD-3-Clause",
     "pysqlite3": "Zlib",
+    "xlrd": "BSD-3-Clause AND LicenseRef-Giffin",
+    "xlwt": "BSD-3-Clause AND BSD-4-Clause AND LGPL-2.1-or-later",
     "pytest-timeout": "MIT",
     "spiffworkflow": "LGPL-3.0-or-later",
     "waitress": "ZPL-2.1",
