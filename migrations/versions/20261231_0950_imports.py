@@ -80,7 +80,10 @@ def upgrade() -> None:
 
 
 def _converted(document_id: int, content: str) -> dict[str, object]:
-    stored = json.loads(content)
+    try:
+        stored = json.loads(content)
+    except ValueError:  # A damaged preview is copied unchanged and must not stop the upgrade.
+        stored = {}
     values: dict[str, object] = {"scope": str(document_id), "content": content, "source": None, "table_kind": ""}
     if "round" in stored:
         return values | {"kind": "opinions", "table_kind": "opinions", "scope": str(stored["round"])}
