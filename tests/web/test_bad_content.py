@@ -94,8 +94,8 @@ def test_years_are_buddhist_also_in_date_cells_and_one_outside_the_plan_is_a_fin
     uid = added(drafting, Indicator(name="ป่า"))
     heads = ("ชื่อโครงการ", dt.datetime(2571, 1, 1), "ปี ๒๕๗๒", "พ.ศ. 2580")  # noqa: DTZ001  # as a cell holds it
 
-    take(window.browser, upload(window.browser, workbook(heads, ("ฝาย", 1, 2, 3))).location)
-    assert content_of(drafting).money("p") == {2028: 100, 2029: 200, 2037: 300}
+    take(window.browser, upload(window.browser, workbook(heads, ("ฝาย", 100_000, 200_000, 300_000))).location)
+    assert content_of(drafting).money("p") == {2028: 10_000_000, 2029: 20_000_000, 2037: 30_000_000}
     assert ["พ.ศ. 2580" in one for one in found(window, "year_outside")] == [True]
     for year, kept in (("2499", 1956), ("๒๖๐๐", 2057)):
         typed(window.browser, uid, {"baseline": "1", "baseline_year": year})
@@ -152,7 +152,7 @@ def test_a_sealed_edition_says_that_the_next_is_open_with_what_was_typed(draftin
 
 def test_a_file_that_is_none_is_locked_or_too_large_is_refused_with_its_reason(drafting: Product, monkeypatch) -> None:
     planner, locked = drafting.browser(PLANNER), OLE + "EncryptedPackage".encode("utf-16-le")
-    files = (b"", b"%PDF-1.7", workbook(("ก",), ("ข",)), locked, separated(["ก"] * (MOST_COLUMNS + 1)).encode())
+    files = (b"", b"%PDF-1.7", workbook(("ก",)), locked, separated(["ก"] * (MOST_COLUMNS + 1)).encode())
 
     answers = [upload(planner, one) for one in files]
 

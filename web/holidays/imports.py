@@ -172,6 +172,8 @@ def file_submit() -> tuple[str, int] | Response:
         errors = [flow.refusal_of(importer, error)]
     with reading() as read:
         stored = importer.find(read, import_id)
+        if stored.state == ImportState.UNDONE:
+            return redirect(importer.url(import_id), code=303)
         outcome = outcome_of(stored) if stored.state == ImportState.APPLIED else None
     if outcome is None:
         keep_page()

@@ -18,7 +18,7 @@ from tests.unit.papers.test_book_back import BOOK, CHAPTERS
 from tests.unit.workflows.test_documents import GALLERY, TEXT, begun, bold, field
 from tests.unit.workflows.test_list_fuzz import LONGEST, SEED, damaged
 from web.cli.language import speaking
-from web.projects.import_store import written_text
+from web.projects.import_store import dump_text
 from web.projects.text_page import told_of
 from web.text.documents import refusal_words
 from workflows.content.imports.chapters import Choices, propose_text
@@ -101,7 +101,7 @@ def is_read(content: bytes, into: str | None) -> bool:
         return False
     plan, choices = Content(FRAME, CHAPTERS), Choices(into=into)
     proposal = propose_text(plan, text, choices, share=None, as_printed=lambda *_asked: CHAPTERS[0].body.blocks)
-    assert written_text(text)
+    assert dump_text(text)
     assert told_of(proposal)
     assert not any(one.is_too_long for one in proposal.chapters), "the plan would refuse a chapter"
     return True

@@ -129,3 +129,19 @@ def test_a_grand_total_covers_all_sheets(stated, questions):
 )
 def test_partial_dates_are_completed(rows):
     assert days(read(*rows, sheet="2570")) == ["2027-04-06", "2027-04-13"]
+
+
+@pytest.mark.parametrize("month", ["กรกฎาคม", "กรกฏาคม", "กรกดาคม"])
+def test_a_commonly_misspelled_month_is_read(month):
+    rows = ("วันหยุดปี 2570",), ("ลำดับ", "วัน/เดือน", "รายละเอียด"), (1, f"28 {month}", "งาน")
+    assert days(read(*rows)) == ["2027-07-28"]
+
+
+def test_a_description_does_not_replace_the_name():
+    found = read(("วันที่", "รายละเอียด", "ชื่อวันหยุด"), ("14 พ.ค. 2570", "ตามประกาศ", "งาน"))
+    assert [line.holiday.name for line in found.lines] == ["งาน"]
+
+
+def test_a_name_that_mentions_a_weekday_is_not_a_weekday_column():
+    (line,) = read(("2027-02-22", "ชดเชยวันมาฆบูชา (วันอาทิตย์)", "Substitute for Makha Bucha Day (Sunday)")).lines
+    assert (line.trouble, line.holiday.name) == (None, "ชดเชยวันมาฆบูชา (วันอาทิตย์)")

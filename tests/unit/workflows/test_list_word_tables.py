@@ -1,5 +1,8 @@
 """Project tables inside Word documents."""
 
+import io
+from zipfile import ZipFile
+
 import pytest
 
 from tests.support.word_files import document, p, r, table
@@ -98,3 +101,12 @@ def test_a_row_continues_on_the_next_page():
 
 def test_the_next_page_can_have_another_column_at_its_right_edge():
     assert projects(table(HEADER, WEIR), table((*ROAD, ""))) == BOTH
+
+
+def test_a_document_needs_no_related_parts():
+    written = io.BytesIO()
+    with ZipFile(io.BytesIO(document(table(HEADER, WEIR, ROAD)))) as whole, ZipFile(written, "w") as minimal:
+        for name in ("_rels/.rels", "word/document.xml"):
+            minimal.writestr(name, whole.read(name))
+
+    assert [(one.name, one.money) for one in read_projects(written.getvalue(), province="TH-52").lines] == BOTH

@@ -22,7 +22,7 @@ from workflows.lists.cells.ticks import are_marks
 from workflows.lists.interpretation.choices import CellRef
 from workflows.lists.sheets import Row, Sheet, shown
 from workflows.lists.tables import Column, Table, find_tables, plain_heading
-from workflows.lists.values.weekdays import weekday_in
+from workflows.lists.values.weekdays import WEEKDAY
 from workflows.lists.values.years import read_typed_year
 from workflows.thai import MONTHS, tidy
 
@@ -30,7 +30,20 @@ _LISTS_DAYS: Final = re.compile(r"[^\d\s]\s\d{1,2}$")
 _NUMBER_OF_NAME: Final = re.compile(r"(?:(?<!วัน)ที่|ร\.|[a-zA-Z])\s\d{1,2}$")  # "รัชกาลที่ 5", "Day 2"
 _LEAP_YEAR: Final = 2028
 _HEADS: Final[Mapping[str, tuple[str, ...]]] = {
-    "date": ("date", "วันที่", "วันเดือนปี", "startdate", "start", "เริ่ม", "วันที่เริ่ม", "วันที่เริ่มต้น", "ตั้งแต่วันที่", "ตรงกับวันที่", "วดป"),
+    "date": (
+        "date",
+        "วันที่",
+        "วันเดือนปี",
+        "วันเดือน",
+        "startdate",
+        "start",
+        "เริ่ม",
+        "วันที่เริ่ม",
+        "วันที่เริ่มต้น",
+        "ตั้งแต่วันที่",
+        "ตรงกับวันที่",
+        "วดป",
+    ),
     "end": ("enddate", "end", "ถึงวันที่", "วันที่สิ้นสุด"),
     "start_time": ("starttime", "เวลาเริ่ม", "เวลาเริ่มต้น"),
     "end_time": ("endtime", "เวลาสิ้นสุด"),
@@ -52,6 +65,7 @@ _HEADS: Final[Mapping[str, tuple[str, ...]]] = {
         "หัวเรื่อง",
         "วันสำคัญ",
         "เนื่องใน",
+        "รายละเอียด",
     ),
     "kind": ("kind", "type", "ประเภท", "ชนิด"),
     "area": ("area", "พื้นที่", "จังหวัด", "ภาค"),
@@ -65,6 +79,7 @@ _HEADS: Final[Mapping[str, tuple[str, ...]]] = {
     "number": ("ลำดับ", "ลำดับที่", "ที่", "no"),
     "entry": ("icalendarentry",),
 }
+_WEEKDAYS: Final = re.compile(rf"\(?{WEEKDAY}(?: ?(?:[-–,]|ถึง|และ|to|and)? ?{WEEKDAY}){{0,6}}\)?")
 _KNOWN: Final = {word: name for name, words in _HEADS.items() for word in words}
 FIELDS: Final = (*_HEADS, "kind_tick", "sentence")
 
@@ -159,7 +174,7 @@ def _guessed(sheet: Sheet) -> list[Column]:
             elif read_days(_dated(text)) or read_date(text, month_first=True):
                 dates[at] += 1
             elif any(map(str.isalpha, text)):
-                (names if weekday_in(text) is None else weekdays)[at] += 1
+                (weekdays if _WEEKDAYS.fullmatch(text) else names)[at] += 1
     fields = {max(sorted(dates), key=dates.__getitem__, default=0): "date"}
     for field, found in (("month", months), ("year", years), ("name", names), ("weekday", weekdays)):
         if free := sorted(found.keys() - fields.keys()):

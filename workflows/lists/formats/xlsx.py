@@ -98,7 +98,7 @@ def _sheets(package: Package, main: str) -> _Named:
     return found
 
 
-def related_parts(package: Package, part: str) -> dict[str, tuple[str, str]]:
+def related_parts(package: Package, part: str, *, optional: bool = False) -> dict[str, tuple[str, str]]:
     """Return the parts that a part refers to, by id: the last word of their kind, and their name."""
     folder, file = posixpath.split(part)
     names, found = LocalNames(), dict[str, tuple[str, str]]()
@@ -109,5 +109,7 @@ def related_parts(package: Package, part: str) -> dict[str, tuple[str, str]]:
             whole = target.lstrip("/") if target.startswith("/") else posixpath.normpath(posixpath.join(folder, target))
             found[said.get("Id", "")] = said.get("Type", "").rpartition("/")[2], whole
 
-    package.parse(posixpath.join(folder, "_rels", f"{file}.rels"), start)
+    relationships = posixpath.join(folder, "_rels", f"{file}.rels")
+    if relationships in package or not optional:
+        package.parse(relationships, start)
     return found

@@ -82,7 +82,7 @@ def _tables(sheet: Sheet, interpreter: Interpreter) -> list[Table]:
     personal: dict[int, dict[int, str | None]] = {}
     for detected in sender_tables(sheet):
         fields = {one.at: one.field for one in detected.columns if one.field in PLACEHOLDERS}
-        personal |= {row.number: personal.get(row.number, {}) | fields for row in detected.rows}
+        personal |= {row.number: {**personal.get(row.number, {}), **fields} for row in detected.rows}
 
     def protected(table: Table) -> Table:
         kept = next((personal[row.number] for row in table.rows if row.number in personal), {})

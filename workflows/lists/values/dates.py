@@ -35,6 +35,7 @@ _MONTH_ONLY: Final = re.compile(rf"(?:เดือน\s*)?{_NAME}[\s\-/]*{_ERA}(
 _YEAR_ONLY: Final = re.compile(rf"(?:ปี(?!งบ)\s*)?{_ERA}(\d{{4}})")
 _SERIAL: Final = re.compile(r"\d{5}(?:\.\d+)?")  # as Excel keeps days: 46447
 _SERIALS: Final = (15_000, 80_000)  # from 1941 to 2119
+_SAME_SOUND: Final = str.maketrans("ฏดณ", "ฎฎน")  # common misspellings, such as กรกฏาคม
 _SHORTEST_NAME: Final = 4  # of a month: "เมษา"
 _REMARK: Final = re.compile(r"(?<=.)\s*\((?!GMT|UTC)[^()]*\)$")  # "30 ก.ย. 2569 (เกษียณ)"
 _LONGEST: Final = 60  # "วันพฤหัสบดีที่ 30 กันยายน พ.ศ. 2570" and some blanks
@@ -120,7 +121,7 @@ def common_era(day: dt.date) -> dt.date | None:
 
 def month_of(word: str) -> int | None:
     """Return the number of a month by its name: มกราคม, ม.ค., เมษา, Jan."""
-    plain = word.replace(".", "").replace(" ", "").lower()
+    plain = word.replace(".", "").replace(" ", "").lower().translate(_SAME_SOUND)
     for names in (MONTHS, _SHORT):
         if plain in names:
             return names.index(plain) + 1

@@ -29,7 +29,7 @@ def open_body(package: Package, main: str) -> tuple[Element, Styles, Numbering]:
     Raises:
         FileUnreadable: It is damaged or too large.
     """
-    parts = dict(related_parts(package, main).values())
+    parts = dict(related_parts(package, main, optional=True).values())
     if package.size_of(main) > LARGEST:
         raise too_long()
     body = tree_of(package, main)["body"]
