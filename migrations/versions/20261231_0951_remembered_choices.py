@@ -1,7 +1,7 @@
 """Remembered choices by header layout, in place of web_list_column.
 
-The existing columns have no layout, so they apply to every file with their heading. Headings are stored as hashes,
-which a downgrade cannot restore: offices then map their columns again.
+The existing columns have no layout, so they apply to every file with their heading. New headings are stored only as
+hashes, so a downgrade restores only the mappings that came from the old table.
 """
 
 from __future__ import annotations
@@ -24,6 +24,8 @@ def upgrade() -> None:
     table = op.create_table(
         "import_remembered_choice",
         *(sa.Column(name, sa.Text(), nullable=False) for name in (*key, "value")),
+        sa.Column("former_heading", sa.Text(), nullable=True),
+        sa.Column("former_field", sa.Text(), nullable=True),
         sa.Column("magnitude", sa.Integer(), nullable=True),
         sa.Column("changed_at", MOMENT, nullable=False),
         sa.PrimaryKeyConstraint(*key, name="pk_import_remembered_choice"),
@@ -37,6 +39,8 @@ def upgrade() -> None:
             "aspect": "column",
             "heading": hashlib.sha256(row.heading.encode()).hexdigest(),
             "value": "ignore" if row.field == "remark" else row.field,
+            "former_heading": row.heading,
+            "former_field": row.field,
             "changed_at": row.changed_at,
         }
         for row in op.get_bind().execute(old)
@@ -51,5 +55,10 @@ def downgrade() -> None:
         *(sa.Column(name, sa.Text(), nullable=False) for name in ("office", "kind", "heading", "field")),
         sa.Column("changed_at", MOMENT, nullable=False),
         sa.PrimaryKeyConstraint("office", "kind", "heading", name="pk_web_list_column"),
+    )
+    op.execute(
+        "INSERT INTO web_list_column (office, kind, heading, field, changed_at) "
+        "SELECT office, kind, former_heading, former_field, changed_at FROM import_remembered_choice "
+        "WHERE former_heading IS NOT NULL"
     )
     op.drop_table("import_remembered_choice")

@@ -139,7 +139,7 @@ def test_whatever_people_have_written_survives_the_way_up_and_down(long_released
     after = filling.rows(url, tables)
     given_up = _GIVEN_UP.get(long_released.folder.name, set())
     assert {name for name in before if before[name] - after[name]} == given_up
-    assert {name for name in before if not after[name] - before[name]} == given_up
+    assert {name for name in before if not after[name] - before[name]} == given_up | (_REPLACED & before.keys())
     written = {word for found in after.values() for row in found for word in re.findall(r"'(\w+)'", row)}
     later = set(
         _LATER_WORDS.values()
@@ -172,6 +172,8 @@ def test_the_product_takes_the_files_of_its_earlier_releases(release: Path) -> N
 _OF_THE_PRODUCT = ("consultation", "provincial-plan", "cluster-plan", "national-review", "planning-cycle")
 # What is made anew, and not brought along: sessions, counted sign-ins, and who may take a task that is no longer open.
 _GIVEN_UP = {"0.1.0": {"bpm_task_candidate", "web_session", "web_sign_in_failure"}}
+# A downgrade restores the old rows of these tables. Later imports have a format that the release cannot read.
+_REPLACED = {"web_content_list", "web_staff_list"}
 
 _LATER_WORDS = {
     ("clock_event", "kind"): "remarked",

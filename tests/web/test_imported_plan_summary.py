@@ -10,7 +10,7 @@ from tests.support.list_files import workbook
 from tests.web.test_bulk_fixes import do, fill
 from tests.web.test_findings import FINDINGS, WRITER, at
 from tests.web.test_plan_pages import LAMPANG, PLANNER
-from tests.web.test_project_lists import take, upload
+from tests.web.test_project_lists import answer_questions, take, upload
 from workflows.content import queries
 from workflows.content.kinds import Guideline, Indicator, Issue, Project, ProjectSet
 from workflows.content.projects.project_issues import issue_ids_of
@@ -98,6 +98,9 @@ def test_the_preview_states_the_sum_of_rows_with_a_total_but_no_year(drafting) -
     dated, undated = [("ฝาย", 100_000, 150_000)], [("สระ", None, 200_000), ("ถนน", 0, 400_000), ("บ่อ", None, None)]
 
     for rows, expected in ((dated + undated, [True, True]), (dated, [True, False]), (undated, [False, True])):
-        url = upload(planner, workbook(("ชื่อโครงการ", "ปี 2571", "รวม"), *rows)).location
+        numbered = [(number, *row) for number, row in enumerate(rows, 1)]
+        url = upload(planner, workbook(("ที่", "ชื่อโครงการ", "ปี 2571", "รวม"), *numbered)).location
+        if rows is undated:
+            answer_questions(planner, url, "none")
         (sentence,) = at(planner, url, "//*[@data-read]")
         assert ["100,000 บาท" in sentence, "ยังไม่นับรวม 600,000 บาท จาก 2 แถว" in sentence] == expected

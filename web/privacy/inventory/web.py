@@ -103,7 +103,12 @@ TABLES: Final = (
         "data:source,choices,recalled,interpretation,content,options,outcome,undo,item_keys",
         ("previewing an uploaded file, and undoing its import", OFFICE, "who may import it", "30 days unchanged"),
     ),
-    table("import_remembered_choice", Way.NONE, "plain:office,kind,layout,aspect,heading,value", NOTHING),
+    table(
+        "import_remembered_choice",
+        Way.NONE,
+        "plain:office,kind,layout,aspect,heading,value,former_heading,former_field",
+        NOTHING,
+    ),
     table(
         "web_draft_comment",
         Way.REPLACED,
