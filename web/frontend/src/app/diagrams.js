@@ -40,13 +40,14 @@ function pick(event) {
   event.preventDefault();
 }
 
-// A button `data-look` leads to its shape in the diagrams of its section.
+// A button `data-look` leads to its shape in the diagrams of its section, and a button `data-highlight` to its path.
 function look(event) {
-  const button = event.target.closest?.("button[data-look]");
+  const button = event.target.closest?.("button[data-look], button[data-highlight]");
   const diagrams = button?.closest("section").querySelectorAll("[data-diagram]") ?? [];
   for (const diagram of diagrams) {
-    diagram.dataset.look = button.dataset.look;
-    diagram.dispatchEvent(new Event("diagram-look"));
+    const action = button.dataset.highlight ? "highlight" : "look";
+    diagram.dataset[action] = button.dataset[action];
+    diagram.dispatchEvent(new Event(`diagram-${action}`));
   }
   diagrams[0]?.scrollIntoView({ block: "center" });
 }

@@ -1,5 +1,6 @@
 // The diagram with its tokens: bpmn-js for looking only, Thai labels broken at words, the bpmn.io mark left as it is.
 import NavigatedViewer from "bpmn-js/lib/NavigatedViewer";
+import { highlighter } from "./highlight.js";
 import { thaiLabels, unbroken } from "./thai-labels.js";
 
 export { unbroken };
@@ -12,6 +13,7 @@ const READABLE = 0.9;
  * A click on a step is told as the event `diagram-pick`; whoever takes it (`preventDefault`) has it marked.
  * `data-done='["id", …]'` marks what has been passed, `data-marks='{"added": ["id"], …}'` what differs between versions.
  * After the event `diagram-look` the first of the shapes that `data-look` names and the diagram has is marked and in view.
+ * `data-highlight` is a path to mark and zoom to (see highlight.js). It is read again after the event `diagram-highlight`.
  */
 export async function showDiagram(element) {
   const canvas = element.querySelector("[data-diagram-canvas]");
@@ -72,12 +74,16 @@ export async function showDiagram(element) {
   const changed = marks.sort(([a], [b]) => (b === "changed") - (a === "changed")).flatMap(([, ids]) => ids).filter((id) => shapes.get(id)).map((id) => ({ element: id }));
   const end = done.findLast((id) => shapes.get(id)?.type === "bpmn:EndEvent") ?? shapes.find(({ type }) => type === "bpmn:StartEvent")?.id;
   const looked = tokens.length ? tokens : changed.length ? changed : end ? [{ element: end }] : [];
-  fit(board, shapes, looked);
+  const highlight = highlighter(viewer);
+  const focus = () => highlight(JSON.parse(element.dataset.highlight ?? "{}")) || fit(board, shapes, looked);
+  element.addEventListener("diagram-highlight", focus);
+  if (element.dataset.highlight) matchMedia("print").addEventListener("change", focus);
+  focus();
   look();
   for (const button of element.querySelectorAll("[data-diagram-act]")) {
     button.addEventListener("click", () => {
       if (button.dataset.diagramAct === "fit") fit(board, shapes, []);
-      else if (button.dataset.diagramAct === "here") fit(board, shapes, looked);
+      else if (button.dataset.diagramAct === "here") focus();
       else viewer.get("zoomScroll").stepZoom(button.dataset.diagramAct === "in" ? 1 : -1);
     });
   }
