@@ -1,0 +1,68 @@
+"""Reads a duration that somebody typed in Thai, in English or in ISO 8601, whatever the interface language is.
+
+The diagram editor gets `UNITS` from the server, and a test checks that `modeler/durations.js` reads the same.
+"""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+from typing import Final
+
+WORKING: Final = "working-days"
+CALENDAR: Final = "calendar-days"
+
+UNITS: Final[dict[str, tuple[int, str]]] = {
+    word: (days, kind)
+    for days, kind, words in (
+        (1, "", "วัน day d"),
+        (1, WORKING, "วันทำการ วันทำงาน วันราชการ workingday workday businessday wd"),
+        (1, CALENDAR, "วันปฏิทิน วันตามปฏิทิน calendarday"),
+        (7, CALENDAR, "สัปดาห์ อาทิตย์ week wk"),
+        (30, CALENDAR, "เดือน month"),
+        (365, CALENDAR, "ปี year"),
+    )
+    for word in words.split()
+}
+"""The number and kind of days in each unit. The keys are singular and have no spaces or hyphens."""
+
+_PLAIN: Final = str.maketrans("๐๑๒๓๔๕๖๗๘๙−", "0123456789-", "\u200b\u200c\u200d\ufeff")
+_ISO: Final = re.compile(r"p(?:(\d+)y)?(?:(\d+)m)?(?:(\d+)w)?(?:(\d+)d)?", re.ASCII)
+_ISO_UNITS: Final = ("year", "month", "week", "calendarday")
+_TERM: Final = re.compile(r"(\d{1,3}(?:[, ]\d{3})+|\d+)(?:\.0+)?(\D*)", re.ASCII)
+_LONGEST: Final = 80
+
+
+@dataclass(frozen=True, slots=True)
+class Duration:
+    """A number of days. `kind` is `WORKING`, `CALENDAR`, or empty if the text does not say, as in "5 days"."""
+
+    days: int
+    kind: str = ""
+
+
+def read_duration(typed: str) -> Duration | None:
+    """Read a text such as "5 working days", "๒ สัปดาห์ ๓ วัน" or "P10D". The caller checks the range and the kind.
+
+    Return None if the text is not a whole number of days, or if it mixes working days with other units.
+    """
+    # Some keyboards and PDF files write the vowel of ทำ as two characters.
+    text = " ".join(typed.translate(_PLAIN).replace("\u0e4d\u0e32", "\u0e33").lower().split())
+    sign = -1 if text.startswith("-") else 1
+    terms = _terms(re.sub(r"^[-+] ?", "", text)) if len(text) <= _LONGEST else []
+    if len(terms) == 1 and not terms[0][1]:
+        return Duration(sign * terms[0][0])
+    if not terms or any(unit not in UNITS for _count, unit in terms):
+        return None
+    lengths, kinds = zip(*(UNITS[unit] for _count, unit in terms), strict=True)
+    if len(set(lengths)) < len(terms) or (WORKING in kinds and len(terms) > 1):
+        return None
+    return Duration(sign * sum(count * UNITS[unit][0] for count, unit in terms), next(filter(None, kinds), ""))
+
+
+def _terms(text: str) -> list[tuple[int, str]]:
+    """Split a text into numbers and their units."""
+    if iso := _ISO.fullmatch(text):
+        return [(int(count), unit) for count, unit in zip(iso.groups(), _ISO_UNITS, strict=True) if count]
+    found = _TERM.findall(text) if _TERM.match(text) else []
+    return [(int(re.sub("[, ]", "", count)), re.sub(r" |-(?=[a-z])|(?<=[a-z])s ?$", "", unit)) for count, unit in found]
