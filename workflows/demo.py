@@ -24,6 +24,7 @@ from workflows.plans.steps import CALENDAR
 from workflows.replay import fy2570, hearing, writing
 from workflows.replay.cast import LOCAL, NU1, PROVINCES, agency_of, district_of, office_holder, seed
 from workflows.replay.clock import ScriptClock
+from workflows.replay.demo_history import last_year, with_claims
 from workflows.replay.fresh import holds_work
 from workflows.replay.invented import Round, invented_uid
 from workflows.replay.paper_reply import record_reply
@@ -95,7 +96,7 @@ def load(
     """
     today = now.astimezone(BANGKOK).date()
     opened = at(_workday(today, -_OPENED).isoformat(), "09:00")
-    history = list(hearing.with_last_year(fy2570.script_with_content()))
+    history = list(with_claims(last_year()))
     has_history = history[-1].at < opened
     clock = ScriptClock(fy2570.OPENED if has_history else opened)
     engine = install.open_engine(database_url, clock=clock, migrate=True)
@@ -119,7 +120,7 @@ def load(
             site=site,
             pool=pool,
         )
-        scenes = [scene for scene in _scenes(today, store) if scene.at <= now]
+        scenes = list(with_claims(scene for scene in _scenes(today, store) if scene.at <= now))
         total = len(scenes) + (len(history) if has_history else 0)
         done = 0
         if has_history:  # last year's cycle: plans in force, and a remark that this year's edition must answer

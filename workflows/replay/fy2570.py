@@ -55,7 +55,7 @@ _CALENDAR = {
     "notification": "2026-09-04",
     "announcement": "2026-09-30",
 }
-_YEARS = (
+YEARS = (
     Year(
         key=f"{CYCLE}/TH-50", letter="ชม 0017.2", review="2025-06-18", work_plan="2025-06-19",
         returns=(
@@ -121,10 +121,10 @@ _FLOODS = "อุทกภัยและสถานการณ์ชายแ
 _ORDER = "มติคณะรัฐมนตรี 19 สิงหาคม 2568"
 
 
-def script() -> list[Scene | Reissue]:
+def script(years: Sequence[Year] = YEARS) -> list[Scene | Reissue]:
     """Return the steps of the year, with editions of files only."""
     scenes: list[Scene | Reissue] = list(_criteria())
-    for year in _YEARS:
+    for year in years:
         scenes += scenes_of(year)
     scenes.append(
         Scene(
@@ -147,10 +147,10 @@ def script() -> list[Scene | Reissue]:
     return sorted(scenes, key=lambda scene: scene.at)
 
 
-def script_with_content() -> list[Scene | Reissue | Writing]:
+def script_with_content(years: Sequence[Year] = YEARS) -> list[Scene | Reissue | Writing]:
     """Return the same steps, with the plans written before they are handed on and the screener's remarks pinned."""
     scenes: list[Scene | Reissue | Writing] = []
-    for scene in script():
+    for scene in script(years):
         if not isinstance(scene, Scene):
             scenes.append(scene)
         elif scene.upload:

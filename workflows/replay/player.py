@@ -31,7 +31,7 @@ from workflows.replay.cast import Performer
 from workflows.replay.clock import ScriptClock
 from workflows.replay.parallel_press import ParallelPress
 from workflows.replay.report import StepLine
-from workflows.replay.script import Reissue, Scene, Writing
+from workflows.replay.script import Claim, Reissue, Scene, Writing
 
 if TYPE_CHECKING:
     from engine import ProcessEngine
@@ -76,7 +76,7 @@ class Player:
         self._store = store
         self._press = ParallelPress(engine, site=site, pool=pool)
 
-    def play(self, scenes: Iterable[Scene | Reissue | Writing]) -> Iterator[Sequence[StepLine]]:
+    def play(self, scenes: Iterable[Scene | Reissue | Writing | Claim]) -> Iterator[Sequence[StepLine]]:
         """Play scenes in the order of their moments; yields the lines of each.
 
         Raises:
@@ -84,6 +84,11 @@ class Player:
         """
         for scene in sorted(scenes, key=lambda scene: scene.at):
             self.pass_time(scene.at)
+            if isinstance(scene, Claim):
+                task = self._find(scene.scene)
+                self._engine.claim(task.id, self._cast(scene.scene.office or task.candidate_groups[0], scene.at).actor)
+                yield ()
+                continue
             if isinstance(scene, Writing):
                 self._write(scene)
                 yield ()

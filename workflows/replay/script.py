@@ -35,6 +35,14 @@ class Scene:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
+class Claim:
+    """Claim the task that a later scene completes."""
+
+    at: dt.datetime
+    scene: Scene
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
 class Writing:
     """Do something to the content or the opinions of a plan, as its writers; it is no step of the process."""
 

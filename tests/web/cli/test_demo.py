@@ -33,8 +33,8 @@ OURS = (sys.executable, "-m", "web.cli")
 WITHOUT_LAST_YEAR = """
 import datetime as dt, types
 from web.cli import main
-from workflows.replay import fy2570
-fy2570.script_with_content = lambda: [types.SimpleNamespace(at=dt.datetime(9000, 1, 1, tzinfo=dt.UTC))]
+from workflows import demo
+demo.last_year = lambda: [types.SimpleNamespace(at=dt.datetime(9000, 1, 1, tzinfo=dt.UTC))]
 main()
 """
 

@@ -1,0 +1,141 @@
+"""Fills a database with five years of plans for all 94 units, by copying the plans that the demo has really run."""
+
+from __future__ import annotations
+
+import datetime as dt
+import json
+import random
+from collections import defaultdict
+from itertools import count
+
+from sqlalchemy import func, insert, select, text
+
+from engine import Base
+from workflows import demo
+from workflows.organization.geography import clusters, provinces
+from workflows.replay import fy2570
+from workflows.replay.cast import NU1, PROVINCES
+
+OFFICE_FACTOR = 10  # The demo asks 3 offices for data and 5 for opinions. A copy asks 30 and 50.
+OFFICE_STEPS = {"return_data", "give_opinion"}
+TABLES = (  # in the order of their foreign keys
+    "bpm_process_instance", "bpm_state_part", "bpm_task", "bpm_history", "plan_cycle", "plan_cycle_due",
+    "plan_cycle_unit", "plan_document", "plan_step", "clock_clock", "clock_event",
+)  # fmt: skip
+
+
+class Copier:
+    """Collects changed copies of existing rows, and inserts them together."""
+
+    def __init__(self, connection):
+        self.connection = connection
+        self.tables = {name: Base.metadata.tables[name] for name in TABLES}
+        self.ids = {
+            name: count(connection.scalar(select(func.max(table.c.id))) + 1)
+            for name, table in self.tables.items()
+            if "id" in table.c
+        }
+        self.originals, self.copies = {}, defaultdict(list)
+        self.move = lambda moment: moment
+
+    def find(self, name, column, value):
+        if (name, column, value) not in self.originals:
+            table = self.tables[name]
+            query = select(table).where(table.c[column] == value).order_by(*table.primary_key)
+            self.originals[name, column, value] = [dict(row) for row in self.connection.execute(query).mappings()]
+        return self.originals[name, column, value]
+
+    def copy(self, table, row, /, **changes):
+        moved = {column: self.move(value) for column, value in row.items() if isinstance(value, dt.datetime)}
+        new = row | moved | changes | ({"id": next(self.ids[table])} if table in self.ids else {})
+        self.copies[table].append(new)
+        return new
+
+    def flush(self):
+        for name, table in self.tables.items():
+            if rows := self.copies.pop(name, None):
+                self.connection.execute(insert(table), rows)
+            if name in self.ids and self.connection.dialect.name == "postgresql":
+                self.connection.execute(
+                    text("SELECT setval(pg_get_serial_sequence(:table, 'id'), :last)"),
+                    {"table": name, "last": next(self.ids[name])},
+                )
+
+
+def fill(engine):
+    """Extend the demo to four finished cycles and one running cycle. The copies' audit hashes do not verify."""
+    dice = random.Random(2571)
+    with engine.unit_of_work() as uow:
+        copier = Copier(uow.session.connection())
+        for code, years_back in (*((fy2570.CYCLE, years) for years in (3, 2, 1, 0)), (demo.CYCLE, 0)):
+            earlier = dt.timedelta(weeks=52 * years_back)
+            copier.move = _mover(uow.now, 1, earlier)
+            cycle = _cycle(copier, code, years_back)
+            for unit, area in {**provinces(), **clusters()}.items():
+                if not years_back and unit in {*PROVINCES, NU1}:
+                    continue
+                source = dice.choice(PROVINCES) if unit in provinces() else NU1
+                (plan,) = copier.find("plan_document", "plan_key", f"{code}/{source}")
+                copier.move = _mover(plan["opened_at"], dice.uniform(0.6, 1), earlier)
+                (member, *_others) = copier.find("plan_cycle_unit", "unit", source)
+                place = {"name": area.name_th, "region": area.region, "cluster": getattr(area, "cluster", None)}
+                copier.copy("plan_cycle_unit", member, cycle_id=cycle["id"], unit=unit, **place)
+                _copy_plan(copier, plan, cycle, unit)
+            copier.flush()
+
+
+def _mover(start, pace, earlier):
+    return lambda moment: start + (moment - start) * pace - earlier
+
+
+def _cycle(copier, code, years_back):
+    (cycle,) = copier.find("plan_cycle", "code", code)
+    if not years_back:
+        return cycle
+    year = cycle["fiscal_year"] - years_back
+    new = copier.copy(
+        "plan_cycle", cycle, code=f"FY{year}-REV", name=f"FY{year}", fiscal_year=year, process_instance_id=None
+    )
+    for due in copier.find("plan_cycle_due", "cycle_id", cycle["id"]):
+        copier.copy("plan_cycle_due", due, cycle_id=new["id"])
+    return new
+
+
+def _copy_plan(copier, original, cycle, unit):
+    key, ids = f"{cycle['code']}/{unit}", {}
+    plan = copier.copy("plan_document", original, cycle_id=cycle["id"], unit=unit, plan_key=key)
+    for old in copier.find("bpm_process_instance", "business_key", original["plan_key"]):
+        parent = ids.get(old["parent_id"], old["parent_id"])
+        instance = copier.copy("bpm_process_instance", old, business_key=key, parent_id=parent)
+        ids[old["id"]] = instance["id"]
+        for part in copier.find("bpm_state_part", "instance_id", old["id"]):
+            copier.copy("bpm_state_part", part, instance_id=instance["id"])
+        tasks = {
+            str(task["id"]): list(_copy_task(copier, task, instance, plan))
+            for task in copier.find("bpm_task", "instance_id", old["id"])
+        }
+        instance["history_count"] = 0
+        for entry in copier.find("bpm_history", "instance_id", old["id"]):
+            task = json.loads(entry["details"]).get("task")
+            for new_task in tasks.get(task, [task]):
+                instance["history_count"] += 1
+                details = entry["details"].replace(f'"task":"{task}"', f'"task":"{new_task}"')
+                copier.copy(
+                    "bpm_history", entry, instance_id=instance["id"], seq=instance["history_count"], details=details
+                )
+    plan["process_instance_id"] = ids[int(original["process_instance_id"])]
+
+
+def _copy_task(copier, task, instance, plan):
+    """Yield the IDs of a task's copies. An open task is copied once, to match the instance's stored state."""
+    owner = {"instance_id": instance["id"], "business_key": plan["plan_key"]}
+    for number in range(OFFICE_FACTOR if task["element_id"] in OFFICE_STEPS and task["ended_at"] else 1):
+        wait_id = f"{task['wait_id']}-{number}" if number else task["wait_id"]
+        task_id = copier.copy("bpm_task", task, wait_id=wait_id, **owner)["id"]
+        for step in copier.find("plan_step", "task_id", str(task["id"])):
+            copier.copy("plan_step", step, cycle_id=plan["cycle_id"], document_id=plan["id"], task_id=str(task_id))
+        for clock in copier.find("clock_clock", "task_id", task["id"]):
+            clock_id = copier.copy("clock_clock", clock, task_id=task_id, unit=plan["unit"], **owner)["id"]
+            for event in copier.find("clock_event", "clock_id", clock["id"]):
+                copier.copy("clock_event", event, clock_id=clock_id)
+        yield task_id
