@@ -36,6 +36,7 @@ from workflows.content.checks.blocking_rules import objections
 from workflows.content.projects.project_index import seal_and_index
 from workflows.content.queries import changed_by
 from workflows.definitions import ORDER, basis_of, bundle, messages, stage_of
+from workflows.deploy_rules.added_roles import added_roles
 from workflows.deploy_rules.added_steps import steps_on_one_way
 from workflows.deploy_rules.exempting_answers import exempting_answers
 from workflows.deploy_rules.gate import NOT_APPROVED, definition_rules, known_offices
@@ -236,7 +237,7 @@ def open_with(
         handlers=handlers,
         inverses={**INVERSES, **CONSULTATION_INVERSES},
         rules=definition_rules(roles=roles, handlers=handlers),
-        change_rules=(known_offices, required_steps, steps_on_one_way),
+        change_rules=(known_offices, added_roles, required_steps, steps_on_one_way),
         version_rules=(lost_results, exempting_answers),
         need_grounds=NEED_GROUNDS,
         not_approved=NOT_APPROVED,

@@ -14,7 +14,7 @@ from web.core.users.identity import Capacity, SignedIn
 from workflows.arrivals.unsignable import is_barred
 from workflows.organization.barring import signs
 from workflows.organization.geography import province_of
-from workflows.organization.roles import IN_PROVINCES, ROLES
+from workflows.organization.roles import IN_PROVINCES, find_role
 from workflows.plans.visibility import Sight, withheld_keys
 
 GUESTS = frozenset(IN_PROVINCES)
@@ -33,7 +33,7 @@ def sight_of(user: SignedIn) -> Sight:
 
 def sight_from(capacity: Capacity | None) -> Sight:
     """Return how far one sees in a capacity."""
-    role = ROLES.get(capacity.role) if capacity is not None else None
+    role = find_role(capacity.role) if capacity is not None else None
     if capacity is None or role is None:
         return Sight()
     if role.level in GUESTS:

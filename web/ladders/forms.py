@@ -13,7 +13,7 @@ from web.core.forms.page_forms import choice_field, choices, page_form, reason_f
 from web.core.preferences import select_locale
 from web.task_forms import TaskForm
 from web.task_forms.schema import FormSchema
-from web.text.ladders import AUDIENCES, CHANNELS, UNTIL, role_words
+from web.text.ladders import AUDIENCES, CHANNELS, UNTIL, present_names, role_words
 from workflows.clocks.errors import LadderRefused
 from workflows.clocks.ladder import (
     FURTHEST,
@@ -26,7 +26,6 @@ from workflows.clocks.ladder import (
     Rung,
     Until,
 )
-from workflows.organization.roles import ROLES
 
 TOLD_ROLES: Final = ("province_office_head", "governor", "cluster_office", "cluster_head", "nesdc", "policy_committee")
 """Roles that stand in the list of a rung; any other position is typed."""
@@ -151,7 +150,12 @@ def _use(_locale: str) -> FormSchema:
         "ladder-use",
         choice_field("ladder", _("Escalation policy"), valuesKey="ladders"),
         choice_field("step", _("Process or step"), required=False, valuesKey="steps"),
-        choice_field("role", _("Role"), required=False, values=choices([(code, role_words(code)) for code in ROLES])),
+        choice_field(
+            "role",
+            _("Role"),
+            required=False,
+            values=choices([(code, role_words(code)) for code in present_names().roles]),
+        ),
         reason_field(_("Reason for the change")),
     )
 

@@ -31,7 +31,7 @@ from workflows.organization.role_names import (
     rename_role,
     renamings_of,
 )
-from workflows.organization.roles import ADMINISTRATOR, ROLES
+from workflows.organization.roles import ADMINISTRATOR
 from workflows.organization.substitute_rules import substitutes_at
 
 MOST_SHOWN: Final = 50
@@ -61,7 +61,11 @@ def role(role: str) -> str:
     with reading() as read:
         form = _form(read, role)
         latest = next(iter(renamings_of(read.session, role, limit=1)), None)
-        said = {key: getattr(latest or ROLES[role], key) for key in _NAMES if latest or key.startswith("name")}
+        said = {
+            key: getattr(latest or present_names().roles[role], key)
+            for key in _NAMES
+            if latest or key.startswith("name")
+        }
         return _page(read, role, form.open(said))
 
 
@@ -95,13 +99,13 @@ def name_role(role: str) -> Response | tuple[str, int]:
 
 
 def _form(read: Reading, code: str) -> TaskForm:
-    if code not in ROLES:
+    if code not in present_names().roles:
         abort(404)
     fields = [
         text_field("name_th", _("Name in Thai"), longest=120),
         text_field("name_en", _("Name in English"), longest=120),
     ]
-    if names_its_unit(ROLES[code]):
+    if names_its_unit(present_names().roles[code]):
         hint = _("The title shown before the province or cluster name. If empty, the new role name is used.")
         fields += [
             text_field("title_th", _("Holder's title in Thai"), hint=hint, longest=120, required=False),
@@ -163,6 +167,6 @@ def _ladders(read: Reading, code: str) -> Iterator[Use]:
 
 
 def _acting(read: Reading, code: str) -> Iterator[Use]:
-    for other, able in substitutes_at(read.session, ROLES, read.now).items():
+    for other, able in substitutes_at(read.session, present_names().roles, read.now).items():
         if code in (*able.office, *able.above):
             yield Use(_("For %(role)s", role=role_words(other)), url_for("substitutes.show", role=other))

@@ -15,12 +15,13 @@ from web.core.display.change_authors import who_did
 from web.core.pagination import PAGE_SIZE, Page, offset_page
 from web.staffing.stand_ins import StandIn, stand_ins
 from web.staffing.terms import Corrected, as_corrected
+from web.text.ladders import present_names
 from workflows.approvals.authors import OF_STAFF, Written
 from workflows.organization.corrections import corrections_of
 from workflows.organization.districts import districts_of
 from workflows.organization.geography import NATION
 from workflows.organization.models import Position, Unit
-from workflows.organization.roles import IN_PROVINCES, ROLES, UnitKind, role_of, split_group
+from workflows.organization.roles import IN_PROVINCES, UnitKind, role_of, split_group
 from workflows.organization.scope import is_external, offered_positions
 from workflows.organization.staff import (
     Member,
@@ -79,7 +80,7 @@ def view_of(read: Reading, unit: Unit) -> OfficeView:
     """Return an office with the parts that the address asks for."""
     session, now, who = read.session, read.now, current_user.actor
     found = session.scalars(select(Position.code).where(Position.unit == unit.code, offered_positions(session, now)))
-    order = list(ROLES)
+    order = list(present_names().roles)
     positions = sorted(found, key=lambda code: order.index(split_group(code)[0]))
     people = offset_page("people", count_members(session, positions, now))
     wanted = _wanted()

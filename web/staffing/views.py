@@ -26,13 +26,14 @@ from web.staffing.forms import position_forms, refusal, stored_values
 from web.staffing.page import position_page
 from web.staffing.periods import known_days, optional_day
 from web.staffing.terms import Term, as_terms
+from web.text.ladders import present_names
 from workflows.approvals.lifecycle import RequestOutdated
 from workflows.approvals.stored_forms import StoredForm, converts
 from workflows.errors import DomainError
 from workflows.organization.acting import ActingKind
 from workflows.organization.geography import NATION, province_of
 from workflows.organization.models import ActingOrder, Holding, Position, Unit
-from workflows.organization.roles import IN_PROVINCES, ROLES
+from workflows.organization.roles import IN_PROVINCES
 from workflows.organization.scope import offered_positions
 from workflows.organization.staff import present_in
 from workflows.organization.units import unit_names
@@ -66,7 +67,7 @@ def index() -> str:
         terms: dict[str, list[Term]] = {}
         for term in as_terms(read, here_now):
             terms.setdefault(term.position, []).append(term)
-        roles = list(ROLES)
+        roles = list(present_names().roles)
         return render_template(
             "staffing/index.html",
             unit=unit,

@@ -20,12 +20,12 @@ from web.core.forms.page_forms import choice_field, choices, date_field, page_fo
 from web.core.route_guards import oversees, requires_role
 from web.task_forms import BoundForm, TaskForm
 from web.text.formatting import bangkok_date, long_date
-from web.text.ladders import role_words
+from web.text.ladders import present_names, role_words
 from workflows.approvals.lifecycle import RequestOutdated
 from workflows.approvals.stored_forms import StoredForm, converts
 from workflows.configuration.substitutes import ChangeSubstitutes
 from workflows.organization.models import SubstituteRule
-from workflows.organization.roles import ADMINISTRATOR, ROLES
+from workflows.organization.roles import ADMINISTRATOR
 from workflows.organization.substitute_rules import (
     Substitutes,
     SubstitutesChanged,
@@ -73,8 +73,10 @@ class Said:
 def index() -> str:
     """Show who may act for whom, now and by changes that are to come."""
     with reading() as read:
-        now = [_said(role, able) for role, able in substitutes_at(read.session, ROLES, read.now).items()]
-        later = changes_after(read.session, ROLES, read.now)
+        now = [
+            _said(role, able) for role, able in substitutes_at(read.session, present_names().roles, read.now).items()
+        ]
+        later = changes_after(read.session, present_names().roles, read.now)
     return render_template("substitutes/index.html", now=now, later=[_said_of(rule) for rule in later])
 
 
@@ -142,7 +144,7 @@ def _page(read: Reading, role: str, bound: BoundForm) -> str:
 
 
 def _check(role: str) -> None:
-    if role not in ROLES:
+    if role not in present_names().roles:
         abort(404)
 
 

@@ -31,7 +31,8 @@ from workflows.clocks.ladders import Book, Use, forget, read_ladders
 from workflows.clocks.models import Clock, LadderRevision, LadderUse, LadderVersion
 from workflows.clocks.states import ClockState
 from workflows.notifications import Channel
-from workflows.organization.roles import ROLES, split_group
+from workflows.organization.role_names import role_names
+from workflows.organization.roles import find_role, split_group
 from workflows.organization.second_person import guard
 
 HIGHEST_PRIORITY: Final = 100
@@ -94,7 +95,7 @@ def assign_ladder(session: Session, use: Use, ladder: str, *, actor: Actor, reas
         raise LadderRefused(f"Expected a ladder that exists, but {ladder!r} is none.", why="ladder")
     if use == Use() or (use.element_id and not use.process_id):
         raise LadderRefused("Expected a process, a step of one or a role, but got none.", why="use")
-    if use.role and use.role not in ROLES:
+    if use.role and use.role not in role_names(session).roles:
         raise LadderRefused(f"Expected a role of the table of roles, but got {use.role!r}.", why="role")
     if any(removes_reminders(*pair) for pair in replaced_by(session, use, ladder)):
         guard(session, actor, "reminders")
@@ -200,10 +201,10 @@ def _wrong(rung: Rung) -> Iterator[str]:
 def is_audience(code: str) -> bool:
     """Tell whether a code names somebody whom a ladder can tell."""
     if code.startswith(ROLE):
-        return code.removeprefix(ROLE) in ROLES
+        return find_role(code.removeprefix(ROLE)) is not None
     if code.startswith(POSITION):
         role, unit = split_group(code.removeprefix(POSITION))
-        return role in ROLES and bool(unit)
+        return find_role(role) is not None and bool(unit)
     return code in set(Audience)
 
 

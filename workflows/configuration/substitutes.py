@@ -12,7 +12,7 @@ from typing_extensions import override
 from workflows.approvals.commands import ChangeCommand, require_valid
 from workflows.approvals.differences import Difference, Value, day
 from workflows.calendar import day_of, moment_of
-from workflows.organization.roles import ROLES
+from workflows.organization.role_names import role_names
 from workflows.organization.substitute_rules import Substitutes, change_rule, substitutes_at
 
 if TYPE_CHECKING:
@@ -34,7 +34,7 @@ class ChangeSubstitutes(ChangeCommand[dt.date]):
 
     @override
     def validate(self, uow: UnitOfWork) -> None:
-        require_valid(role=self.role in ROLES, reason=self.reason.strip())
+        require_valid(role=self.role in role_names(uow.session).roles, reason=self.reason.strip())
 
     @override
     def differences(self, uow: UnitOfWork) -> Sequence[Difference]:

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Final
 
 from engine import Problem, Rule, Severity
-from workflows.organization.roles import ROLES
+from workflows.organization.roles import find_role
 from workflows.plans.signing.decision_authority import deciding_bodies
 from workflows.plans.states import SIGNERS
 
@@ -29,7 +29,7 @@ def decision_roles(definitions: Definitions, resources: Mapping[str, bytes]) -> 
         ROLE_WITHOUT_AUTHORITY.problem(element_id=step.id, file=definitions.file, line=step.line, role_name=role)
         for process in definitions.processes
         for step, roles in _unauthorised(process)
-        for role in sorted(roles.intersection(ROLES))  # `unknown_role` reports the others
+        for role in sorted(filter(find_role, roles))  # `unknown_role` reports the others
     ]
 
 

@@ -32,7 +32,7 @@ from workflows.deploy_rules.outcomes import OUTCOME_WITHOUT_WAY, OUTCOMES_ALIKE,
 from workflows.deploy_rules.required_steps import LAW_RULES
 from workflows.deploy_rules.shared_results import ANSWERS_NOT_COLLECTED, RESULT_SHARED, not_collected, shared_results
 from workflows.organization.doers import OWN_WORK, kinds_of, roles_at_values
-from workflows.organization.roles import ROLES, WITHOUT_TASKS, split_group
+from workflows.organization.roles import WITHOUT_TASKS, find_role, is_added, role_of, split_group
 from workflows.organization.vacancies import existing
 from workflows.plans.schedule.cycle_dates import read_cycle_date
 from workflows.plans.steps import CALENDAR_NAMES
@@ -166,7 +166,8 @@ class KnownRoles:
         problems: list[Problem] = []
         for element in _elements(definitions):
             named = {role for text in _texts(element) for role in _roles_in(text)}
-            unknown, readers = named - self._roles, sorted(named & WITHOUT_TASKS)
+            unknown = {role for role in named - self._roles if not is_added(role)}  # `added_roles` checks the rest
+            readers = sorted(named & WITHOUT_TASKS)
             problems += [_problem(definitions, element, ROLE_WITHOUT_TASKS, role_name=role) for role in readers]
             problems += [
                 self._unknown(definitions, element, role) for role in (*sorted(unknown), *_without_unit(element))
@@ -192,7 +193,7 @@ def known_offices(session: Session, file: str, process: Process, _in_force: Proc
         for element in process.elements.values()
         for text in _texts(element)
         for group in _WHOLE_GROUP.findall(text)
-        if split_group(group)[0] in ROLES
+        if find_role(split_group(group)[0]) is not None
     ]
     there = existing(session, {group for _element, group in named}) if named else set()
     return [
@@ -211,7 +212,7 @@ def roles_that_are_there(definitions: Definitions, resources: Mapping[str, bytes
         problems += [
             _problem(definitions, element, ROLE_NOT_THERE, role_name=role)
             for element, role, value in roles_at_values(process)
-            if ROLES[role].level is not kinds[value] and not _has_its_own(process, element, value)
+            if role_of(role).level is not kinds[value] and not _has_its_own(process, element, value)
         ]
     return problems
 

@@ -14,7 +14,7 @@ from workflows.organization.appointments import check_period, get_person, get_po
 from workflows.organization.endings import bring_to_end
 from workflows.organization.errors import OrderRefused, UnknownRecord
 from workflows.organization.models import ActingOrder, Holding, Position, overlaps
-from workflows.organization.roles import ROLES, split_group
+from workflows.organization.roles import find_role, split_group
 from workflows.organization.second_person import guard
 from workflows.organization.substitutes import able_until, first_able, holders_at
 
@@ -44,7 +44,7 @@ KIND_NAMES_EN: Final = {
 
 def signing_kind(kind: str, position: str) -> ActingKind:
     """Return as what somebody acts, wherever it is said: for a head who is away that is รักษาราชการแทน."""
-    role = ROLES.get(split_group(position)[0])
+    role = find_role(split_group(position)[0])
     is_head_away = kind == ActingKind.AWAY and role is not None and role.sole
     return ActingKind.IN_PLACE if is_head_away else ActingKind(kind)
 

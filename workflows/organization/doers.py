@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterator, Mapping
 from typing import TYPE_CHECKING, Final
 
 from engine import ElementKind, walk_from
-from workflows.organization.roles import IN_PROVINCES, ROLES, UnitKind, group, split_group
+from workflows.organization.roles import IN_PROVINCES, UnitKind, find_role, group, role_of, split_group
 
 if TYPE_CHECKING:
     from engine import Element, Process
@@ -34,7 +34,7 @@ def roles_at_values(process: Process) -> Iterator[tuple[Element, str, str]]:
     """Yield each task with a known role of it and the value that holds its unit: `UNIT` or `OFFICE`."""
     for element in process.elements.values():
         for role, value in dict.fromkeys(_AT_VALUE.findall(_groups(element))):
-            if role in ROLES:
+            if find_role(role) is not None:
                 yield element, role, value
 
 
@@ -42,7 +42,7 @@ def kinds_of(process: Process) -> dict[str, UnitKind | None]:
     """Return what kind of unit each of the two values holds in runs of a process; None where it holds none."""
     if process.id in _OF_PLANS:
         return {UNIT: _OF_PLANS[process.id], OFFICE: None}
-    used = [(value, ROLES[role].level) for _element, role, value in roles_at_values(process)]
+    used = [(value, role_of(role).level) for _element, role, value in roles_at_values(process)]
     office = next((kind for value, kind in used if value == OFFICE and kind in IN_PROVINCES), None)
     area = UnitKind.PROVINCE if office else next((kind for kind in _AREAS if (UNIT, kind) in used), None)
     return {UNIT: area, OFFICE: None if process.id in PLANNING else office}
@@ -56,7 +56,7 @@ def runs_for_all_units(process: Process) -> bool:
 def fixed_to_a_unit(task: Element) -> bool:
     """Tell whether a task names a position, other than one of the nation, together with its unit."""
     roles = (split_group(one)[0] for one in _NAMED.findall(_groups(task)))
-    return any(role in ROLES and ROLES[role].level is not UnitKind.NATION for role in roles)
+    return any(find_role(role) is not None and role_of(role).level is not UnitKind.NATION for role in roles)
 
 
 def stands_alone(process: Process) -> bool:

@@ -13,9 +13,10 @@ from sqlalchemy.orm import Session
 
 from engine import Actor, fold
 from workflows.errors import DomainError
+from workflows.organization.errors import UnknownRole
 from workflows.organization.last_administrator import take_turns
 from workflows.organization.models import RoleName
-from workflows.organization.roles import ROLES, Role, role_of
+from workflows.organization.roles import ROLES, Role, find_role
 from workflows.organization.units import renew_names, shared_names
 
 UNIT: Final = "{unit}"
@@ -52,9 +53,11 @@ def role_names(session: Session) -> RoleNames:
     if known is not None and known[0] is since:
         return known[1]
     roles, former = dict(ROLES), dict[str, list[str]]()
-    for row in session.scalars(select(RoleName).where(RoleName.role.in_(ROLES)).order_by(RoleName.id)):
-        former[row.role] = [roles[row.role].name_th, roles[row.role].name_en, *former.get(row.role, ())]
-        roles[row.role] = _renamed(ROLES[row.role], row)
+    for row in session.scalars(select(RoleName).order_by(RoleName.id)):
+        if row.role in roles:
+            former[row.role] = [roles[row.role].name_th, roles[row.role].name_en, *former.get(row.role, ())]
+        if (role := find_role(row.role)) is not None:
+            roles[row.role] = _renamed(role, row)
     names = RoleNames(roles, former)
     if since is shared_names(session):  # else this session keeps to itself what it reads
         _known[engine] = (since, names)
@@ -95,18 +98,24 @@ def rename_role(
         RoleRenamed: Somebody has renamed it meanwhile.
         RoleNameTaken: Another role is called so.
     """
-    role_of(role)
     take_turns(session)
     renew_names(session)
+    if role not in role_names(session).roles:
+        raise UnknownRole(f"Expected a role of the table of roles, but got {role!r}.", role=role)
     newest = next((row.id for row in renamings_of(session, role, limit=1)), 0)
     if newest != seen:
         raise RoleRenamed(f"Expected renaming {seen} of {role} to be the newest, but {newest} is.", role=role)
+    check_unused(session, names, role)
+    session.add(RoleName(role=role, **names, saved_at=now, saved_by=actor.id, capacity=actor.capacity, reason=reason))
+    session.flush()
+
+
+def check_unused(session: Session, names: Mapping[str, str], role: str = "") -> None:
+    """Raise `RoleNameTaken` if a role other than `role` has this `name_th` or `name_en`."""
     for key in ("name_th", "name_en"):
         for other in role_names(session).roles.values():
             if other.code != role and fold(getattr(other, key)) == fold(names[key]):
                 raise RoleNameTaken(f"Expected a name of its own, but {other.code} has it.", field=key)
-    session.add(RoleName(role=role, **names, saved_at=now, saved_by=actor.id, capacity=actor.capacity, reason=reason))
-    session.flush()
 
 
 def _renamed(shipped: Role, row: RoleName) -> Role:

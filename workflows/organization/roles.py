@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from enum import StrEnum
@@ -124,6 +125,32 @@ WITHOUT_TASKS: Final = frozenset({"auditor"})
 ADMINISTRATOR: Final = "system_admin"
 ADMIN: Final = f"{ADMINISTRATOR}@{NATION}"
 CYCLE_DESK: Final = f"nesdc@{NATION}"
+ADDED_LEVELS: Final[Mapping[UnitKind, str]] = {
+    UnitKind.PROVINCE: "province_office_head",
+    UnitKind.CLUSTER: "cluster_head",
+    UnitKind.REGION: "regional_subcommittee",
+    UnitKind.NATION: "nesdc",
+}
+"""The levels at which administrators can add a role, each with the superior of such roles."""
+_ADDED: Final = re.compile(rf"added_({'|'.join(ADDED_LEVELS)})_[0-9a-f]{{8}}")
+
+
+def is_added(code: str) -> bool:
+    """Return whether a code has the form of a role that an administrator added."""
+    return _ADDED.fullmatch(code) is not None
+
+
+def find_role(code: str) -> Role | None:
+    """Return the rules of a shipped or added role, or None if the code cannot be a role's.
+
+    The code of an added role contains its level, so its rules need no database. Use `role_names` to learn whether it
+    exists and what it is called.
+    """
+    if code in ROLES or not (added := _ADDED.fullmatch(code)):
+        return ROLES.get(code)
+    level = UnitKind(added[1])
+    title = "" if level is UnitKind.NATION else f"{code} {{unit}}"
+    return Role(code, level, code, code, ADDED_LEVELS[level], title, title)
 
 
 def role_of(code: str) -> Role:
@@ -132,7 +159,7 @@ def role_of(code: str) -> Role:
     Raises:
         UnknownRole: There is none.
     """
-    found = ROLES.get(code)
+    found = find_role(code)
     if found is None:
         raise UnknownRole(f"Expected a role of the table of roles, but got {code!r}.", role=code)
     return found
@@ -176,7 +203,8 @@ def running_office(position: str) -> str | None:
     """Return who runs the office of a province or cluster at which a position is; None at other units."""
     role, unit = split_group(position)
     runs = {UnitKind.PROVINCE: "province_office_head", UnitKind.CLUSTER: "cluster_office"}
-    return group(runs[ROLES[role].level], unit) if role in ROLES and ROLES[role].level in runs else None
+    known = find_role(role)
+    return group(runs[known.level], unit) if known is not None and known.level in runs else None
 
 
 def near(role: str, unit: str) -> str | None:

@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 from workflows.organization.barring import barred_among
 from workflows.organization.geography import provinces
 from workflows.organization.models import Holding, covers, overlaps
-from workflows.organization.roles import ROLES, UnitKind, near, split_group
+from workflows.organization.roles import UnitKind, near, role_of, split_group
 from workflows.organization.substitute_rules import changes_after, substitutes_at
 
 _MOST_PEOPLE: Final = 50  # so many have not all written a plan
@@ -110,7 +110,7 @@ def holders_at(session: Session, position: str, at: dt.datetime) -> set[str]:
 
 def _places(role: str, unit: str) -> Iterator[str]:
     """Yield where a role is that may act for one at a unit: there, around it, or in the provinces of a cluster."""
-    if ROLES[role].level is UnitKind.PROVINCE and unit not in provinces():
+    if role_of(role).level is UnitKind.PROVINCE and unit not in provinces():
         members = [code for code, province in provinces().items() if province.cluster == unit]
         if members:
             yield from (f"{role}@{code}" for code in members)

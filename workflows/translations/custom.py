@@ -15,6 +15,7 @@ from engine import Actor, NotAuthorized
 from workflows.errors import DomainError
 from workflows.organization.authority import may
 from workflows.organization.role_names import role_names
+from workflows.organization.roles import is_added
 from workflows.organization.units import renew_names, shared_names
 from workflows.translations.catalogue import Catalogue, source_key
 from workflows.translations.models import Translation
@@ -44,7 +45,7 @@ def current_catalogue(session: Session) -> Catalogue:
     if cached is not None and cached[0] is generation:
         return cached[1]
     names = role_names(session)
-    renamed = {names.roles[code].name_th: names.roles[code].name_en for code in names.former}
+    renamed = {one.name_th: one.name_en for code, one in names.roles.items() if code in names.former or is_added(code)}
     rows = session.execute(select(Translation.source, Translation.english).order_by(Translation.id))
     catalogue = Catalogue({row.source: row.english for row in rows} | renamed)
     if generation is shared_names(session):  # false while this session has uncommitted changes

@@ -14,6 +14,7 @@ from engine.bpmn.layout.drawing import draw
 from engine.bpmn.layout.drawn import EDGE, PLANE, SHAPE, draw_anew, shown_by
 from engine.bpmn.layout.scene import read_scene
 from engine.bpmn.limits import Limits
+from engine.bpmn.model import Definitions
 from engine.bpmn.parse_context import text_of
 from engine.bpmn.reader import read
 from engine.bpmn.vocabulary import (
@@ -54,6 +55,10 @@ class Document:
         """Return the file."""
         text = etree.tostring(self.root.getroottree(), encoding="unicode")
         return f'<?xml version="1.0" encoding="UTF-8"?>\n{text}\n'.encode()
+
+    def parsed(self) -> Definitions:
+        """Return the model of the file."""
+        return read(self.written(), self._file, self._limits)
 
     def node(self, step: str) -> etree._Element | None:
         """Return a flow node by its id."""
@@ -118,7 +123,7 @@ class Document:
 
     def lay_out(self) -> None:
         """Draw everything anew."""
-        definitions = read(self.written(), self._file, self._limits)
+        definitions = self.parsed()
         drawing = draw(definitions, read_scene(self.root, definitions))
         if drawing.plane and drawing.shapes:
             draw_anew(self.root, drawing)

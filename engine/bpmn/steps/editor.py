@@ -10,10 +10,10 @@ from lxml import etree
 from engine.bpmn.layout.block import Block
 from engine.bpmn.layout.drawn import Drawn
 from engine.bpmn.limits import Limits
-from engine.bpmn.model import EventKind
+from engine.bpmn.model import Definitions, EventKind
 from engine.bpmn.parse_context import text_of
 from engine.bpmn.steps.document import Document, ids_in
-from engine.bpmn.steps.lanes import put_into_lanes
+from engine.bpmn.steps.lanes import put_into_lanes, remove_empty_lane, shift_to_lane
 from engine.bpmn.steps.messages import message_settings, write_message
 from engine.bpmn.steps.piece import read_piece
 from engine.bpmn.steps.settings import list_result, write_setting
@@ -66,6 +66,10 @@ class DiagramSteps:
         """Return the BPMN file with all edits applied."""
         return self._document.written()
 
+    def parsed(self) -> Definitions:
+        """Return the parsed model of the file with all edits applied."""
+        return self._document.parsed()
+
     def steps(self) -> tuple[Step, ...]:
         """Return the steps in the order of the process flow."""
         return steps_in(self._document.root)
@@ -100,7 +104,12 @@ class DiagramSteps:
         if changed:
             self.lay_out()
 
-    def insert(self, piece: bytes, place: str, *, name: str = "") -> str:
+    def remove_empty_lane(self, lane: str) -> None:
+        """Remove the lane with this name if it contains no steps."""
+        if not remove_empty_lane(self._document, lane):
+            self.lay_out()
+
+    def insert(self, piece: bytes, place: str, *, name: str = "", lane: str = "", joining: Iterable[str] = ()) -> str:
         """Insert a process fragment into a sequence flow or after a step, and return the ID of its first step.
 
         Args:
@@ -108,6 +117,8 @@ class DiagramSteps:
                 surrounding process continues.
             place: The ID of the sequence flow or step.
             name: A name for the fragment's first step.
+            lane: The name of an existing or new lane for a fragment of one row. The default is the lane of `place`.
+            joining: The IDs of further sequence flows that will lead to the fragment.
         """
         source, flow = self._place(place)
         new = read_piece(piece, self._document)
@@ -127,6 +138,9 @@ class DiagramSteps:
         if name:
             self.rename(new.block.entry, name)
         self._draw(drawn, fits=self._tie(drawn, new.block, new.block.entry, behind=source, on=flow, onward=new.onward))
+        if lane and not shift_to_lane(self._document, [str(xml.get("id")) for xml in new.steps], lane):
+            self.lay_out()
+        self._lead(joining, new.block.entry)
         return new.block.entry
 
     def insert_before(self, piece: bytes, step: str, *, name: str = "") -> str:
@@ -134,9 +148,7 @@ class DiagramSteps:
         joins, ways = self._step(step).tag in _JOINS, forward_ways_to(step, self.steps())
         if not ways or (joins and len(ways) > 1):
             _refuse("join" if ways else "start")
-        entry = self.insert(piece, ways.pop(), name=name)
-        self._lead(ways, entry)
-        return entry
+        return self.insert(piece, ways[-1], name=name, joining=ways[:-1])
 
     def redirect(self, ways: Collection[str], target: str) -> None:
         """Point the sequence flows `ways` at another step, keeping their names and conditions."""

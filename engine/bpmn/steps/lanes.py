@@ -6,6 +6,8 @@ from collections.abc import Mapping, Sequence
 
 from lxml import etree
 
+from engine.bpmn.layout.drawn import Drawn
+from engine.bpmn.layout.lane_changes import add_lane, close_lane, move_into_lane
 from engine.bpmn.parse_context import text_of
 from engine.bpmn.steps.document import Document
 from engine.bpmn.steps.step import Step, inner_lanes
@@ -18,6 +20,7 @@ from engine.bpmn.vocabulary import (
     LANE,
     LANE_SET,
     NODE_KINDS,
+    PROCESS,
     SEQUENCE_FLOW,
     bpmn,
     reference,
@@ -44,13 +47,57 @@ def put_into_lanes(document: Document, process: etree._Element, steps: Sequence[
         if step_id in moved:
             if name not in lanes:
                 lanes[name] = _new_lane(document, process, name)
-            for lane in (lanes[name], *lanes[name].iterancestors(LANE)):
-                inner = lane.find(CHILD_LANE_SET)
-                put(lane, etree.Element(FLOW_NODE_REF), None if inner is None else lane.index(inner)).text = step_id
+            _list_in(lanes[name], step_id)
     left = {step.lane for step in steps} - {*placed.values(), ""}
     for lane in (lanes[name] for name in left if lanes[name].find(FLOW_NODE_REF) is None):
         take(lane)
         document.purge({str(lane.get("id"))})
+
+
+def shift_to_lane(document: Document, steps: Sequence[str], name: str) -> bool:
+    """Move a row of steps into the lane of this name, which may be new. Return whether the drawing could follow."""
+    noted = [xml for xml in document.root.iter(FLOW_NODE_REF) if text_of(xml) in steps]
+    own = noted[-1].getparent() if noted else None
+    if own is None or name == (own.get("name") or own.get("id")):
+        return True
+    lanes = inner_lanes(next(own.iterancestors(PROCESS)))
+    lane = next((one for one in lanes if name == (one.get("name") or one.get("id"))), None)
+    if lane is None:
+        siblings = next(own.iterancestors())
+        lane = put(siblings, etree.Element(LANE, id=document.fresh("lane"), name=name), siblings.index(own))
+    for xml in noted:
+        take(xml)
+    for step in steps:
+        _list_in(lane, step)
+    drawn = Drawn.around(document.root, steps[0])
+    if drawn is None or not {*steps, *(str(one.get("id")) for one in lanes)} <= drawn.before.shapes.keys():
+        return False
+    if lane not in lanes:
+        add_lane(drawn.board, str(lane.get("id")), above=str(own.get("id")))
+    fits = move_into_lane(drawn.board, steps, str(lane.get("id")))
+    drawn.write()
+    return fits
+
+
+def remove_empty_lane(document: Document, name: str) -> bool:
+    """Remove the lane of this name if it is empty and not the only one. Return whether the drawing could follow."""
+    fits = True
+    for lane in [one for process in document.root.iterchildren(PROCESS) for one in inner_lanes(process)]:
+        key, siblings = str(lane.get("id")), next(lane.iterancestors()).findall(LANE)
+        if name == (lane.get("name") or key) and lane.find(FLOW_NODE_REF) is None and len(siblings) > 1:
+            drawn = Drawn.around(document.root, key)
+            if drawn is not None and key in drawn.before.shapes:
+                fits = close_lane(drawn.board, key) and fits
+                drawn.write()
+            take(lane)
+            document.purge({key})
+    return fits
+
+
+def _list_in(innermost: etree._Element, step: str) -> None:
+    for lane in (innermost, *innermost.iterancestors(LANE)):
+        inner = lane.find(CHILD_LANE_SET)
+        put(lane, etree.Element(FLOW_NODE_REF), None if inner is None else lane.index(inner)).text = step
 
 
 def _new_lane(document: Document, process: etree._Element, name: str) -> etree._Element:

@@ -12,6 +12,7 @@ from web.core.config.providers import read_providers
 from web.core.outbound.host_resolution import is_this_machine
 from workflows.files.kinds import KIND_NAMES
 from workflows.files.scanning import read_address
+from workflows.organization.roles import find_role
 
 MIN_SECRET = 32
 _LAST_PORT = 65535
@@ -53,10 +54,10 @@ def _minutes(text: str) -> timedelta:
 
 def _roles(text: str) -> frozenset[str]:
     """Read names of roles and candidate groups; a misspelt one would ask nobody for anything, so it is refused."""
-    from workflows.organization.roles import ROLES, split_group
+    from workflows.organization.roles import split_group
 
     named = frozenset(part.strip() for part in text.split(",") if part.strip())
-    if any(split_group(name)[0] not in ROLES for name in named - {"*"}):
+    if any(find_role(split_group(name)[0]) is None for name in named - {"*"}):
         raise ValueError("roles (system_admin) or candidate groups (governor@TH-52) with commas between, or *")
     return named
 

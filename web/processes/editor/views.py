@@ -48,10 +48,11 @@ from web.text.formatting import date_time
 from web.text.ladders import diagram_for_reader, present_names
 from web.text.names import translated
 from web.text.template_texts import language
+from workflows.calendar.durations import UNITS
 from workflows.definitions import ready_piece
 from workflows.organization.doers import PLANNING
 from workflows.organization.lanes import with_present_names
-from workflows.organization.roles import ADMINISTRATOR, IN_PROVINCES, ROLES
+from workflows.organization.roles import ADMINISTRATOR, IN_PROVINCES
 from workflows.translations.sources import source_texts
 from workflows.trials.scenarios import copy_scenarios
 
@@ -73,13 +74,14 @@ def edit_draft(draft_id: int) -> str:
             "revision": draft.revision,
             "editable": draft.state is DraftState.EDITING,
             "words": editor_words(),
+            "durations": UNITS,
             "functions": told_functions(),
             "choices": choices_of(read, files),
             "offices": {
                 "url": url_for("picking.search"),
                 "among": {kind: Offices(read, (kind,)).sealed for kind in IN_PROVINCES},
             },
-            "levels": {code: str(role.level) for code, role in ROLES.items()},
+            "levels": {code: str(role.level) for code, role in present_names().roles.items()},
             "known": known_in(read, draft_id).told(),
             "pieces": drawn_pieces(),
             "translations": _translations(files[file]),

@@ -15,7 +15,7 @@ from web.processes.text.diagrams import used_at
 from web.processes.text.named_offices import note_offices
 from web.text.areas import area_choices
 from web.text.labels import PROCESS_MESSAGES, label
-from web.text.ladders import role_words
+from web.text.ladders import present_names, role_words
 from web.text.names import translated
 from workflows.clocks.ladders import read_ladders
 from workflows.clocks.listener import BASIS
@@ -23,7 +23,7 @@ from workflows.definitions import legal_bases, messages
 from workflows.install import known_work
 from workflows.organization.doers import OFFICE
 from workflows.organization.geography import clusters, provinces, regions
-from workflows.organization.roles import IN_PROVINCES, ROLES, WITHOUT_TASKS, UnitKind
+from workflows.organization.roles import IN_PROVINCES, WITHOUT_TASKS, UnitKind, find_role, role_of
 from workflows.plans.steps import CALENDAR
 
 MOST_CHOICES: Final = 500
@@ -93,7 +93,7 @@ def choices_of(read: Reading, files: Mapping[str, bytes]) -> Choices:
     """Return what every picker offers for a draft with these files."""
     deployed = read.deployments.find(latest_only=True, limit=MOST_CHOICES)
     return {
-        "roles": [_choice(code, role_words(code)) for code in ROLES if code not in WITHOUT_TASKS],
+        "roles": [_choice(code, role_words(code)) for code in present_names().roles if code not in WITHOUT_TASKS],
         **_units(),
         "offices": [_choice(code, name) for code, name in note_offices(read, files).items()],
         "forms": _forms(files),
@@ -112,7 +112,7 @@ def choices_of(read: Reading, files: Mapping[str, bytes]) -> Choices:
 
 def level_of(role: str) -> str:
     """Return the kind of units that have a role; empty where there is no such role."""
-    return str(ROLES[role].level) if role in ROLES else ""
+    return str(role_of(role).level) if find_role(role) is not None else ""
 
 
 def _units() -> Choices:

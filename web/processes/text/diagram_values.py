@@ -8,7 +8,7 @@ from typing import Final
 
 from workflows.organization.doers import OFFICE
 from workflows.organization.geography import NATION
-from workflows.organization.roles import IN_PROVINCES, ROLES, UnitKind
+from workflows.organization.roles import IN_PROVINCES, UnitKind, role_of
 
 _PERIOD_DUE: Final = re.compile(r'="(working-days|calendar-days):([0-9]+)(?:@([\w-]+))?"', re.ASCII)
 _CYCLE_DUE: Final = re.compile(r'="cycle:(\w+)(?::((?:working|calendar)-days:-?[0-9]+))?"', re.ASCII)
@@ -89,5 +89,5 @@ def write_who(role: str, unit: str) -> str:
 
 def usual_unit(role: str) -> str:
     """Return at which unit a role is unless somebody says: the nation, the office of the matter, or the run's own."""
-    level = ROLES[role].level
+    level = role_of(role).level
     return NATION if level is UnitKind.NATION else OFFICE if level in IN_PROVINCES else ""

@@ -15,7 +15,7 @@ from web.processes.text.diagram_values import read_who, usual_unit, write_who
 from web.text.ladders import lane_words, present_names, role_words
 from web.text.names import translated
 from workflows.organization.lanes import role_named
-from workflows.organization.roles import ROLES
+from workflows.organization.roles import find_role
 
 blueprint.add_app_template_global(lane_words)
 
@@ -74,7 +74,7 @@ def lane_choices(lanes: Sequence[str], choices: Choices) -> dict[str, list[Choic
 def lanes_by_role(steps: Sequence[Step], lanes: Sequence[str]) -> dict[str, str]:
     """Return for each task of one role the lane of that role: its own, another one, or a new one."""
     doers = ((step, read_who(step.settings.get("role", ""))) for step in steps if not step.depth)
-    tasks = [(step, who) for step, who in doers if who is not None and who[0] in ROLES]
+    tasks = [(step, who) for step, who in doers if who is not None and find_role(who[0]) is not None]
     owners = {lane: _owner(lane, [who for step, who in tasks if step.lane == lane]) for lane in lanes}
     role_of = {lane: owner["role"] for lane, owner in owners.items() if owner}
     lane_of = {role: lane for lane, role in reversed(role_of.items())}
@@ -90,7 +90,7 @@ def _tasks(processes: Iterable[Process]) -> Iterator[tuple[Element, tuple[str, s
         for element in process.elements.values():
             groups = element.user_task.candidate_groups if element.user_task is not None else None
             who = read_who(f"={groups.text}" if groups.is_feel else groups.text) if groups is not None else None
-            if who is not None and who[0] in ROLES:
+            if who is not None and find_role(who[0]) is not None:
                 yield element, who
 
 

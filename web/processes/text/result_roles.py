@@ -13,7 +13,7 @@ from flask_babel import gettext as _
 from web.processes.text.diagram_values import read_who, usual_unit, write_who
 from web.processes.text.known_values import KnownValue
 from web.text.ladders import present_names
-from workflows.organization.roles import ROLES
+from workflows.organization.roles import find_role
 
 RESULT: Final = "result:"
 """Before the name of a value, where it stands among the roles of a picker."""
@@ -70,7 +70,7 @@ def proposed(value: KnownValue, before: str) -> ByResult:
 
 def who_of(role: str) -> str:
     """Return a role at its usual unit as diagrams have it."""
-    return write_who(role, usual_unit(role)) if role in ROLES else ""
+    return write_who(role, usual_unit(role)) if find_role(role) is not None else ""
 
 
 def _read(who: str) -> str:

@@ -28,7 +28,7 @@ from web.text.labels import PROCESS_MESSAGES, cycle_date_words
 from web.text.ladders import role_words
 from web.text.names import translated
 from workflows.organization.doers import OFFICE
-from workflows.organization.roles import ROLES, UnitKind
+from workflows.organization.roles import UnitKind, find_role
 from workflows.plans.schedule.cycle_dates import CYCLE_DUE, read_cycle_date
 from workflows.plans.steps import CALENDAR_NAMES
 
@@ -265,7 +265,7 @@ def _due(due: Due) -> str:
 def _who(text: str) -> str:
     """Return a role in words, with its unit where the diagram names one; empty where the text is none."""
     group, who = _GROUP.fullmatch(text), read_who(text)
-    role = ROLES.get(group[1]) if group else None
+    role = find_role(group[1]) if group else None
     if role is None:
         return ""
     name = role_words(role.code)

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple, Protocol
 from sqlalchemy import bindparam, func, select
 
 from engine import Prepared
-from workflows.organization.roles import ROLES, UnitKind, split_group
+from workflows.organization.roles import UnitKind, find_role, split_group
 from workflows.plans.models import Consultation, Document, Edition, PlanFile
 from workflows.plans.states import NAMING_PEOPLE, WITHHOLDABLE, EditionState
 
@@ -75,7 +75,7 @@ def reader_of(capacity: str, document: OfAUnit) -> Reader:
 
 def looks_from_above(capacity: str) -> bool:
     """Tell whether a position is of a region or the nation, and so a partner of no plan."""
-    known = ROLES.get(split_group(capacity)[0])
+    known = find_role(split_group(capacity)[0])
     return known is not None and known.level in (UnitKind.NATION, UnitKind.REGION)
 
 

@@ -1,0 +1,68 @@
+"""Changes the lanes of a drawing without rearranging it: shapes keep their columns and their order."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from itertools import pairwise
+from typing import Final
+
+from engine.bpmn.layout.board import Board
+from engine.bpmn.layout.drawing import Shape
+from engine.bpmn.layout.gaps import AROUND, DOWN, open_gap
+from engine.bpmn.layout.routes import crosses
+
+_ROW: Final = 150.0
+_MARGIN: Final = 15.0
+
+
+def add_lane(board: Board, lane: str, *, above: str) -> None:
+    """Draw an empty lane directly above another one."""
+    other = board.drawing.shapes[above]
+    open_gap(board.drawing, board.hosts, board.ends, axis=DOWN, at=other.y + 1, size=_ROW)
+    board.drawing.shapes |= {lane: replace(other, height=_ROW), above: replace(other, y=other.y + _ROW)}
+
+
+def move_into_lane(board: Board, steps: Sequence[str], lane: str) -> bool:
+    """Move a row of steps up or down into a lane, which grows if needed. Return whether their flows found routes."""
+    shapes, edges = board.drawing.shapes, board.drawing.edges
+    moving = {step: shapes.pop(step) for step in steps}
+    flows = {flow: ends for flow, ends in board.ends.items() if moving.keys() & ends and edges.pop(flow, None)}
+    left, right = min(one.x for one in moving.values()), max(one.right for one in moving.values())
+    height, area = max(one.height for one in moving.values()) + 2 * _MARGIN, shapes[lane]
+
+    def is_free(middle: float) -> bool:
+        frame = Shape(left - _MARGIN, middle - height / 2, right - left + 2 * _MARGIN, height)
+        return (
+            area.holds(frame)
+            and not any(one.meets(frame) for one in shapes.values() if one.kind not in AROUND - {"expanded"})
+            and not any(crosses(*line, frame) for points in edges.values() for line in pairwise(points))
+        )
+
+    rows = sorted({one.middle[1] for one in shapes.values() if one.kind not in AROUND and area.holds(one)})
+    row = next(filter(is_free, (*rows, area.middle[1])), None)
+    if row is None:
+        open_gap(board.drawing, board.hosts, board.ends, axis=DOWN, at=area.y + 1, size=_ROW)
+        row = area.y + _ROW / 2
+    shapes |= {step: replace(one, y=row - one.height / 2) for step, one in moving.items()}
+    crossing = {
+        flow: board.ends[flow]
+        for flow, points in edges.items()
+        if flow in board.ends and any(crosses(*line, shapes[step]) for step in steps for line in pairwise(points))
+    }
+    return all(board.connect(flow, *ends) for flow, ends in (flows | crossing).items())
+
+
+def close_lane(board: Board, lane: str) -> bool:
+    """Remove an empty lane and move up what lies below it. Return whether the flows that ran in it found routes."""
+    shapes, edges = board.drawing.shapes, board.drawing.edges
+    gap = shapes.pop(lane)
+    for name, one in shapes.items():
+        if one.y >= gap.bottom:
+            shapes[name] = replace(one, y=one.y - gap.height)
+        elif one.kind in AROUND and one.holds(gap):
+            shapes[name] = replace(one, height=one.height - gap.height)
+    inside = [flow for flow, points in edges.items() if any(gap.y < y < gap.bottom for _, y in points)]
+    for flow, points in edges.items():
+        edges[flow] = [(x, y - gap.height if y >= gap.bottom else y) for x, y in points]
+    return all(board.connect(flow, *board.ends.get(flow, ("", ""))) for flow in inside)

@@ -1,0 +1,132 @@
+"""The surroundings of a step: its decision gateway, the flows before and after it, and where a return can lead."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from engine import ChangeRefused, DiagramSteps, Element, ElementKind, SequenceFlow, walk_from
+from workflows.deploy_rules.added_steps import repeating_flows
+from workflows.deploy_rules.lost_results import Given, names_read
+from workflows.deploy_rules.ways import Ways
+
+_JOINS: Final = frozenset({ElementKind.PARALLEL_GATEWAY, ElementKind.INCLUSIVE_GATEWAY, ElementKind.COMPLEX_GATEWAY})
+_WAITS: Final = frozenset({ElementKind.RECEIVE_TASK, ElementKind.EVENT_BASED_GATEWAY, ElementKind.BOUNDARY_EVENT})
+_OUTCOME: Final = re.compile(r"outcome\b")
+
+
+@dataclass(frozen=True, slots=True)
+class Decision:
+    """The gateway that branches on a task's answer, and the automatic steps that store the answer before it."""
+
+    gateway: Element
+    onward: SequenceFlow
+    others: Sequence[SequenceFlow]
+    recorders: Sequence[str]
+
+    @property
+    def is_approval(self) -> bool:
+        """Whether the answer is the outcome of the task, and not some other field of its form."""
+        return any(_OUTCOME.search(_condition(flow)) for flow in (self.onward, *self.others))
+
+
+class Outline:
+    """A selected step in its process. An unknown file or step raises `ChangeRefused`."""
+
+    def __init__(self, files: Mapping[str, bytes], file: str, step: str) -> None:
+        processes = DiagramSteps(files[file], file).parsed().processes if file in files else ()
+        process = next((one for one in processes if step in one.elements), None)
+        if process is None:
+            raise ChangeRefused(why="unknown")
+        self.process, self.step = process, process.elements[step]
+        self._results = Given(process, files).outwards
+        self._ways = Ways(process)
+        self._earlier = self._ways.reached(self._ways.leaving(step))
+
+    def decision(self, task: Element) -> Decision | None:
+        """Return the gateway that only this task leads to and that reads nothing but its answers."""
+        results, recorders, last = self._results[task.id], list[str](), task
+        while task.user_task is not None and len(last.outgoing) == 1:
+            last = self.process.elements[self.process.flows[last.outgoing[0]].target]
+            if len(last.incoming) != 1:
+                break
+            if last.kind is ElementKind.EXCLUSIVE_GATEWAY:
+                flows = [self.process.flows[flow] for flow in last.outgoing]
+                read = {name.partition(".")[0] for flow in flows for name in names_read(_condition(flow) or "true")}
+                if not read or not read <= results:
+                    break
+                onward = self._onward(task, last, flows)
+                return Decision(last, onward, [flow for flow in flows if flow is not onward], recorders)
+            if last.kind is not ElementKind.SERVICE_TASK:
+                break
+            if any(names_read(one.source.text) & results for one in last.inputs):
+                recorders.append(last.id)
+        return None
+
+    def flows(self, *, before: bool, approval: bool) -> list[SequenceFlow]:
+        """Return the flows that will lead to a new step. The list is empty after a step that leads nowhere yet.
+
+        A plain step is done once, while an approval is also needed when corrected work comes back.
+
+        Raises:
+            ChangeRefused: There is no single place on that side of the step.
+        """
+        flows = self._incoming(approval=approval) if before else self._outgoing()
+        if any(self.process.elements[flow.source].kind is ElementKind.EVENT_BASED_GATEWAY for flow in flows):
+            raise ChangeRefused(why="start")
+        return flows
+
+    def return_targets(self, *, before: bool) -> list[Element]:
+        """Return the tasks to which a new approval can return the work, with the recommended one first.
+
+        A return never crosses a parallel gateway or a wait for a message, because the case could get stuck there.
+        """
+        elements = self.process.elements
+
+        def preceding(step: str) -> list[str]:
+            one = elements[step]
+            waits = one.kind is ElementKind.INTERMEDIATE_CATCH_EVENT and any(e.kind != "timer" for e in one.events)
+            return [] if waits or one.kind in _JOINS | _WAITS else [self.process.flows[f].source for f in one.incoming]
+
+        flows = self.flows(before=before, approval=True)
+        sources = [flow.source for flow in flows] or [self.step.id]
+        tasks = [one for one in walk_from(sources, preceding) if elements[one].user_task is not None]
+        tasks = [one for one in tasks if one not in {flow.target for flow in flows}]
+        earlier = [one for one in tasks if one in self._earlier]
+        decisions = filter(None, (self.decision(elements[one]) for one in (self.step.id, *earlier[:1])))
+        usual = [flow.target for one in decisions for flow in one.others if '"return"' in _condition(flow)]
+        return [elements[one] for one in dict.fromkeys((*usual, *earlier)) if one in tasks]
+
+    def _incoming(self, *, approval: bool) -> list[SequenceFlow]:
+        flows = [self.process.flows[flow] for flow in self.step.incoming]
+        if not flows or (self.step.kind in _JOINS and len(flows) > 1):
+            raise ChangeRefused(why="join" if flows else "start")
+        first = [flow for flow in flows if flow.source in self._earlier] or flows
+        again = repeating_flows(self._ways, self.step.id) if approval else []
+        return [*first, *(flow for flow in again if flow not in first)]
+
+    def _outgoing(self) -> list[SequenceFlow]:
+        if self.step.kind is ElementKind.END_EVENT or len(self.step.outgoing) > 1:
+            raise ChangeRefused(why="several" if self.step.outgoing else "end")
+        decision = self.decision(self.step)
+        if decision is not None and decision.is_approval:
+            return [decision.onward]
+        return [self.process.flows[flow] for flow in self.step.outgoing]
+
+    def _onward(self, task: Element, gateway: Element, flows: Sequence[SequenceFlow]) -> SequenceFlow:
+        """Choose the flow of approved work: it does not have to come back, and it says so or is the default."""
+        ending = self._ways.leading_to(self._ways.ends(), self._ways.leaving(task.id))
+        return max(
+            flows,
+            key=lambda flow: (
+                flow.target in ending,
+                bool(re.search(r'(?<!!)=\s*"(approve|sign)"', _condition(flow))),
+                flow.id == gateway.default_flow,
+            ),
+        )
+
+
+def _condition(flow: SequenceFlow) -> str:
+    return flow.condition.text if flow.condition is not None else ""
