@@ -21,6 +21,7 @@ else:
     from typing_extensions import override
 
 NOUNS: Final = {
+    "analytics": "web.cli.analytics",
     "audit": "web.cli.audit",
     "backup": "web.cli.backup",
     "bench": "web.cli.bench.command",
@@ -36,6 +37,7 @@ NOUNS: Final = {
     "imports": "web.cli.import_history",
     "init": "web.cli.init.command",
     "layout": "web.cli.layout",
+    "migration": "web.cli.migration",
     "opinions": "web.cli.opinions",
     "people": "web.cli.people",
     "plans": "web.cli.plans",

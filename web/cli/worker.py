@@ -49,6 +49,7 @@ def command(*, with_parent: bool) -> None:
     from web.operations.worker import LifeSign
     from web.privacy.worker import DailySweep
     from web.public.worker import Teller
+    from workflows.analytics import Refresher
     from workflows.content import seal_watch
     from workflows.opinions import reminding
 
@@ -72,6 +73,7 @@ def command(*, with_parent: bool) -> None:
             reminding.Reminder(engine, settings.release_days, is_public=settings.public_site),
         )
         polled: list[Callable[[dt.datetime], object]] = [sign, courier, teller, *jobs, sweep, seals, reminder]
+        polled.append(Refresher(engine))
 
         def after_beat(now: dt.datetime) -> None:
             for part in polled:

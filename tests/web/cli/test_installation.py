@@ -37,6 +37,8 @@ NEED_NONE = {
     "validate",
 }
 SPEAK_OF_ONE = {
+    "analytics export": ("provincial-plan", "{folder}/log.xes"),
+    "analytics steps": ("provincial-plan",),
     "audit anchor": (),
     "audit export": ("{folder}/anchors",),
     "audit verify": (),
@@ -62,6 +64,7 @@ SPEAK_OF_ONE = {
     "doctor": ("--json",),
     "imports list": (),
     "imports undo": ("1",),
+    "migration preview": ("x", "1", "2"),
     "opinions export": ("--round", "FY2571-NEW/TH-52"),
     "opinions import": ("{folder}/staff.csv", "--round", "FY2571-NEW/TH-52"),
     "opinions rounds": (),

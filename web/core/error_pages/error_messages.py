@@ -10,6 +10,7 @@ from flask_babel import lazy_gettext as _l
 
 RULES: Final[Mapping[str, LazyString]] = {
     "already_requested": _l("Another record of this is waiting. Confirm, return or withdraw that one first."),
+    "analytics_filter_unknown": _l("This version, cycle, region or unit does not exist. Choose one from the list."),
     "body_works_here": _l("This body works in this system and records its own work. Ask it to do so."),
     "date_in_future": _l("This date is in the future. Check the day and the year."),
     "date_out_of_order": _l("This date is before the previous event, on %(limit)s. Check both dates."),

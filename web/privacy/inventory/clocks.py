@@ -50,6 +50,10 @@ TABLES: Final = (
         ("by which order a due date was moved", DUTY, PLAN, ARCHIVED),
     ),
     table("clock_deed", Way.NONE, "plain:deed,value,outcome", NOTHING),
+    table("analytics_case", Way.NONE, "plain:process_id,unit,region,state,path_key", NOTHING),
+    table("analytics_path", Way.NONE, "plain:key,steps,flows", NOTHING),
+    table("analytics_step", Way.NONE, "plain:process_id,element_id,kind,state,area", NOTHING),
+    table("analytics_escalation", Way.NONE, "", NOTHING),
     table("cal_holiday", Way.NONE, "plain:area,name,kind,source", NOTHING),
     table("cal_hours", Way.NONE, "plain:area", NOTHING),
     table(

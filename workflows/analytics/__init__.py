@@ -1,0 +1,54 @@
+"""Where time goes in a process, measured from its history. Call `refresh`, then query. See docs/analytics.md."""
+
+from __future__ import annotations
+
+from workflows.analytics.cases import escalation_cases, path_cases, step_cases
+from workflows.analytics.errors import UnknownFilter
+from workflows.analytics.escalations import escalation_levels
+from workflows.analytics.exports import event_log
+from workflows.analytics.facts import ACTION_DAYS
+from workflows.analytics.paths import common_paths
+from workflows.analytics.refreshing import PAGE_BATCHES, Refresher, refresh
+from workflows.analytics.results import (
+    CasePage,
+    CaseRow,
+    EscalationStats,
+    FilterChoices,
+    PathStats,
+    Spread,
+    StepKind,
+    StepReport,
+    StepStats,
+    Subset,
+)
+from workflows.analytics.selection import Selection, filter_choices, visible_processes
+from workflows.analytics.steps import observed_durations, step_report
+
+__all__ = [
+    "ACTION_DAYS",
+    "PAGE_BATCHES",
+    "CasePage",
+    "CaseRow",
+    "EscalationStats",
+    "FilterChoices",
+    "PathStats",
+    "Refresher",
+    "Selection",
+    "Spread",
+    "StepKind",
+    "StepReport",
+    "StepStats",
+    "Subset",
+    "UnknownFilter",
+    "common_paths",
+    "escalation_cases",
+    "escalation_levels",
+    "event_log",
+    "filter_choices",
+    "observed_durations",
+    "path_cases",
+    "refresh",
+    "step_cases",
+    "step_report",
+    "visible_processes",
+]

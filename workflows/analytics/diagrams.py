@@ -1,0 +1,109 @@
+"""What analytics needs to know about diagrams: which elements wait, which repeat, and which flows send work back."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from functools import cached_property
+from typing import TYPE_CHECKING
+
+from sqlalchemy import select
+
+from engine import Element, ElementKind, EventKind, Process, link_targets, walk_from
+from workflows.analytics.sources import DEFINITIONS
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+
+class Diagram:
+    """One version of a process."""
+
+    def __init__(self, process: Process) -> None:
+        self.process = process
+
+    def enclosing(self, element_id: str) -> Iterator[Element]:
+        """Yield an element and the sub-processes around it, innermost first."""
+        while (element := self.process.elements.get(element_id)) is not None:
+            yield element
+            element_id = element.scope
+
+    def is_per_item(self, element_id: str) -> bool:
+        """Tell whether an element runs once for each item of a list, or for each occurrence of an event."""
+        return any(one.multi_instance or one.triggered_by_event for one in self.enclosing(element_id))
+
+    @cached_property
+    def waits(self) -> frozenset[str]:
+        """The elements that wait for an event. An event-based gateway waits in place of the events after it."""
+        elements = self.process.elements.values()
+        gateways = {one.id for one in elements if one.kind is ElementKind.EVENT_BASED_GATEWAY}
+        raced = {flow.target for flow in self.process.flows.values() if flow.source in gateways}
+        kinds = (ElementKind.RECEIVE_TASK, ElementKind.INTERMEDIATE_CATCH_EVENT, ElementKind.EVENT_BASED_GATEWAY)
+        waiting = (one for one in elements if one.kind in kinds and one.event_kind is not EventKind.LINK)
+        return frozenset(one.id for one in waiting if not one.instantiate) - raced
+
+    @cached_property
+    def return_flows(self) -> frozenset[str]:
+        """The choices after which an instance cannot end without passing an earlier element again."""
+        process, following = self.process, self._following
+        targets = {target for after in following.values() for target in after}
+        starts = [key for key in following if key not in targets and not process.elements[key].attached_to]
+        with_boundaries = {key: [*after, *process.elements[key].boundary] for key, after in following.items()}
+        reached_without = {key: _reach(with_boundaries, starts, {key}) for key in following}
+        found = set()
+        for flow in process.flows.values():
+            source = process.elements[flow.source]
+            if len(source.outgoing) == 1 or source.kind is ElementKind.PARALLEL_GATEWAY:
+                continue
+            dominators = {key for key, reached in reached_without.items() if source.id not in reached}
+            if all(following[key] for key in _reach(following, [flow.target], dominators)):
+                found.add(flow.id)
+        # Where every choice leads back, the gateway only selects how the loop continues.
+        return frozenset(
+            key for key in found if not found.issuperset(process.elements[process.flows[key].source].outgoing)
+        )
+
+    @cached_property
+    def _following(self) -> dict[str, list[str]]:
+        process, links = self.process, link_targets(self.process)
+        return {
+            key: [links[key]] if key in links else [process.flows[flow].target for flow in element.outgoing]
+            for key, element in process.elements.items()
+        }
+
+
+def _reach(graph: dict[str, list[str]], starts: Iterable[str], avoided: set[str]) -> set[str]:
+    return set(walk_from(starts, lambda key: () if key in avoided else graph[key])) - avoided
+
+
+class Diagrams:
+    """Loads each version of a process at most once during a transaction."""
+
+    def __init__(self, read: UnitOfWork) -> None:
+        self._read = read
+        self._versions: dict[str, dict[int, int]] = {}
+        self._loaded: dict[int, Diagram] = {}
+
+    def versions(self, process_id: str) -> dict[int, int]:
+        """Return the definition ID of each version of a process, newest first."""
+        if process_id not in self._versions:
+            wanted = select(DEFINITIONS.c.version, DEFINITIONS.c.id).where(DEFINITIONS.c.key == process_id)
+            rows = self._read.session.execute(wanted.order_by(DEFINITIONS.c.version.desc()))
+            self._versions[process_id] = {row.version: row.id for row in rows}
+        return self._versions[process_id]
+
+    def get(self, process_id: str, version: int) -> Diagram:
+        """Return a version that exists."""
+        definition_id = self.versions(process_id)[version]
+        if definition_id not in self._loaded:
+            self._loaded[definition_id] = Diagram(self._read.deployments.process(definition_id))
+        return self._loaded[definition_id]
+
+    def name(self, process_id: str, element_id: str, version: int | None = None) -> str:
+        """Return a step's name in a version, or else in the newest one that has the step.
+
+        The names of tasks are never used, because an expression can put personal data into them.
+        """
+        for number in sorted(self.versions(process_id), key=lambda number: number != version):
+            if element := self.get(process_id, number).process.elements.get(element_id):
+                return " ".join((element.name or element_id).split())
+        return element_id

@@ -1,0 +1,224 @@
+"""Follows the history of one instance to find its executions of steps, its returns, its rework and its path."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections import Counter, defaultdict, deque
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from typing import Final
+
+from engine import Element, ElementKind, read_variables
+from workflows.analytics.diagrams import Diagrams
+from workflows.analytics.results import StepKind, Subset
+from workflows.analytics.sources import ACTIONS, MIGRATIONS, WAIT_ENDINGS, Entry, Source
+from workflows.plans.states import Outcome
+
+_ENDED: Final = {"completed": Subset.COMPLETED, "cancelled": Subset.CANCELLED}
+
+
+def state_of(stored: str) -> Subset:
+    """Return whether a task or an instance is open, completed or cancelled."""
+    return _ENDED.get(stored, Subset.OPEN)
+
+
+@dataclass(slots=True, eq=False)
+class Execution:
+    """One execution of a step."""
+
+    kind: StepKind
+    element_id: str
+    version: int
+    started_at: dt.datetime
+    ended_at: dt.datetime | None = None
+    state: Subset = Subset.OPEN
+    claimed_at: dt.datetime | None = None
+    task_id: int | None = None
+    child_id: int | None = None
+    groups: Sequence[str] = ()
+    part: str = ""
+    is_job: bool = False
+    is_return: bool = False
+    is_rework: bool = False
+    actions: list[dt.datetime] = field(default_factory=list)
+
+
+class Trace:
+    """What an instance did: its `executions` in order of their start, and its path of `steps` and `flows`."""
+
+    def __init__(self, source: Source, diagrams: Diagrams) -> None:
+        self.steps: list[str] = []
+        self.flows: set[str] = set()
+        self._source, self._diagrams = source, diagrams
+        earlier = (entry.details["from"] for entry in source.history if entry.kind in MIGRATIONS)
+        self._version = int(next(earlier, source.instance.version))
+        self._diagram = diagrams.get(source.instance.process_id, self._version)
+        self._tasks, self._calls = self._read_tasks(), self._read_calls()
+        self._waits: list[Execution] = []
+        self._waiting: defaultdict[str, deque[Execution]] = defaultdict(deque)
+        self._entries: Counter[str] = Counter()
+        self._arrivals: Counter[str] = Counter()
+        self._arriving: set[str] = set()
+        self._listed: set[tuple[str, int]] = set()
+        self._completed: defaultdict[str, dict[int, set[tuple[str, int]]]] = defaultdict(dict)
+        self._last: Execution | None = None
+        for entry in _without_undone(source.history):
+            self._follow(entry)
+        executions = [*self._tasks.values(), *self._calls.values(), *self._real_waits()]
+        self.executions = sorted(executions, key=lambda one: one.started_at)
+
+    def _read_tasks(self) -> dict[str, Execution]:
+        return {
+            str(row.id): Execution(
+                StepKind.TASK, row.element_id, row.version, row.created_at, row.ended_at, state_of(row.state),
+                row.claimed_at, task_id=row.id, groups=read_variables(row.candidate_groups or "[]"), part=row.part,
+            )
+            for row in self._source.tasks
+        }  # fmt: skip
+
+    def _read_calls(self) -> dict[str, Execution]:
+        calls: dict[str, Execution] = {}
+        first_end: dict[str, dt.datetime] = {}
+        for row in self._source.children:
+            key, state = row.parent_element_id or "", state_of(row.state)
+            call = Execution(StepKind.CALL, key, self._version, row.started_at, row.ended_at, state, child_id=row.id)
+            if key in first_end and not self._diagram.is_per_item(key):
+                call.is_rework = first_end[key] <= row.started_at
+            if state is Subset.COMPLETED:
+                first_end.setdefault(key, row.ended_at)
+            calls[str(row.id)] = call
+        return calls
+
+    def _follow(self, entry: Entry) -> None:
+        if entry.kind == "element_entered":
+            for flow in entry.details.get("flows", ()):
+                self._take(flow, entry.at)
+            if element := self._diagram.process.elements.get(entry.element_id):
+                self._enter(element, entry.at)
+        elif task := self._tasks.get(entry.details.get("task", "")):
+            self._follow_task(task, entry)
+        elif entry.kind in WAIT_ENDINGS:
+            self._last = self._end_wait(entry.element_id, entry.at, Subset.COMPLETED)
+        elif entry.kind == "element_cancelled":
+            self._end_wait(entry.element_id, entry.at, Subset.CANCELLED)
+        elif entry.kind == "child_completed":
+            self._last = self._calls.get(entry.details.get("child", ""))
+        elif entry.kind in MIGRATIONS:
+            self._migrate(entry)
+
+    def _take(self, flow_id: str, at: dt.datetime) -> None:
+        if (flow := self._diagram.process.flows.get(flow_id)) is None:
+            return
+        self.flows.add(flow_id)
+        self._arrivals[flow.target] += 1
+        self._arriving.add(flow.target)
+        # Conditional events and event-based gateways have no history entry for their end.
+        if flow.source in self._diagram.waits and not (self._last and self._last.element_id == flow.source):
+            self._last = self._end_wait(flow.source, at, Subset.COMPLETED)
+        if self._last is not None and flow_id in self._diagram.return_flows:
+            self._last.is_return = True
+
+    def _enter(self, element: Element, at: dt.datetime) -> None:
+        key, process = element.id, self._diagram.process
+        self._entries[key] += 1
+        is_arrival = key in self._arriving
+        self._arriving.discard(key)
+        if is_arrival and (element.multi_instance or element.standard_loop):
+            return  # Each repetition has an entry of its own.
+        if element.kind in (ElementKind.PARALLEL_GATEWAY, ElementKind.INCLUSIVE_GATEWAY, ElementKind.COMPLEX_GATEWAY):
+            # The history omits the flows of the branches that reached a join early.
+            for flow in element.incoming:
+                before = process.elements[process.flows[flow].source]
+                is_only_way = len(before.outgoing) == 1 and before.id in self._entries
+                if is_only_way or element.kind is ElementKind.PARALLEL_GATEWAY:
+                    self.flows.add(flow)
+        waits = key in self._diagram.waits
+        if waits or element.work:
+            self._waits.append(Execution(StepKind.WAIT, key, self._version, at, is_job=not waits))
+            self._waiting[key].append(self._waits[-1])
+            if self._last is not None and self._last.element_id == key:
+                self._last = None
+        if waits or element.kind in (ElementKind.USER_TASK, ElementKind.CALL_ACTIVITY):
+            visit = (key, self._round(key))
+            if visit not in self._listed or not self._diagram.is_per_item(key):
+                self._listed.add(visit)
+                self.steps.append(key)
+
+    def _follow_task(self, task: Execution, entry: Entry) -> None:
+        completed = self._completed[task.element_id]
+        if entry.kind == "task_created":
+            this = self._round(entry.element_id)
+            task.is_rework = any(number < this or self._item(task) in items for number, items in completed.items())
+        elif entry.kind == "task_completed":
+            completed.setdefault(self._round(entry.element_id), set()).add(self._item(task))
+            task.is_return = entry.details.get("outcome") == Outcome.RETURN
+            self._last = task
+        elif entry.kind in ACTIONS:
+            if entry.kind != "task_due_changed":
+                task.claimed_at = min(entry.at, task.claimed_at or entry.at)
+            if entry.by_person:
+                task.actions.append(entry.at)
+
+    def _round(self, element_id: str) -> int:
+        """Count how often the instance has reached the outermost multi-instance activity around an element."""
+        repeated = [one.id for one in self._diagram.enclosing(element_id) if one.multi_instance]
+        return self._arrivals[repeated[-1]] if repeated else 0
+
+    def _item(self, task: Execution) -> tuple[str, int]:
+        """Identify a task's item within a round. Parallel items have a state part each, and the others are counted."""
+        around = self._diagram.enclosing(task.element_id)
+        in_turn = (
+            one for one in around if one.triggered_by_event or (one.multi_instance and one.multi_instance.sequential)
+        )
+        return task.part, sum(self._entries[one.id] for one in in_turn)
+
+    def _end_wait(self, element_id: str, at: dt.datetime, state: Subset) -> Execution | None:
+        if not self._waiting[element_id]:
+            return None
+        wait = self._waiting[element_id].popleft()
+        wait.ended_at, wait.state = at, state
+        wait.is_rework = bool(self._completed[element_id]) and not self._diagram.is_per_item(element_id)
+        if state is Subset.COMPLETED:
+            self._completed[element_id].setdefault(0, set())
+        return wait
+
+    def _migrate(self, entry: Entry) -> None:
+        self._version = int(entry.details["to"])
+        self._diagram = self._diagrams.get(self._source.instance.process_id, self._version)
+        renamed = entry.details.get("renamed", {})
+        self._waiting.clear()
+        for wait in self._waits:
+            if wait.ended_at is None:
+                wait.element_id, wait.version = renamed.get(wait.element_id, wait.element_id), self._version
+                self._waiting[wait.element_id].append(wait)
+        for call in self._calls.values():
+            if call.ended_at is None or call.ended_at > entry.at:
+                call.version = self._version
+
+    def _real_waits(self) -> list[Execution]:
+        """Return the waits without the service tasks that ran at once, which the history enters and never ends."""
+        jobs, found = Counter(row.element_id for row in self._source.open_jobs), []
+        for wait in reversed(self._waits):
+            if wait.ended_at is None and wait.is_job:
+                if not jobs[wait.element_id]:
+                    continue
+                jobs[wait.element_id] -= 1
+            if wait.ended_at is None and self._source.instance.ended_at is not None:
+                wait.ended_at, wait.state = self._source.instance.ended_at, Subset.CANCELLED
+            found.append(wait)
+        return found[::-1]
+
+
+def _without_undone(history: Sequence[Entry]) -> list[Entry]:
+    """Remove each completion that was undone, together with the steps that it caused."""
+    kept: list[Entry] = []
+    completions: dict[str | None, int] = {}
+    for entry in history:
+        task = entry.details.get("task")
+        if entry.kind == "task_completed":
+            completions[task] = len(kept)
+        elif entry.kind == "task_reopened" and task in completions:
+            start = completions.pop(task)
+            kept[start:] = [one for one in kept[start:] if one.kind in (*ACTIONS, *MIGRATIONS)]
+        kept.append(entry)
+    return kept
