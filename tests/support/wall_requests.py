@@ -277,6 +277,13 @@ def form_of(world: Walls, who: Identity, endpoint: str, thing: str) -> Mapping[s
             "files": (io.BytesIO(A_PROCESS), "wall.bpmn"),
             "before": (io.BytesIO(A_PROCESS), "wall.bpmn"),
         },
+        "processes.create_role": {"v:name_th": "นิติกร", "v:level": "province"},
+        "processes.edit_step": {
+            "revision": "1",
+            "files": (io.BytesIO(A_PROCESS), "wall.bpmn"),
+            "act": "remove",
+            "step": "work",
+        },
         "processes.name_role": {"v:name_th": "x", "v:name_en": "x", "v:reason": "x"},
         "processes.comment_on_draft": {"step": "work", "text": "x"},
         "processes.copy_draft": {"revision": "1", "files": (io.BytesIO(A_PROCESS), "wall.bpmn")},

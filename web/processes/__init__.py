@@ -12,6 +12,7 @@ import web.processes.editor.decisions.views
 # Each of these adds its pages to the blueprint as it is imported.
 import web.processes.editor.files
 import web.processes.editor.forms.views
+import web.processes.editor.step_edits
 import web.processes.editor.steps.condition
 import web.processes.editor.steps.undo
 import web.processes.editor.steps.views

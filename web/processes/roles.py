@@ -1,27 +1,30 @@
-"""The roles by name: where each is used, and giving one another name, which all that uses it shows from then on."""
+"""The pages on which administrators add and rename roles, and see where each is used."""
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import Final
 
 from flask import abort, flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from engine import DraftState, Process
 from web.core.composition import Reading, directory, reading, transact
-from web.core.forms.page_forms import add_error, page_form, reason_field, schema, text_field
+from web.core.forms.page_forms import add_error, choice_field, choices, page_form, reason_field, schema, text_field
 from web.core.route_guards import requires_role
 from web.processes.blueprint import blueprint
 from web.processes.text.choices import MOST_CHOICES
 from web.task_forms import BoundForm, TaskForm
 from web.text.ladders import lane_words, present_names, role_words
 from web.text.names import translated
+from web.text.template_texts import language
 from workflows.clocks.ladder import ROLE
 from workflows.clocks.ladders import read_ladders
+from workflows.deploy_rules.added_roles import roles_of
+from workflows.organization.added_roles import MAX_ROLE_NAME, RoleInvalid, add_role
 from workflows.organization.lanes import role_named
 from workflows.organization.role_names import (
     UNIT,
@@ -31,10 +34,21 @@ from workflows.organization.role_names import (
     rename_role,
     renamings_of,
 )
-from workflows.organization.roles import ADMINISTRATOR
+from workflows.organization.roles import ADMINISTRATOR, UnitKind, is_added
 from workflows.organization.substitute_rules import substitutes_at
+from workflows.organization.titles import unit_name
+from workflows.organization.units import unit_names
+from workflows.organization.vacancies import units_lacking
 
 MOST_SHOWN: Final = 50
+LEVELS: Final = {
+    UnitKind.PROVINCE: _l("In each province"),
+    UnitKind.CLUSTER: _l("In each cluster"),
+    UnitKind.REGION: _l("In each region"),
+    UnitKind.NATION: _l("At the national level"),
+}
+_MOST_UNITS: Final = 100
+_NAMED_UNITS: Final = 3
 _NAMES: Final = ("name_th", "name_en", "title_th", "title_en")
 
 
@@ -51,7 +65,26 @@ class Use:
 @requires_role(ADMINISTRATOR)
 def roles() -> str:
     """List the roles as they are called now."""
-    return render_template("processes/roles.html", names=present_names(), role_words=role_words)
+    with reading() as read:
+        return _list_page(_new_form(read).open({"level": UnitKind.PROVINCE.value}))
+
+
+@blueprint.post("/processes/roles")
+@requires_role(ADMINISTRATOR)
+def create_role() -> Response | tuple[str, int]:
+    """Add a role."""
+    with reading() as read:
+        bound = _new_form(read).submit({}, request.form.to_dict(flat=False))
+    if not bound.errors:
+        thai, english, level = (str(bound.values.get(key) or "") for key in ("name_th", "name_en", "level"))
+        try:
+            code = transact(lambda uow: add_role(uow.session, thai, english, level=level, actor=uow.actor, now=uow.now))
+        except (RoleInvalid, RoleNameTaken) as error:
+            add_error(bound, str(error.facts["field"]), role_error_words(error))
+        else:
+            flash(_("The role has been added. You can now give it steps and appoint people to it."), "done")
+            return redirect(url_for("processes.role", role=code), code=303)
+    return _list_page(bound), 422
 
 
 @blueprint.get("/processes/roles/<role>")
@@ -84,7 +117,7 @@ def name_role(role: str) -> Response | tuple[str, int]:
                 lambda uow: rename_role(uow.session, role, names, seen=seen, reason=why, actor=uow.actor, now=uow.now)
             )
         except RoleNameTaken as taken:
-            add_error(bound, str(taken.facts["field"]), _("Another role already has this name. Enter a different one."))
+            add_error(bound, str(taken.facts["field"]), role_error_words(taken))
         except RoleRenamed:
             flash(
                 _("Somebody has changed this in the meantime: see below. What you have chosen still appears here."),
@@ -96,6 +129,52 @@ def name_role(role: str) -> Response | tuple[str, int]:
             return redirect(url_for("processes.role", role=role), code=303)
     with reading() as read:
         return _page(read, role, bound), status
+
+
+def role_error_words(error: RoleInvalid | RoleNameTaken) -> str:
+    """Say why a role cannot be saved."""
+    if isinstance(error, RoleNameTaken):
+        return str(_("Another role already has this name. Enter a different one."))
+    return str(_("Enter a role name of at most 120 characters without braces, and choose where the role exists."))
+
+
+def vacancy_words(read: Reading, code: str) -> str:
+    """Say where nobody holds an added role. The result is empty if it is held everywhere."""
+    units = list(_vacant_units(read, code).values())
+    if not units:
+        return ""
+    if len(units) > _NAMED_UNITS:
+        words = _(
+            "Nobody holds the role “%(role)s” in %(number)s units, so its tasks would wait there.",
+            role=role_words(code),
+            number=len(units),
+        )
+    else:
+        words = _(
+            "Nobody holds the role “%(role)s” in %(units)s, so its tasks would wait there.",
+            role=role_words(code),
+            units=", ".join(units),
+        )
+    return str(words)
+
+
+def _vacant_units(read: Reading, code: str) -> dict[str, str]:
+    units = units_lacking(read.session, code, read.now, limit=_MOST_UNITS) if is_added(code) else ()
+    return {unit: unit_name(names, language=language()) for unit, names in unit_names(read.session, units).items()}
+
+
+def _new_form(read: Reading) -> TaskForm:
+    levels = choices([(level.value, str(words)) for level, words in LEVELS.items()])
+    fields = (
+        text_field("name_th", _("Name in Thai"), longest=MAX_ROLE_NAME),
+        text_field("name_en", _("Name in English"), longest=MAX_ROLE_NAME, required=False),
+        choice_field("level", _("Where the role exists"), values=levels),
+    )
+    return page_form(read, schema("new-role", *fields))
+
+
+def _list_page(form: BoundForm) -> str:
+    return render_template("processes/roles.html", names=present_names(), role_words=role_words, form=form)
 
 
 def _form(read: Reading, code: str) -> TaskForm:
@@ -138,6 +217,8 @@ def _page(read: Reading, code: str, form: BoundForm) -> str:
             _("Escalation policy"): list(_ladders(read, code)),
             _("Who may act for whom"): list(_acting(read, code)),
         },
+        vacancy=vacancy_words(read, code),
+        vacant_units=_vacant_units(read, code),
         more_drafts=len(drafts) > MOST_SHOWN,
         renamings=renamings,
         people=directory().names_then(read.session, {one.saved_by for one in renamings}),
@@ -150,9 +231,7 @@ def _parts(process: Process, code: str) -> Iterator[str]:
         if role_named(lane, present_names()) == code:
             yield _("the lane “%(name)s”", name=lane_words(lane))
     for element in process.elements.values():
-        groups = element.user_task.candidate_groups if element.user_task is not None else None
-        said = [one.text for one in (groups, *(mapping.source for mapping in element.inputs)) if one is not None]
-        if any(re.search(rf"(?<!\w){code}@", text) for text in said):
+        if code in roles_of(element):
             yield translated(element.name) or element.id
 
 

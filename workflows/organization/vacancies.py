@@ -69,6 +69,13 @@ def count_vacancies(
     return dict(session.execute(counted.where(_is_vacant(session, places, at, ahead=ahead))).all())
 
 
+def units_lacking(session: Session, role: str, at: dt.datetime, *, limit: int) -> Sequence[str]:
+    """Return the units that this installation serves and at which nobody holds or acts in a role."""
+    vacant = (Position.role == role) & _is_vacant(session, None, at, ahead=False)
+    units = select(Unit.code).join(Position, Unit.code == Position.unit).where(vacant)
+    return session.scalars(units.order_by(Unit.code).limit(limit)).all()
+
+
 def existing(session: Session, groups: Collection[str]) -> set[str]:
     """Return those of some candidate groups that are positions of the organisation."""
     return set(session.scalars(select(Position.code).where(Position.code.in_(set(groups)))))

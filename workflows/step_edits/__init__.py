@@ -1,9 +1,9 @@
 """Common edits of a draft, each as one function of its files: insert a step or an approval, and remove a step."""
 
-from workflows.step_edits.assignees import role_levels
+from workflows.step_edits.assignees import role_levels, same_assignee
 from workflows.step_edits.edit import Edit, StepEditRefused, unused_forms
-from workflows.step_edits.insertion import CORRECTION, MAX_DAYS, MAX_NAME, NewStep, insert_step
-from workflows.step_edits.outline import Outline
+from workflows.step_edits.insertion import MAX_DAYS, MAX_NAME, NewStep, insert_step
+from workflows.step_edits.outline import CORRECTION, Outline
 from workflows.step_edits.removal import remove_step
 
 __all__ = [
@@ -17,5 +17,6 @@ __all__ = [
     "insert_step",
     "remove_step",
     "role_levels",
+    "same_assignee",
     "unused_forms",
 ]

@@ -15,10 +15,8 @@ from workflows.organization.role_names import SHIPPED, RoleNames
 from workflows.step_edits import templates
 from workflows.step_edits.assignees import assignee, same_assignee
 from workflows.step_edits.edit import Edit, StepEditRefused
-from workflows.step_edits.outline import Outline
+from workflows.step_edits.outline import CORRECTION, Outline
 
-CORRECTION: Final = "+"
-"""As `return_to`, this adds a correction step that leads back to the approval."""
 MAX_NAME: Final = 255
 MAX_DAYS: Final = 999
 _DEFAULT_DUE: Final = "working-days:5"
@@ -84,7 +82,7 @@ def insert_step(
 
 
 def _return_target(outline: Outline, wanted: str, *, before: bool) -> str:
-    targets = [*(one.id for one in outline.return_targets(before=before)), CORRECTION]
+    targets = outline.return_targets(before=before)
     if wanted and wanted not in targets:
         raise StepEditRefused(f"Expected a return to one of {targets}, but got {wanted!r}.", field="return_to")
     return wanted or targets[0]

@@ -12,6 +12,8 @@ from workflows.deploy_rules.added_steps import repeating_flows
 from workflows.deploy_rules.lost_results import Given, names_read
 from workflows.deploy_rules.ways import Ways
 
+CORRECTION: Final = "+"
+"""As `return_to`, this adds a correction step that leads back to the approval."""
 _JOINS: Final = frozenset({ElementKind.PARALLEL_GATEWAY, ElementKind.INCLUSIVE_GATEWAY, ElementKind.COMPLEX_GATEWAY})
 _WAITS: Final = frozenset({ElementKind.RECEIVE_TASK, ElementKind.EVENT_BASED_GATEWAY, ElementKind.BOUNDARY_EVENT})
 _OUTCOME: Final = re.compile(r"outcome\b")
@@ -19,17 +21,12 @@ _OUTCOME: Final = re.compile(r"outcome\b")
 
 @dataclass(frozen=True, slots=True)
 class Decision:
-    """The gateway that branches on a task's answer, and the automatic steps that store the answer before it."""
+    """The gateway that branches on a task's outcome, and the automatic steps that store the outcome before it."""
 
     gateway: Element
     onward: SequenceFlow
     others: Sequence[SequenceFlow]
     recorders: Sequence[str]
-
-    @property
-    def is_approval(self) -> bool:
-        """Whether the answer is the outcome of the task, and not some other field of its form."""
-        return any(_OUTCOME.search(_condition(flow)) for flow in (self.onward, *self.others))
 
 
 class Outline:
@@ -46,7 +43,7 @@ class Outline:
         self._earlier = self._ways.reached(self._ways.leaving(step))
 
     def decision(self, task: Element) -> Decision | None:
-        """Return the gateway that only this task leads to and that reads nothing but its answers."""
+        """Return the gateway that only this task leads to and that branches on its outcome."""
         results, recorders, last = self._results[task.id], list[str](), task
         while task.user_task is not None and len(last.outgoing) == 1:
             last = self.process.elements[self.process.flows[last.outgoing[0]].target]
@@ -55,7 +52,7 @@ class Outline:
             if last.kind is ElementKind.EXCLUSIVE_GATEWAY:
                 flows = [self.process.flows[flow] for flow in last.outgoing]
                 read = {name.partition(".")[0] for flow in flows for name in names_read(_condition(flow) or "true")}
-                if not read or not read <= results:
+                if not read <= results or not any(_OUTCOME.search(_condition(flow)) for flow in flows):
                     break
                 onward = self._onward(task, last, flows)
                 return Decision(last, onward, [flow for flow in flows if flow is not onward], recorders)
@@ -78,10 +75,12 @@ class Outline:
             raise ChangeRefused(why="start")
         return flows
 
-    def return_targets(self, *, before: bool) -> list[Element]:
+    def return_targets(self, *, before: bool) -> list[str]:
         """Return the tasks to which a new approval can return the work, with the recommended one first.
 
         A return never crosses a parallel gateway or a wait for a message, because the case could get stuck there.
+        Unless the process already returns work that way, one that repeats a decision or an automatic step is not
+        recommended.
         """
         elements = self.process.elements
 
@@ -97,7 +96,9 @@ class Outline:
         earlier = [one for one in tasks if one in self._earlier]
         decisions = filter(None, (self.decision(elements[one]) for one in (self.step.id, *earlier[:1])))
         usual = [flow.target for one in decisions for flow in one.others if '"return"' in _condition(flow)]
-        return [elements[one] for one in dict.fromkeys((*usual, *earlier)) if one in tasks]
+        nearest = walk_from(sources, lambda one: preceding(one) if elements[one].kind.endswith("Gateway") else ())
+        direct = [one for one in nearest if one in earlier and not self.decision(elements[one])]
+        return list(dict.fromkeys((*(one for one in usual if one in tasks), *direct, CORRECTION, *earlier)))
 
     def _incoming(self, *, approval: bool) -> list[SequenceFlow]:
         flows = [self.process.flows[flow] for flow in self.step.incoming]
@@ -111,7 +112,7 @@ class Outline:
         if self.step.kind is ElementKind.END_EVENT or len(self.step.outgoing) > 1:
             raise ChangeRefused(why="several" if self.step.outgoing else "end")
         decision = self.decision(self.step)
-        if decision is not None and decision.is_approval:
+        if decision is not None:
             return [decision.onward]
         return [self.process.flows[flow] for flow in self.step.outgoing]
 

@@ -21,7 +21,7 @@ def remove_step(files: Mapping[str, bytes], file: str, step: str) -> Edit:
     diagram = DiagramSteps(files[file], file)
     original = diagram.steps()
     decision = outline.decision(outline.step)
-    if decision is not None and decision.is_approval:
+    if decision is not None:
         for flow in decision.others:
             diagram.disconnect(flow.id)
         for part in (decision.gateway.id, *decision.recorders):

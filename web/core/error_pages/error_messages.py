@@ -211,6 +211,10 @@ RULES: Final[Mapping[str, LazyString]] = {
         "Copy the formulas of the Thai text unchanged. Translate only the words around them and in quotation marks."
     ),
     "translation_invalid": _l("Use at most 4,000 characters, and remove any invisible control characters."),
+    "role_invalid": _l("Enter a role name of at most 120 characters without braces, and choose where the role exists."),
+    "step_edit_refused": _l(
+        "The step cannot be inserted. Check its name, role, due date and where returned work goes."
+    ),
     "role_name_taken": _l("Another role has this name. Give another one."),
     "file_refused": _l(
         "Files must be complete, of an allowed type and size, and free of passwords and macros. Save it as a PDF, or "

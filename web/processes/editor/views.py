@@ -40,7 +40,7 @@ from web.processes.editor.remedies import with_remedies
 from web.processes.text.choices import choices_of
 from web.processes.text.diagrams import diagrams_in, lane_names
 from web.processes.text.editor import editor_words
-from web.processes.text.findings import told_all
+from web.processes.text.grouped_findings import grouped_findings
 from web.processes.text.known_values import ToldValues, known_in
 from web.processes.text.lanes import Lanes, lanes_of
 from web.processes.versions.exports import answer_file
@@ -53,6 +53,7 @@ from workflows.definitions import ready_piece
 from workflows.organization.doers import PLANNING
 from workflows.organization.lanes import with_present_names
 from workflows.organization.roles import ADMINISTRATOR, IN_PROVINCES
+from workflows.step_edits import unused_forms
 from workflows.translations.sources import source_texts
 from workflows.trials.scenarios import copy_scenarios
 
@@ -84,11 +85,11 @@ def edit_draft(draft_id: int) -> str:
             "levels": {code: str(role.level) for code, role in present_names().roles.items()},
             "known": known_in(read, draft_id).told(),
             "pieces": drawn_pieces(),
-            "translations": _translations(files[file]),
+            "translations": diagram_translations(files[file]),
             "step": request.args.get("step", ""),  # from whose form or table somebody comes back
             "finding": request.args.get("finding", ""),  # which somebody wants to mend
             "pages": {name: url_for(f"processes.draft_{name}", draft_id=draft_id) for name in _BESIDE},
-            "problems": with_remedies(told_all(read.deployments.check_proposed(files), files)),
+            "problems": with_remedies(grouped_findings(read, read.deployments.check_proposed(files), files)),
             "lanes": _lanes(read, draft_id, files),
             "xml": with_present_names(files[file], present_names()).decode("utf-8", "replace"),
         }
@@ -122,6 +123,10 @@ def save_draft(draft_id: int) -> tuple[Response, int]:
             winner = request.form.get("winner", "") if seen else ""
             draft = save_merged(uow, draft_id, files, file=file, before=before, winner=winner)
         kept = uow.drafts.files(draft_id)
+        dropped = kept.keys() & request.form.get("drop", "").split("/")
+        if dropped and (unused := dropped & unused_forms(kept)):
+            draft = uow.drafts.save(draft_id, dict.fromkeys(unused), revision=draft.revision)
+            kept = uow.drafts.files(draft_id)
         return draft, uow.drafts.problems(draft_id), kept, known_in(uow, draft_id).told(), _lanes(uow, draft_id, kept)
 
     try:
@@ -136,7 +141,8 @@ def save_draft(draft_id: int) -> tuple[Response, int]:
     except (InvalidArgument, LimitExceeded):
         return jsonify(message=_("This cannot be saved: the file is too large or contains no diagram.")), 422
     merged = present[file].decode() if file in files and present[file] != files[file] else None
-    told = with_remedies(told_all(problems, present))
+    with reading() as read:
+        told = with_remedies(grouped_findings(read, problems, present))
     return jsonify(revision=draft.revision, problems=told, known=known, lanes=lanes, merged=merged), 200
 
 
@@ -190,7 +196,7 @@ def chosen_diagram(files: Iterable[str], wanted: str = "") -> str:
     return wanted or diagrams[0]
 
 
-def _translations(diagram: bytes) -> dict[str, str]:
+def diagram_translations(diagram: bytes) -> dict[str, str]:
     """Return the English for the texts of a diagram and of the pieces that can be added to it."""
     if language() == "th":
         return {}

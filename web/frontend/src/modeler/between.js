@@ -1,4 +1,4 @@
-// A step between two others: it finds room there, and whoever adds one behind a step that leads on means it to come between.
+// Makes space for a shape that is dropped on a flow, and puts an appended gateway into the flow. Tasks are inserted by step-edits.js.
 import { is } from "bpmn-js/lib/util/ModelUtil";
 import CommandInterceptor from "diagram-js/lib/command/CommandInterceptor";
 import { selfAndAllChildren } from "diagram-js/lib/util/Elements";

@@ -17,10 +17,11 @@ import { panelModule } from "./panel.js";
 import { startPieces } from "./pieces.js";
 import saanphaen from "./saanphaen.json";
 import { startSaving } from "./saving.js";
+import { startStepEdits } from "./step-edits.js";
 import { thaiKeys } from "./thai-keys.js";
 import { startTools } from "./tools.js";
 import { tellUndone } from "./undone.js";
-import { openView } from "./view.js";
+import { openView, zoomTo } from "./view.js";
 import { translateHeading, translateRest, untranslated, wordsModule } from "./words.js";
 
 const place = document.querySelector("[data-editor]");
@@ -48,6 +49,7 @@ async function start() {
       panelModule(settings),
       wordsModule(settings.words),
     ],
+    durations: settings.durations,
     moddleExtensions: { zeebe, saanphaen },
     textRenderer: { defaultStyle: { fontFamily: "Sarabun, sans-serif", fontSize: 14 }, externalStyle: { fontSize: 13 } },
   });
@@ -78,6 +80,7 @@ async function start() {
     });
     ({ saved } = saving);
     startPieces(modeler, place, settings.pieces, bring);
+    startStepEdits({ modeler, place, settings, saving });
     mend = mender(modeler, again);
     modeler.on("lanes.added", ({ lane }) => {
       mend({ button: { act: "field", at: lane.id, of: ["lane-role"] } });
@@ -102,7 +105,7 @@ async function start() {
 // Whoever comes back from the form or table of a step finds it chosen; the panel listens once it is laid out.
 function choose(modeler, step, then) {
   if (!step || step === modeler.get("canvas").getRootElement()) return void then();
-  modeler.get("canvas").scrollToElement(step, 200);
+  zoomTo(modeler, step);
   modeler.get("eventBus").once("propertiesPanel.layoutChanged", () =>
     queueMicrotask(() => {
       modeler.get("selection").select(step);

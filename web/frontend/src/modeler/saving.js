@@ -23,20 +23,21 @@ export function startSaving({ modeler, settings, addresses, state, conflict, onC
   let decided = {}; // whose change is kept where both changed the same step
   let seen;
   const brought = {}; // forms of pieces that the draft does not have yet, by file name
+  const dropped = new Set(); // form files that the server deletes unless a step uses them
 
   const say = (words) => {
     state.textContent = state.dataset[words];
     state.dataset.state = words;
   };
   const drawn = async () => (await modeler.saveXML({ format: true })).xml;
-  const send = (address, xml, before, more) => sendDrawn(address, settings.file, { xml, before, revision, forms: brought, ...more });
+  const send = (address, xml, before, more) => sendDrawn(address, settings.file, { xml, before, revision, forms: brought, drop: [...dropped].join("/"), ...more });
   const save = async () => {
     if (!unsaved || conflict.open) return;
     unsaved = false;
     say("saving");
     try {
-      const sent = Object.keys(brought);
       const xml = await drawn();
+      const [sent, gone] = [Object.keys(brought), [...dropped]];
       const answer = await send(addresses.save, xml, kept, decided);
       decided = {};
       if (answer.status === 409) {
@@ -48,6 +49,7 @@ export function startSaving({ modeler, settings, addresses, state, conflict, onC
       const told = await answer.json();
       kept = xml;
       for (const name of sent) delete brought[name];
+      for (const name of gone) dropped.delete(name);
       if (told.merged) takeOver(told);
       else revision = told.revision;
       onChecked(told);
@@ -134,9 +136,26 @@ export function startSaving({ modeler, settings, addresses, state, conflict, onC
       brought[name] = content;
     }
   };
+  const changeForms = (added, removed) => {
+    const known = settings.choices.forms;
+    for (const name of Object.keys(added)) dropped.delete(name);
+    for (const name of Object.keys(removed)) {
+      delete brought[name];
+      dropped.add(name);
+    }
+    known.splice(0, Infinity, ...known.filter(({ value }) => !dropped.has(`${value}.form`)));
+    bring(added);
+    Object.assign(brought, added);
+  };
+  // Nothing is saved or merged until `work` is done.
+  const paused = (work) => {
+    const done = running.then(work);
+    running = done.catch(() => {});
+    return done;
+  };
   const again = () => {
     unsaved = true;
     return queue();
   };
-  return { bring, again, saved: queue };
+  return { bring, again, changeForms, paused, saved: queue };
 }

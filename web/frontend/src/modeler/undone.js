@@ -10,10 +10,11 @@ export function tellUndone(modeler, line, file) {
   let turn = 0;
   for (const [act, can] of [["undo", "canUndo"], ["redo", "canRedo"]]) {
     const done = stack[act].bind(stack);
-    stack[act] = () => {
+    stack[act] = async () => {
       if (!stack[can]()) return;
       const first = drawn();
-      done();
+      const replaced = done();
+      if (replaced) await replaced;
       const [own, sides] = [turn, act === "undo" ? [drawn(), first] : [first, drawn()]];
       timer = setTimeout(async () => {
         const [before, xml] = await Promise.all(sides);

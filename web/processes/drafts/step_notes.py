@@ -1,0 +1,65 @@
+"""What the author and the approver should know about a draft's new steps: who bypasses them, and vacant roles."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
+
+from flask import url_for
+from flask_babel import gettext as _
+
+from engine import Bundle, Process
+from web.core.composition import Reading, reading
+from web.processes.blueprint import blueprint
+from web.processes.roles import vacancy_words
+from web.text.names import translated
+from workflows.deploy_rules.added_roles import roles_of
+from workflows.deploy_rules.added_steps import Bypass, bypasses
+from workflows.organization.roles import is_added
+
+
+@dataclass(frozen=True, slots=True)
+class Note:
+    """A sentence. If it is about a vacant role, `url` is the page from which to appoint somebody."""
+
+    text: str
+    url: str = ""
+
+
+@blueprint.app_template_global()
+def draft_step_notes(draft_id: int) -> list[Note]:
+    """Return the notes on all new steps of a draft."""
+    with reading() as read:
+        return step_notes(read, read.drafts.bundles(draft_id))
+
+
+def step_notes(read: Reading, bundles: Iterable[Bundle], *, only: str = "") -> list[Note]:
+    """Return the notes on all new steps, or on the step `only`."""
+    notes, roles = list[Note](), set[str]()
+    for process in (bundle.process for bundle in bundles):
+        deployed = read.deployments.find(process_id=process.id, limit=1)
+        for bypass in bypasses(process, read.deployments.process(deployed[0].id) if deployed else None):
+            if only in ("", bypass.step.id):
+                notes += map(Note, _sentences(bypass, process))
+        steps = (step for step in process.elements.values() if only in ("", step.id))
+        roles.update(role for step in steps for role in roles_of(step) if is_added(role))
+    vacant = ((role, vacancy_words(read, role)) for role in sorted(roles))
+    return notes + [Note(words, url_for("processes.role", role=role)) for role, words in vacant if words]
+
+
+def _sentences(bypass: Bypass, process: Process) -> Iterator[str]:
+    """Describe the bypasses that may be intended. The validation results list the others."""
+
+    def name(step: str) -> str:
+        return translated(process.elements[step].name) or _("an unnamed step")
+
+    for source, target in bypass.branching:
+        yield _(
+            "A case that goes from “%(source)s” to “%(target)s” bypasses “%(step)s”.",
+            source=name(source), target=name(target), step=name(bypass.step.id),
+        )  # fmt: skip
+    for flow in bypass.repeating:
+        yield _(
+            "A case that comes back from “%(source)s” to “%(target)s” does not repeat “%(step)s”.",
+            source=name(flow.source), target=name(flow.target), step=name(bypass.step.id),
+        )  # fmt: skip

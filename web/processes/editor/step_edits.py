@@ -1,0 +1,149 @@
+"""The canvas actions that insert and remove a step. They return the edited files, which the editor then saves."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Final
+
+from flask import jsonify, render_template, request
+from flask_babel import gettext as _
+from werkzeug.wrappers import Response
+
+from engine import ChangeRefused, DeploymentRejected, DraftNotEditable, DraftState, UnitOfWork
+from web.core.composition import reading, transact
+from web.core.http.request_limits import takes_files
+from web.core.route_guards import requires_role
+from web.processes.blueprint import blueprint
+from web.processes.drafts.step_notes import step_notes
+from web.processes.editor.steps.acts import REFUSALS
+from web.processes.editor.views import chosen_diagram, diagram_translations, sent_files
+from web.processes.roles import LEVELS, role_error_words
+from web.processes.text.choices import choices_of
+from web.processes.text.diagram_values import CYCLE
+from web.text.ladders import note_role_names, present_names, role_words
+from web.text.names import translated
+from workflows.calendar.durations import read_duration
+from workflows.organization.added_roles import RoleInvalid, add_role
+from workflows.organization.doers import PLANNING
+from workflows.organization.role_names import RoleNameTaken
+from workflows.organization.roles import ADMINISTRATOR, WITHOUT_TASKS
+from workflows.plans.steps import CALENDAR
+from workflows.step_edits import (
+    CORRECTION,
+    MAX_DAYS,
+    MAX_NAME,
+    Edit,
+    NewStep,
+    Outline,
+    StepEditRefused,
+    insert_step,
+    remove_step,
+    role_levels,
+    same_assignee,
+)
+
+NEW_ROLE: Final = "+"
+
+
+@blueprint.get("/processes/drafts/<int:draft_id>/step-edit")
+@requires_role(ADMINISTRATOR)
+def step_dialog(draft_id: int) -> Response | tuple[Response, int]:
+    """Return the fields for a new step before or after the selected one."""
+    with reading() as read:
+        files = read.drafts.files(draft_id)
+    before = request.args.get("act") == "before"
+    try:
+        outline = Outline(files, chosen_diagram(files, request.args.get("file", "")), request.args.get("step", ""))
+        targets = outline.return_targets(before=before)
+    except (ChangeRefused, DeploymentRejected) as error:
+        return _refused(error)
+    names = {key: translated(one.name) or _("an unnamed step") for key, one in outline.process.elements.items()}
+    levels = role_levels(outline)
+    roles = [code for level in levels for code, role in present_names().roles.items() if role.level is level]
+    html = render_template(
+        "processes/_step_fields.html",
+        before=before,
+        selected=names[outline.step.id],
+        has_assignee=bool(same_assignee(outline)),
+        roles={code: role_words(code) for code in roles if code not in WITHOUT_TASKS},
+        new_role=NEW_ROLE,
+        levels={level: words for level, words in LEVELS.items() if level in levels},
+        dates=CALENDAR if outline.process.id in PLANNING else (),
+        targets={one: _("A new correction step") if one == CORRECTION else names[one] for one in targets},
+    )
+    return jsonify(html=html)
+
+
+@blueprint.post("/processes/drafts/<int:draft_id>/step-edit")
+@requires_role(ADMINISTRATOR)
+@takes_files
+def edit_step(draft_id: int) -> Response | tuple[Response, int]:
+    """Insert or remove a step in the diagram that was sent. Only a new role is stored here."""
+    _revision, drawn = sent_files()
+    file = chosen_diagram(drawn, request.form.get("file", ""))
+    try:
+        edit = transact(lambda uow: _edit(uow, draft_id, drawn, file))
+    except (ChangeRefused, DeploymentRejected, DraftNotEditable, StepEditRefused, RoleInvalid, RoleNameTaken) as error:
+        return _refused(error)
+    files, forms = edit.files, edit.changes.keys() - {file}
+    with reading() as read:
+        notes = step_notes(read, read.drafts.bundles(draft_id, instead=files), only=edit.step) if edit.step else []
+        removed = [translated(one.name) or _("an unnamed step") for one in edit.removed]
+        return jsonify(
+            xml=files[file].decode(),
+            step=edit.step,
+            added={name: files[name].decode() for name in forms if name in files},
+            removed={name: edit.original[name].decode(errors="replace") for name in forms if name not in files},
+            choices=choices_of(read, files),
+            levels={code: str(role.level) for code, role in present_names().roles.items()},
+            translations=diagram_translations(files[file]),
+            html=render_template("processes/_step_notes.html", notes=notes, removed=removed).strip(),
+        )
+
+
+def _edit(uow: UnitOfWork, draft_id: int, drawn: Mapping[str, bytes], file: str) -> Edit:
+    if uow.drafts.get(draft_id).state is not DraftState.EDITING:
+        raise DraftNotEditable
+    sent, files = request.form, {**uow.drafts.files(draft_id), **drawn}
+    act, step, role = (sent.get(key, "") for key in ("act", "step", "role"))
+    if act == "remove":
+        return remove_step(files, file, step)
+    if role == NEW_ROLE:
+        thai, english, level = (sent.get(key, "") for key in ("name_th", "name_en", "level"))
+        role = add_role(uow.session, thai, english, level=level, actor=uow.actor, now=uow.now)
+        note_role_names(uow.session)
+    new = NewStep(sent.get("name", ""), role, _due(sent), sent.get("kind") == "approval", sent.get("return_to", ""))
+    before, after = (step if act == side else "" for side in ("before", "after"))
+    return insert_step(files, file, new, before=before, after=after, names=present_names())
+
+
+def _due(sent: Mapping[str, str]) -> str:
+    kind = sent.get("due_kind", "")
+    if not kind or kind.startswith(CYCLE):
+        return kind
+    duration = read_duration(sent.get("due", ""))
+    if duration is None:
+        raise StepEditRefused(field="due")
+    return f"{duration.kind or kind}:{duration.days}"
+
+
+def _refused(
+    error: ChangeRefused | DeploymentRejected | DraftNotEditable | StepEditRefused | RoleInvalid | RoleNameTaken,
+) -> tuple[Response, int]:
+    field = str(error.facts.get("field", ""))
+    if isinstance(error, ChangeRefused):
+        message = str(REFUSALS[str(error.facts["why"])])
+    elif isinstance(error, DraftNotEditable):
+        message = _("This draft is read-only. Changes here are not saved.")
+    elif isinstance(error, DeploymentRejected):
+        message = _("This cannot be saved: the file is too large or contains no diagram.")
+    elif isinstance(error, StepEditRefused):
+        message = {
+            "name": _("Enter a name of at most %(number)s characters.", number=MAX_NAME),
+            "role": _("Choose a role from the list."),
+            "due": _("Enter a number of days from 1 to %(number)s.", number=MAX_DAYS),
+            "return_to": _("Work cannot be returned to this step. Choose another one."),
+        }[field]
+    else:
+        message = role_error_words(error)
+    return jsonify(code=error.code, field=field, message=message), 409 if isinstance(error, DraftNotEditable) else 422
