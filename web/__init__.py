@@ -17,6 +17,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
     # Imported here, so that commands that serve nothing start without them.
     from web import (
         accounts,
+        analytics,
         approvals,
         audit,
         clocks,
@@ -110,7 +111,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
         room.install_panels(parts.panels)
     for room in (
         tasks, plans, processes, operations, cycles, holidays, deadlines, clocks, ladders, enclosures, staffing,
-        substitutes, audit, rights, privacy, first_steps, healthz, metrics, *of_content, projects,
+        substitutes, audit, rights, privacy, first_steps, healthz, metrics, *of_content, projects, analytics,
     ):  # fmt: skip
         app.register_blueprint(room.blueprint)
     app.register_blueprint(imports.blueprint)

@@ -53,6 +53,7 @@ PLACES: Final = (
         _l("What is late, why, and what may become late"),
         PLANNING,
     ),
+    Place("analytics.index", _l("Slow steps"), "graph-up", "KeyZ", _l("See which steps take the longest"), PLANNING),
     Place(
         "opinions.index",
         _l("Consultations"),

@@ -11,6 +11,7 @@ from collections.abc import Iterable
 from typing import Final
 
 from web.accounts import access as accounts
+from web.analytics import access as analytics
 from web.approvals import access as approvals
 from web.audit import access as audit
 from web.clocks import access as clocks
@@ -55,7 +56,7 @@ _ROOMS: Final = (
     public,
     registration,
     enclosures, first_steps, holidays, imports, ladders, notifications, operations, privacy, rights, staffing,
-    substitutes,
+    substitutes, analytics,
 )  # fmt: skip
 ROUTES: Final = tuple(
     route for heading in HEADINGS for room in _ROOMS for route in room.ROUTES if route.heading == heading

@@ -40,11 +40,11 @@ export async function showDiagram(element) {
   }
   let tokens = [];
   const place = () => {
-    for (const { element: id, late } of tokens) board.removeMarker(id, late ? "is-late" : "is-here");
+    for (const token of tokens) board.removeMarker(token.element, markerOf(token));
     overlays.remove({ type: "token" });
     tokens = JSON.parse(element.dataset.tokens ?? "[]").filter((token) => shapes.get(token.element));
     for (const token of tokens) {
-      board.addMarker(token.element, token.late ? "is-late" : "is-here");
+      board.addMarker(token.element, markerOf(token));
       overlays.add(token.element, "token", { position: { top: -12, left: -12 }, html: badge(token) });
     }
   };
@@ -93,6 +93,11 @@ async function fetched(address) {
   const answer = await fetch(address, { headers: { Accept: "application/xml" } });
   if (!answer.ok) throw new Error(`Expected the diagram, but the server answered ${answer.status}.`);
   return answer.text();
+}
+
+// A token may name its own CSS class, as those of the heatmap do.
+function markerOf({ marker, late }) {
+  return marker ?? (late ? "is-late" : "is-here");
 }
 
 function badge(token) {
