@@ -56,6 +56,7 @@ from engine.errors import (
     TaskFollowed,
     TaskNotActive,
     TaskNotFound,
+    VersionGetsStuck,
 )
 from engine.migration.plan import (
     MigrationItem,
@@ -63,6 +64,8 @@ from engine.migration.plan import (
     MigrationVerdict,
     Obstacle,
     ObstacleCode,
+    StepChange,
+    StepOutlook,
     TimeChoice,
     TimeMove,
 )
@@ -93,7 +96,7 @@ from engine.ports import (
     VersionRule,
     WorkingCalendar,
 )
-from engine.problems import Problem, Rule, Severity
+from engine.problems import PathAnswer, PathStep, Problem, Rule, Severity, StuckProblem
 from engine.repair.plan import RepairAct, RepairPlan, RepairRefused, RepairStep, RepairVerdict, Waiting
 from engine.search_text import fold, mended, sought_words
 from engine.states import DraftState, IncidentState, InstanceState, JobKind, JobState, MigrationState, TaskState
@@ -173,6 +176,7 @@ if TYPE_CHECKING:
     from engine.services.task_lists import TaskFilter
     from engine.unit_of_work import UnitOfWork
     from engine.validation import GATE_RULES, GateResult, Limits, is_variable_path, validate, validate_each
+    from engine.validation.causes import ProblemGroup, group_by_cause
     from engine.validation.expressions import expressions_in
 
 # The engine itself brings the interpreter with it, which migrations and models do not need.
@@ -190,6 +194,8 @@ _LATE = {
     "AnchorSeries": "engine.audit.anchor_series",
     "GATE_RULES": "engine.validation",
     "GateResult": "engine.validation",
+    "ProblemGroup": "engine.validation.causes",
+    "group_by_cause": "engine.validation.causes",
     "Limits": "engine.validation",
     "validate": "engine.validation",
     "validate_each": "engine.validation",
@@ -364,10 +370,13 @@ __all__ = [
     "ObstacleCode",
     "Outcome",
     "Overtaken",
+    "PathAnswer",
+    "PathStep",
     "Ports",
     "Prepared",
     "PreparedOfSome",
     "Problem",
+    "ProblemGroup",
     "Process",
     "ProcessDefinition",
     "ProcessEngine",
@@ -390,7 +399,10 @@ __all__ = [
     "StateConflict",
     "StateUnreadable",
     "Step",
+    "StepChange",
     "StepCount",
+    "StepOutlook",
+    "StuckProblem",
     "SystemClock",
     "TableRecord",
     "Task",
@@ -410,6 +422,7 @@ __all__ = [
     "UnitOfWork",
     "UtcDateTime",
     "Variables",
+    "VersionGetsStuck",
     "VersionRule",
     "Waiting",
     "Way",
@@ -434,6 +447,7 @@ __all__ = [
     "find_task_by",
     "fold",
     "form_ids",
+    "group_by_cause",
     "head_revision",
     "in_parts",
     "in_utf_8",

@@ -2,30 +2,29 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import Final
 
 from typing_extensions import override
 
+from engine.bpmn.model import Element
 from engine.execution.transaction import Transaction
-from engine.migration.plan import MigrationPlan, MigrationVerdict, ObstacleCode, TimeChoice
+from engine.migration.plan import MigrationPlan, MigrationVerdict, Obstacle
 from engine.migration.service import Migrations
+from engine.migration.step_changes import Version
 from engine.services.bundles import Bundle
 from engine.services.starting import find_version
+from engine.services.stuck_versions import StuckVersions
 from engine.views import Instance, ProcessDefinition
 
 _DRAFTED: Final = 0
 """The id of the drafted version: no deployed one has it."""
 
-_CHOICES: Final = (
-    (ObstacleCode.TIME_UNDECIDED, TimeChoice.KEEP),
-    (ObstacleCode.NOTHING_TO_KEEP, TimeChoice.RESTART),
-)
-
 
 class DraftMigration:
     """Tries out whether instances could go over to a drafted process, by the places that propose themselves."""
 
-    def __init__(self, tx: Transaction, bundle: Bundle, together: frozenset[str]) -> None:
+    def __init__(self, tx: Transaction, bundle: Bundle, together: Sequence[Bundle]) -> None:
         """Args: `together` are the processes of the draft, which would be deployed with this one."""
         self.process = bundle.process
         drafted = ProcessDefinition(
@@ -41,7 +40,7 @@ class DraftMigration:
             note="",
             deployment_id=0,
         )
-        self._migrations = _ToDraft(tx.knowing(tx.models.beside(drafted, bundle.process)), together)
+        self._migrations = _ToDraft(tx.knowing(tx.models.beside(drafted, bundle.process)), self.process.id, together)
         self._plans: dict[int, MigrationPlan] = {}
 
     def try_out(self, instance: Instance) -> MigrationVerdict:
@@ -53,21 +52,31 @@ class DraftMigration:
         plan = self._plans.get(instance.definition_id)
         if plan is None:
             plan = self._migrations.propose(instance.definition_id, _DRAFTED)
-        verdict = self._migrations.try_out(plan, instance.id)
-        for code, choice in _CHOICES:
-            open_times = {found.to: choice for found in verdict.obstacles if found.code is code}
-            if open_times:
-                plan = plan.edited(times=open_times)
-                verdict = self._migrations.try_out(plan, instance.id)
-            if choice is TimeChoice.KEEP:  # what is decided here is as good for the next one
-                self._plans[instance.definition_id] = plan
+        self._plans[instance.definition_id], verdict = self._migrations.try_with_default_times(plan, instance.id)
         return verdict
 
 
 class _ToDraft(Migrations):
-    def __init__(self, tx: Transaction, together: frozenset[str]) -> None:
+    def __init__(self, tx: Transaction, process_id: str, together: Sequence[Bundle]) -> None:
         super().__init__(tx)
-        self._together = together
+        self._process_id = process_id
+        self._stuck = StuckVersions(tx, together)
+        self._together = {one.process.id: self._drafted(one) for one in together}
+        self._analysed[_DRAFTED] = self._together[process_id]
+
+    def _drafted(self, bundle: Bundle) -> Version:
+        forms = {file.form_id: file.content for file in bundle.files.values()}
+        return Version(bundle.process, forms.__getitem__, self._drafted_callee, self._tx.ports.reserved)
+
+    def _drafted_callee(self, element: Element) -> Version | None:
+        call = element.call
+        if call is not None and call.binding in ("latest", "deployment") and call.process_id.text in self._together:
+            return self._together[call.process_id.text]
+        return self._callee(_DRAFTED, element)
+
+    @override
+    def _stuck_in(self, version: int | str) -> tuple[Obstacle, ...]:
+        return super()._stuck_in(self._process_id if version == _DRAFTED else version)
 
     @override
     def _called_from(self, caller: int, process_id: str) -> int:

@@ -130,8 +130,7 @@ class Drafts:
     def migrations(self, draft_id: int) -> list[DraftMigration]:
         """Return, for each process in a draft, an object that previews migrating running instances to it."""
         bundles = self.bundles(draft_id)
-        together = frozenset(bundle.process.id for bundle in bundles)
-        return [DraftMigration(self._tx, bundle, together) for bundle in bundles]
+        return [DraftMigration(self._tx, bundle, bundles) for bundle in bundles]
 
     def decide(self, draft_id: int, decision_id: str, variables: Mapping[str, object]) -> Outcome | None:
         """Evaluate a DMN decision in a draft. Return None if the decision is missing or unreadable.

@@ -9,7 +9,7 @@ from typing import Any, Final
 from sqlalchemy import bindparam, insert, select, update
 
 from engine import codec
-from engine.execution.incidents import resolve_settled
+from engine.execution.incidents import resolve_of_job, resolve_settled
 from engine.execution.transaction import Run, Transaction
 from engine.states import JobKind, JobState
 from engine.store import JobRow
@@ -118,6 +118,15 @@ def offer_failed_work(run: Run, attempts_at: Callable[[Run, str], int]) -> None:
     tx = run.tx
     for job in tx.connection.execute(_FAILED_WORK, {"run": run.id}).all():
         tx.connection.execute(_OFFER_AGAIN, {"key": job.id, "at": tx.now, "left": attempts_at(run, job.wait_id)})
+
+
+def retry_job(run: Run, job_id: int) -> None:
+    """Close the incident of a failed job, and run the job again after the commit."""
+    tx = run.tx
+    tx.connection.execute(_OFFER_AGAIN, {"key": job_id, "at": tx.now, "left": tx.config.job_retries})
+    resolve_of_job(tx, run, job_id)
+    tx.will_be_due(tx.now)
+    tx.woken.append(job_id)
 
 
 def take_job(tx: Transaction, job_id: int) -> bool:

@@ -3,11 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from typing import Any
+from typing import Any, Final
 
+from engine.bpmn.model import ElementKind, EventKind
+from engine.bpmn.walks import walk_from
 from engine.interpreter.contract import StepFailed
 from engine.interpreter.elements.join import Join
 from engine.interpreter.spiffworkflow import AT_A_JOIN, FlowNode, Token, order_of
+
+_ENDING: Final = frozenset({EventKind.TERMINATE, EventKind.CANCEL, EventKind.ERROR})
 
 
 def ready_join(workflow: Any) -> Join | None:
@@ -45,20 +49,49 @@ def _age_of_host(workflow: Any) -> tuple[int, ...]:
     return () if workflow.host is None else order_of(workflow.host.id)
 
 
+def dead_joins(workflow: Any) -> list[Join]:
+    """Return the joins of a scope that can never continue, in the diagram's order."""
+    tokens = (token for token in workflow.root_tokens() if not token.task_spec.beside_scope)
+    active = {token.task_spec for token in tokens if token.state != AT_A_JOIN}
+    return sorted((spec for spec in workflow.joining if active <= _independent(spec)), key=_place)
+
+
+def _independent(join: Join) -> frozenset[FlowNode]:
+    """Return the nodes from which a token can neither meet the path through a parallel join nor end the scope."""
+    if join.independent is None:
+        nodes = [one for one in join.scope_spec.task_specs.values() if isinstance(one, FlowNode)]
+        after = {one.element.id: set[str]() for one in nodes}
+        before = {one.element.id: set[str]() for one in nodes}
+        for node in nodes:
+            for target in (*(flow.target for flow in node.flows), *node.boundary):
+                after[node.element.id].add(target.element.id)
+                before[target.element.id].add(node.element.id)
+        ends = (one.element.id for one in nodes if one.handles_events or one.holds_choice or _ends_scope(one))
+        related = set(walk_from([*walk_from([join.element.id], after.__getitem__), *ends], before.__getitem__))
+        is_parallel = join.element.kind is ElementKind.PARALLEL_GATEWAY
+        join.independent = frozenset(one for one in nodes if is_parallel and one.element.id not in related)
+    return join.independent
+
+
+def _ends_scope(node: FlowNode) -> bool:
+    return node.element.kind is ElementKind.END_EVENT and any(one.kind in _ENDING for one in node.element.events)
+
+
 def refuse_dead_joins(workflow: Any) -> None:
-    """Refuse to rest where every token of a scope waits at a join: none of them will ever move.
+    """Fail at a join that can never continue, even while an independent branch is still at work.
+
+    Joins that wait for each other fail only once.
 
     Raises:
-        StepFailed: It is so.
+        StepFailed: There is such a join.
     """
     if not workflow.joining:
         return
     instance = workflow.top_workflow
-    tokens = [token for token in workflow.root_tokens() if not token.task_spec.beside_scope]
-    if all(token.state == AT_A_JOIN and token.id not in instance.parked for token in tokens):
-        spec = min(workflow.joining, key=_place)
-        if instance.park(spec.first(workflow)):
-            return
+    for spec in dead_joins(workflow):
+        parked = {token.task_spec for token in workflow.root_tokens() if token.id in instance.parked}
+        if not parked <= _independent(spec) or instance.park(spec.first(workflow)):
+            continue
         filled = spec.filled(workflow)
         missing = [flow for flow in spec.incoming if flow not in filled]
         raise StepFailed(

@@ -32,6 +32,7 @@ ADVICE: Final[Mapping[str, str]] = {
     "undoing": "Something is being undone; try again when that is over.",
     "undo_changed": "What is done would be undone otherwise; keep its undoing in the new version.",
     "decided_there": "Only those who decide at this step lead past it or write its result; let them decide.",
+    "target_gets_stuck": "Instances can get stuck here in the target version; migrate to a corrected version.",
     "awaits_word": "The run is still to be told what was decided by the rules of its version; leave it there.",
     "decided_on": "This variable says what others decide on; send the run back to the step that writes it.",
     "records_decision": "A decision would be kept that nobody has taken; move the run to the step that decides.",

@@ -7,7 +7,7 @@ and a journal of rows. It goes when the run ends, migrates again, or is brought 
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Final
 
 from sqlalchemy import bindparam, select, update
@@ -20,7 +20,7 @@ from engine.execution.candidates import move_candidates
 from engine.execution.close_waits import close_waits
 from engine.execution.effects import Sync
 from engine.execution.event_fields import run_facts, task_facts
-from engine.execution.jobs import continue_later, hold_jobs, settle_continuation
+from engine.execution.jobs import continue_later, hold_jobs, retry_job, settle_continuation
 from engine.execution.open_rows import open_tasks
 from engine.execution.rows import read_names
 from engine.execution.stepper import save_state
@@ -29,7 +29,7 @@ from engine.interpreter.contract import CloseReason, StateChange, WaitClosed, Wa
 from engine.migration.plan import MigrationPlan
 from engine.migration.preview import Preview, TaskChange
 from engine.migration.rows import MIGRATED, UNDONE, Journal, is_as_left, take_back
-from engine.states import InstanceState, JobState
+from engine.states import InstanceState, JobKind, JobState
 from engine.store import IncidentRow, InstanceRow, JobRow, StatePartRow, SubscriptionRow, TaskRow
 
 _P: Final = StatePartRow.__table__.c
@@ -78,8 +78,17 @@ def carry_out(run: Run, plan: MigrationPlan, found: Preview, *, reason: str) -> 
     _tell(run, found.tasks, previous, plan.id, reason)
 
 
-def undo(run: Run, *, reason: str) -> None:
-    """Bring a run back to what it was before its last migration.
+def retry_stuck(run: Run, found: Preview) -> None:
+    """Retry the tokens that the old diagram had stopped, also where their incident was closed."""
+    for job in found.beside.jobs:
+        if (job["kind"], job["state"]) == (JobKind.CONTINUE, JobState.FAILED) and job[
+            "wait_id"
+        ] in found.migrated.stuck:
+            retry_job(run, job["id"])
+
+
+def undo(run: Run, *, reason: str, check_version: Callable[[int], None]) -> None:
+    """Bring a run back to what it was before its last migration, unless `check_version` refuses that version.
 
     Raises:
         StateConflict: It has not migrated, or has moved on since.
@@ -93,6 +102,7 @@ def undo(run: Run, *, reason: str) -> None:
             instance_id=str(run.id),
             reason="moved_on" if kept else "never_migrated",
         )
+    check_version(kept["source"])
     previous, seen = run.deployed.definition.version, open_tasks(tx, run.id)
     pairs = [(row["name"], row["correlation_key"]) for row in kept["dropped"] if row["kind"] == WaitKind.MESSAGE]
     correlation.lock_correlation(tx, pairs)
@@ -140,9 +150,10 @@ def _relabel(run: Run, plan: MigrationPlan, found: Preview) -> tuple[Journal, li
     tx, beside, journal = run.tx, found.beside, Journal(run.tx.connection)
     closed = {effect.wait_id for effect in found.effects if isinstance(effect, WaitClosed)}
     dropped = []
+    places = {**plan.elements, **dict(found.verdict.steps)}
 
     def place(element_id: str | None) -> str | None:
-        return plan.elements.get(element_id, element_id) if element_id is not None else None
+        return places.get(element_id, element_id) if element_id is not None else None
 
     for change in found.tasks:
         journal.change(TaskRow, change.before, **change.after)

@@ -10,7 +10,7 @@ from sqlalchemy import Row, Select, func, insert, literal, select, update
 from sqlalchemy.exc import DBAPIError
 
 from engine import codec
-from engine.errors import ConcurrentUpdate, EngineError, InstanceNotFound, NotFound, StateConflict
+from engine.errors import ConcurrentUpdate, EngineError, InstanceNotFound, NotFound, StateConflict, VersionGetsStuck
 from engine.execution.transaction import Transaction
 from engine.logs import EventLog
 from engine.migration.plan import MigrationItem, MigrationPlan, Obstacle, ObstacleCode, TimeChoice
@@ -182,10 +182,12 @@ class MigrationBatches:
                 if batch.undoes is not None:
                     self._migrations.undo(run, reason=batch.reason)
                     return MigrationState.BACK, ()
-                verdict = self._migrations.migrate(_plan(batch), run, reason=batch.reason)
+                verdict = self._migrations.migrate(_plan(batch), run, reason=batch.reason, resume=True)
                 return (MigrationState.MOVED if verdict.moves else MigrationState.STAYS), verdict.obstacles
         except (ConcurrentUpdate, DBAPIError):
             raise  # the same again may succeed
+        except VersionGetsStuck as error:
+            return MigrationState.STAYS, (Obstacle(ObstacleCode.TARGET_GETS_STUCK, str(error.facts["element_id"])),)
         except StateConflict:
             return MigrationState.STAYS, ()
         except Exception as error:  # whatever the host does wrong, the others must move

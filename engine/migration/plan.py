@@ -32,6 +32,7 @@ class ObstacleCode(StrEnum):
     EVENTS_CHANGED = "events_changed"  #: The source and target elements wait for different kinds of event.
     HOST_CHANGED = "host_changed"  #: The boundary events belong to activities that are not mapped to each other.
     DOUBLED = "doubled"  #: Two source elements are mapped to the same target.
+    TARGET_GETS_STUCK = "target_gets_stuck"  #: The target version has a stuck path. See `Ports.refuse_stuck`.
     # of an instance
     NOT_RUNNING = "not_running"  #: The instance has ended.
     OTHER_VERSION = "other_version"  #: The instance does not use the plan's source version.
@@ -161,6 +162,29 @@ class TimeMove:
         return cls(element_id, choice, before, after, at_once=after is not None and after <= now)
 
 
+class StepOutlook(StrEnum):
+    """Whether an instance reaches a step after a migration."""
+
+    WILL = "will"  #: It cannot finish without reaching the step.
+    MAY = "may"  #: It depends on a later choice or event.
+    IF_RETURNED = "if_returned"  #: It is past the step, and reaches it only if it is sent back.
+    PASSED = "passed"  #: It is past the step, and no path leads back.
+    OFF_ROUTE = "off_route"  #: An earlier choice or its variables rule the step out.
+    LOST = "lost"  #: It could reach the step in the old version, but cannot in the new one.
+
+
+@dataclass(frozen=True, slots=True)
+class StepChange:
+    """A step that is new, or whose outlook a migration changes for one instance."""
+
+    element_id: str  #: The ID in the new version or, for a lost step, in the old version.
+    name: str
+    outlook: StepOutlook
+    is_new: bool = False  #: Whether no step of the old version is mapped to it.
+    again: bool = False  #: Whether the instance has been at the step before, so the outlook is that of a repetition.
+    calls: tuple[str, ...] = ()  #: For a step of a called process, the call activities that lead to it.
+
+
 @dataclass(frozen=True, slots=True)
 class MigrationVerdict:
     """The effect of a migration on one instance, or the obstacles that block it. A dry run gives the same result."""
@@ -171,6 +195,8 @@ class MigrationVerdict:
     steps: tuple[tuple[str, str], ...] = ()  #: The old and new ID of each element at which the instance waits.
     times: tuple[TimeMove, ...] = ()
     passed_over: tuple[str, ...] = ()  #: Earlier steps of the new version that this instance never executed.
+    changes: tuple[StepChange, ...] = ()  #: The steps that the instance gains, misses or loses.
+    resumes_at: tuple[str, ...] = ()  #: The elements of the new version at which a stuck instance can try again.
 
     @property
     def fires_at_once(self) -> tuple[str, ...]:

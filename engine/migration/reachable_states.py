@@ -196,6 +196,8 @@ class ReachableStates:
             if (join.id, flow) in waiting:
                 waiting = _without(waiting, (join.id, flow))
         yield from self._left(state._replace(waiting=waiting), join)
+        if (join.id, "") in state.wanted:  # a stuck join that the new version lets continue
+            yield state._replace(waiting=waiting, wanted=_without(state.wanted, (join.id, "")))
 
     def _left(self, state: _State, element: Element) -> Iterator[_State]:
         """Yield the ways on which a token can leave."""

@@ -3,26 +3,30 @@
 from __future__ import annotations
 
 from collections.abc import Collection
+from dataclasses import asdict, replace
 from functools import partial
 from typing import Any, Final
 
 from sqlalchemy import bindparam, select, update
 
-from engine.bpmn.model import Process
-from engine.errors import InstanceNotFound, InvalidArgument
+from engine.bpmn.model import CallSettings, Element, Process
+from engine.errors import InstanceNotFound, InvalidArgument, ProcessNotFound, VersionGetsStuck
 from engine.execution.rows import Columns, instance_view
 from engine.execution.run_locks import lock_run
 from engine.execution.transaction import Transaction
 from engine.migration import mapping
-from engine.migration.apply import carry_out, undo
-from engine.migration.plan import MigrationPlan, MigrationVerdict, Obstacle, ObstacleCode
+from engine.migration.apply import carry_out, retry_stuck, undo
+from engine.migration.plan import MigrationPlan, MigrationVerdict, Obstacle, ObstacleCode, TimeChoice
 from engine.migration.preview import Preview, preview
 from engine.migration.reserved import awaited_words, led_past
 from engine.migration.rows import last_move
+from engine.migration.step_changes import Version, step_changes
 from engine.services.authority import check
 from engine.services.deciding_calls import deciding_calls
+from engine.services.deployments import Deployments
 from engine.services.ids import number
 from engine.services.starting import find_called, find_version
+from engine.services.stuck_versions import StuckVersions
 from engine.states import InstanceState, MigrationState
 from engine.store import InstanceRow, MigrationBatchRow, MigrationItemRow
 from engine.views import Instance
@@ -39,6 +43,9 @@ class Migrations:
 
     def __init__(self, tx: Transaction) -> None:
         self._tx = tx
+        self._stuck = StuckVersions(tx)
+        self._analysed: dict[int, Version] = {}
+        self._callees: dict[tuple[int, CallSettings | None], Version | None] = {}
 
     def propose(self, source: int, target: int) -> MigrationPlan:
         """Return a suggested migration plan between two definition IDs. The plan has no time choices yet.
@@ -60,14 +67,14 @@ class Migrations:
         return self.propose(*(find_version(self._tx, process_id, version=version) for version in (source, target)))
 
     def check(self, plan: MigrationPlan) -> tuple[Obstacle, ...]:
-        """Return the obstacles in a plan's element mapping, without looking at any instance.
+        """Return the obstacles in a plan's target version and element mapping, without looking at any instance.
 
         Raises:
             ProcessNotFound: The process version does not exist.
             InvalidArgument: The source and target are not two versions of the same process.
         """
         old, new = self._versions(plan.source, plan.target)
-        return mapping.check(old, new, plan.elements)
+        return self._stuck_in(plan.target) or mapping.check(old, new, plan.elements)
 
     def try_out(self, plan: MigrationPlan, instance_id: str) -> MigrationVerdict:
         """Preview the migration of an instance without changing anything.
@@ -77,10 +84,29 @@ class Migrations:
         """
         return self._foresee(plan, self._row(number(instance_id, InstanceNotFound)))[0]
 
-    def migrate(self, plan: MigrationPlan, instance_id: str, *, reason: str = "") -> MigrationVerdict:
+    def try_with_default_times(self, plan: MigrationPlan, instance_id: str) -> tuple[MigrationPlan, MigrationVerdict]:
+        """Preview a migration like `try_out`, keeping undecided running times and starting new ones now.
+
+        The returned plan includes the kept times, so passing it for the next instance saves work.
+
+        Raises:
+            InstanceNotFound: The instance does not exist.
+        """
+        verdict = self.try_out(plan, instance_id)
+        if kept := {one.to: TimeChoice.KEEP for one in verdict.obstacles if one.code is ObstacleCode.TIME_UNDECIDED}:
+            plan = plan.edited(times=kept)
+            verdict = self.try_out(plan, instance_id)
+        if new := {one.to: TimeChoice.RESTART for one in verdict.obstacles if one.code is ObstacleCode.NOTHING_TO_KEEP}:
+            verdict = self.try_out(plan.edited(times=new), instance_id)
+        return plan, verdict
+
+    def migrate(
+        self, plan: MigrationPlan, instance_id: str, *, reason: str = "", resume: bool = False
+    ) -> MigrationVerdict:
         """Migrate an instance. If the returned verdict has obstacles, nothing was changed.
 
-        Applying the same plan again changes nothing and returns the same result.
+        Applying the same plan again changes nothing and returns the same result. With `resume`, an instance that was
+        stuck between two steps tries again at once, as it would after `retry_incident`.
 
         Raises:
             InstanceNotFound: The instance does not exist.
@@ -92,6 +118,8 @@ class Migrations:
         verdict, found = self._foresee(plan, row)
         if verdict.moves and found is not None:
             carry_out(run, plan, found, reason=reason)
+            if resume:
+                retry_stuck(run, found)
             run.save()
             self._tx.dispatch()
         return verdict
@@ -102,16 +130,26 @@ class Migrations:
         Raises:
             InstanceNotFound: The instance does not exist.
             StateConflict: The instance has advanced since the migration, or was never migrated.
+            VersionGetsStuck: The earlier version has a stuck path, and `Ports.refuse_stuck` is set.
             NotAuthorized: The actor lacks permission.
         """
         run = lock_run(self._tx, number(instance_id, InstanceNotFound))
         before = self._row(run.id)
         check(self._tx, "migrate", self._view(before))
-        undo(run, reason=reason)
+        undo(run, reason=reason, check_version=self._refuse_stuck)
         run.save()
         self._tell_batches(run.id, left=before["definition_id"])
         self._tx.dispatch()
         return self._view(self._row(run.id))
+
+    def _stuck_in(self, version: int | str) -> tuple[Obstacle, ...]:
+        """Return an obstacle at the first step of a version at which, or inside which, instances get stuck."""
+        found = self._stuck.find(version) if self._tx.ports.refuse_stuck else ()
+        return tuple(Obstacle(ObstacleCode.TARGET_GETS_STUCK, to=stuck.outer_step) for stuck in found[:1])
+
+    def _refuse_stuck(self, definition_id: int) -> None:
+        if obstacles := self._stuck_in(definition_id):
+            raise VersionGetsStuck(definition_id=definition_id, element_id=obstacles[0].to)
 
     def _tell_batches(self, run: int, *, left: int) -> None:
         """Let the batches that had moved an instance to the version which it has left say that it is back."""
@@ -145,7 +183,36 @@ class Migrations:
             awaited = awaited_words(self._tx, row["id"], versions, found.verdict.steps)
             if wrong := (*passed, *awaited, *self._other_calls(plan, found)):
                 return refused(*wrong)
+            found.verdict = replace(
+                found.verdict,
+                changes=step_changes(
+                    self._version(plan.source), self._version(plan.target), plan.elements, found.migrated
+                ),
+                resumes_at=tuple(dict.fromkeys(found.migrated.stuck.values())),
+            )
         return found.verdict, found
+
+    def _version(self, definition_id: int) -> Version:
+        """Return a version for the step forecast. All previews of this transaction share it."""
+        if definition_id not in self._analysed:
+            tx = self._tx
+            process = tx.models.get(tx.connection, definition_id).process
+            form, called = partial(Deployments(tx).form, definition_id), partial(self._callee, definition_id)
+            self._analysed[definition_id] = Version(process, form, called, tx.ports.reserved)
+        return self._analysed[definition_id]
+
+    def _callee(self, caller: int, element: Element) -> Version | None:
+        """Return the version that a call activity would start, or None if that is only known at run time."""
+        call, key = element.call, (caller, element.call)
+        if call is None or call.process_id.is_feel:
+            return None
+        if key not in self._callees:
+            wanted = {**asdict(call), "process_id": call.process_id.text}
+            try:
+                self._callees[key] = self._version(find_called(self._tx, caller, wanted))
+            except ProcessNotFound:
+                self._callees[key] = None
+        return self._callees[key]
 
     def _other_calls(self, plan: MigrationPlan, found: Preview) -> Collection[Obstacle]:
         """Find calls that are bound to the deployment of the caller: the new version would have called another one."""

@@ -6,16 +6,21 @@ Nothing is written, so that a dry run and the migration itself are the same up t
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
+from functools import partial
 
-from engine.interpreter.contract import Effect, ProcessState, StateChange, StepContext, Wait
+from engine.bpmn.model import Expression
+from engine.interpreter.contract import Effect, ProcessState, StateChange, StepContext, StepFailed, Wait
+from engine.interpreter.expressions import condition
 from engine.interpreter.process import LoadedProcess
 from engine.interpreter.scheduler import RunningInstance
 from engine.interpreter.state_codec import load_head, write_parts
 from engine.interpreter.state_parts import Parts
 from engine.migration.plan import Obstacle, TimeChoice
+from engine.migration.positions import Position, positions_of
 from engine.migration.route import Route
+from engine.migration.settled_conditions import Evaluate
 from engine.migration.tokens import TokenPlacement
 from engine.migration.waits import Kept, WaitUpdate
 
@@ -36,6 +41,11 @@ class Migrated:
     begun: Mapping[str, tuple[TimeChoice, dt.datetime]] = field(default_factory=dict)  # new timers by wait
     counted: Mapping[str, Wait] = field(default_factory=dict)  # tasks as the old version counts them, by wait
     has_to_look: bool = False  # a condition may hold already: the run has to be taken up
+    before: frozenset[Position] = frozenset()  # the tokens in the old version
+    after: frozenset[Position] = frozenset()
+    entered: Collection[str] = ()  # the elements of the old version that the run has visited
+    evaluate: Evaluate | None = None
+    stuck: Mapping[str, str] = field(default_factory=dict)  # by token: the element at which it can try again
 
 
 def migrate(state: ProcessState, route: Route, context: StepContext) -> Migrated:
@@ -46,6 +56,7 @@ def migrate(state: ProcessState, route: Route, context: StepContext) -> Migrated
     seats = TokenPlacement(old, route)
     if not seats.look():
         return Migrated(seats.obstacles, tuple(seats.steps))
+    before = positions_of(old)
     seats.move()
     write_parts(old)
     new = RunningInstance(route.target, context, parts)
@@ -65,5 +76,17 @@ def migrate(state: ProcessState, route: Route, context: StepContext) -> Migrated
         settled.kept,
         settled.begun,
         seats.counted,
-        new.to_look,
+        new.to_look or bool(new.moving) or (bool(seats.stuck) and not new.parked),
+        before=before,
+        after=positions_of(new),
+        entered=route.entered,
+        evaluate=partial(_holds, new),
+        stuck=seats.stuck,
     )
+
+
+def _holds(instance: RunningInstance, expression: Expression) -> bool | None:
+    try:
+        return condition(expression, instance.scope, instance.context, "")
+    except StepFailed:
+        return None

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any, Final
 
-from engine.bpmn.model import Element, WorkSettings
+from engine.bpmn.model import Element, ElementKind, WorkSettings
 from engine.bpmn.vocabulary import ACTIVITIES
 from engine.bpmn.walks import walk_from
 from engine.interpreter.as_of import as_of
@@ -25,10 +25,11 @@ from engine.interpreter.elements.join import Join
 from engine.interpreter.elements.start_quantity import StartQuantity
 from engine.interpreter.inclusive_joins import reaching
 from engine.interpreter.instance import Instance
-from engine.interpreter.spiffworkflow import AT_A_JOIN, ON_ITS_WAY, FlowNode, ScopeSpec, Token
+from engine.interpreter.spiffworkflow import AT_A_JOIN, ON_ITS_WAY, Flow, FlowNode, ScopeSpec, Token
 from engine.migration.plan import Obstacle, ObstacleCode, TimeChoice
 from engine.migration.reachable_states import ReachableStates, Spot, TooManyWays, same_shape
 from engine.migration.route import Route
+from engine.migration.stuck_tokens import corrected_flow, is_stuck
 
 _MOST_NEW: Final = 50  # steps that are looked at to tell which of them a run has passed over
 
@@ -42,6 +43,9 @@ class TokenPlacement:
         self.steps: dict[tuple[str, str], None] = {}  # where the run stands, and where it will
         self.before: dict[str, FlowNode] = {}  # by token
         self.counted: dict[str, Wait] = {}  # tasks, by wait, as the old version counts their due dates from their start
+        self.stuck: dict[str, str] = {}  # by token that the old diagram has stopped: the element where it tries again
+        self._arriving: set[str] = set()  # stuck tokens that arrive again, at the corrected element
+        self._released: set[tuple[int, FlowNode]] = set()  # by scope: stuck joins that can continue now
         self._instance = instance
         self._route = route
         self._specs: dict[str, FlowNode] = {}  # by token: where it goes
@@ -59,6 +63,8 @@ class TokenPlacement:
         if not self.obstacles:
             self._label()
         if not self.obstacles:
+            self._release_joins()
+        if not self.obstacles:
             self._look_at_states()
         return not self.obstacles
 
@@ -74,6 +80,11 @@ class TokenPlacement:
             token = instance.index[token_id]
             token.task_spec = spec
             token.flow = self._flows.get(token_id, token.flow)
+            if token_id in self._arriving:
+                token.flow = self._flows.get(token_id)
+                token.mark(ON_ITS_WAY)
+                if token_id not in instance.parked:
+                    instance.moving.append(token)
             token.records = token.records and renamed(token.records, self._route.places)
             token.queued = token.queued and [self._route.places[element_id] for element_id in token.queued]
 
@@ -92,16 +103,32 @@ class TokenPlacement:
                 self._refuse(ObstacleCode.NOT_AT_REST, element.id)
             self._gone.append(token)
             return
+        if not fits and (flow := corrected_flow(token, self._route, scope)) is not None:
+            self._reroute(token, flow)
+            return
         if place is None or not isinstance(there, FlowNode) or not fits:
             self._refuse(ObstacleCode.NO_PLACE if place is None else ObstacleCode.KIND_CHANGED, element.id, place or "")
             return
         self._specs[token.id], self.before[token.id] = there, spec
         if not self._is_beside(token):
             self.steps[element.id, place] = None
+            if is_stuck(token):
+                self.stuck[token.id] = place
         for code in self._changes(token, there.element):
             self._refuse(code, element.id, place)
         if token.wait is WaitKind.USER_TASK and self._route.choices.get(place, TimeChoice.KEEP) is not TimeChoice.KEEP:
             self._count(token)
+
+    def _reroute(self, token: Token, flow: Flow) -> None:
+        """Let a stuck token arrive on a flow of the new version, because its gateway was replaced or removed."""
+        there = flow.target
+        self._specs[token.id], self.before[token.id] = there, token.task_spec
+        self.steps[token.task_spec.element.id, there.element.id] = None
+        self.stuck[token.id] = there.element.id
+        if there.joins:
+            self._flows[token.id] = flow.id
+        if not (there.joins and token.state == AT_A_JOIN):
+            self._arriving.add(token.id)
 
     def _changes(self, token: Token, now: Element) -> Iterator[ObstacleCode]:
         """Yield in what the new version differs so that a token there would not be what it is for a run of that."""
@@ -165,13 +192,37 @@ class TokenPlacement:
             if whole is not None and isinstance(whole.task_spec, EventGateway):
                 self._flows[token_id] = next(f.id for f in self._specs[whole.id].flows if f.target is there)
             elif token.state == AT_A_JOIN and token.flow is not None and isinstance(there, Join):
-                flow = self._way(token.flow, there)
+                flow = self._flows.get(token_id) or self._way(token.flow, there)
                 if isinstance(there, StartQuantity):
                     flow = flow or token.flow  # all count there, whichever way they came
                 elif flow is None or taken.setdefault((id(token.workflow), there, flow), token.flow) != token.flow:
                     self._refuse(ObstacleCode.JOIN_CHANGED, token.task_spec.element.id, there.element.id)
                     return
                 self._flows[token_id] = flow
+
+    def _release_joins(self) -> None:
+        """Find the stuck joins that have all they need in the new version."""
+        instance = self._instance
+        waiting: dict[tuple[int, FlowNode], list[str]] = {}
+        for token_id in (one for one in self._flows if self._specs[one].joins):
+            waiting.setdefault((id(instance.index[token_id].workflow), self._specs[token_id]), []).append(token_id)
+        for (scope, join), tokens in waiting.items():
+            flows, kind = {self._flows[one] for one in tokens}, join.element.kind
+            if len(flows) < len(tokens) or self.stuck.keys().isdisjoint(tokens):
+                continue
+            if kind is ElementKind.PARALLEL_GATEWAY and flows == set(join.incoming):
+                # A parallel join only continues when a token arrives.
+                self._arriving.add(next((one for one in tokens if one in instance.parked), tokens[0]))
+                self._released.add((scope, join))
+            elif kind is ElementKind.INCLUSIVE_GATEWAY:
+                self._released.add((scope, join))
+
+    def _spots(self, workflow: Any, tokens: list[Token]) -> tuple[Spot, ...]:
+        """Return where the tokens of a scope will be. Those at a released join count as one."""
+        released = {join for scope, join in self._released if scope == id(workflow)}
+        others = (one.id for one in tokens if self._specs[one.id] not in released)
+        spots = [(self._specs[one].element.id, self._flows.get(one, "")) for one in others]
+        return tuple(sorted([*spots, *((join.element.id, "") for join in released)]))
 
     def _way(self, flow: str, join: Join) -> str | None:
         """Return the one flow into a join on which whoever came on an old flow comes now; None when it is not clear."""
@@ -209,7 +260,7 @@ class TokenPlacement:
             scope, there = workflow.spec.name, self._scope_of(workflow)
             assert there is not None
             tokens = [token for token in workflow.root_tokens() if not token.task_spec.beside_scope]
-            spots = tuple(sorted((self._specs[one.id].element.id, self._flows.get(one.id, "")) for one in tokens))
+            spots = self._spots(workflow, tokens)
             if scope not in same:
                 same[scope] = same_shape(old, new, scope, places)
             if same[scope] or (scope, spots) in known:

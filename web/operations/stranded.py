@@ -69,7 +69,7 @@ class Stranded:
 
 def read_stranded(read: Reading) -> Stranded:
     """Return the plans that nobody can move on, those without any task first."""
-    found = sorted((one for one in movers(read, filled) if one.is_stuck), key=lambda one: one.by != By.NOBODY)
+    found = sorted((one for one in movers(read, filled) if one.is_unreported), key=lambda one: one.by is By.VACANT)
     unsigned = unsignable(read)
     known = {*(one.task_id for one in found), *(task.id for task in unsigned)}
     tasks = unattended(read, demo=composition().settings.demo, besides=known)
@@ -201,6 +201,9 @@ def _line(read: Reading, mover: Mover, titles: Sequence[str], there: Collection[
             posts=False,
             order_url=_order_url(vacant),
         )
+    if mover.by is By.STOPPED:
+        reason = _("The plan cannot continue by itself.")
+        return StrandedLine(mover.title, page, mover.since, reason, _("View and repair"), page, posts=False)
     reason = _("The plan was handed in, and no committee is reviewing it.")
     where = url_for("cycles.open_intake", code=mover.cycle)
     return StrandedLine(mover.title, page, mover.since, reason, str(_("Open the intake now")), where, posts=True)

@@ -29,6 +29,7 @@ from web.core.approvals import ask_second_person
 from web.core.composition import Reading, directory, reading, transact
 from web.core.diagrams import standing_of, steps_of
 from web.core.display.instance_labels import element_names, stuck_elements
+from web.core.display.stuck_runs import rescue_url
 from web.core.error_pages.error_messages import RULES
 from web.core.forms.repair_fields import LONGEST_NAME, TypedRepair
 from web.core.pagination import int_cursor
@@ -220,6 +221,7 @@ def _render(read: Reading, incident_id: int, typed: TypedRepair) -> str:
         line=line,
         is_open=incident.state is IncidentState.OPEN,
         may_repair=line.instance is not None and line.instance.state is InstanceState.ACTIVE,
+        rescue_url=rescue_url(read, line.instance),
         resolved_by=_resolver(read, incident),
         variables=variables,
         values=known.lines(read, typed) if known else (),

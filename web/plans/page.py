@@ -26,6 +26,7 @@ from web.plans.rejections import open_objection, said_in_steps
 from web.plans.run_history import told_by_runs
 from web.plans.runs import chosen_run, repair_url, runs_of
 from web.plans.standing import Onlooker, Wait, headline_waits, owed_waits, pressing_first, sentence_of, waits_of
+from web.plans.stuck import stuck_notice
 from web.plans.tabs import Tab, tabs_of
 from web.plans.uploads import UploadProblem, Wanted
 from web.plans.usual_kind import usual_kind
@@ -348,6 +349,7 @@ def render_page(
         findings=findings,
         own_input=input_from(read.session, document) if "dates" in codes else None,
         runs=runs,
+        stuck=stuck_notice(read, document, has_tasks=bool(view.waits)),
         repair_url=repair_url(read, document),
         run=chosen_run(runs, run),
         limit=composition().settings.upload_limit,

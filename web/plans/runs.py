@@ -26,7 +26,6 @@ class Run:
     name: str
     definition_id: int
     is_running: bool
-    is_stuck: bool
     tokens: list[dict[str, object]]
     here: frozenset[str]
     done: list[str]
@@ -56,7 +55,6 @@ def _run(read: Reading, instance: Instance) -> Run:
         name=translated(definition.name) or definition.key,
         definition_id=instance.definition_id,
         is_running=instance.state is InstanceState.ACTIVE,
-        is_stuck=instance.has_incident,
         tokens=standing.marks,
         here=standing.here,
         done=standing.done,

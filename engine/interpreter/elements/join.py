@@ -20,6 +20,7 @@ class Join(Node):
     def __init__(self, scope_spec: ScopeSpec, element: Element, name: str | None = None) -> None:
         super().__init__(scope_spec, element, name)
         self.reaching: dict[tuple[str, bool], frozenset[FlowNode]] = {}
+        self.independent: frozenset[FlowNode] | None = None  # cached by `inclusive_joins`
 
     @override
     def arrive(self, token: Token) -> bool:

@@ -210,7 +210,7 @@ def _waiting(earliest: dt.datetime | None, due: int, now: dt.datetime) -> Findin
 
 
 def _stuck(read: UnitOfWork, settings: Settings) -> Finding:
-    incidents, plans = read.incidents.count(), [one.task_id for one in movers(read, filled) if one.is_stuck]
+    incidents, plans = read.incidents.count(), [one.task_id for one in movers(read, filled) if one.is_unreported]
     plans += [task.id for task in unsignable(read)]
     tasks = len(unattended(read, demo=settings.demo, besides=plans))
     facts = {"incidents": incidents, "plans": len(plans), "unattended": tasks}

@@ -1,4 +1,4 @@
-"""Which running plans could not go over to a draft, and why: each is tried out, a stretch at a time."""
+"""What migrating to a draft would do to each running plan, checked one page at a time."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from web.core.display.instance_labels import element_names
 from web.core.route_guards import requires_role
 from web.processes.blueprint import blueprint
 from web.processes.drafts.impact import under_way
-from web.processes.migrations.words import reason
+from web.processes.migrations.words import StepLine, reason, step_lines
 from web.processes.text.run_lines import RunLine, run_lines
 from workflows.organization.roles import ADMINISTRATOR
 
@@ -25,10 +25,11 @@ _GOING: Final = (InstanceState.ACTIVE, InstanceState.SUSPENDED)
 
 @dataclass(frozen=True, slots=True)
 class HeldBack:
-    """A plan that could not go over, and what is in its way."""
+    """A plan that could not be migrated, or whose steps a migration would change."""
 
     run: RunLine
     reasons: Sequence[str]
+    steps: Sequence[StepLine]
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,12 +65,14 @@ def _stretch(read: Reading, draft: Draft) -> Stretch:
         runs = read.instances.find(process_id=migration.process.id, state=state, limit=room, after=last)
         verdicts = [(run, migration.try_out(run)) for run in runs]
         names = element_names(migration.process)
-        found += _told(read, [(run, verdict) for run, verdict in verdicts if not verdict.moves], names)
+        found += _told(
+            read, [(run, one) for run, one in verdicts if one.obstacles or one.changes or one.resumes_at], names
+        )
         tried += len(runs)
         is_full = len(runs) == room
         place, last = (place, runs[-1].id) if is_full else (place + 1, None)
         room -= len(runs)
-    count += len(found)
+    count += sum(bool(one.reasons) for one in found)
     goes_on: dict[str, Any] = {"list": place, "after": last, "tried": tried, "found": count}
     return Stretch(
         total=max(tried, sum(sum(under_way(read, one.process.id).values()) for one in migrations)),
@@ -80,10 +83,11 @@ def _stretch(read: Reading, draft: Draft) -> Stretch:
     )
 
 
-def _told(read: Reading, stuck: Sequence[tuple[Instance, MigrationVerdict]], new: dict[str, str]) -> list[HeldBack]:
-    lines = run_lines(read, [run for run, _verdict in stuck])
+def _told(read: Reading, tried: Sequence[tuple[Instance, MigrationVerdict]], new: dict[str, str]) -> list[HeldBack]:
+    lines = run_lines(read, [run for run, _verdict in tried])
     found = []
-    for line, (run, verdict) in zip(lines, stuck, strict=True):
+    for line, (run, verdict) in zip(lines, tried, strict=True):
         old = element_names(read.deployments.process(run.definition_id))
-        found.append(HeldBack(line, list(dict.fromkeys(reason(each, old, new) for each in verdict.obstacles))))
+        reasons = list(dict.fromkeys(reason(each, old, new) for each in verdict.obstacles))
+        found.append(HeldBack(line, reasons, step_lines(verdict, old, new)))
     return found

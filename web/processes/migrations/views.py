@@ -34,8 +34,7 @@ from web.core.route_guards import requires_role
 from web.processes.blueprint import blueprint
 from web.processes.drafts.impact import under_way
 from web.processes.migrations.lacking import Lacking
-from web.processes.migrations.new_steps import NewSteps
-from web.processes.migrations.words import CHOICES, reason, told_times
+from web.processes.migrations.words import CHOICES, StepLine, reason, step_lines, told_times
 from web.processes.text.run_lines import RunLine, run_lines
 from workflows.organization.roles import ADMINISTRATOR
 
@@ -69,7 +68,7 @@ class Verdict:
     moves: bool
     reasons: Sequence[str] = ()
     times: Sequence[str] = ()
-    passed_over: Sequence[str] = ()
+    steps: Sequence[StepLine] = ()
     asks: bool = False  # nothing is in its way but questions that are not answered yet
     lacks: Sequence[str] = ()  # values that steps of the new version need
 
@@ -184,7 +183,7 @@ def _plan(
 
 def _sent(sent: MultiDict[str, str]) -> list[tuple[str, str]]:
     """Return what was chosen, to be sent along."""
-    return [(name, value) for name, value in sent.items() if name == "to" or name.startswith((_PLACE, _TIME))]
+    return [(name, value) for name, value in sent.items() if name in ("to", "only") or name.startswith((_PLACE, _TIME))]
 
 
 # -- the page -------------------------------------------------------------------------------------------------------
@@ -197,10 +196,7 @@ def _build(read: Reading, source: ProcessDefinition, sent: MultiDict[str, str]) 
     if target is None:
         return MigrationPage(source, None, others)
     plan = _plan(read, source, target, sent)
-    found = [
-        run for state in _GOING for run in read.instances.find(definition_id=source.id, state=state, limit=RUNS_SHOWN)
-    ]
-    runs = found[:RUNS_SHOWN]
+    runs = _runs(read, source, sent.get("only", ""))
     verdicts = [read.migrations.try_out(plan, run.id) for run in runs]
     old, new = read.deployments.process(source.id), read.deployments.process(target.id)
     return MigrationPage(
@@ -216,16 +212,26 @@ def _build(read: Reading, source: ProcessDefinition, sent: MultiDict[str, str]) 
             (element_names(old), element_names(new)),
             sent,
             lacking=Lacking(read, source.id, target.id),
-            new_steps=NewSteps(new, plan.elements.values()),
         ),
         rest=max(0, under_way(read, source.key).get(source.id, 0) - len(runs)),
         seen=next((batch.id for batch in read.migration_batches.find(source.id, limit=1)), 0),
     )
 
 
+def _runs(read: Reading, source: ProcessDefinition, only: str) -> list[Instance]:
+    """Return the running plans of a version, or only the one whose page has linked here."""
+    if only:
+        run = read.instances.get(only)
+        if run.process_id != source.key:
+            abort(404)
+        return [run]
+    pages = (read.instances.find(definition_id=source.id, state=state, limit=RUNS_SHOWN) for state in _GOING)
+    return [run for page in pages for run in page][:RUNS_SHOWN]
+
+
 def _places(old: Process, new: Process, plan: MigrationPlan, verdicts: Iterable[MigrationVerdict]) -> list[Pick]:
     """Return the steps at which plans stand, each with the steps of its kind in the new version."""
-    standing = {step: None for verdict in verdicts for step, _place in verdict.steps}
+    standing = {step: None for verdict in verdicts for step, _place in verdict.steps if step in plan.elements}
     for verdict in verdicts:
         standing |= {each.element_id: None for each in verdict.obstacles if each.code in _UNPLACED}
     names, targets = picked_names(old), picked_names(new)
@@ -258,7 +264,6 @@ def _told(
     sent: MultiDict[str, str],
     *,
     lacking: Lacking,
-    new_steps: NewSteps,
 ) -> list[Verdict]:
     old, new = names
 
@@ -272,7 +277,7 @@ def _told(
             verdict.moves,
             list(dict.fromkeys(reason(obstacle, old, new) for obstacle in verdict.obstacles)),
             told_times(verdict.times, new),
-            [new[step] for step in new_steps.passed_by(verdict)],
+            step_lines(verdict, old, new),
             asks=not verdict.moves and all(map(is_question, verdict.obstacles)),
             lacks=lacking.of(read, verdict),
         )

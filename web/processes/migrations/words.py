@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from typing import Final
+from typing import Final, NamedTuple
 
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from engine import Obstacle, ObstacleCode, TimeChoice, TimeMove
+from engine import MigrationVerdict, Obstacle, ObstacleCode, StepOutlook, TimeChoice, TimeMove
 from web.processes.text.repairs import time_words
+from web.text.names import translated
 
 OBSTACLES: Final[Mapping[ObstacleCode, LazyString]] = {
     ObstacleCode.UNKNOWN_ELEMENT: _l("“%(step)s”, or the step that was chosen for it, is not in the diagram."),
@@ -28,6 +29,9 @@ OBSTACLES: Final[Mapping[ObstacleCode, LazyString]] = {
         "twice."
     ),
     ObstacleCode.CANNOT_TELL: _l("The system could not determine whether this state is valid in the new version."),
+    ObstacleCode.TARGET_GETS_STUCK: _l(
+        "Plans get stuck at “%(step)s” in that version. Correct it in a new draft, and migrate to the corrected version."
+    ),
     ObstacleCode.JOIN_CHANGED: _l("Different paths now join at “%(step)s”."),
     ObstacleCode.INPUTS_CHANGED: _l("“%(step)s” has started with other data than the new version gives it."),
     ObstacleCode.ITEMS_CHANGED: _l("“%(step)s” repeats over different items in the new version."),
@@ -64,6 +68,39 @@ CHOICES: Final[Mapping[TimeChoice, LazyString]] = {
     TimeChoice.REBASE: _l("New period, from the original start"),
     TimeChoice.RESTART: _l("New period, from today"),
 }
+_OUTLOOKS: Final[Mapping[StepOutlook, LazyString]] = {
+    StepOutlook.WILL: _l("will do"),
+    StepOutlook.MAY: _l("may do, depending on the path"),
+    StepOutlook.IF_RETURNED: _l("already past, unless returned"),
+    StepOutlook.PASSED: _l("already past, will not do"),
+    StepOutlook.OFF_ROUTE: _l("not on its path"),
+    StepOutlook.LOST: _l("will no longer do"),
+}
+_NEW: Final = _l("“%(step)s” (new)")
+_AGAIN: Final = _l("“%(step)s” (again)")
+_RESUMES: Final = _l("is stuck, and will try again at")
+
+
+class StepLine(NamedTuple):
+    """The steps that have the same outlook for one plan."""
+
+    code: str
+    label: str
+    steps: list[str]
+
+
+def step_lines(verdict: MigrationVerdict, old: Mapping[str, str], new: Mapping[str, str]) -> list[StepLine]:
+    """Group the steps that a migration changes by outlook; `old` and `new` are the step names of both versions."""
+    lines = {outlook: StepLine(outlook, str(label), []) for outlook, label in _OUTLOOKS.items()}
+    for change in verdict.changes:
+        if change.calls:
+            name = f"{new[change.calls[0]]}: {translated(change.name)}"
+        else:
+            name = (old if change.outlook is StepOutlook.LOST else new)[change.element_id]
+        words = _NEW if change.is_new else _AGAIN if change.again else "“%(step)s”"
+        lines[change.outlook].steps.append(str(words) % {"step": name})
+    resumes = StepLine("resumes", str(_RESUMES), [f"“{new[one]}”" for one in verdict.resumes_at])
+    return [line for line in (resumes, *lines.values()) if line.steps]
 
 
 def reason(obstacle: Obstacle, old: Mapping[str, str], new: Mapping[str, str]) -> str:

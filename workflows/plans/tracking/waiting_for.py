@@ -14,6 +14,7 @@ from sqlalchemy.orm import Session
 from workflows.plans.models import Cycle, Document, Step
 from workflows.plans.paper_source import RECORD_LETTER
 from workflows.plans.states import FINAL_STATES, CycleState, DocumentState, Level, ReviewStage, StepState
+from workflows.plans.tracking.stuck import stuck_run
 from workflows.plans.values import mapping, rows, text
 
 if TYPE_CHECKING:
@@ -34,9 +35,11 @@ class By(StrEnum):
     MESSAGE = "message"
     VACANT = "vacant"  # there is a task, and nobody is in a position that may do it
     NOBODY = "nobody"  # it was handed in, and no body has it before it
+    INCIDENT = "incident"  # its process has stopped, and an open incident reports that
+    STOPPED = "stopped"  # its process has stopped, and no incident is open
 
 
-STUCK: Final = frozenset({By.VACANT, By.NOBODY})
+STUCK: Final = frozenset({By.VACANT, By.NOBODY, By.INCIDENT, By.STOPPED})
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,6 +60,11 @@ class Mover:
     def is_stuck(self) -> bool:
         """Whether nobody can move the plan on before something is mended."""
         return self.by in STUCK
+
+    @property
+    def is_unreported(self) -> bool:
+        """Whether the plan is stuck, and no incident says so already."""
+        return self.is_stuck and self.by is not By.INCIDENT
 
 
 def movers(read: UnitOfWork, filled: Filled, *, cycle: str | None = None) -> list[Mover]:
@@ -80,7 +88,8 @@ def _of_cycle(read: UnitOfWork, cycle: Cycle) -> Iterator[Sequence[Mover]]:
     for document in documents:
         if document.state == DocumentState.SUBMITTED:
             letters = (one for one in own.get(document.id, ()) if one.process_id == RECORD_LETTER[0])
-            yield [_told(cycle, document, next(letters, bodies.get(document.plan_key)), By.NOBODY)]
+            awaited = next(letters, bodies.get(document.plan_key))
+            yield [_told(cycle, document, awaited, By.TASK if awaited else _stopped(read, document) or By.NOBODY)]
             continue
         steps = [one for one in own.get(document.id, ()) if document.level == Level.CLUSTER or one.stage != _INPUTS]
         yield [_told(cycle, document, step, By.TASK) for step in steps] or [
@@ -111,6 +120,11 @@ def _open_steps(session: Session, cycle: Cycle, which: ColumnElement[bool]) -> S
     return session.scalars(wanted.order_by(Step.id)).all()
 
 
+def _stopped(read: UnitOfWork, document: Document) -> By | None:
+    stuck = stuck_run(read, document.plan_key, has_tasks=False)
+    return None if stuck is None else By.INCIDENT if stuck.incident else By.STOPPED
+
+
 def _by_itself(read: UnitOfWork, document: Document) -> By:
     """Tell what a plan without a task waits for where its process stands."""
     if document.process_instance_id is None:
@@ -118,7 +132,9 @@ def _by_itself(read: UnitOfWork, document: Document) -> By:
     kinds = {token.kind for token in read.instances.tokens(str(document.process_instance_id))}
     if kinds & {"timer", "job"}:
         return By.DATE
-    return By.MESSAGE if kinds & {"message", "signal", "child"} else By.NOBODY
+    if kinds & {"message", "signal"}:
+        return By.MESSAGE
+    return _stopped(read, document) or (By.MESSAGE if "child" in kinds else By.STOPPED)
 
 
 def _told(cycle: Cycle, document: Document, step: Step | None, otherwise: By) -> Mover:

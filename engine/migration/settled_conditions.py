@@ -1,0 +1,163 @@
+"""Finds the conditions whose result is already known, because no step can change their variables in time."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterator, Mapping
+from contextlib import suppress
+from functools import cached_property
+from typing import Final
+
+import orjson
+
+from engine.bpmn.model import Element, ElementKind, EventKind, Expression
+from engine.bpmn.walks import walk_from
+from engine.errors import NotFound
+from engine.feel import compile_expression
+from engine.interpreter.expressions import names_in
+from engine.migration.paths import Paths
+from engine.migration.positions import Position
+from engine.ports import Reserved
+
+Evaluate = Callable[[Expression], bool | None]
+"""Evaluates a condition over an instance's process variables. The result is None if it is neither true nor false."""
+
+_CLOCK: Final = frozenset({"now", "today"})
+_WITH_EVERY_FORM: Final = ("outcome", "comment")
+_CARRY_DATA: Final = frozenset({EventKind.MESSAGE, EventKind.SIGNAL, EventKind.ERROR, EventKind.ESCALATION})
+_THROWING: Final = frozenset({ElementKind.END_EVENT, ElementKind.INTERMEDIATE_THROW_EVENT})
+
+
+class SettledConditions:
+    """Knows which elements of one version can write which variables."""
+
+    def __init__(self, paths: Paths, form: Callable[[str], bytes], reserved: Reserved | None) -> None:
+        self._paths = paths
+        self._process = paths.process
+        self._form = form
+        self._reserved = reserved
+        self._written: dict[str, tuple[frozenset[str], bool]] = {}
+        self._stable: dict[frozenset[Position], dict[str, Expression]] = {}
+
+    def at(self, positions: frozenset[Position], evaluate: Evaluate) -> dict[str, bool]:
+        """Return the known results of the conditions ahead of an instance, by flow ID."""
+        if positions not in self._stable:
+            self._stable[positions] = dict(self._unchanging(positions))
+        results = {flow: evaluate(condition) for flow, condition in self._stable[positions].items()}
+        return {flow: result for flow, result in results.items() if result is not None}
+
+    def _unchanging(self, positions: frozenset[Position]) -> Iterator[tuple[str, Expression]]:
+        here = {one.element_id for one in positions}
+        live = self._paths.ahead(positions) | here
+        for flow in self._process.flows.values():
+            if flow.condition is None or flow.source not in live or _depends_on_more(flow.condition):
+                continue
+            names = {name.partition(".")[0] for name in names_in(flow.condition)}
+            if self._is_local(flow.source, names):
+                continue
+            closed = {(flow.source, to) for to in self._paths.exits[flow.source].possible.values()}
+            earlier = live if self._repeats(flow.source) else self._paths.ahead(positions, closed) | here
+            if not any(self._writes(one, names) for one in sorted(earlier)):
+                yield flow.id, flow.condition
+
+    def _around(self, element_id: str) -> list[Element]:
+        """Return an element and the sub-processes that contain it."""
+        elements = self._process.elements
+        return [elements[one] for one in walk_from([element_id], lambda at: {elements[at].scope} & elements.keys())]
+
+    def _repeats(self, element_id: str) -> bool:
+        """Tell whether an element may run more than once, so that the steps after it also come before it."""
+        return any(one.id in self._repeated for one in self._around(element_id))
+
+    @cached_property
+    def _repeated(self) -> set[str]:
+        """The elements in a loop, and those that several tokens can reach without a join."""
+        paths, elements = self._paths, self._process.elements
+        found: set[str] = set()
+        for one in elements.values():
+            branches = [paths.after([to]) for to in (*paths.exits[one.id].possible.values(), *one.boundary)]
+            again = one.multi_instance or one.standard_loop or one.ad_hoc or one.triggered_by_event
+            if again or any(one.id in branch for branch in branches):
+                found.add(one.id)
+            forks = len(one.outgoing) > 1 and one.kind is not ElementKind.EXCLUSIVE_GATEWAY
+            if not one.interrupting or one.completion_quantity > 1 or (forks and one.id in found):
+                found |= paths.after([one.id])
+            elif forks:
+                found |= self._shared(paths.exits[one.id].possible.values())
+        return found.union(*(self._shared(paths.starts(scope)) for scope in self._process.children))
+
+    def _shared(self, branches: Collection[str]) -> set[str]:
+        """Return what follows where concurrent branches meet, unless they meet at a joining gateway."""
+        elements, joining = self._process.elements, (ElementKind.PARALLEL_GATEWAY, ElementKind.INCLUSIVE_GATEWAY)
+        reached = [self._paths.after([one]) for one in branches]
+        shared = {one for at, branch in enumerate(reached) for other in reached[:at] for one in branch & other}
+        apart = set[str]().union(*reached) - shared
+        met = shared & {*branches, *(to for at in apart for to in self._paths.exits[at].possible.values())}
+        return shared if len(met) > 1 or any(elements[one].kind not in joining for one in met) else set()
+
+    def _is_local(self, element_id: str, names: set[str]) -> bool:
+        """Tell whether a variable of an enclosing scope may hide the process variable."""
+        for one in self._around(element_id):
+            local = {*one.data_objects, *(mapping.target.partition(".")[0] for mapping in one.inputs)}
+            has_own_data = one.multi_instance or one.standard_loop or one.ad_hoc or one.triggered_by_event
+            if names and (has_own_data or names & local):
+                return True
+        return False
+
+    def _writes(self, element_id: str, names: set[str]) -> bool:
+        element = self._process.elements[element_id]
+        if element_id not in self._written:
+            results = self._results(element) if element.brings_all or not element.outputs else ()
+            paths = (*_declared(element), *(results or ()))
+            self._written[element_id] = (
+                frozenset(one.partition(".")[0].strip() for one in paths if one),
+                results is None,
+            )
+        written, writes_more = self._written[element_id]
+        host = self._process.elements[element.attached_to or element_id]
+        is_automatic = element.work or (host.work and element.event_kind is EventKind.ERROR)
+        return bool(names & written or (writes_more and (names - self._protected if is_automatic else names)))
+
+    @cached_property
+    def _protected(self) -> set[str]:
+        """The subjects and results of decisions, which an automatic step changes only through an output mapping."""
+        if self._reserved is None:
+            return set()
+        return set(self._reserved.subjects(self._process)).union(*self._reserved.steps(self._process).values())
+
+    def _results(self, element: Element) -> Collection[str] | None:
+        """Return the variables that an element's work sets, or None if it can set any."""
+        if element.kind is ElementKind.USER_TASK:
+            if element.user_task is not None and element.user_task.form_id:
+                with suppress(NotFound, KeyError, ValueError, RecursionError):
+                    return [*_WITH_EVERY_FORM, *_fields(orjson.loads(self._form(element.user_task.form_id)))]
+            return None
+        if computed := element.script or element.decision:
+            is_named = computed.result_as != "variables"
+            return [computed.result_variable] if computed.result_variable and is_named else None
+        catches = element.kind not in _THROWING and any(one.kind in _CARRY_DATA for one in element.events)
+        calls = element.call is not None and (element.call.propagate_all_child_variables or element.brings_all)
+        return None if catches or calls or element.work or element.kind is ElementKind.RECEIVE_TASK else ()
+
+
+def _depends_on_more(condition: Expression) -> bool:
+    """Tell whether a condition reads the clock or calls a function of the host, such as its calendar."""
+    if not condition.is_feel:
+        return False
+    compiled = compile_expression(condition.text)
+    return bool(compiled.unknown_functions) or any(
+        name in _CLOCK or "working day" in name for name in compiled.may_read
+    )
+
+
+def _declared(element: Element) -> Iterator[str | None]:
+    yield from (mapping.target for mapping in (*element.outputs, *element.keeps))
+    yield from (many.output_collection for many in (element.multi_instance, element.ad_hoc) if many)
+    yield from (name for event in element.events for name in (event.code_variable, event.message_variable))
+    yield from (one.any_until for one in (element.message, *(event.message for event in element.events)) if one)
+
+
+def _fields(form: object) -> Iterator[str]:
+    if isinstance(form, Mapping):
+        yield from (str(form[name]) for name in ("key", "path") if form.get(name))
+        if isinstance(components := form.get("components"), list):
+            yield from (name for one in components for name in _fields(one))

@@ -1,0 +1,67 @@
+"""`saanphaen migration preview`: what a migration would do to each running instance."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import asdict
+from typing import TYPE_CHECKING
+
+import click
+
+from web.cli.output import say, say_json
+
+if TYPE_CHECKING:
+    from engine import Instance, MigrationPlan, MigrationVerdict, ProcessEngine
+
+_VERSION = click.IntRange(1, 2**31 - 1)
+
+
+@click.group("migration", short_help="Preview the migration of running plans.")
+def command() -> None:
+    """Preview the migration of running plans to another process version."""
+
+
+@command.command("preview", short_help="Show the steps that each running plan would gain or lose.")
+@click.argument("process")
+@click.argument("source", type=_VERSION)
+@click.argument("target", type=_VERSION)
+@click.option("--json", "as_json", is_flag=True, help="Print JSON.")
+def preview(*, process: str, source: int, target: int, as_json: bool) -> None:
+    """Show what migrating from version SOURCE of PROCESS to version TARGET would do to each running instance.
+
+    The command changes nothing. It assumes that running due dates are kept and that new timers start now.
+    """
+    from web.cli.context import opened
+
+    with opened() as engine:
+        found = list(_verdicts(engine, engine.plan_migration(process, source, target)))
+    if as_json:
+        say_json([_row(run, verdict) for run, verdict in found])
+        return
+    if not found:
+        say(f"Nothing is running on version {source} of {process}.")
+    for run, verdict in found:
+        say(f"{run.business_key or run.id}: {'can' if verdict.moves else 'cannot'} be migrated")
+        for obstacle in verdict.obstacles:
+            say(f"  {obstacle.code}: {obstacle.message}")
+        for change in verdict.changes:
+            say(f"  {change.outlook}: {change.name} ({'/'.join((*change.calls, change.element_id))})")
+
+
+def _verdicts(engine: ProcessEngine, plan: MigrationPlan) -> Iterator[tuple[Instance, MigrationVerdict]]:
+    with engine.reading() as read:
+        for state in ("active", "suspended"):
+            after = None
+            while page := read.instances.find(definition_id=plan.source, state=state, after=after):
+                yield from ((run, read.migrations.try_with_default_times(plan, run.id)[1]) for run in page)
+                after = page[-1].id
+
+
+def _row(run: Instance, verdict: MigrationVerdict) -> dict[str, object]:
+    return {
+        "instance_id": run.id,
+        "business_key": run.business_key,
+        "moves": verdict.moves,
+        "obstacles": [asdict(one) for one in verdict.obstacles],
+        "changes": [asdict(one) for one in verdict.changes],
+    }
