@@ -23,6 +23,7 @@ from workflows.plans.values import as_day, day, mapping, rows, text
 
 CABINET_VERBS = (Outcome.APPROVE_WITH_OBSERVATIONS, Outcome.APPROVE, Outcome.NOTE)
 ENDING_BODIES = (Body.CABINET, Body.POLICY_COMMITTEE)
+USUAL_NOTICE_DAYS = 3
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,7 +47,7 @@ class NewCycle:
     plan_to: int
     units: Sequence[UnitOfCycle]
     cabinet_verb: Outcome = Outcome.APPROVE_WITH_OBSERVATIONS
-    notice_days: int = 3
+    notice_days: int = USUAL_NOTICE_DAYS
     ending_body: Body = Body.CABINET
     announced: bool = False
     """Its criteria are known by circular already: they are recorded, not drafted and resolved here."""

@@ -26,7 +26,7 @@ NOTICE_OF: Final = "gives_notice_of"
 PREPARES: Final = "prepares"
 """A variable of a task: the date of the calendar (`cycle:consultation`) that it works for. It is not due later."""
 
-_BESIDE_THE_WAY_BACK: Final = frozenset({"cluster_inputs", "announcement"})
+UNAFFECTED_BY_RETURN: Final = frozenset({"cluster_inputs", "announcement"})
 _DAY_BEFORE: Final = str(Period(-1, Unit.WORKING))
 
 # The unit's own date of a step, else that of all.
@@ -67,10 +67,10 @@ class CycleDueDates:
         on that date at the latest, else on that of the step that it prepares, and in time for the notice of a meeting.
         """
         named, plan = read_cycle_date(value), text(variables, "plan_key")
-        is_on_the_way = named.step not in _BESIDE_THE_WAY_BACK if named else read_period(value) is not None
+        is_on_the_way = named.step not in UNAFFECTED_BY_RETURN if named else read_period(value) is not None
         if not plan or not is_on_the_way:
             return None
-        back = date_to_be_back(session, plan)
+        back = self._return_day(session, plan)
         ends = (back or self._prepared(session, now, variables), self._notice(session, now, variables))
         last = min(filter(None, ends), default=None)
         if last is None:
@@ -100,7 +100,7 @@ class CycleDueDates:
             now = end_of(value.since)
             value = str(value.period)
         elif (named := read_cycle_date(value)) is not None:
-            day, period = _read(session, named, now, variables)
+            day, period = self._read(session, named, now, variables)
             if period is None:
                 value = day
             else:
@@ -113,7 +113,7 @@ class CycleDueDates:
             return bound
         named = read_cycle_date(value)
         if named is not None:
-            day, period = _read(session, named, now, variables)
+            day, period = self._read(session, named, now, variables)
             if period is None:
                 return _Spelled(value)
             return CountedDate(str(value), replace(period, whose=period.whose or text(variables, "unit")), day)
@@ -121,13 +121,22 @@ class CycleDueDates:
             value = self._otherwise.spell(session, value, now=now, variables=variables)
         return _Spelled(value) if isinstance(value, str) else value
 
+    def _read(
+        self, session: Session, named: CycleDate, now: dt.datetime, variables: Variables
+    ) -> tuple[dt.date, Period | None]:
+        """Return the day of a step, and what is counted from it: nothing where an order says the very day."""
+        found = self._calendar_day(session, named.step, variables)
+        if found is None:
+            return day_of(now), WITHOUT_DATE
+        day, by_order = found
+        return day, named.distance or (None if by_order else THAT_DAY)
 
-def _read(session: Session, named: CycleDate, now: dt.datetime, variables: Variables) -> tuple[dt.date, Period | None]:
-    """Return the day of a step, and what is counted from it: nothing where an order says the very day."""
-    session.flush()  # the calendar may have been set in this very transaction
-    asked = {"cycle": text(variables, "cycle"), "step": named.step, "unit": text(variables, "unit")}
-    found = _DUE.row(session.connection(), asked)
-    if found is None:
-        return day_of(now), WITHOUT_DATE
-    by_order = found["due"] != found["original_due"]
-    return day_of(found["due"]), named.distance or (None if by_order else THAT_DAY)
+    def _calendar_day(self, session: Session, step: str, variables: Variables) -> tuple[dt.date, bool] | None:
+        """Return the date of a step in the cycle's calendar, and whether an order has changed it."""
+        session.flush()  # the calendar may have been set in this very transaction
+        asked = {"cycle": text(variables, "cycle"), "step": step, "unit": text(variables, "unit")}
+        found = _DUE.row(session.connection(), asked)
+        return None if found is None else (day_of(found["due"]), found["due"] != found["original_due"])
+
+    def _return_day(self, session: Session, plan_key: str) -> dt.date | None:
+        return date_to_be_back(session, plan_key)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+from collections.abc import Collection
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
@@ -13,14 +14,19 @@ from workflows.plans.states import NATIONAL, DocumentState, Outcome
 
 def date_to_be_back(session: Session, plan_key: str) -> dt.date | None:
     """Return by when a body wants a plan back; None where it has set no date, or has the plan again."""
-    return session.scalar(
-        select(Decision.fix_by)
+    return dates_to_be_back(session, [plan_key]).get(plan_key)
+
+
+def dates_to_be_back(session: Session, plan_keys: Collection[str]) -> dict[str, dt.date | None]:
+    """Return `date_to_be_back` for several plans. The latest decision on each plan counts."""
+    rows = session.execute(
+        select(Document.plan_key, Decision.fix_by)
         .join(Document, Document.id == Decision.document_id)
-        .where(Document.plan_key == plan_key, Document.state != DocumentState.SUBMITTED)
+        .where(Document.plan_key.in_(plan_keys), Document.state != DocumentState.SUBMITTED)
         .where(Decision.body.in_(sorted(NATIONAL)), STANDS)
-        .order_by(Decision.id.desc())
-        .limit(1)
+        .order_by(Decision.id)
     )
+    return {row.plan_key: row.fix_by for row in rows}
 
 
 def last_return(session: Session, document: Document) -> Decision | None:

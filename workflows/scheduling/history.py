@@ -1,0 +1,44 @@
+"""Selects the observed durations that a schedule uses."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from typing import Final
+
+from engine import UnitOfWork
+from workflows.analytics import Spread, observed_durations
+from workflows.plans.visibility import Sight
+from workflows.scheduling.nodes import Node
+from workflows.scheduling.passes import Observed
+from workflows.scheduling.results import Basis
+
+MIN_CASES: Final = 3
+"""A task that was completed fewer times keeps its due date."""
+
+
+class History:
+    """The history that a user may see. It reads each process once."""
+
+    def __init__(self, read: UnitOfWork, sight: Sight | None) -> None:
+        self._read, self._sight = read, sight
+        self._processes: set[str] = set()
+        self._spreads: dict[tuple[str, str], Spread] = {}
+
+    def durations(self, nodes: Collection[Node], basis: Basis) -> Observed:
+        """Return the working days of those tasks that have enough history."""
+        if basis is Basis.DUE or self._sight is None:
+            return {}
+        if missing := {node.process_id for node in nodes} - self._processes:
+            self._spreads |= observed_durations(self._read, missing, self._sight)
+            self._processes |= missing
+        found = {}
+        for node in nodes:
+            spread = self._spreads.get(node.key, Spread())
+            days = spread.median if basis is Basis.MEDIAN else spread.p90
+            if node.is_task and days is not None and spread.count >= MIN_CASES:
+                found[node.key] = days
+        return found
+
+    def fewest_cases(self, observed: Observed) -> int:
+        """Return the smallest number of completions behind any of these durations."""
+        return min((self._spreads[key].count for key in observed), default=0)

@@ -1,0 +1,194 @@
+"""Compares the schedule of a draft with that of the versions in force."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from contextlib import suppress
+
+from sqlalchemy import select
+
+from engine import Bundle, Process, UnitOfWork, walk_from
+from workflows.calendar import day_of, read_calendar
+from workflows.definitions import ORDER
+from workflows.organization.areas import areas_of
+from workflows.organization.geography import NATION, provinces
+from workflows.organization.scope import served
+from workflows.plans.models import Cycle
+from workflows.plans.states import CycleKind, CycleState
+from workflows.plans.steps import CALENDAR_NAMES, usual_calendar
+from workflows.plans.values import day
+from workflows.plans.visibility import Sight
+from workflows.scheduling.choices import Diagram
+from workflows.scheduling.context import Context, CycleCalendars
+from workflows.scheduling.history import History
+from workflows.scheduling.library import Library, definitions, shipped
+from workflows.scheduling.network import Network
+from workflows.scheduling.nodes import Node, messages_of
+from workflows.scheduling.passes import Timing
+from workflows.scheduling.results import (
+    Basis,
+    Comparison,
+    DraftImpact,
+    MilestoneChange,
+    NotCalculable,
+    ProcessImpact,
+    Reason,
+    Schedule,
+)
+from workflows.scheduling.schedules import schedule_of
+from workflows.scheduling.statutory import CLUSTER, CLUSTER_INPUT, CYCLE, NATIONAL, PROVINCE
+
+
+def draft_impact(read: UnitOfWork, draft_id: int, sight: Sight | None = None) -> DraftImpact:
+    """Return what a draft does to the dates of every process that uses it, or why that cannot be calculated.
+
+    Observed durations come from the plans within `sight`. Without it, only due dates are used.
+
+    Raises:
+        DraftNotFound: The draft does not exist.
+    """
+    read.drafts.get(draft_id)
+    return bundles_impact(read, read.drafts.bundles(draft_id), sight)
+
+
+def bundles_impact(read: UnitOfWork, bundles: Iterable[Bundle], sight: Sight | None = None) -> DraftImpact:
+    """Return `draft_impact` for processes that are already parsed, such as an earlier version."""
+    drafted = {bundle.process.id: bundle.process for bundle in bundles}
+    if not drafted:
+        return DraftImpact(reason=Reason.NO_PROCESS)
+    try:
+        for process in drafted.values():
+            Diagram(process).check()
+        return _Calculation(read, drafted, sight).impact()
+    except NotCalculable as error:
+        return DraftImpact(reason=error.reason, reason_element=error.element)
+
+
+class _Calculation:
+    def __init__(self, read: UnitOfWork, drafted: Mapping[str, Process], sight: Sight | None) -> None:
+        self._read, self._drafted = read, drafted
+        self._before, self._after = Library(read), Library(read, drafted)
+        self._history = History(read, sight)
+        self._unit = served(read.session)
+        newest = select(Cycle).where(Cycle.state == CycleState.ISSUED).order_by(Cycle.id.desc()).limit(1)
+        self._cycle = read.session.scalar(newest)
+        self._own = sorted({*drafted, *(one.key for one in definitions(read))} - set(ORDER))
+
+    def impact(self) -> DraftImpact:
+        plans = [PROVINCE] if self._unit in provinces() else [PROVINCE, CLUSTER]
+        found, covered = [], set()
+        for root in [*plans, *self._own]:
+            if used := self._drafted.keys() & self._used([root, *self._partners(root, self._after)]):
+                found.append(self._compare(root))
+                covered |= used
+        found += [self._compare(root) for root in self._drafted if root not in covered]
+        in_cycle = any(one.process_id in ORDER for one in found)
+        return DraftImpact(tuple(found), self._cycle.name if self._cycle and in_cycle else "")
+
+    def _used(self, roots: Collection[str]) -> set[str]:
+        """Return some processes and all that they call, directly or indirectly."""
+
+        def called(key: str) -> list[str]:
+            process = self._after.get(key)
+            elements = process.elements.values() if process else ()
+            return [one.call.process_id.text.strip('" ') for one in elements if one.call]
+
+        return set(walk_from(roots, called))
+
+    def _partners(self, root: str, library: Library) -> list[str]:
+        """Return the other processes for whose messages a process waits."""
+
+        def names(key: str, side: int) -> set[str]:
+            process = library.get(key)
+            return {messages_of(one)[side] for one in process.elements.values()} - {""} if process else set()
+
+        def senders(key: str) -> list[str]:
+            awaited = names(key, 1)
+            return [other for other in self._own if awaited and awaited & names(other, 0)]
+
+        inside = self._used([root])
+        own = [key for key in walk_from(sorted(inside), senders) if key not in inside]
+        return [NATIONAL, *own] if root in {PROVINCE, CLUSTER} else own
+
+    def _context(self, root: str) -> Context:
+        session, start, cycle = self._read.session, day_of(self._read.now), self._cycle
+        if root not in ORDER:
+            return Context(session, self._unit, start, {}, None, by_letter=False)
+        if cycle is None:
+            days_off = read_calendar(session, areas_of(session, self._unit)).days_off
+            rows = usual_calendar(start, days_off, kind=CycleKind.NEW_PLAN)
+            days = {str(row["step"]): (day(row, "due") or start, False) for row in rows}
+        else:
+            days = dict(CycleCalendars(session, [cycle.id]).of(cycle.id, self._unit))
+            start = min([cycle.circular_date or day_of(cycle.opened_at), *(date for date, _ordered in days.values())])
+        return Context(session, self._unit, start, days, cycle, by_letter=self._unit != NATION)
+
+    def _network(self, root: str, library: Library, context: Context) -> tuple[list[Node], Node]:
+        network, process = Network(library, context), library.get(root)
+        if process is None:
+            raise NotCalculable(Reason.NO_PROCESS)
+        if root == CLUSTER and (province := library.get(PROVINCE)):
+            network.add(province)
+            network.keep_senders(CLUSTER_INPUT)
+        last = network.add(process)
+        for partner in filter(None, map(library.get, self._partners(root, library))):
+            network.add(partner)
+        return network.connected(), last
+
+    def _targets(self, root: str, context: Context) -> dict[str, dt.date]:
+        """Return the cycle dates that leave too little time for the shipped steps after them, moved earlier.
+
+        Only the shipped process moves dates. Otherwise, any added step would silently shorten the work before it.
+        """
+        if root not in {PROVINCE, CLUSTER, CYCLE}:
+            return {}
+        nodes, _last = self._network(root, Library(self._read, {key: shipped(key) for key in ORDER}), context)
+        targets: dict[str, dt.date] = {}
+        for node, limit in Timing(nodes, context, {}, {}).limits(context.deadlines, {}).items():
+            if node.cycle_step and limit.day < targets.get(node.cycle_step, context.deadlines[node.cycle_step]):
+                targets[node.cycle_step] = limit.day
+        return targets
+
+    def _compare(self, root: str) -> ProcessImpact:
+        context = self._context(root)
+        targets = self._targets(root, context)
+        new, new_end = self._network(root, self._after, context)
+        old: Sequence[Node] = ()
+        old_end = None
+        with suppress(NotCalculable):
+            old, old_end = self._network(root, self._before, context)
+        comparisons = []
+        for basis in Basis:
+            observed = self._history.durations([*old, *new], basis)
+            if basis is not Basis.DUE and not observed:
+                continue
+            before = None
+            with suppress(NotCalculable):
+                before = schedule_of(Timing(old, context, targets, observed), old_end) if old_end else None
+            unchanged = {key: days for key, days in observed.items() if self._keeps_due_date(*key)}
+            after = schedule_of(Timing(new, context, targets, unchanged), new_end)
+            cases = self._history.fewest_cases(observed)
+            comparisons.append(Comparison(basis, before, after, _changes(before, after), cases))
+        process = self._after.get(root)
+        name = process.name if process and process.name else root
+        provisional = context.calendar.not_announced(context.start, max(one.after.end for one in comparisons))
+        return ProcessImpact(root, name, context.unit, context.start, tuple(comparisons), provisional)
+
+    def _keeps_due_date(self, process_id: str, element_id: str) -> bool:
+        """Return whether a task's history still applies. It says nothing about a due date that the draft changes."""
+        rules = set()
+        for process in (self._before.get(process_id), self._after.get(process_id)):
+            element = process.elements.get(element_id) if process else None
+            rule = element.user_task.due_date if element and element.user_task else None
+            rules.add(rule.text.strip('" ') if rule else "")
+        return len(rules) == 1
+
+
+def _changes(before: Schedule | None, after: Schedule) -> tuple[MilestoneChange, ...]:
+    old = {one.code: one for one in before.milestones} if before else {}
+    new = {one.code: one for one in after.milestones}
+    either = filter(None, map((old | new).get, CALENDAR_NAMES))
+    return tuple(
+        MilestoneChange(one.code, one.name, one.deadline, old.get(one.code), new.get(one.code)) for one in either
+    )

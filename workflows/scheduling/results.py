@@ -1,0 +1,177 @@
+"""The results of the schedule calculation. All day counts are working days."""
+
+from __future__ import annotations
+
+import datetime as dt
+from dataclasses import dataclass
+from enum import StrEnum
+
+
+class Basis(StrEnum):
+    """Where the durations of a schedule come from."""
+
+    DUE = "due"
+    MEDIAN = "median"
+    P90 = "p90"
+
+
+class Source(StrEnum):
+    """What decides how long one step takes."""
+
+    PERIOD = "period"
+    FIXED_DATE = "fixed_date"
+    OBSERVED = "observed"
+    TIMER = "timer"
+    NOTICE = "notice"  # the notice period of the meeting that the step names
+    UNKNOWN = "unknown"  # no due date, or one that needs data which does not exist yet; it adds no time
+
+
+class Verdict(StrEnum):
+    """What a draft does to a milestone."""
+
+    MET = "met"
+    NEWLY_MISSED = "newly_missed"
+    LATER = "later"  # it is already missed, and the draft delays it further
+    ALREADY_LATE = "already_late"  # it is already missed, and the draft does not delay it
+    RECOVERED = "recovered"
+    NOT_REACHED = "not_reached"  # the draft's path no longer passes it
+
+
+class Reason(StrEnum):
+    """Why nothing can be calculated."""
+
+    NO_PROCESS = "no_process"  # the draft has no readable, executable diagram
+    BROKEN_PATH = "broken_path"  # the path has no start, breaks off or never ends
+    UNKNOWN_CALL = "unknown_call"  # a called process does not exist, or calls itself
+    TOO_LARGE = "too_large"  # too many steps, or dates too far in the future
+
+
+class NotCalculable(Exception):
+    """A diagram has no schedule. The public functions report the reason instead of raising this."""
+
+    def __init__(self, reason: Reason, element: str = "") -> None:
+        super().__init__(f"The schedule cannot be calculated: {reason} {element}")
+        self.reason, self.element = reason, element
+
+
+@dataclass(frozen=True, slots=True)
+class StepDates:
+    """One task or wait in a schedule."""
+
+    process_id: str
+    element_id: str
+    name: str
+    source: Source
+    start: dt.date
+    end: dt.date
+    days: int
+    due: dt.date | None  # the due date that the task gets when it opens on `start`
+    latest: dt.date | None  # its latest safe date; None if no deadline depends on it
+    slack: int | None  # from `end` to `latest`
+
+
+@dataclass(frozen=True, slots=True)
+class CriticalPath:
+    """The chain of steps that decides a date. `elements` and `flows` hold (process ID, ID) pairs for a diagram."""
+
+    steps: tuple[StepDates, ...]
+    elements: tuple[tuple[str, str], ...]
+    flows: tuple[tuple[str, str], ...]
+
+
+@dataclass(frozen=True, slots=True)
+class Milestone:
+    """When a schedule reaches a statutory milestone."""
+
+    code: str  # a step of the cycle's calendar, such as "submission"
+    name: str
+    deadline: dt.date
+    date: dt.date
+    slack: int  # how much work still fits directly before it; negative if it is missed
+    path: CriticalPath
+
+    @property
+    def missed(self) -> bool:
+        """Whether the milestone is reached after its deadline."""
+        return self.date > self.deadline
+
+
+@dataclass(frozen=True, slots=True)
+class Schedule:
+    """The dates of one version of a process."""
+
+    steps: tuple[StepDates, ...]
+    milestones: tuple[Milestone, ...]
+    end: dt.date
+    days: int
+    path: CriticalPath  # to the end
+
+
+@dataclass(frozen=True, slots=True)
+class MilestoneChange:
+    """One milestone under the version in force and under the draft."""
+
+    code: str
+    name: str
+    deadline: dt.date
+    before: Milestone | None
+    after: Milestone | None
+
+    @property
+    def verdict(self) -> Verdict:
+        """Whether the milestone is missed, and whether the draft is the cause."""
+        if self.after is None:
+            return Verdict.NOT_REACHED
+        if self.before is None or not self.before.missed:
+            return Verdict.NEWLY_MISSED if self.after.missed else Verdict.MET
+        if not self.after.missed:
+            return Verdict.RECOVERED
+        return Verdict.LATER if self.after.date > self.before.date else Verdict.ALREADY_LATE
+
+
+@dataclass(frozen=True, slots=True)
+class Comparison:
+    """Both schedules on one basis. `before` is None if no version is in force, or if that version has no schedule."""
+
+    basis: Basis
+    before: Schedule | None
+    after: Schedule
+    milestones: tuple[MilestoneChange, ...]
+    cases: int = 0  # every observed duration rests on at least this many completed tasks
+
+
+@dataclass(frozen=True, slots=True)
+class ProcessImpact:
+    """The effect on one process. The first comparison uses due dates; two more follow if there is history."""
+
+    process_id: str
+    name: str
+    unit: str  # whose holidays and cycle dates were used
+    start: dt.date
+    comparisons: tuple[Comparison, ...]
+    provisional: bool  # some holidays of the period have not been announced yet
+
+
+@dataclass(frozen=True, slots=True)
+class DraftImpact:
+    """The effect of a draft on every process that it changes, or the reason why it is unknown."""
+
+    processes: tuple[ProcessImpact, ...] = ()
+    cycle_name: str = ""  # empty if no cycle is open, so that the usual calendar from today was used
+    reason: Reason | None = None
+    reason_element: str = ""  # the name of the element at fault, if there is one
+
+
+@dataclass(frozen=True, slots=True)
+class SafeDate:
+    """The last working day on which a step can end without making the plan miss a date of its cycle."""
+
+    process_id: str
+    element_id: str
+    name: str
+    is_open: bool
+    latest: dt.date
+    slack: int  # from today to `latest`; negative if that day has passed
+    milestone: str  # the step of the cycle's calendar that sets the limit
+    milestone_name: str
+    deadline: dt.date
