@@ -80,7 +80,8 @@ def set_duration(node: Node, element: Element, variables: Variables, context: Co
         _apply_rule(node, element, rule, variables, context)
 
 
-def _apply_rule(node: Node, element: Element, rule: Expression, variables: Variables, context: Context) -> None:    for given in element.inputs:
+def _apply_rule(node: Node, element: Element, rule: Expression, variables: Variables, context: Context) -> None:
+    for given in element.inputs:
         context.track(given.source, given.target)
     context.track(rule)
 
