@@ -11,9 +11,9 @@ from flask import abort, render_template, request
 from flask_babel import gettext as _
 
 from web.analytics import words
-from web.analytics.filters import fields_of, read_filters, update_figures
+from web.analytics.filters import fields_of, read_filters
 from web.analytics.views import blueprint
-from web.core.composition import Reading, composition, reading
+from web.core.composition import Reading, composition, reading, update_analytics
 from web.core.pagination import PAGE_SIZE, offset_page, page_number
 from web.core.route_guards import signed_in
 from web.text.areas import area_name
@@ -35,7 +35,7 @@ class Figure:
 @signed_in
 def cases() -> str:
     """List the cases of a step, an escalation level or a path, or all cases."""
-    update_figures()
+    update_analytics()
     with reading() as read:
         filters = read_filters(read)
         figure = _figure(read, filters.selection)

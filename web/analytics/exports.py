@@ -10,12 +10,12 @@ from flask import Response, abort, request
 
 from web.analytics.filters import read_filters
 from web.analytics.views import blueprint
-from web.core.composition import composition, reading
+from web.core.composition import reading, update_analytics
 from web.core.cpu_slots import computing
 from web.core.http.downloads import download
 from web.core.route_guards import signed_in
 from web.text.ladders import diagram_for_reader
-from workflows.analytics import event_log, refresh
+from workflows.analytics import event_log
 
 _MEDIA_TYPES: Final = {"xes": "application/xml", "csv": "text/csv"}
 
@@ -36,7 +36,7 @@ def export() -> Response:
     file_format = request.args.get("format", "xes")
     media_type = _MEDIA_TYPES.get(file_format) or abort(404)
     with ExitStack() as on_error, computing():
-        refresh(composition().engine)
+        update_analytics(batches=None)
         file = on_error.enter_context(TemporaryFile())
         with reading() as read:
             selection = read_filters(read).selection

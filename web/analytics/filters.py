@@ -12,14 +12,14 @@ from flask import abort, current_app, request
 from flask_babel import gettext as _
 
 from engine import ProcessDefinition
-from web.core.composition import Reading, composition, present_user
+from web.core.composition import Reading, present_user
 from web.core.pagination import int_cursor
 from web.core.route_guards import may_open
 from web.core.url_cache import address
 from web.core.visibility import sight
 from web.text.areas import area_name, region_name
 from web.text.names import translated
-from workflows.analytics import PAGE_BATCHES, Selection, filter_choices, refresh, visible_processes
+from workflows.analytics import Selection, filter_choices, visible_processes
 from workflows.organization.geography import clusters
 from workflows.organization.name_order import name_order
 
@@ -55,19 +55,15 @@ class Filters:
         return f"{address(f'analytics.{page}')}?{urlencode({k: v for k, v in query.items() if v is not None})}"
 
 
-def update_figures() -> bool:
-    """Add recent history to the figures, and tell whether they are complete. Call it before opening a transaction."""
-    return refresh(composition().engine, batches=PAGE_BATCHES)
-
-
 def read_filters(read: Reading) -> Filters:
     """Read the request. A process or version that the user cannot choose gives 404."""
     seen, query = sight(), request.args
-    default = "cluster-plan" if seen.home in clusters() else "provincial-plan"
+    own = "cluster-plan" if seen.home in clusters() else "provincial-plan"
+    default = (read.deployments.find(process_id=own, limit=1) or read.deployments.find(limit=1) or abort(404))[0].key
     offered = {key: read.deployments.latest(key) for key in dict.fromkeys((default, *visible_processes(read, seen)))}
     process = query.get("process") or default
     if process not in offered:
-        if not may_open(current_app, "processes.index", present_user()):
+        if not process.isprintable() or not may_open(current_app, "processes.index", present_user()):
             abort(404)
         offered[process] = read.deployments.latest(process)
     # The form names its previous process, whose version numbers mean nothing in another one.

@@ -78,6 +78,6 @@ def _caller(process: Process, called: str) -> str:
 
 
 def _badge(row: Row) -> dict[str, str]:
-    median = days(row.stats.total.median, row.stats.total.median_at_least)
+    median = days(row.stats.total.median, at_least=row.stats.total.median_at_least)
     title = _("%(step)s: median in working days %(days)s", step=row.name, days=median)
     return {"text": median, "title": title, "url": row.url}

@@ -5,9 +5,9 @@ from __future__ import annotations
 from flask import Blueprint, render_template, request
 
 from web.analytics import words
-from web.analytics.filters import fields_of, read_filters, update_figures
+from web.analytics.filters import fields_of, read_filters
 from web.analytics.page import Heatmap
-from web.core.composition import reading
+from web.core.composition import reading, update_analytics
 from web.core.route_guards import signed_in
 from web.text.ladders import when_words
 from workflows.analytics import ACTION_DAYS, common_paths, escalation_levels, step_report
@@ -20,7 +20,7 @@ blueprint = Blueprint("analytics", __name__, url_prefix="/analytics")
 def index() -> str:
     """Name the slowest step, and show the figures of the selected tab."""
     tab = request.args["tab"] if request.args.get("tab") in words.TABS else "heatmap"
-    is_complete = update_figures()
+    is_complete = update_analytics()
     with reading() as read:
         filters = read_filters(read)
         report = step_report(read, filters.selection)

@@ -20,6 +20,7 @@ from web.core.proxies import present_app, present_globals
 from web.core.users.directory_port import Directory
 from web.core.users.identity import SignedIn
 from web.core.variables import UnreadableValue
+from workflows.analytics import PAGE_BATCHES, refresh
 from workflows.files.kinds import chosen_kinds
 from workflows.files.limits import Limits
 from workflows.files.scanning import scanner_at
@@ -92,6 +93,12 @@ def unit_of_work(actor: Actor | None = None, *, idempotency_key: str | None = No
             note_instances(uow.locked)
     if actor != SYSTEM:
         setattr(g, _SAVED, True)
+
+
+def update_analytics(*, batches: int | None = PAGE_BATCHES) -> bool:
+    """Add recent history to the analytics, and tell whether they are complete. Call it before `reading()`."""
+    _close_handed_on()  # An open reading would not see the new rows.
+    return refresh(composition().engine, batches=batches)
 
 
 def has_saved() -> bool:

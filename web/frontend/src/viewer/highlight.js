@@ -42,12 +42,12 @@ function zoomTo(canvas, elements, focus) {
 /**
  * Return a function that shows `{kind, path, focus}` in a viewer or modeler, in place of the previous highlight.
  * `kind` is "stuck" or "critical", `path` lists ids in order, and `focus` defaults to the last of them.
- * The function tells whether the diagram has any of the elements.
+ * With `zoom: false` the view does not move. The function tells whether the diagram has any of the elements.
  */
 export function highlighter(viewer) {
   const [canvas, registry] = [viewer.get("canvas"), viewer.get("elementRegistry")];
   let markers = [];
-  return ({ kind = "critical", path = [], focus } = {}) => {
+  return ({ kind = "critical", path = [], focus, zoom = true } = {}) => {
     for (const [id, marker] of markers) if (registry.get(id)) canvas.removeMarker(id, marker);
     const elements = elementsOf(registry, path);
     const target = elementsOf(registry, focus ? [focus] : [])[0] ?? elements.at(-1);
@@ -55,7 +55,7 @@ export function highlighter(viewer) {
     if (!target) return false;
     markers.push([target.id, "path-focus"]);
     for (const [id, marker] of markers) canvas.addMarker(id, marker);
-    zoomTo(canvas, elements.length ? elements : registry.filter(({ parent }) => parent), target);
+    if (zoom) zoomTo(canvas, elements.length ? elements : registry.filter(({ parent }) => parent), target);
     return true;
   };
 }
