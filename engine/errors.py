@@ -174,6 +174,15 @@ class DraftNotEditable(StateConflict):
     code = "draft_not_editable"
 
 
+class VersionGetsStuck(StateConflict):
+    """Expected a version in which every path continues, but instances get stuck in it; migrate to a corrected one.
+
+    Undoing a migration would return an instance to a version that `Ports.refuse_stuck` refuses.
+    """
+
+    code = "version_gets_stuck"
+
+
 class DraftOvertaken(StateConflict):
     """Expected a draft of the version in force, but a newer one has come; merge the two first.
 

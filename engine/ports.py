@@ -338,3 +338,5 @@ class Ports:
     not_approved: Collection[str] = ()  #: The codes of warnings that block a proposal.
     mask_history: Callable[[str, Mapping[str, object]], Mapping[str, object]] | None = None
     """Takes a process ID and the details of a history entry, and returns the details to hash and store."""
+    refuse_stuck: bool = False
+    """Whether to refuse proposals of, and migrations into, a version in which an instance certainly gets stuck."""

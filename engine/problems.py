@@ -28,6 +28,36 @@ class Problem:
     clause: str = ""  #: The relevant clause of the standard, such as `BPMN 2.0.2, 10.5.2`.
 
 
+@dataclass(frozen=True, slots=True)
+class PathAnswer:
+    """A value that somebody submits in a form on a stuck path. None means that the field is left blank."""
+
+    key: str
+    value: object
+    question: str = ""  #: The label of the field. It is empty for the form's outcome.
+    label: str = ""  #: The label of the chosen option.
+
+
+@dataclass(frozen=True, slots=True)
+class PathStep:
+    """An element on a stuck path."""
+
+    process_id: str
+    element_id: str
+    name: str
+    kind: str  #: A value of `ElementKind`.
+    flows: tuple[str, ...] = ()  #: The IDs of the flows on which the token leaves.
+    choices: tuple[str, ...] = ()  #: The names of those flows, if the element chooses among several.
+    answers: tuple[PathAnswer, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class StuckProblem(Problem):
+    """A problem with a path from the start to the element at which an instance gets stuck."""
+
+    path: tuple[PathStep, ...] = ()
+
+
 STANDARD = "BPMN 2.0.2"
 _FACT_LENGTH = 200
 NOTHING = "nothing"

@@ -241,6 +241,7 @@ def open_with(
         version_rules=(lost_results, exempting_answers),
         need_grounds=NEED_GROUNDS,
         not_approved=NOT_APPROVED,
+        refuse_stuck=True,
         mask_history=masked_history,
         messages=messages(),
         listeners=(

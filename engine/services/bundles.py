@@ -6,13 +6,25 @@ import hashlib
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from pathlib import PurePath
+from typing import Final
 
 import orjson
+from sqlalchemy import bindparam, select
 
 from engine.bpmn.model import Process
+from engine.execution.transaction import Transaction
+from engine.store import BundleFileRow, ResourceRow
 from engine.validation import is_resource
 
 Files = Mapping[str, bytes]
+_B: Final = BundleFileRow.__table__.c
+_R: Final = ResourceRow.__table__.c
+_FILES: Final = (
+    select(_B.name, _B.kind, _B.form_id, _B.sha256, _R.content)
+    .join(ResourceRow.__table__, _R.sha256 == _B.sha256)
+    .where(_B.definition_id == bindparam("definition"))
+    .order_by(_B.name)
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,6 +53,14 @@ class Bundle:
             [file.kind, "" if file.kind == "diagram" else name, file.sha256] for name, file in self.files.items()
         )
         return hashlib.sha256(orjson.dumps([self.process.id, sorted(parts)])).hexdigest()
+
+
+def stored_bundle(tx: Transaction, definition_id: int) -> Bundle:
+    """Read a deployed version with all its files."""
+    rows = tx.connection.execute(_FILES, {"definition": definition_id})
+    files = {row.name: BundleFile(row.kind, row.form_id, row.sha256, bytes(row.content)) for row in rows}
+    deployed = tx.models.get(tx.connection, definition_id)
+    return Bundle(deployed.process, deployed.definition.file, files)
 
 
 def bundle_of(file: str, process: Process, files: Files) -> Bundle:

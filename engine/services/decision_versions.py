@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from typing import Final
 
 from sqlalchemy import bindparam, insert, select
@@ -59,6 +59,12 @@ def define_decisions(
 def deployed_decisions(tx: Transaction) -> frozenset[str]:
     """Return the ids of all decisions that are deployed."""
     return frozenset(tx.connection.execute(select(_D.key).distinct()).scalars())
+
+
+def is_newest_in(tx: Transaction, decision_id: str, hashes: Collection[str]) -> bool:
+    """Return whether the newest version of a decision consists of files with these hashes."""
+    newest = tx.connection.execute(_NEWEST, {"key": decision_id}).first()
+    return newest is not None and all(sha256 in hashes for sha256 in codec.loads(newest.files).values())
 
 
 def keep_content(tx: Transaction, sha256: str, content: bytes) -> None:

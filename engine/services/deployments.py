@@ -23,15 +23,15 @@ from engine.execution.transaction import Transaction
 from engine.problems import Problem, Severity
 from engine.search_text import fold
 from engine.services.authority import check
-from engine.services.bundles import Bundle, BundleFile, Files, bundle_of
+from engine.services.bundles import Bundle, Files, bundle_of, stored_bundle
 from engine.services.decision_versions import define_decisions, deployed_decisions, keep_content
 from engine.services.pagination import bounded
+from engine.services.stuck_versions import proposal_problems
 from engine.services.version_lock import hold_versions
 from engine.services.version_rules import of_change
 from engine.store import BundleFileRow, DefinitionRow, DeploymentRow, ResourceRow, TaskNameRow
 from engine.store.prepared import Prepared
 from engine.validation import (
-    OPEN_WAYS,
     START_EVENT_VALUE,
     GateResult,
     Known,
@@ -49,12 +49,6 @@ _LATEST: Final = (
     select(DefinitionRow.__table__).where(_D.key == bindparam("process")).order_by(_D.version.desc()).limit(1)
 )
 _FIND: Final = select(DefinitionRow.__table__).where(_D.id == bindparam("key"))
-_FILES: Final = (
-    select(_B.name, _B.kind, _B.form_id, _B.sha256, _R.content)
-    .join(ResourceRow.__table__, _R.sha256 == _B.sha256)
-    .where(_B.definition_id == bindparam("definition"))
-    .order_by(_B.name)
-)
 _AT_THAT_TIME: Final = (
     select(DefinitionRow.__table__)
     .where(_D.key == bindparam("process"), _D.deployment_id <= bindparam("deployment"))
@@ -108,13 +102,9 @@ class Deployments:
 
         Paths without an end event, and the warnings in `Ports.not_approved` and `Ports.need_grounds`, become errors.
         For a rollback (`goes_back`), whose files cannot be edited, only those in `need_grounds` do.
+        With `Ports.refuse_stuck`, a path that certainly gets stuck is an error in both cases (a `StuckProblem`).
         """
-        ports = self._tx.ports
-        refusing = {*ports.need_grounds, *(() if goes_back else (*OPEN_WAYS, *ports.not_approved))}
-        return [
-            dataclasses.replace(problem, severity=Severity.ERROR) if problem.rule in refusing else problem
-            for problem in self.check(files)
-        ]
+        return proposal_problems(self._tx, self._validate(files), files, goes_back=goes_back)
 
     def deploy(
         self, files: Files, *, note: str = "", version_tag: str | None = None, author: str | None = None
@@ -286,10 +276,7 @@ class Deployments:
         Raises:
             ProcessNotFound: The process version does not exist.
         """
-        rows = self._tx.connection.execute(_FILES, {"definition": definition_id})
-        files = {row.name: BundleFile(row.kind, row.form_id, row.sha256, bytes(row.content)) for row in rows}
-        deployed = self._tx.models.get(self._tx.connection, definition_id)
-        return Bundle(deployed.process, deployed.definition.file, files)
+        return stored_bundle(self._tx, definition_id)
 
     def files(self, definition_id: int) -> dict[str, bytes]:
         """Return all files needed to redeploy a version, including those of other processes in the same BPMN file.

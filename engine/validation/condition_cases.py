@@ -68,7 +68,7 @@ _UNKNOWN: Final = Verdict(covered=False)
 _COVERED: Final = Verdict(covered=True)
 
 
-class _Undecided(Exception):
+class Undecided(Exception):
     """Values of these kinds cannot be gone through."""
 
 
@@ -80,19 +80,19 @@ def missed_case(conditions: Sequence[str], choices: Choices) -> Verdict:
 @lru_cache(maxsize=1_000)
 def _missed_case(conditions: tuple[str, ...], choices: tuple[tuple[str, frozenset[str]], ...]) -> Verdict:
     try:
-        terms = _Terms(dict(choices))
+        terms = Terms(dict(choices))
         closures = [compile_tree(terms.boolean(compile_expression(text).tree)) for text in conditions]
         return _try_all(closures, terms)
-    except (FeelError, _Undecided, RecursionError):
+    except (FeelError, Undecided, RecursionError):
         return _UNKNOWN
 
 
-def _try_all(closures: Sequence[Closure], terms: _Terms) -> Verdict:
+def _try_all(closures: Sequence[Closure], terms: Terms) -> Verdict:
     values = terms.values()
     if math.prod(map(len, values.values())) > _MOST:
         return _UNKNOWN
     is_sure = True
-    for case in _combinations(values):
+    for case in combinations(values):
         found = {closure(Run(case, _NOW, dt.UTC, None)) for closure in closures}
         if True in found:
             continue
@@ -103,7 +103,7 @@ def _try_all(closures: Sequence[Closure], terms: _Terms) -> Verdict:
 
 
 def _told(
-    case: Mapping[str, Value], values: Mapping[str, Sequence[Value]], closures: Sequence[Closure], terms: _Terms
+    case: Mapping[str, Value], values: Mapping[str, Sequence[Value]], closures: Sequence[Closure], terms: Terms
 ) -> str:
     """Say a case by those of its variables on which it hangs."""
     free: dict[str, Sequence[Value]] = {}
@@ -111,7 +111,7 @@ def _told(
         wider = {**free, name: values[name]}
         if all(
             closure(Run({**case, **other}, _NOW, dt.UTC, None)) is False
-            for other in _combinations(wider)
+            for other in combinations(wider)
             for closure in closures
         ):
             free = wider
@@ -119,7 +119,8 @@ def _told(
     return ", ".join(f"{terms.shown(name)} = {spelled(case[name])}" for name in told)
 
 
-def _combinations(values: Mapping[str, Sequence[Value]]) -> Iterator[dict[str, Value]]:
+def combinations(values: Mapping[str, Sequence[Value]]) -> Iterator[dict[str, Value]]:
+    """Yield every way to give each name one of its values."""
     return (dict(zip(values, each, strict=True)) for each in product(*values.values()))
 
 
@@ -132,7 +133,7 @@ class _Group:
     ordered: bool = False
 
 
-class _Terms:
+class Terms:
     """What conditions compare: each is replaced by a name of its own."""
 
     def __init__(self, choices: Choices) -> None:
@@ -176,7 +177,7 @@ class _Terms:
                 test = ListOf(tuple(self._test(value, item) for item in items))
             case _:
                 if "?" in free_names(test):
-                    raise _Undecided
+                    raise Undecided
                 test = self._related((value, test), ordered=False)[1]
         return test
 
@@ -203,19 +204,24 @@ class _Terms:
         if node not in self._names:
             name = self._names[node] = f"{len(self._names)}"  # no variable begins with a digit
             self._groups[name] = _Group({name})
-            self.guessed |= not _is_variable(node)
+            self.guessed |= not is_variable(node)
         return Name(self._names[node])
+
+    def compared(self) -> Iterator[tuple[str, Node, Sequence[Value], bool]]:
+        """Yield each term's name, its expression, the constants it is compared with, and whether order matters."""
+        for node, name in self._names.items():
+            yield name, node, self._groups[name].constants, self._groups[name].ordered
 
     def shown(self, name: str) -> str:
         """Return a term as it is written."""
-        return next(_path(node) for node, known in self._names.items() if known == name)
+        return next(path_of(node) for node, known in self._names.items() if known == name)
 
     def values(self) -> dict[str, Sequence[Value]]:
         """Return for each term one value of each kind that the conditions tell apart."""
         self.guessed |= any(base in self._names for node in self._names for base in _bases(node))
         found: dict[str, Sequence[Value]] = {name: _representatives(self._groups[name]) for name in self._groups}
         for node, name in self._names.items():
-            chosen = self._choices.get(_path(node)) if _is_variable(node) else None
+            chosen = self._choices.get(path_of(node)) if is_variable(node) else None
             if chosen and not self._groups[name].ordered:
                 found[name] = sorted(chosen)
         return found
@@ -226,7 +232,7 @@ def _representatives(group: _Group) -> list[Value]:
     kinds = {kind_of(value) for value in constants} or {Kind.NUMBER}
     kind = kinds.pop()
     if kinds:
-        raise _Undecided
+        raise Undecided
     beside = range(1, len(group.names) + 1)
     if kind is Kind.BOOLEAN:
         found: list[Value] = [False, True]
@@ -248,11 +254,11 @@ def _neighbours(kind: Kind, constants: Sequence[Value], beside: range) -> Iterat
             yield YearsMonthsDuration(value.months + sign * many)
             continue
         if kind not in _STEPS:
-            raise _Undecided
+            raise Undecided
         try:
             yield value + sign * many * _STEPS[kind]
         except (OverflowError, TypeError) as error:
-            raise _Undecided from error
+            raise Undecided from error
 
 
 def _bases(node: Node) -> Iterator[Node]:
@@ -261,11 +267,13 @@ def _bases(node: Node) -> Iterator[Node]:
         yield node
 
 
-def _is_variable(node: Node) -> bool:
+def is_variable(node: Node) -> bool:
+    """Return whether an expression is a variable or a member of one."""
     return isinstance([node, *_bases(node)][-1], Name)
 
 
-def _path(node: Node) -> str:
+def path_of(node: Node) -> str:
+    """Return a variable or its member as it is written."""
     if isinstance(node, Path):
-        return f"{_path(node.base)}.{node.name}"
+        return f"{path_of(node.base)}.{node.name}"
     return node.name if isinstance(node, Name) else "…"

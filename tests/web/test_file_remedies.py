@@ -145,7 +145,12 @@ def test_no_rule_is_without_an_example() -> None:
 
     assert rules(Act.FILES) == {*FAULTY, *NEVER_IN_A_DRAFT, "start_event_value"}
     assert rules(Act.LAW) == set(AGAINST_THE_LAW)
-    assert rules(Act.NONE) == {"too_many_problems", "too_many_warnings", "step_with_basis_gone"}
+    assert rules(Act.NONE) == {
+        "too_many_problems",
+        "too_many_warnings",
+        "step_with_basis_gone",
+        "stuck_in_other_process",
+    }
 
 
 @pytest.mark.parametrize("rule", FAULTY)

@@ -166,9 +166,14 @@ CANNOT_END = Rule(
 JOIN_NEVER_FIRES = Rule(
     "join_never_fires",
     "This parallel gateway waits for flows that cannot all come: {flows}.",
-    "Join alternatives with an exclusive gateway.",
+    "Join alternatives with an exclusive gateway, or with an inclusive gateway if several can be taken together.",
     _WARNING,
     clause="13.4.1",
+)
+STUCK_IN_OTHER_PROCESS = Rule(
+    "stuck_in_other_process",
+    "On a path through this step, process `{process}` gets stuck at `{name}`.",
+    "Correct that step of the other process first, or remove the choice that leads there.",
 )
 CONDITION_MISSING = Rule(
     "condition_missing",

@@ -21,6 +21,8 @@ ELSEWHERE = {
     "start_event_value",
     # correlation keys: tests/integration/engine/test_correlation_keys.py
     "starts_of_one_run",
+    # proposals only: tests/integration/engine/test_stuck_versions.py
+    "stuck_in_other_process",
 }  # fmt: skip
 
 

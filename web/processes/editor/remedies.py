@@ -253,6 +253,7 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "required_step_exempted": Remedy(Act.LAW),
     "required_step_moved": Remedy(Act.LAW),
     "required_step_unit": Remedy(Act.LAW),
+    "stuck_in_other_process": Remedy(Act.NONE),  # It is fixed in a draft of the other process.
     "step_with_basis_gone": Remedy(Act.NONE),  # a remark for who approves
     "step_on_one_way": _OTHER_WAYS,
     "unit_fixed": _field("unit", "role"),
@@ -333,6 +334,8 @@ def _button(problem: ToldProblem, found: Remedy) -> dict[str, object]:
         of = (f"role-{facts.get('row')}", "role")
     elif found is _OTHER_WAYS:
         of = (*of, *facts["flows"].split(", "))
+    elif "join" in facts:
+        of = (*of, facts["join"])
     elif found.part:
         of = (_SETTINGS.get(said := facts.get(found.part, ""), said),)
     elif found is _OWN_WAY:

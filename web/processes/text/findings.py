@@ -17,6 +17,7 @@ from engine import GATE_RULES, Problem, Rule, Severity
 from web.core.http.double_submit import key_of
 from web.processes.text.diagrams import names_in
 from web.processes.text.parser_reasons import reason_words
+from web.processes.text.stuck_paths import StuckPath, stuck_path
 from web.text.ladders import role_words
 from web.text.names import translated
 from workflows.deploy_rules.gate import DOMAIN_RULES
@@ -143,6 +144,10 @@ class ToldProblem:
     message: str
     remedy: str
     facts: Mapping[str, str] = field(default_factory=dict)
+    cause: str = ""  # the deletion that led to it, in a sentence
+    consequences: tuple[str, ...] = ()  # the messages of other problems with the same cause
+    deleted_flow: tuple[str, str] | None = None  # its source and target, which the editor offers to connect
+    path: StuckPath | None = None
 
     @property
     def needs_grounds(self) -> bool:
@@ -166,7 +171,7 @@ def told_all(problems: Iterable[Problem], files: Mapping[str, bytes] | None = No
     With the files that were checked, processes and steps are called by their names, not by ids that nobody gave them.
     """
     names = names_in(files or {})
-    told = [_told(problem, names) for problem in problems]
+    told = [told_problem(problem, names) for problem in problems]
     return sorted(told, key=lambda problem: (not problem.refuses, problem.file, problem.line or 0))
 
 
@@ -205,7 +210,8 @@ def _own_words(name: str, value: str) -> str:
     return f"{_WORDS[mapping]} “{variable}”" if variable and mapping in _WORDS else value
 
 
-def _told(problem: Problem, names: Mapping[str, str]) -> ToldProblem:
+def told_problem(problem: Problem, names: Mapping[str, str]) -> ToldProblem:
+    """Return one problem in words, given the names of the elements by id."""
     message, remedy = problem.message, problem.remedy
     rule = rules().get(problem.rule)
     if rule is not None:
@@ -224,4 +230,5 @@ def _told(problem: Problem, names: Mapping[str, str]) -> ToldProblem:
         message=_QUOTED.sub(r"“\1”", message),
         remedy=_QUOTED.sub(r"“\1”", remedy),
         facts=problem.facts,
+        path=stuck_path(problem, names),
     )

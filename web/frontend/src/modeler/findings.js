@@ -1,4 +1,6 @@
 // What the server's check finds: drawn on the shapes and listed; each entry has a button that opens the field or mends it.
+import { stuckPaths } from "./stuck-path.js";
+
 const WORDS = { field: "Open the field", mapping: "Open the field", change: "Choose another kind", remove: "Remove", draw: "Fix it", clean: "Fix it", mend: "Fix it", files: "Go to the files", law: "Cite the legal change" };
 const DRAWN = { to: "Draw a line to …", from: "Draw a line from …", end: "Let it end here", ends: "Add an end event", start: "Add a start event", "way out": "End instead of looping", twin: "Merge the two", dissolve: "Remove", outcome: "Draw its path", gather: "Connect that path here too" };
 
@@ -9,6 +11,7 @@ export function startFindings({ modeler, place, mend, draft, files }) {
   const board = modeler.get("canvas");
   const overlays = modeler.get("overlays");
   const translate = modeler.get("translate");
+  const stuck = stuckPaths(modeler);
   let marked = [];
 
   function line(problem, isHere) {
@@ -19,9 +22,19 @@ export function startFindings({ modeler, place, mend, draft, files }) {
     message.textContent = problem.place ? `${problem.place}: ${problem.message}` : problem.message;
     remedy.textContent = problem.remedy;
     text.append(message, remedy);
+    if (problem.cause) text.prepend(Object.assign(document.createElement("span"), { textContent: problem.cause }));
     item.append(text);
     if (mend) item.append(...[problem.button, isHere && problem.other].filter((one) => one && one.act !== "none").map((one) => button({ ...problem, button: one }, isHere)));
+    if (problem.path) item.append(stuck.steps(problem.path, isHere));
+    if (problem.consequences.length) item.append(consequences(problem.consequences));
     return item;
+  }
+
+  function consequences(lines) {
+    const part = (tag, textContent) => Object.assign(document.createElement(tag), { textContent });
+    const details = document.createElement("details");
+    details.append(part("summary", `${translate("Other effects of the same cause")} (${lines.length})`), ...lines.map((text) => part("p", text)));
+    return details;
   }
 
   function button(problem, isHere) {
@@ -42,7 +55,7 @@ export function startFindings({ modeler, place, mend, draft, files }) {
   function choice(problem) {
     const words = translate(DRAWN[problem.button.of[0]]);
     const steps = Object.assign(document.createElement("select"), { className: "form-select form-select-sm", required: true, ariaLabel: words });
-    steps.append(new Option(words, ""), ...mend.partners(problem.button).map(({ value, label }) => new Option(label, value)));
+    steps.append(new Option(words, ""), ...mend.partners(problem.button).map(({ value, label }) => new Option(label, value, false, problem.deleted_flow?.includes(value))));
     const form = Object.assign(document.createElement("form"), { className: "finding-choice", hidden: steps.length < 2 });
     const made = Object.assign(document.createElement("button"), { className: "btn btn-sm btn-quiet", textContent: translate("Draw a path") });
     made.dataset.mend = problem.button.of[0];
@@ -58,6 +71,7 @@ export function startFindings({ modeler, place, mend, draft, files }) {
     for (const id of marked) for (const name of ["is-refused", "is-remarked"]) if (shapes.get(id)) board.removeMarker(id, name);
     overlays.remove({ type: "finding" });
     marked = [];
+    stuck.draw(problems, file);
     const refusing = problems.filter(({ refuses }) => refuses).length;
     count.textContent = String(problems.length);
     count.className = refusing ? "chip chip-late" : problems.length ? "chip chip-due" : "chip chip-done";

@@ -131,7 +131,7 @@ export function redrawer(modeler, flows) {
       writeText({ modeling, bpmnFactory: get("bpmnFactory") }, flow, conditionPlace(flow), condition);
       modeling.updateLabel(flow, name);
     },
-    merge: (shape) => replace(shape, "bpmn:ExclusiveGateway"),
+    merge: (shape, kind) => replace(shape, kind === "inclusive" ? "bpmn:InclusiveGateway" : "bpmn:ExclusiveGateway"),
     dissolve(shape) {
       for (const flow of flowsOut(shape).length === 1 ? flowsIn(shape) : []) leadTo(flow, flowsOut(shape)[0].target);
       modeling.removeElements([shape]);

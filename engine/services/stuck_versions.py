@@ -1,0 +1,169 @@
+"""Searches drafts and deployed versions for stuck paths, together with the processes that they call."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
+from typing import Final
+
+from sqlalchemy import func, select
+
+from engine.bpmn.model import CallSettings, Process
+from engine.bpmn.walks import walk_from
+from engine.cache import Cache
+from engine.errors import ProcessNotFound
+from engine.execution.transaction import Transaction
+from engine.problems import Problem, Severity, StuckProblem
+from engine.services.bundles import Bundle, Files, bundle_of, stored_bundle
+from engine.services.decision_versions import is_newest_in
+from engine.services.starting import find_called
+from engine.store import DefinitionRow
+from engine.validation import OPEN_WAYS, GateResult, called_by, executable_processes, forms_inside, is_decision
+from engine.validation.bundle import read_forms
+from engine.validation.catalogue import structure as c
+from engine.validation.stuck.findings import Stuck, find_stuck, with_path
+from engine.validation.stuck.steps import THROWN, Source
+from engine.validation.stuck.tables import table_expressions
+
+_D: Final = DefinitionRow.__table__.c
+_LATEST: Final = select(func.max(_D.id)).group_by(_D.key).order_by(_D.key)
+_SOURCES: Final[Cache[str, Source]] = Cache(64)
+_MAX_CALL_DEPTH: Final = 8
+
+
+def proposal_problems(tx: Transaction, result: GateResult, files: Files, *, goes_back: bool) -> list[Problem]:
+    """Apply the stricter rules for proposals to a validation result. See `Deployments.check_proposed`."""
+    ports = tx.ports
+    refusing = {*ports.need_grounds, *(() if goes_back else (*OPEN_WAYS, *ports.not_approved))}
+    problems = [replace(one, severity=Severity.ERROR) if one.rule in refusing else one for one in result.problems]
+    # An unfinished diagram is refused already, and its stuck paths would only repeat the cause.
+    is_unfinished = not result.deployable or any(one.rule in OPEN_WAYS & refusing for one in problems)
+    if is_unfinished or not ports.refuse_stuck:
+        return problems
+    files = {**files, **forms_inside(result.definitions)}
+    bundles = [
+        bundle_of(one.file, process, files) for one in result.definitions for process in executable_processes(one)
+    ]
+    found = list(StuckVersions(tx, bundles).in_draft())
+    return [
+        *(one.problem for one in found),
+        *(old for old in problems if not any(_explains(new, old) for new in found)),
+    ]
+
+
+def _explains(stuck: Stuck, warning: Problem) -> bool:
+    """Return whether a warning describes the same cause as a stuck path, or a consequence of it."""
+    problem = stuck.problem
+    if warning.file != problem.file:
+        return False
+    if problem.rule == c.CASE_MISSING.code:
+        return warning.element_id == problem.element_id and warning.rule in (problem.rule, c.DEFAULT_MISSING.code)
+    before = {step.element_id for step in problem.path} if problem.rule == c.CANNOT_END.code else set()
+    return warning.rule == problem.rule and warning.element_id in stuck.ahead | before
+
+
+class StuckVersions:
+    """Finds stuck paths as they would be once the `drafted` processes are deployed."""
+
+    def __init__(self, tx: Transaction, drafted: Iterable[Bundle] = ()) -> None:
+        self._tx = tx
+        self._drafted = {bundle.process.id: bundle for bundle in drafted}
+        self._linked: dict[int | str, Source] = {}
+
+    def find(self, version: int | str) -> Sequence[Stuck]:
+        """Return the stuck paths of a version, given its definition ID or the ID of a drafted process."""
+        return find_stuck(self._source(version, ()))
+
+    def in_draft(self) -> Iterator[Stuck]:
+        """Yield each place where the drafted processes get stuck, or newly make a deployed caller get stuck."""
+        called = called_by(bundle.process for bundle in self._drafted.values())
+        found = [
+            stuck
+            for name in self._drafted
+            for stuck in self.find(name)
+            if name not in called or stuck.problem.rule != c.CANNOT_END.code  # The caller may interrupt a loop.
+        ]
+        for caller in self._callers():
+            if after := self.find(caller):
+                before = {stuck.place for stuck in StuckVersions(self._tx).find(caller)}
+                found += [stuck for stuck in after if stuck.place not in before]
+        seen = set()
+        for stuck in found:
+            if stuck.place not in seen and (problem := self._located(stuck)):
+                seen.add(stuck.place)
+                yield replace(stuck, problem=problem)
+
+    def _located(self, stuck: Stuck) -> StuckProblem | None:
+        """Attach a problem to the last step of its path that is in the draft."""
+        path = stuck.problem.path
+        step = next((step for step in reversed(path) if step.process_id in self._drafted), None)
+        if step is None:
+            return None
+        file, last = self._drafted[step.process_id].file, path[-1]
+        if step is last:
+            return replace(stuck.problem, file=file)
+        problem = c.STUCK_IN_OTHER_PROCESS.problem(
+            element_id=step.element_id, file=file, process=stuck.process_name, name=last.name or last.element_id
+        )
+        return with_path(problem, path)
+
+    def _callers(self) -> list[int]:
+        """Return the current versions that use the results of a drafted process, directly or through others."""
+        tx = self._tx
+        ids = tx.connection.execute(_LATEST).scalars().all()
+        current: dict[int, Process] = {one: tx.models.get(tx.connection, one).process for one in ids}
+        calls = {process.id: _results_used_by(process) for process in current.values()}
+        callers = set(walk_from(self._drafted, lambda called: (name for name in calls if called in calls[name])))
+        return [one for one, process in current.items() if process.id in callers - self._drafted.keys()]
+
+    def _source(self, version: int | str, callers: tuple[int | str, ...]) -> Source:
+        if version not in self._linked:
+            source, callers = self._unlinked(version), (*callers, version)
+            calls = []
+            for element in source.process.elements.values() if len(callers) < _MAX_CALL_DEPTH else ():
+                called = self._called(version, element.call) if element.call else None
+                if called is not None and called not in callers:
+                    calls.append((element.id, self._source(called, callers)))
+            self._linked[version] = replace(source, calls=tuple(calls))
+        return self._linked[version]
+
+    def _unlinked(self, version: int | str) -> Source:
+        if isinstance(version, str):
+            return _source_of(self._drafted[version])
+        tx = self._tx
+        content_hash = tx.models.get(tx.connection, version).definition.bundle_hash
+        source = _SOURCES.get_or_load(content_hash, lambda: _source_of(stored_bundle(tx, version)))
+        # The tables that were deployed with a version may have been replaced since.
+        hashes = {file.sha256 for file in stored_bundle(tx, version).files.values()} if source.tables else ()
+        return replace(source, tables=tuple(table for table in source.tables if is_newest_in(tx, table[0], hashes)))
+
+    def _called(self, caller: int | str, call: CallSettings) -> int | str | None:
+        """Return the version that a call activity calls, or None if that is only known at run time."""
+        if call.process_id.is_feel:
+            return None
+        name = call.process_id.text.strip()
+        binding = "latest" if isinstance(caller, str) and call.binding == "deployment" else call.binding
+        if binding == "latest" and name in self._drafted:
+            return name
+        wanted = {"process_id": name, "binding": binding, "version_tag": call.version_tag, "version": call.version}
+        try:
+            return find_called(self._tx, caller if isinstance(caller, int) else 0, wanted)
+        except ProcessNotFound:
+            return None
+
+
+def _source_of(bundle: Bundle) -> Source:
+    forms, _problems = read_forms({name: file.content for name, file in bundle.files.items() if file.kind == "form"})
+    tables = table_expressions({name: file.content for name, file in bundle.files.items() if is_decision(name)})
+    return Source(bundle.sha256, bundle.process, forms, tables=tuple(tables))
+
+
+def _results_used_by(process: Process) -> set[str]:
+    """Return the called processes whose variables, errors or escalations can affect a process."""
+    elements = process.elements.values()
+    catches = any(event.kind in THROWN for element in elements for event in element.events)
+    return {
+        element.call.process_id.text.strip()
+        for element in elements
+        if element.call and (catches or element.outputs or element.call.propagate_all_child_variables)
+    }

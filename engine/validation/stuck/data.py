@@ -1,0 +1,129 @@
+"""What the search knows about the variables on one path, and how a condition splits that knowledge."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+
+from engine.feel.tree import Conjunction, Literal, Name, Node
+from engine.validation.stuck.constraints import related, solve
+from engine.validation.stuck.symbols import Origin, Symbol, negated, substituted, symbols_in, variables_in
+
+Answer = tuple[Symbol, object]
+
+
+@dataclass(frozen=True, slots=True)
+class Data:
+    """The variables as expressions over symbols, and the constraints that earlier gateways put on the symbols."""
+
+    variables: tuple[tuple[str, Node], ...] = ()
+    constraints: frozenset[Node] = frozenset()
+    certain: bool = True  #: False once the path depends on something that the search cannot decide.
+    answers: tuple[Answer, ...] = field(default=(), compare=False)  #: The options picked during the current move.
+
+    def value(self, expression: Node) -> Node:
+        """Evaluate an expression as far as possible. A variable that nothing has set is external data."""
+        known = dict(self.variables)
+        values = tuple((Name(name), known.get(name) or Symbol(name)) for name in sorted(variables_in(expression)))
+        return substituted(expression, values)
+
+    def updated(self, values: Mapping[str, Node]) -> Data:
+        """Return the data with these variables set."""
+        return replace(self, variables=tuple(sorted({**dict(self.variables), **values}.items()))) if values else self
+
+    def only(self, keep: Callable[[str], bool]) -> Data:
+        """Return the data without the other variables."""
+        return replace(self, variables=tuple(item for item in self.variables if keep(item[0])))
+
+    def constrained(self, *constraints: Node) -> Data:
+        """Return the data with further constraints."""
+        return replace(self, constraints=self.constraints.union(constraints))
+
+    def uncertain(self) -> Data:
+        """Return the data of a path that may be impossible."""
+        return replace(self, certain=False)
+
+    def fresh(self, symbol: Symbol) -> Symbol:
+        """Return a copy of a symbol that differs from those of earlier rounds of a loop."""
+        used = {one for node in (*dict(self.variables).values(), *self.constraints) for one in symbols_in(node)}
+        while symbol in used:
+            symbol = replace(symbol, visit=symbol.visit + 1)
+        return symbol
+
+    def bound(self, symbol: Symbol, value: Node) -> Data:
+        """Replace a symbol in all variables."""
+        variables = tuple(
+            (name, substituted(node, ((symbol, value),)) if symbol in symbols_in(node) else node)
+            for name, node in self.variables
+        )
+        return replace(self, variables=variables)
+
+
+@dataclass(frozen=True, slots=True)
+class Branch:
+    """One possible result of testing conditions in order."""
+
+    data: Data
+    holding: tuple[int, ...] = ()  #: The positions of the conditions that are true.
+    failed: bool = False  #: Whether a condition was neither true nor false.
+    assumed: tuple[Node, ...] = ()  #: What this result requires of the symbols.
+    narrows: bool = False  #: Whether that is more than the earlier constraints imply.
+
+
+def branches(
+    data: Data, conditions: Sequence[Node], *, first_only: bool = True, total: bool = True
+) -> Iterator[Branch]:
+    """Yield the possible results of conditions. `total` says that the process continues if none of them holds."""
+    symbols = {symbol for condition in conditions for symbol in symbols_in(data.value(condition))}
+    presumed = [symbol for symbol in symbols if symbol.origin is Origin.PRESUMED]
+    usual = data
+    for symbol in presumed:
+        usual = usual.bound(symbol, Literal(symbol.presumed))
+        data = data.bound(symbol, data.fresh(replace(symbol, origin=Origin.EXTERNAL)))
+    # If the gateway cannot work with the presumed values, the author expects something else to set them.
+    for branch in _tested(usual, conditions, first_only=first_only) if presumed else ():
+        if not branch.failed and (total or branch.holding):
+            data = data.uncertain()
+            yield branch
+    yield from _tested(data, conditions, first_only=first_only)
+
+
+def _tested(data: Data, conditions: Sequence[Node], *, first_only: bool) -> Iterator[Branch]:
+    waiting = [(0, Branch(data))]
+    while waiting:
+        position, branch = waiting.pop()
+        if position == len(conditions) or branch.failed or (first_only and branch.holding):
+            yield _concluded(branch)
+            continue
+        value = branch.data.value(conditions[position])
+        choice = next((symbol for symbol in symbols_in(value) if symbol.origin is Origin.CHOICE), None)
+        if choice is None:
+            waiting += [(position + 1, result) for result in _results(branch, position, value)]
+            continue
+        for option, _label in reversed(choice.options):
+            answers = (*branch.data.answers, (choice, option))
+            picked = replace(branch.data.bound(choice, Literal(option)), answers=answers)
+            waiting.append((position, replace(branch, data=picked)))
+
+
+def _results(branch: Branch, position: int, value: Node) -> Iterator[Branch]:
+    holds = replace(branch, holding=(*branch.holding, position))
+    if isinstance(value, Literal):
+        yield holds if value.value is True else replace(branch, failed=value.value is not False)
+        return
+    context = related(branch.data.constraints.union(branch.assumed), [value])
+    both = ((branch, negated(value)), (holds, value))
+    possible = [(result, constraint) for result, constraint in both if solve(context | {constraint}) is not None]
+    for result, constraint in possible:
+        is_implied = len(possible) == 1
+        yield replace(result, assumed=(*branch.assumed, constraint), narrows=branch.narrows or not is_implied)
+
+
+def _concluded(branch: Branch) -> Branch:
+    """Add a branch's assumptions to its data, as one constraint for each group that shares symbols."""
+    data = branch.data
+    for group in {related(branch.assumed, [one]) | {one} for one in branch.assumed if branch.narrows}:
+        constraint = Conjunction(tuple(one for one in branch.assumed if one in group))
+        solution = solve(related(data.constraints, [constraint]) | {constraint})
+        data = (data if solution is not None and solution.certain else data.uncertain()).constrained(constraint)
+    return replace(branch, data=data)

@@ -1,0 +1,194 @@
+"""How a step changes the variables: its input mappings, its form or other results, and its output mappings."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from itertools import islice
+from typing import Final
+
+from engine.bpmn.walks import walk_from
+from engine.feel.tree import Call, Comparison, Context, Disjunction, If, Literal, Name, Node, parts_of
+from engine.validation.reachability import entries_of
+from engine.validation.stuck.constraints import related
+from engine.validation.stuck.data import Data, branches
+from engine.validation.stuck.steps import Assignment, Graph, Step, root_of
+from engine.validation.stuck.symbols import NULL, REST, TESTS, UNKNOWN, Origin, Symbol, parsed, symbols_in, variables_in
+
+MAX_BRANCHES: Final = 256
+_MAX_VALUES: Final = 24  # of one assignment that reads its own target, such as a counter
+_MAX_PARTS: Final = 200  # of one value
+_SAVED: Final = "\0"  # marks the copy of an outer variable, which is kept while a step has its own scope
+
+
+def trimmed(data: Data, live: Collection[str]) -> Data:
+    """Forget the variables that are not live, and the constraints that concern only those.
+
+    An uncertain path proves nothing about data, so it follows all flows and keeps only outcomes that are still open.
+    """
+    if not data.certain:
+        outcomes = (item for item in data.variables if any(symbol.is_outcome for symbol in symbols_in(item[1])))
+        data = Data(tuple(outcomes), certain=False)
+    variables = tuple(item for item in data.variables if item[0] in live or _SAVED in item[0])
+    constraints = data.constraints and related(data.constraints, [*dict(variables).values(), *map(Symbol, live)])
+    return Data(variables, constraints, data.certain)
+
+
+def forgotten(data: Data, names: Iterable[str]) -> Data:
+    """Return the data with the values of these variables unknown."""
+    return data.updated({name: data.fresh(Symbol(name, Origin.UNKNOWN)) for name in names})
+
+
+class Effects:
+    """Applies steps to data, tracking only the relevant variables."""
+
+    def __init__(self, relevant: frozenset[str]) -> None:
+        self._relevant = relevant
+        self._values: defaultdict[tuple[Step, str], set[Node]] = defaultdict(set)
+        self._initial: dict[Graph, dict[str, Node]] = {}
+        self.truncated = False  #: Whether a step had more possible results than the search follows.
+
+    def initial(self, graph: Graph) -> dict[str, Node]:
+        """Return the values that a process's own variables have before any step sets them."""
+        if graph not in self._initial:
+            declared = {name: Data().value(parsed(value)) for name, value in graph.process.data_objects.items()}
+            steps = graph.steps.values()
+            names = {name for step in steps for name in step.writes_inside}
+            names.update(name for step in steps for inner in step.inside for name in inner.outcomes)
+            names.update(name for name, value in declared.items() if value != NULL)
+            self._initial[graph] = {
+                name: _unset(graph, name, declared.get(name, NULL)) for name in names & self._relevant
+            }
+        return self._initial[graph]
+
+    def enter(self, step: Step, data: Data) -> list[Data]:
+        """Open the step's own scope and apply its input mappings."""
+        saved = {f"{step.key}{_SAVED}{name}": value for name, value in data.variables if _is_local(step, name)}
+        found = self._assign_all(step, [data.updated(saved)], step.inputs)
+        if step.called is None or step.element.call is None:
+            return found
+        if not step.element.call.propagate_all_parent_variables:
+            passed = {root_of(target) for target, _value in step.inputs}
+            found = [one.only(lambda name: name in passed or _SAVED in name) for one in found]
+        return [one.updated({**self.initial(step.called), **dict(one.variables)}) for one in found]
+
+    def leave(self, step: Step, data: Data, *, completed: bool = True) -> list[Data]:
+        """Apply the step's results and output mappings, and close its scope."""
+        if step.called:
+            unset, own = self.initial(step.called), dict(data.variables)
+            data = data.updated({n: v for n, v in _saved(step, data).items() if own.get(n) in (None, unset.get(n))})
+        elif not completed:
+            return [_closed(step, data, ())]
+        data = self._with_undeclared(step, data) if step.has_undeclared_results else data
+        found = self._assign_all(step, self._submitted(step, data), [*step.results, *step.outputs])
+        found = [_closed(step, one, {root_of(target) for target, _value in step.outputs}) for one in found]
+        if step.element.multi_instance or step.element.standard_loop or step.element.ad_hoc:
+            answers = () if step.element.ad_hoc else step.graph.answers
+            found = [forgotten(one, step.writes_inside.difference(answers)) for one in found]
+        return self._assign_all(step, found, [(step.collection, Symbol(step.collection, writer=step.key))])
+
+    def _with_undeclared(self, step: Step, data: Data) -> Data:
+        """Let a handler or message supply what the output mappings read, and perhaps replace computed constants."""
+        read = {name for _target, value in step.outputs for name in variables_in(value)} & self._relevant
+        values: dict[str, Node] = {name: data.fresh(Symbol(name, writer=step.key)) for name in read}
+        for name, value in data.variables if step.exports_results else ():
+            is_answer = name in step.graph.answers and (value != NULL or name != "outcome")
+            if isinstance(value, Literal) and _SAVED not in name and not is_answer:
+                values[name] = Symbol(name, Origin.PRESUMED, presumed=value.value)
+        return data.updated(values)
+
+    def _submitted(self, step: Step, data: Data) -> list[Data]:
+        hidden: list[Assignment] = []
+        for field in step.fields:
+            name = field.symbol.name
+            if name not in self._relevant:
+                continue
+            symbol = data.fresh(field.symbol)
+            if field.hidden_if:
+                previous = f"{name} before {step.key}"
+                data = data.updated({previous: dict(data.variables).get(name, NULL)})
+                hidden.append((name, If(((Disjunction(field.hidden_if), Name(previous)),), Name(name))))
+            limits = (Comparison(sign, symbol, limit) for sign, limit in field.limits)
+            blank = Comparison("=", symbol, NULL)
+            data = data.updated({name: symbol}).constrained(*(Disjunction((limit, blank)) for limit in limits))
+        return self._assign_all(step, [data], hidden)
+
+    def _assign_all(self, step: Step, found: list[Data], assignments: Sequence[Assignment]) -> list[Data]:
+        for target, expression in assignments:
+            if root_of(target) in self._relevant:
+                results = islice((result for data in found for result in _evaluated(data, expression)), MAX_BRANCHES)
+                found = [self._assign(step, data, (target, expression), value) for data, value in results]
+                self.truncated |= len(found) == MAX_BRANCHES
+        return found
+
+    def _assign(self, step: Step, data: Data, assignment: Assignment, value: Node) -> Data:
+        target, expression = assignment
+        name, *members = (part.strip() for part in target.split("."))
+        if name in variables_in(expression) and value not in (seen := self._values[step, target]):
+            if len(seen) >= _MAX_VALUES:
+                return forgotten(data, [name])
+            seen.add(value)
+        if any(islice(parts_of(value), _MAX_PARTS, None)):
+            return forgotten(data, [name])
+        return data.updated({name: _with_member(data.value(Name(name)), members, value) if members else value})
+
+
+def _unset(graph: Graph, name: str, declared: Node) -> Node:
+    """Return an outcome as null if its task can come before any gateway reads it. All else may be start data."""
+    if not isinstance(declared, Literal):
+        return Symbol(name, Origin.UNKNOWN)
+    starts = (graph.steps[start] for start in entries_of(graph.process, graph.process.id))
+    early = walk_from(starts, lambda step: () if name in step.tested else (*step.targets, *step.boundaries))
+    if any(name in inner.outcomes for step in early for inner in step.inside):
+        return declared
+    return Symbol(name, Origin.PRESUMED, presumed=declared.value)
+
+
+def _evaluated(data: Data, expression: Node) -> Iterator[tuple[Data, Node]]:
+    """Yield the possible values of an expression. Tests are decided now, so that later gateways agree with them."""
+    if isinstance(expression, Symbol):
+        yield data, data.fresh(expression)
+    elif isinstance(expression, If):
+        (test, value), *rest = expression.branches
+        otherwise = If(tuple(rest), expression.otherwise) if rest else expression.otherwise
+        for branch in branches(data, [test]):
+            yield from _evaluated(branch.data, value if branch.holding else otherwise)
+    elif isinstance(expression, TESTS) or (isinstance(expression, Call) and expression.function == Name("not")):
+        for branch in branches(data, [expression]):
+            yield branch.data, NULL if branch.failed else Literal(bool(branch.holding))
+    else:
+        yield data, data.value(expression)
+
+
+def _with_member(whole: Node, members: Sequence[str], value: Node) -> Node:
+    if not members:
+        return value
+    if not isinstance(whole, Context) and symbols_in(whole):
+        whole = Context(((REST, whole),))
+    entries = dict(whole.entries) if isinstance(whole, Context) else {}
+    inner = entries.get(members[0], UNKNOWN if REST in entries else NULL)
+    return Context(tuple({**entries, members[0]: _with_member(inner, members[1:], value)}.items()))
+
+
+def _is_local(step: Step, name: str) -> bool:
+    """Return whether a change to a variable inside a step is invisible outside, unless an output mapping sets it."""
+    if _SAVED in name:
+        return False
+    if step.element.call or not (step.exports_results or step.body):
+        return True
+    return any(name == root_of(target) for target, _value in step.inputs)
+
+
+def _saved(step: Step, data: Data) -> dict[str, Node]:
+    prefix = f"{step.key}{_SAVED}"
+    return {name.removeprefix(prefix): value for name, value in data.variables if name.startswith(prefix)}
+
+
+def _closed(step: Step, data: Data, mapped: Collection[str]) -> Data:
+    call, exported = step.element.call, set(mapped)
+    if call and call.propagate_all_child_variables and step.exports_results:
+        exported |= dict(data.variables).keys() - {root_of(target) for target, _value in step.inputs}
+    outer = {name: value for name, value in _saved(step, data).items() if name not in exported}
+    prefix = f"{step.key}{_SAVED}"
+    kept = data.only(lambda name: not name.startswith(prefix) and (name in exported or not _is_local(step, name)))
+    return kept.updated(outer)

@@ -1,0 +1,111 @@
+"""Turns the faults that the search finds into validation problems with a path."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import asdict, dataclass, replace
+from functools import lru_cache
+
+from engine.bpmn.model import ElementKind
+from engine.problems import PathAnswer, PathStep, Problem, Severity, StuckProblem
+from engine.validation.catalogue.structure import JOIN_NEVER_FIRES
+from engine.validation.dead_joins import check_dead_joins
+from engine.validation.report import Report
+from engine.validation.stuck.search import Search
+from engine.validation.stuck.states import Fault, Visit
+from engine.validation.stuck.steps import Source
+
+
+@dataclass(frozen=True, slots=True)
+class Stuck:
+    """A problem in the searched process or in one that it calls. Its path ends at the step where the token stays."""
+
+    process_name: str
+    problem: StuckProblem
+    ahead: frozenset[str]  #: That step and the steps that follow it.
+
+    @property
+    def outer_step(self) -> str:
+        """The ID of that step, or of the searched process's call activity that leads to it."""
+        path = self.problem.path
+        return next(step.element_id for step in reversed(path) if step.process_id == path[0].process_id)
+
+    @property
+    def place(self) -> tuple[str, str]:
+        """The IDs of the process and the step."""
+        return self.problem.path[-1].process_id, self.problem.path[-1].element_id
+
+
+@lru_cache(maxsize=64)
+def find_stuck(source: Source) -> tuple[Stuck, ...]:
+    """Return one problem for each step at which an instance certainly gets stuck."""
+    try:
+        ends = Search(source).run()
+    except RecursionError:  # Forms, expressions or calls are nested too deeply to prove anything.
+        return ()
+    found: dict[Fault, Stuck] = {}
+    for move in sorted(ends, key=lambda move: (not move.state.data.certain, len(move.visits))):
+        fault = move.end
+        if isinstance(fault, Fault) and fault not in found and (move.state.data.certain or _is_structural(fault)):
+            step, process = fault.step, fault.step.graph.process
+            problem = fault.rule.problem(element_id=step.id, file="", line=step.element.line, **_facts(fault))
+            ahead = frozenset(after.id for after in step.ahead)
+            found[fault] = Stuck(process.name or process.id, with_path(problem, _path(move.visits)), ahead)
+    return tuple(found.values())
+
+
+def with_path(problem: Problem, path: Sequence[PathStep]) -> StuckProblem:
+    """Return a problem as an error with the path that proves it."""
+    return StuckProblem(**asdict(replace(problem, severity=Severity.ERROR)), path=tuple(path))
+
+
+def _facts(fault: Fault) -> dict[str, str]:
+    """Add to a dead join's facts whether several of its flows can be taken together, which decides the remedy."""
+    if fault.rule is not JOIN_NEVER_FIRES:
+        return fault.facts
+    join = fault.step
+    for split in join.graph.children(join.element.scope):
+        chooses = split.element.kind in (ElementKind.EXCLUSIVE_GATEWAY, ElementKind.EVENT_BASED_GATEWAY)
+        together = [
+            *([split] if chooses else split.targets),
+            *(e for e in split.boundaries if not e.element.interrupting),
+        ]
+        if sum(join in step.ahead for step in together) > 1:
+            return {**fault.facts, "join": "inclusive"}
+    return fault.facts
+
+
+def _is_structural(fault: Fault) -> bool:
+    """Return whether the flows alone show that a join never continues, whatever the data is."""
+    if fault.rule is not JOIN_NEVER_FIRES:
+        return False
+    report = Report("")
+    check_dead_joins(fault.step.graph.process, report)
+    return any(problem.element_id == fault.step.id for problem in report.problems)
+
+
+def _path(visits: Sequence[Visit]) -> list[PathStep]:
+    """Describe visits. The search picks an answer when a gateway reads it, but the path shows it at its form."""
+    path: list[PathStep] = []
+    latest: dict[str, int] = {}
+    for visit in visits:
+        step, element = visit.step, visit.step.element
+        if visit.flows or step.key not in latest:
+            latest[step.key] = len(path)
+        process_id = step.graph.process.id
+        path.append(
+            PathStep(process_id, step.id, element.name or "", element.kind, visit.flows, tuple(_choices(visit)))
+        )
+        for symbol, value in visit.answers:
+            position = latest.get(symbol.writer, -1)
+            label = next((label for option, label in symbol.options if option == value), "")
+            answer = PathAnswer(symbol.name, value, "" if symbol.is_outcome else symbol.label, label)
+            path[position] = replace(path[position], answers=(*path[position].answers, answer))
+    return path
+
+
+def _choices(visit: Visit) -> Iterator[str]:
+    step = visit.step
+    if len(step.element.outgoing) > 1 and step.element.kind is not ElementKind.PARALLEL_GATEWAY:
+        names = (step.graph.process.flows[flow].name or step.target(flow).element.name for flow in visit.flows)
+        yield from filter(None, names)

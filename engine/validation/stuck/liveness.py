@@ -1,0 +1,61 @@
+"""Finds the variables that can still affect a token's path. The search forgets all others, so that states merge."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable
+
+from engine.bpmn.walks import walk_from
+from engine.validation.stuck.steps import Graph, Step, root_of
+from engine.validation.stuck.symbols import variables_in
+
+
+class Liveness:
+    """A live-variable analysis of a process and the processes that it calls."""
+
+    def __init__(self, graphs: Iterable[Graph]) -> None:
+        steps = [step for graph in graphs for step in graph.steps.values()]
+        sources: defaultdict[str, set[str]] = defaultdict(set)
+        for step in steps:
+            for target, value in (*step.inputs, *step.results, *step.outputs):
+                sources[root_of(target)] |= variables_in(value)
+            for field in step.fields:
+                sources[field.symbol.name].update(*map(variables_in, field.hidden_if))
+        #: The variables that any condition depends on.
+        self.relevant = frozenset(walk_from((name for step in steps for name in step.tested), sources.__getitem__))
+        own = {step: self._reads(step) for step in steps}
+        #: The live variables when a token arrives at each step.
+        self.before = {step: {name for inner in step.inside for name in own[inner]} for step in steps}
+        self._propagate(steps)
+
+    def after_body(self, step: Step) -> set[str]:
+        """Return the live variables when the inside of a sub-process or called process ends."""
+        return self._reads(step).union(*(self.before[after] for after in (*step.targets, *step.boundaries)))
+
+    def _reads(self, step: Step) -> set[str]:
+        names: set[str] = set()
+        for target, value in (*step.results, *(() if step.has_undeclared_results else step.outputs)):
+            if root_of(target) in self.relevant:
+                names |= variables_in(value)
+        names -= {field.symbol.name for field in step.fields if not field.hidden_if}
+        names.update(*(variables_in(value) for target, value in step.inputs if root_of(target) in self.relevant))
+        names.update(*(variables_in(test) for field in step.fields for test in field.hidden_if))
+        return (names | step.tested) & self.relevant
+
+    def _propagate(self, steps: list[Step]) -> None:
+        earlier: defaultdict[Step, list[tuple[Step, frozenset[str]]]] = defaultdict(list)
+        for step in steps:
+            partly = {root_of(target) for target, _value in (*step.results, *step.outputs) if "." in target}
+            partly.update(field.symbol.name for field in step.fields if field.hidden_if)
+            partly.update(root_of(target) for target, _value in step.inputs)
+            for after in step.targets:
+                earlier[after].append((step, step.writes - partly))
+            for event in step.boundaries:
+                earlier[event].append((step, frozenset()))
+        waiting = list(steps)
+        while waiting:
+            after = waiting.pop()
+            for step, overwritten in earlier[after]:
+                if more := self.before[after] - overwritten - self.before[step]:
+                    self.before[step] |= more
+                    waiting.append(step)

@@ -1,0 +1,226 @@
+"""The moves that are possible in a state of one scope."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import dataclass, replace
+from functools import cached_property
+from typing import Final
+
+from engine.bpmn.model import ElementKind, EventDefinition, EventKind
+from engine.bpmn.starts import begins_alone
+from engine.validation.catalogue.structure import CANNOT_END
+from engine.validation.stuck.data import Data, branches
+from engine.validation.stuck.effects import Effects, forgotten
+from engine.validation.stuck.liveness import Liveness
+from engine.validation.stuck.routing import dead_join, departures, is_dead, joined, without
+from engine.validation.stuck.states import Fault, Move, State, Thrown, Token, Visit, ended
+from engine.validation.stuck.steps import THROWN, Graph, Step
+
+_MAX_RACING: Final = 4  # tokens whose order is varied because each of them can end the scope
+
+
+@dataclass(frozen=True)
+class Scope:
+    """A process or sub-process. `keep` names the variables that are read after it ends."""
+
+    graph: Graph
+    id: str
+    keep: frozenset[str]
+    liveness: Liveness
+    effects: Effects
+    explore: Callable[[Scope, Data], Sequence[Move]]  #: Returns the ways in which an inner scope ends.
+
+    @cached_property
+    def triggers(self) -> list[Step]:
+        """The start events of the scope's event sub-processes."""
+        return [start for step in self.graph.children(self.id) for start in step.triggers]
+
+    def live(self, tokens: Iterable[Token]) -> frozenset[str]:
+        """Return the variables that can still matter with tokens at these positions."""
+        places = [*(token.at for token in tokens), *(start.element.scope for start in self.triggers)]
+        return self.keep.union(*(self.liveness.before[self.graph.steps[place]] for place in places))
+
+    def starts(self, data: Data) -> Iterator[Move]:
+        """Yield the first states of the scope, and the results of event sub-processes that can start at any time."""
+        steps = self.graph.children(self.id)
+        alone = tuple(Token(step.id) for step in steps if begins_alone(step.element))
+        starts = [step for step in steps if step.element.kind is ElementKind.START_EVENT or step.element.instantiate]
+        if self.id != self.graph.process.id or not starts:
+            yield Move(State((*alone, *(Token(start.id) for start in starts)), data), ())
+        else:
+            # Several start messages can belong to one instance.
+            shared = sum(any(event.message for event in start.catches) for start in starts) > 1
+            yield from (
+                Move(State((*alone, Token(one.id)), data.uncertain() if shared else data), ()) for one in starts
+            )
+        for start in self.triggers:
+            if _fires_freely(start, steps) or not start.element.interrupting:
+                later = forgotten(data, {name for step in steps for name in step.writes_inside})
+                moves = self._execute(self.graph.steps[start.element.scope], State((), later))
+                yield from (move for move in moves if start.element.interrupting or isinstance(move.end, Fault))
+
+    def moves(self, state: State) -> Iterator[Move]:
+        """Yield the moves of the token that goes next."""
+        steps, movable = self.graph.steps, self.movable(state)
+        joins = [steps[name] for name in dict.fromkeys(token.at for token in state.tokens if token.flow)]
+        for join in () if movable and not steps[movable[0].at].delay else joins:
+            if (rest := joined(join, state.tokens)) is not None:
+                yield from departures(join, state._replace(tokens=rest))
+                return
+            if movable and is_dead(join, state.tokens) and not any(one.element.interrupting for one in self.triggers):
+                fault = dead_join(self.graph, [token for token in state.tokens if token.at == join.id])
+                yield ended(state, (Visit(join),), fault)
+                return
+        if not movable:
+            yield from self._blocked(state, joins)
+            return
+        while movable:
+            has_moved = False
+            for move in self._first_moves(state, movable):
+                has_moved = True
+                yield move
+            movable = [] if has_moved else movable[1:]
+
+    def _first_moves(self, state: State, movable: Sequence[Token]) -> Iterator[Move]:
+        """Move the first token. One order of branches is enough, unless that token can cut the others short."""
+        first = self.graph.steps[movable[0].at]
+        movable = [token for token in movable if not token.postponed] or movable
+        racing = movable if len(movable) <= _MAX_RACING else [movable[0], movable[-1]]
+        for token in racing if first.delay and first.can_abort else movable[:1]:
+            step = self.graph.steps[token.at]
+            data = state.data.uncertain() if step.delay > first.delay else state.data
+            others = State(without(state.tokens, [token]), data, state.escalated)
+            yield from self._execute(step, others)
+            yield from self._boundary_moves(step, token, others)
+
+    def movable(self, state: State) -> list[Token]:
+        """Return the tokens that are not at a join, in the order in which they move."""
+
+        def order(token: Token) -> tuple[int, ...]:
+            step = self.graph.steps[token.at]
+            return token.postponed, step.delay, step.can_abort, len(step.ahead)
+
+        tokens = [token for token in dict.fromkeys(state.tokens) if not token.flow]
+        return sorted(tokens, key=order) if len(tokens) > 1 else tokens
+
+    def may_stop_loop(self, step: Step, others: Iterable[Token]) -> bool:
+        """Return whether an event or another token could end a loop through, or inside, this step."""
+        rivals = [self.graph.steps[token.at] for token in others if not token.flow]
+        rivals += [self.graph.steps[start.element.scope] for start in self.triggers]
+        if any(start.element.interrupting for start in self.triggers) or any(rival.can_abort for rival in rivals):
+            return True
+        live = self.liveness.before[step]
+        return step.can_end and any(live & after.writes_inside for rival in rivals for after in rival.ahead)
+
+    def _blocked(self, state: State, joins: Sequence[Step]) -> Iterator[Move]:
+        """Let an inclusive join continue if it waits only for other joins. Without one, the scope is stuck."""
+        lenient = [join for join in joins if join.element.kind is not ElementKind.PARALLEL_GATEWAY]
+        if lenient:
+            join = min(lenient, key=self.graph.children(self.id).index)
+            rest = without(state.tokens, {token for token in state.tokens if token.at == join.id})
+            yield from departures(join, state._replace(tokens=rest))
+        else:
+            fault = dead_join(self.graph, state.tokens)
+            yield ended(state, (Visit(fault.step),), fault)
+
+    def _boundary_moves(self, step: Step, token: Token, state: State) -> Iterator[Move]:
+        for event in step.boundaries:
+            interrupts = event.element.interrupting
+            if (interrupts or not token.fired) and _fires_freely(event, step.body):
+                data = forgotten(
+                    state.data, step.writes_inside - step.writes - self.graph.answers if interrupts else ()
+                )
+                tokens = (*state.tokens, Token(event.id), *(() if interrupts else [token._replace(fired=event.id)]))
+                data = data.uncertain() if event.is_internal and state.tokens else data
+                yield Move(State(tokens, data, state.escalated), (Visit(step),))
+
+    def _execute(self, step: Step, state: State) -> Iterator[Move]:
+        for data in self.effects.enter(step, state.data):
+            if not step.body or step.element.ad_hoc:
+                yield from self._complete(step, state._replace(data=data))
+                continue
+            keep = self.liveness.after_body(step) | self.live(state.tokens)
+            graph, name = (step.called, step.called.process.id) if step.called else (self.graph, step.id)
+            for result in self.explore(replace(self, graph=graph, id=name, keep=frozenset(keep)), data):
+                visits = (Visit(step, (), data.answers), *result.visits)
+                yield from _after(visits, self._resume(step, state, result))
+
+    def _resume(self, step: Step, state: State, result: Move) -> Iterator[Move]:
+        """Continue after the inside of a sub-process or called process has ended."""
+        state, end = state._replace(data=result.state.data), result.end
+        for thrown in result.state.escalated:
+            catcher = _catcher(step.boundaries, thrown) or _catcher(self.triggers, thrown)
+            if catcher is None:
+                state = state._replace(escalated=(*state.escalated, thrown))
+            elif catcher.element.interrupting:
+                return  # The inside never got this far.
+            elif catcher in step.boundaries:
+                state = state._replace(tokens=(*state.tokens, Token(catcher.id)))
+        if end is None:
+            yield from self._complete(step, state)
+        elif isinstance(end, Thrown):
+            for data in self.effects.leave(step, state.data, completed=False):
+                yield from self._throw(step, state._replace(data=data), end)
+        else:
+            has_exit = any(event.element.interrupting or event.can_abort for event in step.boundaries)
+            if end.rule is not CANNOT_END or not (has_exit or self.may_stop_loop(step, state.tokens)):
+                yield ended(state, (), end)
+
+    def _complete(self, step: Step, state: State) -> Iterator[Move]:
+        results = self.effects.leave(step, state.data)
+        if step.exit_test:
+            test, wanted = step.exit_test
+            results = [one.data for data in results for one in branches(data, [test]) if bool(one.holding) is wanted]
+        for data in results:
+            yield from self._depart(step, state._replace(data=data))
+
+    def _depart(self, step: Step, state: State) -> Iterator[Move]:
+        for event in step.throws:
+            if event.kind is EventKind.TERMINATE:
+                yield ended(state, (Visit(step),))
+                return
+            if event.kind in THROWN:
+                thrown = _thrown(event)
+                state = state._replace(data=state.data.uncertain()) if event.code and event.code.is_feel else state
+                yield from _after((Visit(step),), self._throw(step, state, thrown))
+                catcher = _catcher(self.triggers, thrown)
+                if event.kind is not EventKind.ESCALATION or (catcher and catcher.element.interrupting):
+                    return
+                state = state if catcher else state._replace(escalated=(*state.escalated, thrown))
+        yield from departures(step, state)
+
+    def _throw(self, step: Step, state: State, thrown: Thrown) -> Iterator[Move]:
+        """Yield the moves in which something thrown at, or inside, a step interrupts it."""
+        catcher = _catcher(step.boundaries, thrown) or _catcher(() if step.triggers else self.triggers, thrown)
+        if catcher is None:
+            yield ended(state, (), thrown)
+        elif catcher.element.interrupting and catcher in step.boundaries:
+            yield Move(state._replace(tokens=(*state.tokens, Token(catcher.id))), ())
+        elif catcher.element.interrupting:
+            yield from self._execute(self.graph.steps[catcher.element.scope], state._replace(tokens=()))
+
+
+def _after(visits: tuple[Visit, ...], moves: Iterable[Move]) -> Iterator[Move]:
+    return (move._replace(visits=(*visits, *move.visits)) for move in moves)
+
+
+def _thrown(event: EventDefinition) -> Thrown:
+    return Thrown(event.kind, event.code.text if event.code else "")
+
+
+def _catcher(events: Iterable[Step], thrown: Thrown) -> Step | None:
+    candidates = [(step, event) for step in events for event in step.catches if event.kind is thrown.kind]
+    exact = (step for step, event in candidates if _thrown(event) == thrown)
+    general = (step for step, event in candidates if event.code is None or event.any_code)
+    return next(exact, None) or next(general, None)
+
+
+def _fires_freely(event: Step, body: Sequence[Step]) -> bool:
+    """Return whether an event can occur without a throw event in the body that it watches."""
+    if not body or any(one.kind not in THROWN for one in event.catches):
+        return True
+    inside = [inner for step in body for inner in step.inside]
+    if any(_catcher([event], _thrown(one)) for step in inside for one in step.throws):
+        return False
+    return event.element.event_kind is EventKind.ERROR and any(step.element.work for step in inside)

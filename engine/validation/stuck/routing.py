@@ -1,0 +1,119 @@
+"""Which flows a token takes, and when a join continues. These are the interpreter's rules, applied to symbols."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
+
+from engine.bpmn.model import ElementKind
+from engine.feel.json_values import spelled
+from engine.feel.tree import Literal, Node, parts_of
+from engine.validation.catalogue.structure import CASE_MISSING, JOIN_NEVER_FIRES
+from engine.validation.condition_cases import is_variable, path_of
+from engine.validation.stuck.constraints import Solution, related, solve
+from engine.validation.stuck.data import Branch, Data, branches
+from engine.validation.stuck.states import Fault, Move, State, Token, Visit, ended
+from engine.validation.stuck.steps import Graph, Step
+from engine.validation.stuck.symbols import UNKNOWN, Origin, Symbol
+
+
+def departures(step: Step, state: State) -> Iterator[Move]:
+    """Yield the ways in which a token leaves a completed step. `state` has only the other tokens."""
+    element, data = step.element, state.data
+    is_exact = element.kind is not ElementKind.COMPLEX_GATEWAY and element.start_quantity == 1
+    if not is_exact or step.tested & step.graph.volatile or UNKNOWN in step.conditions:
+        data = Data(certain=False)
+    if element.kind is ElementKind.EVENT_BASED_GATEWAY and element.event_gateway_type != "Parallel":
+        data = data.uncertain() if step.delay > 1 else data
+        yield from (_along(step, [flow], state, data) for flow in element.outgoing)
+    elif element.kind is ElementKind.PARALLEL_GATEWAY or not step.flows:
+        yield _along(step, element.outgoing, state, data)
+    else:
+        default = [flow for flow in element.outgoing if flow == element.default_flow]
+        is_exclusive = element.kind is ElementKind.EXCLUSIVE_GATEWAY
+        for branch in branches(data, step.conditions, first_only=is_exclusive, total=bool(default)):
+            flows = [step.flows[position] for position in branch.holding] or default
+            yield (
+                _along(step, flows, state, branch.data)
+                if flows and not branch.failed
+                else _no_flow(step, state, branch)
+            )
+
+
+def _along(step: Step, flows: Sequence[str], state: State, data: Data) -> Move:
+    tokens = [Token(step.target(flow).id, flow if step.target(flow).is_join else "") for flow in flows]
+    if step.id in step.graph.links:
+        tokens = [Token(step.graph.links[step.id])]
+    after = State((*state.tokens, *tokens * step.element.completion_quantity), data, state.escalated)
+    return Move(after, (Visit(step, tuple(flows), data.answers),))
+
+
+def _no_flow(step: Step, state: State, branch: Branch) -> Move:
+    data = branch.data
+    solution = solve(related(data.constraints, branch.assumed).union(branch.assumed)) or Solution()
+    example = dict(solution.example)
+    typed = {term: value for term, value in example.items() if isinstance(term, Symbol) and term.origin is Origin.TYPED}
+    external = example.keys() - typed.keys()
+    # The diagram does not say which combinations of external values occur, nor what a function can return.
+    occurs = solution.expected and len(external) <= 1 and all(map(is_variable, external))
+    # A default flow does not help a condition that is neither true nor false; other rules report those.
+    if (branch.assumed and not occurs) or (branch.failed and step.element.default_flow):
+        data = data.uncertain()
+    elif not branch.assumed and any(symbol.is_outcome for symbol, _value in data.answers):
+        data = replace(data, certain=True)  # The outcome alone decides, whichever path led to its task.
+    fault = Fault(CASE_MISSING, step, {"case": _case(step, data, example)})
+    return ended(state._replace(data=data), (Visit(step, (), (*data.answers, *typed.items())),), fault)
+
+
+def _case(step: Step, data: Data, example: dict[Node, object]) -> str:
+    values = {}
+    for term in (part for condition in step.conditions for part in parts_of(condition) if is_variable(part)):
+        value = data.value(term)
+        if isinstance(value, Literal) or value in example:
+            values[path_of(term)] = value.value if isinstance(value, Literal) else example[value]
+    return ", ".join(f"{name} = {spelled(value)}" for name, value in sorted(values.items()))
+
+
+def joined(join: Step, tokens: Sequence[Token]) -> tuple[Token, ...] | None:
+    """Return the tokens that remain when a join continues, or None if it must wait."""
+    filled = {token.flow for token in tokens if token.at == join.id}
+    if empty := set(join.element.incoming) - filled:
+        if join.element.kind is ElementKind.PARALLEL_GATEWAY:
+            return None
+        for step in {join.graph.steps[token.at] for token in tokens} - {join}:
+            if empty & step.flows_before(join) and not filled & step.flows_before(join, events=False):
+                return None
+    return without(tokens, (Token(join.id, flow) for flow in filled))
+
+
+def is_dead(join: Step, tokens: Sequence[Token]) -> bool:
+    """Return whether no token can reach a flow that a parallel join needs, and none can end the scope instead."""
+    if join.element.kind is not ElementKind.PARALLEL_GATEWAY:
+        return False
+    others = {join.graph.steps[token.at] for token in tokens} - {join}
+    reachable = {flow for step in others for flow in step.flows_before(join)}
+    if reachable.union(token.flow for token in tokens).issuperset(join.element.incoming):
+        return False
+    passed = others.union(map(join.target, reachable))
+    return not any(step.aborts for step in passed)
+
+
+def without(tokens: Sequence[Token], taken: Iterable[Token]) -> tuple[Token, ...]:
+    """Remove one occurrence of each taken token."""
+    rest = list(tokens)
+    for token in taken:
+        rest.remove(token)
+    return tuple(rest)
+
+
+def dead_join(graph: Graph, tokens: Sequence[Token]) -> Fault:
+    """Return the fault of tokens that wait at joins forever. It names the join that holds up the others."""
+    joins = [graph.steps[name] for name in dict.fromkeys(token.at for token in tokens)]
+    missing = {join: [flow for flow in join.element.incoming if Token(join.id, flow) not in tokens] for join in joins}
+
+    def blockers(join: Step) -> int:
+        others = (other for other in joins if other is not join)
+        return sum(not other.flows_before(join).isdisjoint(missing[join]) for other in others)
+
+    first = min(joins, key=blockers)
+    return Fault(JOIN_NEVER_FIRES, first, {"flows": ", ".join(missing[first])})

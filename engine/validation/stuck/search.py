@@ -1,0 +1,174 @@
+"""A bounded search of the states of a process, one scope at a time."""
+
+from __future__ import annotations
+
+import heapq
+from collections import Counter, defaultdict
+from collections.abc import Iterator, Sequence
+from itertools import islice
+from typing import Final
+
+from engine.bpmn.walks import walk_from
+from engine.validation.catalogue.structure import CANNOT_END
+from engine.validation.stuck.data import Data
+from engine.validation.stuck.effects import MAX_BRANCHES, Effects, trimmed
+from engine.validation.stuck.liveness import Liveness
+from engine.validation.stuck.moves import Scope
+from engine.validation.stuck.routing import dead_join, without
+from engine.validation.stuck.states import Fault, Move, State, Token, Visit, ended
+from engine.validation.stuck.steps import Graph, Source
+from engine.validation.stuck.symbols import reads_clock
+
+MAX_MOVES: Final = 20_000
+_MAX_FIRINGS: Final = 2  # of non-interrupting boundary events on one path through a scope
+_MAX_COPIES: Final = 3  # of one token or escalation; a loop that makes more is not followed further
+
+
+class Search:
+    """Finds the ways in which a process ends or gets stuck."""
+
+    def __init__(self, source: Source) -> None:
+        graphs: dict[Source, Graph] = {}
+        graph = Graph(source, graphs)
+        liveness = Liveness(graphs.values())
+        self._root = Scope(graph, graph.process.id, frozenset(), liveness, Effects(liveness.relevant), self._explore)
+        self._known: dict[tuple[Scope, Data], Sequence[Move]] = {}
+        self.moves = 0  #: The number of moves made so far.
+
+    def run(self) -> Sequence[Move]:
+        """Return a path to each distinct end, including faults."""
+        return self._explore(self._root, Data().updated(self._root.effects.initial(self._root.graph)))
+
+    def _explore(self, scope: Scope, data: Data) -> Sequence[Move]:
+        data = trimmed(data, scope.live(Token(step.id) for step in scope.graph.children(scope.id)))
+        if (scope, data) not in self._known:
+            # An inner scope leaves half of the remaining moves for what follows it.
+            limit = MAX_MOVES if scope is self._root else (self.moves + MAX_MOVES) // 2
+            space = _StateSpace(scope, data)
+            while self.moves < limit and (space.queue or space.postpone_loop()):
+                made = space.expand()
+                self.moves += made
+            self._known[scope, data] = [*space.ends.values(), *space.endless_loops()]
+        return self._known[scope, data]
+
+
+class _StateSpace:
+    """The states of one scope that have been reached, numbered in the order of discovery."""
+
+    def __init__(self, scope: Scope, data: Data) -> None:
+        self._scope = scope
+        self._numbers: dict[State, int] = {}
+        self._states: list[State] = []
+        self._origins: list[tuple[int | None, tuple[Visit, ...]]] = []
+        self._fired: list[int] = []  # the number of non-interrupting events on the path to each state
+        self._following: dict[int, list[int]] = {}  # only for states whose moves all stay among the known states
+        self._earlier: defaultdict[int | None, list[int]] = defaultdict(list)  # None stands for any end
+        self._ending: set[int | None] = {None}  # the states from which an end, or a postponement, was reached
+        self._arrivals: Counter[object] = Counter()
+        self.queue: list[tuple[bool, int, int]] = []
+        self.ends: dict[object, Move] = {}
+        for move in scope.starts(data):
+            self._add(None, move)
+
+    def expand(self) -> int:
+        """Make the moves of the next state, and return their number."""
+        number = heapq.heappop(self.queue)[-1]
+        reached = [self._add(number, move) for move in islice(self._scope.moves(self._states[number]), MAX_BRANCHES)]
+        if 0 < len(reached) < MAX_BRANCHES and None not in reached:
+            self._following[number] = [one for one in reached if one is not None]
+        return len(reached)
+
+    def postpone_loop(self) -> bool:
+        """Let the other tokens move where one token's loop never ends. Return whether that gave a new state."""
+        for number in reversed(range(len(self._states))):
+            state = self._states[number]
+            tokens = [] if number in self._ending else [one for one in self._scope.movable(state) if not one.postponed]
+            step = self._scope.graph.steps[tokens[0].at] if len(tokens) > 1 else None
+            if step and step.delay and any(step in after.ahead for after in (*step.targets, *step.boundaries)):
+                later = (*without(state.tokens, tokens[:1]), tokens[0]._replace(postponed=True))
+                self._add(number, Move(state._replace(tokens=later), ()))
+                self._link(number, None)
+                self._following.pop(number, None)
+                if self.queue:
+                    return True
+        return False
+
+    def _link(self, origin: int | None, target: int | None) -> None:
+        if origin is None:
+            return
+        self._earlier[target].append(origin)
+        if target in self._ending and origin not in self._ending:
+            self._ending |= set(walk_from([origin], lambda number: set(self._earlier[number]) - self._ending))
+
+    def _add(self, origin: int | None, move: Move) -> int | None:
+        tokens, data, escalated = move.state
+        data = Data(certain=data.certain) if isinstance(move.end, Fault) else trimmed(data, self._scope.live(tokens))
+        state = State(tuple(sorted(tokens)), data, tuple(sorted(escalated)))
+        if not tokens:
+            self._link(origin, None)
+            if (state, move.end) not in self.ends:
+                self.ends[state, move.end] = Move(state, (*self._path(origin), *move.visits), move.end)
+            return None
+        copies = Counter(item for item in (*tokens, *escalated))
+        if max(copies.values()) > _MAX_COPIES and self._arrivals[frozenset(copies)]:
+            return None
+        fired = 0 if origin is None else self._fired[origin]
+        if move.visits and (last := move.visits[-1].step.element).attached_to and not last.interrupting:
+            fired += 1
+            if fired > _MAX_FIRINGS and state not in self._numbers:
+                return None
+        number = self._numbers.setdefault(state, len(self._states))
+        if number == len(self._states):
+            self._states.append(state)
+            self._fired.append(fired)
+            self._origins.append((origin, move.visits))
+            # Steps that were seldom reached go first, so that one part with many states cannot use up the limit.
+            place = (data.certain, move.visits[-1][:2] if move.visits else None)
+            heapq.heappush(self.queue, (not data.certain, self._arrivals[place], number))
+            self._arrivals.update([place, frozenset(copies)])
+        self._link(origin, number)
+        return number
+
+    def _path(self, number: int | None) -> list[Visit]:
+        backwards: list[Visit] = []
+        while number is not None:
+            number, visits = self._origins[number]
+            backwards += reversed(visits)
+        return backwards[::-1]
+
+    def endless_loops(self) -> Iterator[Move]:
+        """Yield a path into a set of states that no choice or event can leave, if there is one."""
+        trapped = set(range(len(self._states)))
+        trapped -= set(walk_from(trapped - self._following.keys(), self._earlier.__getitem__))
+        trapped -= set(walk_from(filter(self._may_escape, trapped), self._earlier.__getitem__))
+        first = min((number for number in trapped if self._states[number].data.certain), default=None)
+        if first is None or self._scope.effects.truncated:
+            return
+        walked: dict[int, None] = {}
+        while first not in walked:
+            walked[first] = None
+            first = self._following[first][0]
+        cycle = list(walked)[list(walked).index(first) :]
+        fault = self._loop_fault([self._states[number] for number in cycle])
+        state = self._states[first]._replace(data=Data())
+        last = next(self._scope.moves(self._states[cycle[-1]])).visits
+        yield ended(state, (*self._path(cycle[-1]), *last, Visit(fault.step)), fault)
+
+    def _may_escape(self, number: int) -> bool:
+        """Return whether something that the search does not model could lead out of a state."""
+        scope, state = self._scope, self._states[number]
+        token, *others = scope.movable(state) or state.tokens
+        step = scope.graph.steps[token.at]
+        # Handlers and the clock can change data without the diagram saying so.
+        is_open = bool(step.body or not step.tested <= scope.graph.answers or any(map(reads_clock, step.conditions)))
+        return (step.can_end and is_open) or scope.may_stop_loop(step, others)
+
+    def _loop_fault(self, cycle: Sequence[State]) -> Fault:
+        graph = self._scope.graph
+        steps = [graph.steps[token.at] for state in cycle for token in self._scope.movable(state)[:1]]
+        # A reminder loop that would have been terminated after a dead join is not the cause.
+        reachable = {step.id for token in self._scope.movable(cycle[0]) for step in graph.steps[token.at].ahead}
+        dead = [one for one in cycle[0].tokens if one.at not in reachable and all(one in s.tokens for s in cycle)]
+        if dead or not steps:
+            return dead_join(graph, dead or cycle[0].tokens)
+        return Fault(CANNOT_END, steps[0], {"elements": ", ".join(dict.fromkeys(step.id for step in steps))})

@@ -1,0 +1,65 @@
+"""The states of one scope, the moves between them, and the ways in which a scope ends."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from typing import NamedTuple
+
+from engine.bpmn.model import EventKind
+from engine.problems import Rule
+from engine.validation.stuck.data import Answer, Data
+from engine.validation.stuck.steps import Step
+
+
+class Token(NamedTuple):
+    """A position in a scope."""
+
+    at: str
+    flow: str = ""  #: At a join, the flow on which the token arrived.
+    fired: str = ""  #: The non-interrupting boundary event that has fired at this activity.
+    postponed: bool = False  #: Whether it moves last, because its loop kept the other tokens from moving.
+
+
+class Thrown(NamedTuple):
+    """An error, escalation or cancellation."""
+
+    kind: EventKind
+    code: str
+
+
+class State(NamedTuple):
+    """The tokens and data of a scope, and the escalations that it has sent to the scopes around it."""
+
+    tokens: tuple[Token, ...]
+    data: Data
+    escalated: tuple[Thrown, ...] = ()
+
+
+class Visit(NamedTuple):
+    """A step on a path, with the flows that the token took and the form answers that decided them."""
+
+    step: Step
+    flows: tuple[str, ...] = ()
+    answers: tuple[Answer, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class Fault:
+    """The reason why a token cannot continue at a step."""
+
+    rule: Rule
+    step: Step
+    facts: dict[str, str] = field(compare=False)
+
+
+class Move(NamedTuple):
+    """Visits that lead to a state. The scope is over if the state has no tokens; `end` is set unless it completed."""
+
+    state: State
+    visits: tuple[Visit, ...]
+    end: Thrown | Fault | None = None
+
+
+def ended(state: State, visits: tuple[Visit, ...], end: Thrown | Fault | None = None) -> Move:
+    """Return a move that ends the scope."""
+    return Move(state._replace(tokens=()), visits, end)

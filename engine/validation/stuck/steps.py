@@ -1,0 +1,270 @@
+"""The graph that the search walks: each element with its neighbours and the variables that it reads and writes."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+from functools import cached_property
+from typing import Final
+
+from engine.bpmn.links import link_targets
+from engine.bpmn.model import Element, ElementKind, EventDefinition, EventKind, Process
+from engine.bpmn.starts import awaited_by
+from engine.bpmn.walks import walk_from
+from engine.feel.tree import Node
+from engine.validation.coverage import Forms
+from engine.validation.stuck.fields import Field, fields_of
+from engine.validation.stuck.symbols import Symbol, parsed, parsed_condition, variables_in
+
+Assignment = tuple[str, Node]
+THROWN: Final = frozenset({EventKind.ERROR, EventKind.ESCALATION, EventKind.CANCEL})
+_SENT: Final = frozenset({EventKind.MESSAGE, EventKind.SIGNAL})
+_THROWING: Final = frozenset({ElementKind.END_EVENT, ElementKind.INTERMEDIATE_THROW_EVENT})
+_JOINS: Final = frozenset({ElementKind.PARALLEL_GATEWAY, ElementKind.INCLUSIVE_GATEWAY, ElementKind.COMPLEX_GATEWAY})
+
+
+@dataclass(frozen=True, slots=True)
+class Source:
+    """A process version with its forms, and the version that each call activity calls. Equal content is equal."""
+
+    content_hash: str
+    process: Process = field(compare=False)
+    forms: Forms = field(compare=False)
+    calls: tuple[tuple[str, Source], ...] = ()
+    tables: tuple[tuple[str, Node], ...] = ()  #: The expressions of the decisions that it is known to use, by ID.
+
+
+def root_of(target: str) -> str:
+    """Return the variable of a target such as `review.outcome`."""
+    return target.partition(".")[0].strip()
+
+
+class Graph:
+    """The steps of one process."""
+
+    def __init__(self, source: Source, built: dict[Source, Graph]) -> None:
+        """Build the graph and those of the called processes, and add them to `built`."""
+        self.process = source.process
+        self.tables = dict(source.tables)
+        self.links = link_targets(self.process)
+        calls = {name: built.get(called) or Graph(called, built) for name, called in source.calls}
+        self.steps: Mapping[str, Step] = {
+            name: Step(self, element, source.forms, calls.get(name)) for name, element in self.process.elements.items()
+        }
+        built[source] = self
+
+    def children(self, scope: str) -> list[Step]:
+        """Return the steps directly inside the process or a sub-process."""
+        return [self.steps[name] for name in self.process.children.get(scope, ())]
+
+    @cached_property
+    def answers(self) -> frozenset[str]:
+        """The variables that only forms set."""
+        computed = {name for step in self.steps.values() for name in step.writes - step.answers}
+        return frozenset(name for step in self.steps.values() for name in step.answers) - computed
+
+    @cached_property
+    def volatile(self) -> frozenset[str]:
+        """The variables that the process changes beside its flow, in compensation or in event sub-processes."""
+        return frozenset(
+            name
+            for step in self.steps.values()
+            if step.element.for_compensation
+            or any(start.is_internal and not start.element.interrupting for start in step.triggers)
+            for name in step.writes_inside
+        )
+
+
+class Step:
+    """One element of a process."""
+
+    def __init__(self, graph: Graph, element: Element, forms: Forms, called: Graph | None) -> None:
+        self.graph, self.element, self.called = graph, element, called
+        self.id = element.id
+        self.key = f"{graph.process.id} {element.id}"
+        form = forms.get((element.user_task.form_id or "").strip()) if element.user_task else None
+        self.has_form = form is not None
+        self.fields: list[Field] = list(fields_of(form or {}, self.key))
+        self.throws = element.events if element.kind in _THROWING else ()
+        self.catches = () if element.kind in _THROWING else awaited_by(element)
+        self.is_join = element.kind in _JOINS and len(element.incoming) > 1
+        self.flows = [flow for flow in element.outgoing if flow != element.default_flow]
+        self.conditions = [parsed_condition(graph.process.flows[flow].condition) for flow in self.flows]
+        self.inputs = list(self._inputs())
+        self.results = list(self._results())
+        self.outputs = [(one.target, parsed(one.source)) for one in element.outputs]
+        self.exports_results = element.brings_all or not element.outputs
+        self._flows_before: dict[tuple[Step, bool], set[str]] = {}
+
+    def _inputs(self) -> Iterator[Assignment]:
+        element = self.element
+        if element.multi_instance and (item := element.multi_instance.input_element):
+            yield item, Symbol(item, writer=self.key)
+        yield from ((name, parsed(value)) for name, value in element.data_objects.items())
+        yield from ((one.target, parsed(one.source)) for one in element.inputs)
+
+    def _results(self) -> Iterator[Assignment]:
+        script, decision = self.element.script, self.element.decision
+        if script and script.result_variable:
+            yield script.result_variable, parsed(script.expression)
+        names = [name for event in self.catches for name in (event.code_variable, event.message_variable)]
+        if decision and decision.result_variable:
+            is_plain = not (decision.result_as or decision.decision_id.is_feel or decision.version_tag)
+            table = self.graph.tables.get(decision.decision_id.text) if is_plain else None
+            yield decision.result_variable, table or Symbol(decision.result_variable, writer=self.key)
+        yield from ((name, Symbol(name, writer=self.key)) for name in names if name)
+
+    def target(self, flow: str) -> Step:
+        """Return the step that a flow leads to."""
+        return self.graph.steps[self.graph.process.flows[flow].target]
+
+    def flows_before(self, join: Step, *, events: bool = True) -> set[str]:
+        """Return the flows that a token here can reach without passing a join, with or without boundary events."""
+
+        def following(step: Step) -> list[Step]:
+            return [after for after in (*step.targets, *(step.boundaries if events else ())) if after is not join]
+
+        if (join, events) not in self._flows_before:
+            flows = {flow for step in walk_from([self], following) for flow in step.element.outgoing}
+            self._flows_before[join, events] = flows
+        return self._flows_before[join, events]
+
+    @cached_property
+    def boundaries(self) -> list[Step]:
+        """The boundary events that can send a token."""
+        events = (self.graph.steps[name] for name in self.element.boundary)
+        return [event for event in events if event.element.event_kind is not EventKind.COMPENSATE]
+
+    @cached_property
+    def targets(self) -> list[Step]:
+        """The steps that follow when this one completes."""
+        link = self.graph.links.get(self.id)
+        return [self.graph.steps[link]] if link else [self.target(flow) for flow in self.element.outgoing]
+
+    @cached_property
+    def ahead(self) -> frozenset[Step]:
+        """This step and all steps of its scope that a token can reach from it."""
+        return frozenset(walk_from([self], lambda step: (*step.targets, *step.boundaries)))
+
+    @cached_property
+    def body(self) -> list[Step]:
+        """The steps directly inside a sub-process or called process."""
+        return self.called.children(self.called.process.id) if self.called else self.graph.children(self.id)
+
+    @cached_property
+    def inside(self) -> list[Step]:
+        """This step and all steps inside it, at any depth."""
+        return list(walk_from([self], lambda step: step.body))
+
+    @cached_property
+    def triggers(self) -> list[Step]:
+        """The start events of an event sub-process."""
+        body = self.body if self.element.triggered_by_event else ()
+        return [step for step in body if step.element.kind is ElementKind.START_EVENT]
+
+    @cached_property
+    def can_end(self) -> bool:
+        """Whether any flows lead from here to an end."""
+        return any(not step.targets or step.aborts for step in self.ahead)
+
+    @cached_property
+    def aborts(self) -> bool:
+        """Whether this step may end its scope while other tokens are still in it."""
+        thrown = any(event.kind in THROWN for step in self.inside for event in step.throws)
+        return thrown or any(event.kind is EventKind.TERMINATE for event in self.throws)
+
+    @cached_property
+    def can_abort(self) -> bool:
+        """Whether a token here can reach a step that `aborts`."""
+        return any(step.aborts for step in self.ahead)
+
+    @cached_property
+    def is_internal(self) -> bool:
+        """Whether other parts of the process determine if this event occurs."""
+        if any(event.kind in (EventKind.CONDITIONAL, EventKind.ESCALATION) for event in self.catches):
+            return True
+        names = {_name_of(event) for event in self.catches if event.kind in _SENT}
+        for step in self.graph.steps.values() if names else ():
+            is_sender = step.element.kind is ElementKind.SEND_TASK
+            sent = [EventDefinition(EventKind.MESSAGE, message=step.element.message)] if is_sender else step.throws
+            shared = [event for event in step.catches if event.kind is EventKind.SIGNAL and step is not self]
+            if not names.isdisjoint(map(_name_of, (*sent, *shared))):
+                return True
+        return False
+
+    @cached_property
+    def delay(self) -> int:
+        """0 if the step runs at once, 1 if it waits for a person or event, 2 if it may wait for another token."""
+        if self.element.kind in (ElementKind.START_EVENT, ElementKind.BOUNDARY_EVENT):
+            return 0
+        if self.element.kind is ElementKind.EVENT_BASED_GATEWAY:
+            return 1 + any(step.is_internal for step in self.targets)
+        waits = bool(self.catches or self.element.call) or self.element.kind is ElementKind.USER_TASK
+        return max([waits + self.is_internal, *(step.delay for step in self.body)])
+
+    @cached_property
+    def has_undeclared_results(self) -> bool:
+        """Whether the step may return variables that the diagram does not name."""
+        element = self.element
+        return bool(
+            element.work
+            or (element.call and not self.called)
+            or (element.kind is ElementKind.USER_TASK and not self.has_form)
+            or any(one and one.result_as == "variables" for one in (element.script, element.decision))
+            or any(event.kind in _SENT | THROWN for event in self.catches)
+        )
+
+    @cached_property
+    def collection(self) -> str:
+        """The variable that collects the results of a repeated activity, if there is one."""
+        repeated = self.element.multi_instance or self.element.ad_hoc
+        return root_of(repeated.output_collection or "") if repeated else ""
+
+    @cached_property
+    def writes(self) -> frozenset[str]:
+        """The variables that the step itself is known to set."""
+        names = [target for target, _value in self.outputs]
+        if self.exports_results:
+            names += [*(one.symbol.name for one in self.fields), *(target for target, _value in self.results)]
+        return frozenset(map(root_of, filter(None, [*names, self.collection])))
+
+    @cached_property
+    def writes_inside(self) -> frozenset[str]:
+        """The variables of this process that the step or any step inside it sets."""
+        call = self.element.call
+        is_shared = call is None or (call.propagate_all_child_variables and self.exports_results)
+        return self.writes.union(*(step.writes_inside for step in self.body if is_shared))
+
+    @cached_property
+    def answers(self) -> frozenset[str]:
+        """The variables that the step sets from its form."""
+        return self._set_from({one.symbol.name for one in self.fields})
+
+    @cached_property
+    def outcomes(self) -> frozenset[str]:
+        """The variables that the step sets from the outcome of its form."""
+        return self._set_from({one.symbol.name for one in self.fields if one.symbol.is_outcome})
+
+    def _set_from(self, keys: set[str]) -> frozenset[str]:
+        mapped = (root_of(target) for target, value in self.outputs if keys & variables_in(value))
+        return frozenset(mapped).union(keys if self.exports_results else ())
+
+    @cached_property
+    def exit_test(self) -> tuple[Node, bool] | None:
+        """The condition of a conditional event or unlimited loop, and its value when the token leaves."""
+        loop = self.element.standard_loop
+        if loop and loop.condition and loop.maximum is None:
+            return parsed_condition(loop.condition), False
+        if len(self.catches) == 1 and self.catches[0].condition:
+            return parsed_condition(self.catches[0].condition), True
+        return None
+
+    @cached_property
+    def tested(self) -> frozenset[str]:
+        """The variables that decide whether and where a token leaves."""
+        tests = [*self.conditions, self.exit_test[0]] if self.exit_test else self.conditions
+        return frozenset(name for test in tests for name in variables_in(test))
+
+
+def _name_of(event: EventDefinition) -> object:
+    return event.kind, event.message.name if event.message else event.name

@@ -1,0 +1,162 @@
+"""FEEL expressions over symbols, which stand for values that are known only at run time."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Callable, Hashable
+from dataclasses import dataclass, fields
+from enum import Enum, auto
+from functools import lru_cache
+from typing import Any, Final
+
+from engine.bpmn.model import Expression
+from engine.feel import FeelError, compile_expression, tree
+from engine.feel.builtins import BUILTINS
+from engine.feel.compiler import compile_tree
+from engine.feel.environment import Run
+from engine.feel.free_names import FORMS, free_names, read_names
+from engine.feel.tree import Literal, Name, Node
+
+NULL: Final = Literal(None)
+TRUE: Final = Literal(value=True)
+ANY_TIME: Final = dt.datetime(2026, 1, 1, tzinfo=dt.UTC)
+REST: Final = "\0"  #: The entry of a context that stands for all members that the diagram has not set.
+TESTS: Final = (tree.Comparison, tree.Conjunction, tree.Disjunction, tree.Between, tree.In)
+_COMPUTED: Final = (
+    *TESTS,
+    tree.Chain,
+    tree.Negation,
+    tree.Path,
+    tree.Filter,
+    tree.If,
+    tree.Quantified,
+    tree.InstanceOf,
+)
+_CHANGING: Final = frozenset({"now", "today", "random number", "uuid"})
+
+
+class Origin(Enum):
+    """Where a symbol's value comes from, which determines what the search may assume about it."""
+
+    CHOICE = auto()  #: A person picks one of `Symbol.options`.
+    TYPED = auto()  #: A person types any number or text.
+    EXTERNAL = auto()  #: It is start data, or the result of a handler, message or decision.
+    PRESUMED = auto()  #: It is `Symbol.presumed`, unless start data or a handler has set the variable.
+    UNKNOWN = auto()  #: The search has lost track of it, so no path that depends on it is certain.
+
+
+@dataclass(frozen=True, slots=True)
+class Symbol(Name):
+    """The value that step `writer` gave to a variable. `visit` tells the rounds of a loop apart."""
+
+    origin: Origin = Origin.EXTERNAL
+    writer: str = ""
+    visit: int = 0
+    label: str = ""  #: The label of the form field.
+    options: tuple[tuple[Hashable, str], ...] = ()  #: Each value with its label.
+    presumed: Hashable = None
+    required: bool = False
+    is_outcome: bool = False
+
+
+UNKNOWN: Final = Symbol("", Origin.UNKNOWN)
+
+
+def parsed(expression: Expression | None) -> Node:
+    """Return the syntax tree of an expression in a diagram."""
+    if expression is None:
+        return NULL
+    if not expression.is_feel:
+        return Literal(expression.text)
+    try:
+        node = compile_expression(expression.text).tree
+    except FeelError:
+        return UNKNOWN
+    return UNKNOWN if FORMS & free_names(node) else node
+
+
+def parsed_condition(expression: Expression | None) -> Node:
+    """Return the syntax tree of a condition. A missing condition holds."""
+    if expression is None:
+        return TRUE
+    return parsed(expression) if expression.is_feel else Literal(expression.text.strip() == "true")
+
+
+def negated(node: Node) -> Node:
+    """Return `not(node)`."""
+    return tree.Call(Name("not"), (node,), None)
+
+
+@lru_cache(maxsize=4096)
+def symbols_in(node: Node) -> tuple[Symbol, ...]:
+    """Return the symbols of an expression from left to right."""
+    return tuple(dict.fromkeys(reversed([part for part in tree.parts_of(node) if isinstance(part, Symbol)])))
+
+
+@lru_cache(maxsize=4096)
+def variables_in(node: Node) -> frozenset[str]:
+    """Return the variables that an expression reads."""
+    return frozenset() if isinstance(node, Symbol) else read_names(node)
+
+
+@lru_cache(maxsize=4096)
+def reads_clock(node: Node) -> bool:
+    """Return whether an expression's value can change while its variables stay the same."""
+    return bool(free_names(node) & _CHANGING)
+
+
+@lru_cache(maxsize=4096)
+def substituted(node: Node, values: tuple[tuple[Name, Node], ...]) -> Node:
+    """Replace variables or symbols in an expression, and compute the parts that become constant."""
+    return _substituted(node, dict(values))
+
+
+def _substituted(node: Node, values: dict[Name, Node]) -> Node:
+    match node:
+        case Literal():
+            return node
+        case Name():
+            return values.get(node, node)
+        case tree.Context(entries):
+            inner = dict(values)
+            for name, value in entries:
+                inner[Name(name)] = _substituted(value, inner)
+            return tree.Context(tuple((name, inner[Name(name)]) for name, _value in entries))
+        case tree.For() | tree.Quantified() | tree.FunctionOf() | tree.Filter():
+            free = free_names(node)
+            values = {name: value for name, value in values.items() if isinstance(name, Symbol) or name.name in free}
+    parts = (_mapped(getattr(node, field.name), lambda part: _substituted(part, values)) for field in fields(node))
+    return _simplified(type(node)(*parts))
+
+
+def _mapped(part: object, change: Callable[[Node], Node]) -> Any:
+    if isinstance(part, tuple):
+        return tuple(_mapped(item, change) for item in part)
+    return change(part) if isinstance(part, Node) else part
+
+
+def _simplified(node: Node) -> Node:
+    match node:
+        case tree.Path(tree.Context(entries), name):
+            members = dict(entries)
+            return members.get(name) or _simplified(tree.Path(members.get(REST, NULL), name))
+        case tree.Call(Name("list contains"), (tree.ListOf(items), value), None) if items and symbols_in(value):
+            return tree.Disjunction(tuple(tree.Comparison("=", value, item) for item in items))
+        case tree.Comparison("=" | "!=" as sign, tree.Context() | tree.ListOf(), Literal(None)):
+            return Literal(sign == "!=")
+        case tree.Conjunction(parts) | tree.Disjunction(parts):
+            deciding = isinstance(node, tree.Disjunction)
+            if any(isinstance(part, Literal) and part.value is deciding for part in parts):
+                return Literal(deciding)
+    return _computed(node) if isinstance(node, (*_COMPUTED, tree.Call)) and not symbols_in(node) else node
+
+
+def _computed(node: Node) -> Node:
+    called = free_names(node)
+    if read_names(node) or called & _CHANGING or not called <= BUILTINS.keys():
+        return node
+    try:
+        value = compile_tree(node)(Run({}, ANY_TIME, dt.UTC, None))
+    except FeelError:
+        return UNKNOWN
+    return Literal(value) if isinstance(value, Hashable) else node

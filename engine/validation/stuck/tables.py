@@ -1,0 +1,51 @@
+"""Rewrites simple decision tables as FEEL, so that the search knows their results and how they depend on the inputs."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Final
+
+from engine.bpmn.model import Expression
+from engine.decisions.grid import DecisionGrids, Grid, GridRule
+from engine.errors import DeploymentRejected
+from engine.feel import FeelError, compile_unary_tests
+from engine.feel.tree import Conjunction, Context, If, In, Node, Tests
+from engine.validation.stuck.symbols import TRUE, UNKNOWN, negated, parsed
+
+_SINGLE_HIT: Final = frozenset({"UNIQUE", "FIRST", "ANY"})
+
+
+def table_expressions(files: Mapping[str, bytes]) -> Iterator[tuple[str, Node]]:
+    """Yield the ID and expression of each single-hit table in DMN files whose decisions need no other decision."""
+    for name, content in files.items():
+        if b"requiredDecision" in content or b"requiredKnowledge" in content:
+            continue
+        try:
+            grids = DecisionGrids(content, name).grids()
+            yield from ((one.id, _expression(one)) for one in grids if one.rules and one.hit_policy in _SINGLE_HIT)
+        except (DeploymentRejected, FeelError, ValueError):  # Validation reports these.
+            continue
+
+
+def _expression(grid: Grid) -> Node:
+    rows = tuple((Conjunction((TRUE, *_tests(grid, rule))), _result(grid, rule.outputs)) for rule in grid.rules)
+    defaults = tuple(column.otherwise for column in grid.outputs)
+    # Nothing shows that an input without a matching row occurs.
+    return If(rows, _result(grid, defaults) if all(defaults) else UNKNOWN)
+
+
+def _tests(grid: Grid, rule: GridRule) -> Iterator[Node]:
+    for column, cell in zip(grid.inputs, rule.inputs, strict=True):
+        tests = compile_unary_tests(cell.strip() or "-").tree
+        if isinstance(tests, Tests) and tests.tests:
+            test = In(_feel(column.text), tests.tests)
+            yield negated(test) if tests.negated else test
+
+
+def _result(grid: Grid, cells: tuple[str, ...]) -> Node:
+    entries = tuple((column.text, _feel(cell)) for column, cell in zip(grid.outputs, cells, strict=True))
+    return entries[0][1] if len(entries) == 1 else Context(entries)
+
+
+def _feel(text: str) -> Node:
+    return parsed(Expression(text, is_feel=True))

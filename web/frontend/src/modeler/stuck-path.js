@@ -1,0 +1,35 @@
+// Draws the path on which a plan gets stuck, and lists its steps in the finding.
+import { highlighter } from "../viewer/highlight.js";
+
+const element = (tag, properties) => Object.assign(document.createElement(tag), properties);
+
+export function stuckPaths(modeler) {
+  const [highlight, translate] = [highlighter(modeler), modeler.get("translate")];
+
+  function list(lines, start) {
+    const steps = element("ol", { start });
+    steps.append(...lines.map((textContent) => element("li", { textContent })));
+    return steps;
+  }
+
+  function collapsed(textContent, ...content) {
+    const details = element("details");
+    details.append(element("summary", { textContent }), ...content);
+    return details;
+  }
+
+  return {
+    /** Draw the first stuck path in a file, or clear the last one. The view stays where the user is working. */
+    draw(problems, file) {
+      highlight({ ...problems.find((problem) => problem.path && problem.file === file)?.path.highlight, zoom: false });
+    },
+    /** Return the list of a path's steps. Opening it zooms to the path if that is in the open file. */
+    steps(path, isHere) {
+      const earlier = path.earlier.length ? [collapsed(`${translate("Earlier steps")} (${path.earlier.length})`, list(path.earlier, 1))] : [];
+      const details = collapsed(translate("Path that gets stuck"), ...earlier, list(path.lines, path.earlier.length + 1));
+      details.dataset.stuckPath = "";
+      details.addEventListener("toggle", () => details.open && isHere && highlight(path.highlight));
+      return details;
+    },
+  };
+}
