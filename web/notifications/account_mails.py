@@ -95,6 +95,7 @@ def fill_account_letter(read: Reading, parcel: Parcel, text: Text, *, url: str) 
         settings_url="",
         parts=parts,
         items=(),
+        facts=facts,
         version=text.version,
     )
 

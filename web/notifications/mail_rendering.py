@@ -44,6 +44,7 @@ class Letter:
     parts: Sequence[Part]
     items: Sequence[Item]
     version: str  # of the text
+    facts: Sequence[tuple[str, str]] = ()  # the rows of the `facts` block
     lines: Sequence[Line] = ()  # the items as a list; none where the letter is about one thing
     and_more: str = "+{count}"  # these two in its reader's language, for what has no room
     read_on: str = ""
@@ -75,11 +76,11 @@ def write_letter(read: Reading, parcel: Parcel) -> Letter:
         return fill_in(read, parcel, text_of(read, _texts(parcel), parcel.language, _version(read, parcel.messages)))
 
 
-def fill_in(read: Reading, parcel: Parcel, text: Text) -> Letter:
-    """Return a parcel in the words of a text, as the signed-in person would read it."""
+def fill_in(read: Reading, parcel: Parcel, text: Text, *, subjects: Mapping[str, Subject] | None = None) -> Letter:
+    """Render a parcel with a template, as the signed-in person would read it. A preview supplies sample `subjects`."""
     load_translations(read.session, parcel.language)
     keys = sorted({key for message in parcel.messages if isinstance(key := message.facts.get("business_key"), str)})
-    subjects = composition().panels.subjects(read, keys)
+    subjects = subjects or composition().panels.subjects(read, keys)
     today = bangkok_date(read.now)
     newest = {act_of(one): one for one in with_names(read, parcel.messages)}  # a new task may stand on two rungs
     items = [_item(one, subjects.get(str(one.facts.get("business_key"))), today) for one in newest.values()]
@@ -115,6 +116,7 @@ def fill_in(read: Reading, parcel: Parcel, text: Text) -> Letter:
         items=items,
         lines=lines,
         version=text.version,
+        facts=items[0].facts,
         and_more=_("and {count} more; open to see all"),
         read_on=_("Open to read more"),
     )

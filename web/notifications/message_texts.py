@@ -5,16 +5,13 @@ What is written in a draft is a file of it, and belongs to the version that come
 
 from __future__ import annotations
 
-import uuid
 import zlib
-from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Final
 
 from flask import Blueprint, flash, redirect, render_template, request, url_for
 from flask_babel import LazyString, force_locale
 from flask_babel import gettext as _
-from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from engine import Draft, DraftChanged, DraftNotEditable, DraftState, UnitOfWork
@@ -23,17 +20,14 @@ from web.core.composition import Reading, reading, transact
 from web.core.display.change_authors import who_did
 from web.core.route_guards import requires_role
 from web.notifications import template_language
-from web.notifications.account_mails import fill_account_letter
-from web.notifications.deputy_texts import IN_ONES_NAME
-from web.notifications.mail_rendering import Letter, fill_in
+from web.notifications.previews import preview_email
 from web.notifications.template_language import Text
 from web.text.notifications import MESSAGE_TEXTS
 from web.text.typed_text import whole
 from workflows.approvals.lifecycle import RequestOutdated
 from workflows.approvals.stored_forms import StoredForm, converts
-from workflows.calendar import day_of, read_calendar
 from workflows.configuration.message_texts import ChangeMessageText
-from workflows.notifications import OF_ACCOUNTS, OF_PROCESSES, Channel, Message, MessageKind
+from workflows.notifications import OF_ACCOUNTS, OF_PROCESSES, MessageKind
 from workflows.notifications.custom_texts import (
     MESSAGE,
     WordingChanged,
@@ -41,23 +35,12 @@ from workflows.notifications.custom_texts import (
     newest_wording,
     wording_versions,
 )
-from workflows.notifications.dispatch import Parcel
-from workflows.notifications.kinds import WayIn
 from workflows.notifications.template_syntax import DIGEST, LANGUAGES, NEW_TASKS, InvalidTemplate, check_template
-from workflows.organization.geography import NATION
-from workflows.organization.roles import ADMIN, ADMINISTRATOR
+from workflows.organization.roles import ADMINISTRATOR
 
 LONGEST_REASON: Final = 500
-LATE: Final = {MessageKind.OVERDUE, MessageKind.OVERDUE_BELOW}
 _NOT_OF_DRAFTS: Final = OF_PROCESSES | OF_ACCOUNTS | {MessageKind.WAY_IN}  # none is about the work of a process
 SHARED: Final = (MESSAGE, DIGEST, NEW_TASKS)
-_EXAMPLES: Final = {MESSAGE: MessageKind.DUE_SOON, DIGEST: MessageKind.DUE_SOON, NEW_TASKS: MessageKind.NEW_TASK}
-_EVENTS: Final[Mapping[MessageKind, Mapping[str, object]]] = {
-    MessageKind.PLAN_RESULT: {"body": "cabinet", "outcome": "approve", "next": "announce"},
-    MessageKind.OPINION_ANSWERED: {"answers": {"accepted": 2, "declined": 1}},
-    MessageKind.OWN_MATTER: {"how": "returned"},
-    MessageKind.TAKEN_BACK: {"how": "withdrawn"},
-}
 blueprint = Blueprint("message_texts", __name__, url_prefix="/message-texts")
 
 presents(ChangeMessageText, subject=lambda _read, command: str(MESSAGE_TEXTS[command.name]))
@@ -222,6 +205,7 @@ def _save_in_draft(uow: UnitOfWork, draft_id: int, asked: Asked, typed: Typed) -
 
 def _page(read: Reading, asked: Asked, typed: Typed) -> str:
     versions = wording_versions(read.session, asked.name, asked.language) if asked.draft is None else ()
+    text = Text(typed.subject, typed.body, "")
     return render_template(
         "notifications/text.html",
         asked=asked,
@@ -229,7 +213,7 @@ def _page(read: Reading, asked: Asked, typed: Typed) -> str:
         languages=LANGUAGES,
         typed=typed,
         theirs=_present(read, asked) if typed.is_late else None,
-        example=None if typed.problem else _example(read, asked.name, asked.language, typed),
+        example=None if typed.problem else preview_email(read, asked.name, asked.language, text),
         words=template_language.WORDS,
         blocks=template_language.BLOCKS,
         versions=versions,
@@ -268,44 +252,3 @@ def _present(read: Reading, asked: Asked) -> Text:
     if content is not None:
         return template_language.read_text(content)
     return template_language.text_of(read, lookup_order(asked.name), asked.language)
-
-
-def _example(read: Reading, name: str, language: str, typed: Typed) -> Letter:
-    """Return a letter to the administrator about work that does not exist."""
-    with force_locale(language):
-        kind = _EXAMPLES[name] if name in _EXAMPLES else MessageKind(name)
-        calendar = read_calendar(read.session, (NATION,))
-        away = -1 if kind in LATE else 0 if kind is MessageKind.DUE_TODAY else 3
-        due = calendar.due_moment(calendar.days_off.shift(day_of(read.now), away))
-        facts = {"due": due.isoformat(), "rung": -3, "working_days_late": 1}
-        names = [_("Draft the provincial plan"), _("Hold the public hearing")]
-        facts |= _EVENTS.get(kind, {})
-        if kind in OF_PROCESSES:
-            names = [_("Preparing a provincial plan")]
-            facts = {"note": _("Time for a second reading"), "result": "approved", "step": _("Hold the public hearing")}
-        if kind in OF_ACCOUNTS:
-            facts = {"account": current_user.login, "until": due.isoformat(), "by": current_user.person_id}
-        if kind in IN_ONES_NAME:
-            me = current_user.person_id
-            facts = {"what": WayIn.SLIP, "person": me, "by": me, "approved_by": me, "group": ADMIN}
-            facts["from"], names = due.isoformat(), ["2145/2567"]
-        messages = [
-            Message(id=number, kind=kind, facts={**facts, "name": task}, created_at=read.now, read_at=None)
-            for number, task in enumerate(names)
-        ]
-        parcel = Parcel(
-            id=0,
-            key=uuid.UUID(int=0),
-            person=current_user.person_id,
-            channel=Channel.EMAIL,
-            language=language,
-            digest=name == DIGEST,
-            attempts=1,
-            since=read.now,
-            until=read.now,
-            messages=tuple(messages if name in {DIGEST, NEW_TASKS} else messages[:1]),
-        )
-        text = Text(typed.subject, typed.body, "")
-        if kind in OF_ACCOUNTS:
-            return fill_account_letter(read, parcel, text, url=url_for("accounts.sign_in", _external=True))
-        return fill_in(read, parcel, text)
