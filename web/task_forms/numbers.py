@@ -8,6 +8,8 @@ from itertools import pairwise
 from math import prod
 from typing import Final
 
+from workflows.calendar.durations import CALENDAR, UNITS, Duration, read_duration
+
 _SIGNS: Final = str.maketrans("๐๑๒๓๔๕๖๗๘๙−", "0123456789-", "\u200b\u200c\u200d\ufeff")
 _GROUPED: Final = re.compile(r"(?<![\d.,])\d{1,3}(?:[, ]\d{3})+(?![\d,])")
 BAHT: Final = "บาท"
@@ -25,12 +27,10 @@ _OF_MONEY: Final = re.compile("^(?:วงเงิน|งบ|ราคา|มู
 WORKING_DAYS: Final = "วันทำการ"
 CALENDAR_DAYS: Final = "วันปฏิทิน"
 _UNITS: Final = (WORKING_DAYS, CALENDAR_DAYS, "วัน", "เดือน", "คน", "ครั้ง", "คะแนน", "แห่ง", "โครงการ", "ตัวอักษร", "ตำแหน่ง")
-_ANY_DAYS: Final = ("วัน", "days", "day")
-_EVERY_DAY: Final = (CALENDAR_DAYS, "วันตามปฏิทิน", "calendar days", "calendar day", *_ANY_DAYS)
-_SAID_AS: Final = {WORKING_DAYS: (WORKING_DAYS, "working days", "working day", *_ANY_DAYS)} | dict.fromkeys(
-    _EVERY_DAY, _EVERY_DAY
-)
-_KNOWN: Final = frozenset({*_UNITS, *_EVERY_DAY, *_SAID_AS[WORKING_DAYS], "นาที", "ชั่วโมง", "สัปดาห์", "ปี", BAHT})
+_KNOWN: Final = frozenset({*_UNITS, "นาที", "ชั่วโมง", "สัปดาห์", "ปี", BAHT})
+_ENGLISH_DAYS: Final = re.compile(r"\b(?:(?:working|business|calendar) )?days\b")
+_DAY_WORDS: Final = "|".join(word.replace("day", "[ -]?days?") for word in sorted(UNITS, key=len, reverse=True))
+_WORDS_AFTER_NUMBER: Final = re.compile(rf"(?<=\d) ?({_DAY_WORDS})(?![\da-z])", re.IGNORECASE)
 _BEHIND: Final = re.compile(r"[-+]?[\d.]+ ?(\D+)")
 
 
@@ -39,27 +39,52 @@ def plain_figures(typed: str, unit: str = "") -> str:
     text = _GROUPED.sub(lambda found: re.sub("[, ]", "", found[0]), " ".join(typed.translate(_SIGNS).split()))
     if money := _MONEY.fullmatch(unit):
         return _AMOUNT.sub(lambda found: _amount(found, _times(money[1])), _whole_span(text))
-    said = "|".join(map(re.escape, _SAID_AS.get(unit, (unit,))))
-    return re.sub(rf"(?<=\d) ?(?:{said})(?!\d)", "", text, flags=re.IGNORECASE) if unit else text
+    if _kind_of_days(unit):
+        return _in_days(text, unit)
+    return re.sub(rf"(?<=\d) ?{re.escape(unit)}(?!\d)", "", text, flags=re.IGNORECASE) if unit else text
 
 
 def other_unit(typed: str, unit: str) -> str:
     """Return the unit behind a number where it is not the one that is counted; else nothing."""
     found = _BEHIND.fullmatch(plain_figures(typed))
     said = found[1].lower() if found else ""
-    return said if unit and said in _KNOWN and said not in _SAID_AS.get(unit, (unit,)) else ""
+    duration, kind = read_duration(typed), _kind_of_days(unit)
+    if duration and kind:
+        return "" if duration.kind in {"", kind} else said or typed.strip()
+    return said if unit and (duration or said in _KNOWN) and said != unit and not _same_days(said, unit) else ""
 
 
 def unit_in(label: str) -> str:
     """Return the unit that the name of a number says, such as `จำนวนวัน`; empty where it says none."""
     if money := _MONEY.search(label):
         return money[0]
-    return BAHT if _OF_MONEY.match(label) else next((unit for unit in _UNITS if unit in label), "")
+    days = found[0] if (found := _ENGLISH_DAYS.search(label.lower())) else ""
+    return BAHT if _OF_MONEY.match(label) else next((unit for unit in _UNITS if unit in label), days)
 
 
 def with_commas(text: str) -> str:
     """Return a text with commas between the thousands of its numbers; those of four digits may be years."""
     return re.sub(r"(?<!\d)(?<!\d\.)[1-9]\d{4,39}(?!\d)", lambda found: f"{int(found[0]):,}", text)
+
+
+def _kind_of_days(unit: str) -> str:
+    """Return whether a field with this unit counts working or calendar days; empty if it counts something else."""
+    one = read_duration(f"1 {unit}") if unit.strip() else None
+    return (one.kind or CALENDAR) if one and one.days == 1 else ""
+
+
+def _same_days(said: str, unit: str) -> bool:
+    """Tell whether a typed word means the days that a field counts."""
+    kind = _kind_of_days(unit)
+    return bool(kind) and read_duration(f"1 {said}") in {Duration(1), Duration(1, kind)}
+
+
+def _in_days(text: str, unit: str) -> str:
+    """Convert a duration to the field's days. A range or a comparison only loses the words that mean those days."""
+    duration = read_duration(text)
+    if duration and duration.kind in {"", _kind_of_days(unit)}:
+        return str(duration.days)
+    return _WORDS_AFTER_NUMBER.sub(lambda found: "" if _same_days(found[1], unit) else found[0], text)
 
 
 def _times(words: str) -> int:

@@ -53,7 +53,7 @@ def due_typed(typed: Mapping[str, Sequence[str]]) -> tuple[Mapping[str, Sequence
         said = _("You chose to count %(unit)s, but wrote %(other)s. Change one of the two.", unit=chosen, other=other)
         return typed, said
     number = plain_figures(days, unit)
-    return {**typed, "v:due_days": [number]} if number.isdecimal() else typed, ""
+    return {**typed, "v:due_days": [number]} if number.removeprefix("-").isdecimal() else typed, ""
 
 
 def due_from(values: Mapping[str, object]) -> str:
