@@ -3,7 +3,7 @@ import { getLabel, isLabel } from "bpmn-js/lib/util/LabelUtil";
 import { is } from "bpmn-js/lib/util/ModelUtil";
 import { translated } from "../viewer/names.js";
 import { laneOf } from "./lanes.js";
-import { besidePalette } from "./view.js";
+import { zoomTo } from "./view.js";
 
 const plain = (text) => text.toLowerCase().replace(/[๐-๙]/g, (digit) => digit.charCodeAt(0) - 0x0e50);
 
@@ -24,7 +24,7 @@ export function findSteps(modeler) {
   const none = Object.assign(document.createElement("p"), { className: "editor-none-found", role: "status", hidden: true, textContent: modeler.get("translate")("No step has this name") });
   box.append(none);
   modeler.on("searchPad.cleared", () => void (none.hidden = true));
-  modeler.on(["searchPad.preselected", "searchPad.selected"], (_event, shape) => besidePalette(modeler, shape));
+  modeler.on(["searchPad.preselected", "searchPad.selected"], (_event, shape) => zoomTo(modeler, shape));
   const field = box.querySelector("input");
   field.addEventListener("input", () => field.dispatchEvent(new KeyboardEvent("keyup", { key: "Process", bubbles: true }))); // pasted, or typed on a phone
   const open = () => (pad.isOpen() ? field.select() : pad.open());

@@ -3,7 +3,7 @@ import { getBusinessObject, is } from "bpmn-js/lib/util/ModelUtil";
 import { translated } from "../viewer/names.js";
 import { extensionOf, writeExtension } from "./extensions.js";
 import { redrawer } from "./redrawing.js";
-import { besidePalette } from "./view.js";
+import { zoomTo } from "./view.js";
 
 const TURNS = 25;
 const ASKING = ["field", "mapping", "change", "again", "otherwise", "calls"]; // change nothing themselves
@@ -25,8 +25,7 @@ export function mender(modeler, again) {
   const show = (shape) => {
     get("selection").select(shape === root() ? null : shape);
     if (shape === root()) return;
-    get("canvas").scrollToElement(shape, 120);
-    besidePalette(modeler, shape);
+    zoomTo(modeler, shape);
   };
 
   const acts = {

@@ -1,6 +1,9 @@
 // What of the diagram is in sight: nothing begins below the palette.
+import { getBBox } from "diagram-js/lib/util/Elements";
+
 const MARGIN = 30;
-const READABLE = 0.85;
+const READABLE = 1;
+const SMALLEST_READABLE = 6 / 7; // step labels of 14 px are then 12 px high
 
 /** Show the whole diagram beside the palette, as large as it can be read without being enlarged. */
 export function showWhole(modeler) {
@@ -15,15 +18,31 @@ export function showWhole(modeler) {
 export function openView(modeler) {
   showWhole(modeler);
   const canvas = modeler.get("canvas");
-  if (canvas.zoom() >= 0.55) return;
+  if (canvas.zoom() >= SMALLEST_READABLE) return;
   const [first] = modeler.get("elementRegistry").filter(({ type, parent }) => type === "bpmn:StartEvent" && parent?.type !== "bpmn:SubProcess");
   if (!first) return void canvas.zoom(READABLE);
-  show(canvas, READABLE, first.y + first.height / 2);
+  const { inner, outer } = canvas.viewbox();
+  const spare = Math.max(0, (inner.height - outer.height / READABLE) / 2 + MARGIN); // how far it scrolls before empty space shows
+  const middle = inner.y + inner.height / 2;
+  show(canvas, READABLE, Math.min(middle + spare, Math.max(middle - spare, first.y + first.height / 2)));
   canvas.scrollToElement(first, { top: 100, left: leftOf(canvas), bottom: 100, right: 200 });
 }
 
+/** Centre a shape or flow beside the palette at a readable zoom. Of one that does not fit, show where its name is. */
+export function zoomTo(modeler, shape) {
+  const canvas = modeler.get("canvas");
+  canvas.scrollToElement(shape); // opens the collapsed sub-process that contains it
+  const { outer } = canvas.viewbox();
+  const scale = Math.max(READABLE, canvas.zoom());
+  const box = getBBox(shape.waypoints ? (shape.label ?? shape) : shape);
+  const [width, height, left] = [outer.width, outer.height, leftOf(canvas) - MARGIN].map((length) => length / scale);
+  const above = (height - box.height) / 2;
+  const y = box.y - (shape.type === "bpmn:SubProcess" ? Math.max(MARGIN, above) : above);
+  canvas.viewbox({ x: box.x - left - Math.max(0, (width - left - box.width) / 2), y, width, height });
+}
+
 /** Move a shape that is in sight out from under the palette. */
-export function besidePalette(modeler, shape) {
+function besidePalette(modeler, shape) {
   const canvas = modeler.get("canvas");
   canvas.scrollToElement(shape, { left: leftOf(canvas) });
 }
@@ -41,7 +60,7 @@ export function showShape(modeler, id) {
   const shape = modeler.get("elementRegistry").get(id);
   if (!shape?.parent) return;
   const canvas = modeler.get("canvas");
-  canvas.scrollToElement(shape, { top: 100, left: leftOf(canvas), bottom: 100, right: 140 });
+  zoomTo(modeler, shape);
   modeler.get("selection").select(shape);
   canvas.getContainer().scrollIntoView({ block: "nearest" });
 }
