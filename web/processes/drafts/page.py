@@ -19,6 +19,7 @@ from engine import (
 from web.core.approvals import may_approve
 from web.core.composition import Reading, directory, reading
 from web.core.pagination import cursor_page, int_cursor
+from web.processes.deadline_impact.page import diagram_urls, impact_view
 from web.processes.drafts.approvers import SecondPeople, second_people
 from web.processes.drafts.comments import comments_of
 from web.processes.drafts.forms import proposal_form
@@ -29,6 +30,7 @@ from web.processes.drafts.words import EVENTS, STATES, law_words
 from web.processes.text.decision_tables import told_decisions
 from web.processes.text.diagrams import diagrams_in
 from web.processes.text.findings import ToldProblem, told_all
+from web.processes.text.grouped_findings import grouped_findings
 from web.processes.text.lanes import lanes_of
 from web.processes.trials.scenario_words import ScenarioLine, scenario_lines
 from web.task_forms import BoundForm
@@ -50,6 +52,7 @@ class DraftPage:
     names: dict[str, str]
     events: Sequence[DraftEvent]
     problems: Sequence[ToldProblem]
+    findings: Sequence[ToldProblem]  # the problems as listed: by cause for the author, all of them for the approver
     may_approve: bool
     approver: str  # the name of whoever looks at it
     second: SecondPeople | None
@@ -120,9 +123,11 @@ def draft_page(
     events = read.drafts.events(draft_id)
     people = {found.created_by, found.changed_by, *(event.actor for event in events)}
     files = read.drafts.files(draft_id)
-    problems = told_all(read.drafts.problems(draft_id), files)
+    validated = read.drafts.problems(draft_id)
+    problems = told_all(validated, files)
     names = directory().names_of(read.session, {*people, current_user.person_id})
-    processes = [bundle.process for bundle in read.drafts.bundles(draft_id)]
+    bundles = read.drafts.bundles(draft_id)
+    processes = [bundle.process for bundle in bundles]
     came_of_it = read.deployments.find(deployment_id=found.deployment_id) if found.deployment_id else ()
     page = DraftPage(
         draft=found,
@@ -132,21 +137,25 @@ def draft_page(
         names=names,
         events=events,
         problems=problems,
+        findings=grouped_findings(read, validated, files) if found.state is DraftState.EDITING else problems,
         may_approve=may_approve(*read.drafts.authors(draft_id)),
         approver=names.get(current_user.person_id, ""),
         second=second_people(read, found),
         grounds=read.proposals.grounds(draft_id),
         files=sorted(files),
         form=form or proposal_form(read, grounds=any(problem.needs_grounds for problem in problems)),
-        touched=touched_by(read, found) if found.state is not DraftState.DEPLOYED else (),
+        touched=touched_by(read, bundles) if found.state is not DraftState.DEPLOYED else (),
         decisions=told_decisions(processes, files),
         scenarios=scenario_lines(read, draft_id),
         goes_back_to=read.proposals.goes_back_to(draft_id),
         meanwhile=meanwhile_of(read, draft_id),
         is_update=read.drafts.offered_release(draft_id) is not None,
     )
+    deadlines = impact_view(read, bundles) if found.state in _WAITING else None
     return render_template(
         "processes/draft.html",
+        deadlines=deadlines,
+        deadline_diagrams=diagram_urls(read, deadlines, draft_id, bundles) if deadlines else {},
         comments=comments_of(read, draft_id),
         strays=lanes_of(processes)["strays"],
         page=page,

@@ -16,6 +16,7 @@ from web.processes.blueprint import blueprint
 from web.processes.drafts.uploads import drawn_in, read_upload
 from web.processes.editor.remedies import is_of_a_file
 from web.processes.text.findings import told_all
+from web.processes.text.grouped_findings import grouped_findings
 from workflows.organization.roles import ADMINISTRATOR
 
 blueprint.add_app_template_global(is_of_a_file)
@@ -57,7 +58,7 @@ def change_draft_files(draft_id: int) -> Response | tuple[str, int]:
 def _page(draft_id: int, refused: str = "") -> str:
     with reading() as read:
         draft, files = read.drafts.get(draft_id), read.drafts.files(draft_id)
-        problems = told_all(read.drafts.problems(draft_id), files)
+        problems = grouped_findings(read, read.drafts.problems(draft_id), files)
         return render_template(
             "processes/draft_files.html", draft=draft, files=files, problems=problems, refused=refused
         )

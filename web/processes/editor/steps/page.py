@@ -18,7 +18,8 @@ from web.processes.editor.views import changed_by, chosen_diagram
 from web.processes.text.choices import Choices, choices_of
 from web.processes.text.condition_form import ConditionForm, condition_words
 from web.processes.text.diagrams import diagrams_in
-from web.processes.text.findings import ToldProblem, told_all
+from web.processes.text.findings import ToldProblem
+from web.processes.text.grouped_findings import grouped_findings
 from web.processes.text.known_values import KnownValue, KnownValues, known_in
 from web.processes.text.lanes import lane_choices, lanes_of
 from web.processes.text.result_roles import results_in
@@ -211,7 +212,7 @@ def open_page(read: Reading, draft_id: int, file: str, *, checked: bool = True) 
     except DeploymentRejected:
         steps, lanes, readable = (), [], False
     choices = choices_of(read, files)
-    problems = told_all(read.deployments.check_proposed(files), files) if checked else []
+    problems = grouped_findings(read, read.deployments.check_proposed(files), files) if checked else []
     known = known_in(read, draft_id)
     lines = step_lines(steps, [problem for problem in problems if problem.file == name], choices, known)
     told = {id(problem) for line in lines for problem in line.problems}

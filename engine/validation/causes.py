@@ -1,0 +1,121 @@
+"""Groups validation problems by the gap in the diagram that causes them.
+
+A problem follows from a gap if it disappears when the gap is closed. The files are validated again to find out, so the
+grouping also covers the application's own rules.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from itertools import islice
+from typing import Final
+
+from engine.bpmn.hardened_xml import UnreadableXml, parse
+from engine.bpmn.limits import Limits
+from engine.problems import Problem, Severity
+from engine.validation.gaps import Gap, Graph, deleted, guessed
+from engine.validation.gate import is_resource
+
+_MOST_GAPS: Final = 6  # each one costs a validation
+_CUT_OFF: Final = frozenset({"implicit_start", "unreachable"})
+_DEAD_ENDS: Final = frozenset(
+    {"way_stops", "event_without_outgoing", "gateway_idle", "case_missing", "default_missing", "event_gateway_one"}
+    | {"stuck_without_flow"}
+)
+
+
+@dataclass(frozen=True, slots=True)
+class ProblemGroup:
+    """Validation problems that have one cause."""
+
+    problems: tuple[Problem, ...]
+    beside: tuple[str, ...] = ()  #: The ids of the nodes before and after the gap, if a gap is the cause.
+    deleted_nodes: tuple[str, ...] = ()  #: The names of the deleted nodes; empty text for a node without a name.
+    deleted_flow: tuple[str, str] | None = None  #: The ids of the source and target, if only a flow was deleted.
+
+
+def group_by_cause(
+    problems: Sequence[Problem],
+    files: Mapping[str, bytes],
+    *,
+    check: Callable[[Mapping[str, bytes]], Sequence[Problem]],
+    previous: Callable[[str], bytes | None],
+) -> list[ProblemGroup]:
+    """Group the problems that follow from the same missing flow or node. Each problem is in exactly one group.
+
+    Args:
+        problems: What `check` found in the files.
+        files: The content of the files, by name.
+        check: The validation. It runs at most eight more times, for the first six gaps.
+        previous: Returns the BPMN file of a process before the change, given its id, or None for a new process.
+    """
+    names = sorted({one.file for one in problems} & files.keys()) if len(problems) > 1 else []
+    graphs = {name: graph for name in names if not is_resource(name) and (graph := _graph(name, files[name]))}
+
+    def after_closing(closed: Sequence[Gap]) -> Sequence[Problem]:
+        changed = {name: graph.closed(gap for gap in closed if gap.file == name) for name, graph in graphs.items()}
+        return check({**files, **changed})
+
+    gaps = [gap for graph in graphs.values() for gap in _deleted(graph, previous)]
+    gaps = sorted(gaps, key=lambda gap: not any(_touches(gap, one) for one in problems))[:_MOST_GAPS]
+    rest = after_closing(gaps) if gaps else problems
+    if guesses := list(islice(_guessed(graphs, rest), _MOST_GAPS - len(gaps))):
+        gaps += guesses
+        rest = after_closing(gaps)
+    independent = set(map(_key, rest))
+    if {_key(one) for one in rest if one.severity is Severity.ERROR} - set(map(_key, problems)):
+        # Closing a gap brought a new error. Stuck paths are not searched for then, so their absence proves nothing.
+        stuck = (one for one in problems if one.rule.startswith("stuck_"))
+        independent |= {_key(one) for one in stuck if not any(_touches(gap, one) for gap in gaps)}
+    caused = {gap: set(map(_key, problems)) - independent for gap in gaps}
+    if len(gaps) > 1 and any(caused.values()):
+        caused = {gap: set(map(_key, after_closing([other for other in gaps if other is not gap]))) for gap in gaps}
+
+    found: dict[Gap | int, list[Problem]] = {}
+    for number, problem in enumerate(problems):
+        cause = None if _key(problem) in independent else _cause(problem, caused)
+        found.setdefault(cause or number, []).append(problem)
+    return [_group(key, own) if isinstance(key, Gap) else ProblemGroup(tuple(own)) for key, own in found.items()]
+
+
+def _cause(problem: Problem, caused: Mapping[Gap, set[tuple[object, ...]]]) -> Gap | None:
+    """Prefer a gap that causes the problem by itself, and among those the one beside it."""
+    return max(caused, key=lambda gap: (_key(problem) in caused[gap], _touches(gap, problem)), default=None)
+
+
+def _graph(name: str, data: bytes) -> Graph | None:
+    with suppress(UnreadableXml):
+        return Graph(name, parse(data, name, Limits()))
+    return None
+
+
+def _deleted(graph: Graph, previous: Callable[[str], bytes | None]) -> Iterator[Gap]:
+    for process in graph.root.iterchildren("{*}process"):
+        if (data := previous(process.get("id", ""))) and (old := _graph(graph.file, data)):
+            scopes = {one.get("id") for one in process.iter("{*}*")}
+            yield from (gap for gap in deleted(old, graph) if gap.additions[0][0] in scopes)
+
+
+def _guessed(graphs: Mapping[str, Graph], problems: Sequence[Problem]) -> Iterator[Gap]:
+    for name, graph in graphs.items():
+        own = [(one.rule, one.element_id) for one in problems if one.file == name and one.element_id]
+        dead_ends, cut_off = ([key for rule, key in own if rule in rules] for rules in (_DEAD_ENDS, _CUT_OFF))
+        yield from guessed(graph, dead_ends, cut_off)
+
+
+def _key(problem: Problem) -> tuple[object, ...]:
+    """Identify a problem across validations, in which its line and the paths that it names can differ."""
+    return problem.rule, problem.file, problem.element_id, problem.facts.get("name"), problem.facts.get("value")
+
+
+def _touches(gap: Gap, problem: Problem) -> bool:
+    return problem.file == gap.file and problem.element_id in (*gap.sources, *gap.targets)
+
+
+def _group(gap: Gap, problems: Sequence[Problem]) -> ProblemGroup:
+    names = (" ".join(one.get("name", "").split()) for _scope, one in gap.additions if one.get("id") in gap.removed)
+    is_flow = len(gap.additions) == 1 and not (gap.is_guess or gap.removed)
+    flow = (gap.sources[0], gap.targets[0]) if is_flow else None
+    return ProblemGroup(tuple(problems), (*gap.sources, *gap.targets), tuple(names), flow)

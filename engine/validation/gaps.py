@@ -1,0 +1,136 @@
+"""Finds the gaps that deleted flows and nodes leave in a diagram, and closes them in a copy for `causes.py`."""
+
+from __future__ import annotations
+
+import copy
+import math
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Iterator
+from contextlib import suppress
+from dataclasses import dataclass
+from typing import Final
+
+from lxml import etree
+
+from engine.bpmn.vocabulary import BPMN
+from engine.bpmn.walks import walk_from
+
+_FLOW: Final = f"{{{BPMN}}}sequenceFlow"
+
+
+@dataclass(frozen=True, slots=True)
+class Gap:
+    """One place where something is missing, and the change that would close it."""
+
+    file: str
+    sources: tuple[str, ...]  # the remaining nodes before the gap
+    targets: tuple[str, ...]  # and those after it
+    additions: tuple[tuple[str, etree._Element], ...]  # each element with the id of its scope
+    removed: tuple[str, ...] = ()  # the ids of the deleted nodes
+    bridges: tuple[str, ...] = ()  # new flows that replace the deleted nodes
+    defaults: tuple[tuple[str, str], ...] = ()  # nodes with the default flow that they had
+    is_guess: bool = False
+
+
+class Graph:
+    """The nodes and sequence flows of a BPMN file."""
+
+    def __init__(self, file: str, root: etree._Element) -> None:
+        self.file, self.root = file, root
+        self.elements = {key: one for one in root.iter(f"{{{BPMN}}}*") if (key := one.get("id"))}
+        ends = {one.get("id", ""): (one.get("sourceRef", ""), one.get("targetRef", "")) for one in root.iter(_FLOW)}
+        self.flows = {key: pair for key, pair in ends.items() if self.elements.keys() >= {key, *pair}}
+        attached = [(host, key) for key, one in self.elements.items() if (host := one.get("attachedToRef"))]
+        self.after: dict[str, list[str]] = defaultdict(list)
+        self.before: dict[str, list[str]] = defaultdict(list)
+        for source, target in (*self.flows.values(), *attached):
+            self.after[source].append(target)
+            self.before[target].append(source)
+
+    def scope(self, key: str) -> str:
+        """Return the id of the process or sub-process around an element."""
+        parent = self.elements[key].getparent()
+        return "" if parent is None else parent.get("id", "")
+
+    def reached(self, key: str) -> set[str]:
+        """Return a node and all nodes that follow it in its scope."""
+        return set(walk_from([key], lambda one: self.after[one]))
+
+    def closed(self, gaps: Iterable[Gap]) -> bytes:
+        """Return the file with these gaps closed. It has no shapes for them, so it serves only for validation."""
+        root = copy.deepcopy(self.root)
+        elements = Graph(self.file, root).elements
+        for gap in gaps:
+            for key in (*gap.bridges, *(one.get("id", "") for _scope, one in gap.additions)):
+                if key in elements and (parent := elements[key].getparent()) is not None:
+                    parent.remove(elements[key])
+            for scope, element in gap.additions:
+                elements[scope].append(copy.deepcopy(element))
+            for key, flow in gap.defaults:
+                elements[key].set("default", flow)
+        etree.strip_elements(root, f"{{{BPMN}}}incoming", f"{{{BPMN}}}outgoing")
+        return etree.tostring(root, encoding="utf-8")
+
+
+def deleted(old: Graph, new: Graph) -> Iterator[Gap]:
+    """Yield one gap for each connected set of deleted nodes, and for each flow that was deleted and not replaced."""
+    old_pairs, new_pairs = set(old.flows.values()), set(new.flows.values())
+    lost = {key: pair for key, pair in old.flows.items() if pair not in new_pairs and old.scope(key) in new.elements}
+    added = {key: pair for key, pair in new.flows.items() if pair not in old_pairs}
+
+    def gap(nodes: list[str], flows: list[str]) -> Gap:
+        sources, targets = (tuple(lost[key][end] for key in flows if lost[key][end] not in nodes) for end in (0, 1))
+        return Gap(
+            new.file,
+            sources,
+            targets,
+            additions=tuple((old.scope(key), old.elements[key]) for key in (*nodes, *flows)),
+            removed=tuple(key for key in nodes if old.elements[key].get("attachedToRef") not in nodes),
+            bridges=tuple(key for key, (source, target) in added.items() if source in sources and target in targets),
+            defaults=tuple((key, flow) for key in sources if (flow := old.elements[key].get("default", "")) in flows),
+        )
+
+    gone = {key for pair in lost.values() for key in pair if key not in new.elements}
+    while gone:
+        nodes = list(walk_from([min(gone)], lambda key: sorted(gone & {*old.after[key], *old.before[key]})))
+        gone.difference_update(nodes)
+        if all(old.scope(key) in new.elements for key in nodes):
+            yield gap(nodes, [key for key, (source, target) in lost.items() if source in nodes or target in nodes])
+    new_sources, new_targets = ({pair[end] for pair in added.values()} for end in (0, 1))
+    for key, (source, target) in lost.items():
+        if new.elements.keys() >= {source, target} and source not in new_sources and target not in new_targets:
+            yield gap([], [key])
+
+
+def guessed(graph: Graph, dead_ends: Collection[str], cut_off: Collection[str]) -> Iterator[Gap]:
+    """Yield a flow into each part that is cut off, from the nearest dead end, or else from the nearest other node."""
+    tails, heads = set(dead_ends) & graph.elements.keys(), set(cut_off) & graph.elements.keys()
+    heads = {key for key in heads if graph.scope(key) in graph.elements and graph.scope(key) not in heads}
+    centres, reach = _centres(graph), {key: graph.reached(key) for key in heads}
+    while heads:
+        first = max(sorted(heads), key=lambda key: len(reach[key]))
+        part, scope = reach[first], graph.scope(first)
+        entries = [key for key in heads if reach[key] == part]  # several, if the part begins with a loop
+        outside = {key for pair in graph.flows.values() for key in pair} | tails
+        outside = {key for key in outside if graph.scope(key) == scope and (key not in part or key in tails)}
+        if part == {first} and first in tails:
+            sources = part  # a shape with no flow at all is one gap, which a flow to itself closes
+        else:
+            sources = (outside & tails) - part or outside & tails or {key for key in outside if graph.after[key]}
+        heads -= part
+        if sources:
+            _distance, source, target = min((math.dist(centres[a], centres[b]), a, b) for a in sources for b in entries)
+            flow = etree.Element(_FLOW, id=f"gap_before_{target}", sourceRef=source, targetRef=target)
+            before = (source,) if source in tails else ()
+            tails.discard(source)
+            yield Gap(graph.file, before, (target,), ((scope, flow),), is_guess=True)
+
+
+def _centres(graph: Graph) -> dict[str, tuple[float, float]]:
+    found: dict[str, tuple[float, float]] = defaultdict(lambda: (0, 0))
+    for shape in graph.root.iter("{*}BPMNShape"):
+        for bounds in shape.iterchildren("{*}Bounds"):
+            with suppress(ValueError):
+                x, y, width, height = (float(bounds.get(name, "")) for name in ("x", "y", "width", "height"))
+                found[shape.get("bpmnElement", "")] = (x + width / 2, y + height / 2)
+    return found

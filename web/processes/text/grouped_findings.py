@@ -1,0 +1,64 @@
+"""Shows the author of a draft one finding for each cause. Proposal and approval still use the complete list."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from dataclasses import replace
+
+from flask_babel import gettext as _
+
+from engine import NotFound, Problem, ProblemGroup, group_by_cause
+from web.core.composition import Reading
+from web.processes.text.diagrams import names_in
+from web.processes.text.findings import ToldProblem, told_problem
+from web.text.names import translated
+from workflows.deploy_rules.lost_results import RESULT_GONE
+from workflows.deploy_rules.required_steps import REQUIRED_STEP_GONE
+
+
+def grouped_findings(read: Reading, problems: Sequence[Problem], files: Mapping[str, bytes]) -> list[ToldProblem]:
+    """Return the problems of a draft in words, errors first, with the other effects of each cause as `consequences`."""
+
+    def in_force(process_id: str) -> bytes | None:
+        with suppress(NotFound):
+            return read.deployments.xml(read.deployments.latest(process_id).id)
+        return None
+
+    groups = group_by_cause(problems, files, check=read.deployments.check_proposed, previous=in_force)
+    names = names_in(files) if groups else {}
+    return sorted((_finding(one, names) for one in groups), key=lambda one: (not one.refuses, one.file, one.line or 0))
+
+
+def _finding(group: ProblemGroup, names: Mapping[str, str]) -> ToldProblem:
+    """Lead with the problem that is best fixed first. The finding blocks the draft if any of its problems does."""
+
+    def rank(one: ToldProblem) -> tuple[bool, ...]:
+        at_gap = one.element_id in group.beside and not one.needs_grounds
+        return (
+            one.rule.startswith("stuck_"),  # it has a path to show on the diagram
+            at_gap and one.refuses and one.rule != RESULT_GONE.code,
+            one.rule == REQUIRED_STEP_GONE.code,
+            at_gap and one.rule in {"implicit_start", "unreachable"},
+            one.refuses,
+            at_gap,
+            one.rule != "gateway_idle",  # its button would delete the gateway too
+        )
+
+    told = sorted((told_problem(one, names) for one in group.problems), key=rank, reverse=True)
+    first, *others = told
+    if not others:
+        return first
+    lines = (f"{one.place}: {one.message}" if one.place else one.message for one in others)
+    refuses = any(one.refuses for one in told)
+    return replace(
+        first, refuses=refuses, cause=_cause(group, names), consequences=tuple(lines), deleted_flow=group.deleted_flow
+    )
+
+
+def _cause(group: ProblemGroup, names: Mapping[str, str]) -> str:
+    if group.deleted_flow:
+        source, target = (names.get(key, key) for key in group.deleted_flow)
+        return str(_("The flow from “%(source)s” to “%(target)s” was deleted.", source=source, target=target))
+    steps = ", ".join(f"“{translated(name) or _('Step without a name')}”" for name in group.deleted_nodes)
+    return str(_("This draft deletes %(steps)s.", steps=steps)) if steps else ""
