@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy import select
 
-from engine import Element, ElementKind, EventKind, Process, link_targets, walk_from
+from engine import Element, ElementKind, EventKind, Process, SequenceFlow, link_targets, walk_from
 from workflows.analytics.sources import DEFINITIONS
 
 if TYPE_CHECKING:
@@ -41,8 +41,22 @@ class Diagram:
         waiting = (one for one in elements if one.kind in kinds and one.event_kind is not EventKind.LINK)
         return frozenset(one.id for one in waiting if not one.instantiate) - raced
 
+    def sends_back(self, step_id: str, flow: SequenceFlow) -> bool:
+        """Tell whether a flow that follows a step gives work to another step, and later leads to this one again."""
+        if flow.id not in self._loop_flows:
+            return False
+        elements = self.process.elements
+        own = {one.id for one in self.enclosing(step_id)}
+        before_waiting = _reach(self._following, [flow.target], own | self.waits | {flow.source})
+        comes_back = not own.isdisjoint(_reach(self._following, [flow.target], set()))
+        return comes_back and any(self._has_work(elements[key]) for key in before_waiting)
+
+    def _has_work(self, element: Element) -> bool:
+        inside = (self.process.elements[key] for key in self.process.children.get(element.id, ()))
+        return element.kind in (ElementKind.USER_TASK, ElementKind.CALL_ACTIVITY) or any(map(self._has_work, inside))
+
     @cached_property
-    def return_flows(self) -> frozenset[str]:
+    def _loop_flows(self) -> frozenset[str]:
         """The choices after which an instance cannot end without passing an earlier element again."""
         process, following = self.process, self._following
         targets = {target for after in following.values() for target in after}

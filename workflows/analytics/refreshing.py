@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Iterator
+from contextlib import suppress
 from itertools import islice
 from typing import TYPE_CHECKING, Final
 
@@ -54,7 +55,11 @@ def refresh(engine: ProcessEngine, *, batches: int | None = None) -> bool:
         with engine.unit_of_work() as uow:
             revision = _lock(uow.session)
             derive(uow, {*ids, *_outdated_callers(uow.session, ids)}, revision)
-    return next(remaining, None) is None
+    if next(remaining, None) is not None:
+        return False
+    if sum(outdated.values()) >= PAGE_BATCHES * _BATCH_ENTRIES:
+        _update_statistics(engine)
+    return True
 
 
 class Refresher:
@@ -68,10 +73,10 @@ class Refresher:
         """Refresh the tables if it is time to."""
         if self._finished is not None and self._finished <= now < self._finished + _EVERY:
             return
-        try:
-            self._finished = now if refresh(self._engine, batches=PAGE_BATCHES) else None
-        except DatabaseUnavailable:  # The worker reports the outage, and the next round continues.
-            return
+        self._finished = now  # A refresh that fails is not repeated in every round.
+        with suppress(DatabaseUnavailable):  # The worker reports outages itself.
+            if not refresh(self._engine, batches=PAGE_BATCHES):
+                self._finished = None
 
 
 def _lock(session: Session) -> int:
@@ -79,6 +84,13 @@ def _lock(session: Session) -> int:
     if session.connection().dialect.name == "postgresql":
         session.execute(_ONE_AT_A_TIME)
     return int(session.execute(_REVISION).scalar_one())
+
+
+def _update_statistics(engine: ProcessEngine) -> None:
+    """After a large backlog, PostgreSQL would plan for empty tables until its next automatic analysis."""
+    with engine.unit_of_work() as uow:
+        if uow.session.connection().dialect.name == "postgresql":
+            uow.session.execute(text("ANALYZE analytics_case, analytics_step, analytics_escalation"))
 
 
 def _follow_calendar(session: Session, revision: int) -> None:

@@ -65,7 +65,8 @@ class Scope:
         self.diagrams = Diagrams(read)
         self._read, self._selection = read, selection
         if not selection.process_id.isprintable() or not self.diagrams.versions(selection.process_id):
-            raise ProcessNotFound(process_id=selection.process_id)
+            message = f"There is no process {selection.process_id!r}. Use the ID of a deployed process."
+            raise ProcessNotFound(message, process_id=selection.process_id)
         self._allowed = and_(visible_cases(read, selection.sight), *self._filters())
         self._own = CaseFact.process_id == selection.process_id
         self.tree = self._tree()
@@ -87,8 +88,8 @@ class Scope:
         instance, ids = table.instance_id + 0, select(self.tree.c.instance_id)
         if self._selection.version is None:
             return instance.in_(ids)
-        called = ids.where(self.tree.c.instance_id != self.tree.c.top_id)
-        return instance.in_(ids) & or_(table.version == self._selection.version, instance.in_(called))
+        called = select(literal(1)).where(CaseFact.instance_id == table.instance_id, ~self._own)
+        return instance.in_(ids) & or_(table.version == self._selection.version, called.exists())
 
     def name(self, process_id: str, element_id: str) -> str:
         """Return the name of a step, in the selected version if there is one."""

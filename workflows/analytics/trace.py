@@ -115,7 +115,7 @@ class Trace:
         # Conditional events and event-based gateways have no history entry for their end.
         if flow.source in self._diagram.waits and not (self._last and self._last.element_id == flow.source):
             self._last = self._end_wait(flow.source, at, Subset.COMPLETED)
-        if self._last is not None and flow_id in self._diagram.return_flows:
+        if self._last is not None and self._diagram.sends_back(self._last.element_id, flow):
             self._last.is_return = True
 
     def _enter(self, element: Element, at: dt.datetime) -> None:
@@ -140,7 +140,7 @@ class Trace:
                 self._last = None
         if waits or element.kind in (ElementKind.USER_TASK, ElementKind.CALL_ACTIVITY):
             visit = (key, self._round(key))
-            if visit not in self._listed or not self._diagram.is_per_item(key):
+            if visit not in self._listed or not (waits or self._diagram.is_per_item(key)):
                 self._listed.add(visit)
                 self.steps.append(key)
 
@@ -177,9 +177,6 @@ class Trace:
             return None
         wait = self._waiting[element_id].popleft()
         wait.ended_at, wait.state = at, state
-        wait.is_rework = bool(self._completed[element_id]) and not self._diagram.is_per_item(element_id)
-        if state is Subset.COMPLETED:
-            self._completed[element_id].setdefault(0, set())
         return wait
 
     def _migrate(self, entry: Entry) -> None:

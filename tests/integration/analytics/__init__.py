@@ -1,0 +1,1 @@
+"""Process analytics on real history."""
