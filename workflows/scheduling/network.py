@@ -170,21 +170,20 @@ class Network:
         node.sends, node.receives = messages_of(element)
         node.milestone, node.is_open = statutory.milestone_of(node.process_id, element), bool(scope.position)
         set_duration(node, element, scope.variables, self._context)
-        if node.source and statutory.is_meeting(element):
-            self._add_notice(scope, node)
-        return node
+        return self._with_notice(scope, node) if node.source and statutory.is_meeting(element) else node
 
-    def _add_notice(self, scope: _Scope, meeting: Node) -> None:
+    def _with_notice(self, scope: _Scope, meeting: Node) -> Node:
+        """Return the node at which a meeting ends. Its task opens at once, but cannot end within the notice period."""
         work = ((node, statutory.work_of(node.element)) for node in meeting.ancestors() if node.element)
         invitation = next((node for node, kind in work if kind == statutory.SENDS_INVITATION), None)
-        if invitation is not None:
-            notice, period = (
-                self._node(scope, meeting.element, {invitation: ""}),
-                dt.timedelta(self._context.notice_days),
-            )
-            notice.source = Source.NOTICE
-            notice.due = lambda start: self._context.days_off.next_working(start + period)
-            meeting.after[notice] = ""
+        if invitation is None:
+            return meeting
+        period = dt.timedelta(self._context.notice_days)
+        notice = self._node(scope, meeting.element, {invitation: ""})
+        notice.source = Source.NOTICE
+        notice.due = lambda start: self._context.days_off.next_working(start + period)
+        meeting.ends_with = self._node(scope, None, {meeting: "", notice: ""})
+        return meeting.ends_with
 
     def _inner(self, scope: _Scope, element: Element) -> _Scope | None:
         """Return the scope that a subprocess or call activity opens."""

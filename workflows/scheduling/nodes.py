@@ -27,6 +27,7 @@ class Node:
     after: dict[Node, str] = field(default_factory=dict, repr=False)  # each with the ID of its sequence flow, if any
     racing: list[Node] = field(default_factory=list, repr=False)
     cancelled_by: list[Node] = field(default_factory=list, repr=False)
+    ends_with: Node | None = field(default=None, repr=False)  # a later node until which the task stays open
     source: Source | None = None  # None for what takes no time and is not listed
     due: Callable[[dt.date], dt.date | None] = lambda _start: None
     is_fixed: bool = False  # `due` does not depend on the start

@@ -34,7 +34,8 @@ def _steps(timing: Timing) -> Iterator[tuple[Node, StepDates]]:
     }
     for node in timing.nodes:
         source, start = timing.source(node), timing.start[node]
-        end = min([open_until.get(node, timing.end[node]), *(timing.end[one] for one in node.cancelled_by)])
+        end = open_until.get(node, timing.end[node.ends_with or node])
+        end = min([end, *(timing.end[one] for one in node.cancelled_by)])
         if source is None or end < start or (source is Source.TIMER and end < timing.end[node]):
             continue
         latest = limits[node].day if node in limits else None

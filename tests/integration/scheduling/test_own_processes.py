@@ -9,6 +9,8 @@ import pytest
 from tests.integration.scheduling.support import impact_of, new_draft, noon, play
 from tests.support.bpmn import bundle, process
 from workflows.analytics import refresh
+from workflows.calendar import DueDates
+from workflows.organization.areas import areas_of
 from workflows.plans.visibility import Sight
 from workflows.scheduling.impact import draft_impact
 from workflows.scheduling.results import Reason, Source
@@ -132,7 +134,7 @@ def test_a_broken_draft_gets_a_reason(engine, files, reason):
 
 def test_history_replaces_due_dates_except_for_new_and_changed_steps(memory_driver):
     memory_driver.clock.set(noon(dt.date(2026, 3, 2)))
-    engine = memory_driver.engine
+    engine = memory_driver.plug(calendar=DueDates(areas_of)).engine
     engine.deploy(begun().end().file())
     runs = [engine.start("own", {"unit": "TH"}) for _run in range(3)]
     for run, day in zip(runs, (4, 5, 12), strict=True):  # 1, 2 and 7 working days; 3 March is a holiday
