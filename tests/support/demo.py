@@ -17,6 +17,7 @@ from web.cli.serve.application import make_application
 from web.core.config.settings import Settings
 from web.core.demo_clock import DemoClock
 from web.demo.sample_import import add_sample_import
+from web.demo.sample_proposal import add_sample_proposal
 from workflows import demo
 from workflows.files.store import DirectoryStore
 from workflows.install import open_engine
@@ -39,6 +40,7 @@ def _load(folder):
     with closing(open_engine(settings.database_url, clock=clock)) as engine:
         create_demo_accounts(engine)
         add_sample_import(engine)
+        add_sample_proposal(engine)
 
 
 @contextmanager

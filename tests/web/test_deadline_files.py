@@ -80,5 +80,5 @@ def test_a_file_holds_what_its_page_shows(browser: Browser) -> None:
     assert [(row["ขั้นตอน"], row["ครบกำหนด"], row["เกินกำหนด (วันทำการ)"]) for row in rows] == [
         ("วางแผนงาน", "2026-03-09", "10")
     ]
-    assert [(row["คาดว่าเสร็จภายใน"], row["จำนวนกรณีที่ผ่านมา"]) for row in rows] == [("ข้อมูลไม่พอ", "0")], "the forecast, too"
+    assert [(row["คาดว่าเสร็จภายใน"], row["จำนวนกรณีที่ผ่านมา"]) for row in rows] == [("", "0")], "the forecast, too"
     assert browser.get("/deadlines/late.pdf").status_code == 404

@@ -90,6 +90,7 @@ def _load(settings: Settings, url: str) -> None:
     from web.accounts.demo import create_demo_accounts
     from web.core.demo_clock import DemoClock
     from web.demo.sample_import import add_sample_import
+    from web.demo.sample_proposal import add_sample_proposal
     from workflows import demo
     from workflows.files.store import DirectoryStore
     from workflows.install import open_engine
@@ -106,6 +107,7 @@ def _load(settings: Settings, url: str) -> None:
         create_demo_accounts(engine)
         if is_new:
             add_sample_import(engine)
+            add_sample_proposal(engine)
     finally:
         engine.close()
 

@@ -57,14 +57,14 @@ def _late(read: Reading, extent: Extent, asked: Asked) -> Sheet:
         _("Step"), _("Plan"), _("Unit"), _("Responsible"), _("Office"), _("Waiting since"), _("Due"),
         _("Working days late"), _("Cause"), _("Note"), _("Last reminded"),
         _("Likely done by"), _("Four in five cases done by"), _("Past cases"),
-        _("Working days since it opened overdue"),
+        _("Working days since it opened overdue"), _("Latest safe date"),
     )  # fmt: skip
     rows = [
         (
             translated(line.item.name), line.subject, line.unit, line.owner, line.office,
             bangkok_date(line.item.started_at), bangkok_date(line.item.due), _days_late(line.item), line.cause,
             line.item.cause_note, bangkok_date(line.item.reminded_at) if line.item.reminded_at else None,
-            *_forecast(line.outlook), _days_since_it_came(line.item),
+            *_forecast(line.outlook), _days_since_it_came(line.item), line.safe.latest if line.safe else None,
         )
         for line in lines_of(read, found.items, acts=False)
     ]  # fmt: skip
@@ -72,10 +72,10 @@ def _late(read: Reading, extent: Extent, asked: Asked) -> Sheet:
 
 
 def _forecast(outlook: Outlook | None) -> tuple[Value, Value, Value]:
-    """Return by when half and four of five such steps were done, and of how many; in words where those are too few."""
+    """Return by when half and four of five such steps were done, and of how many. Too few cases give no dates."""
     if outlook is None:
         return None, None, None
-    return outlook.likely if outlook.enough else _("not enough cases"), outlook.safe, outlook.cases
+    return outlook.likely, outlook.safe, outlook.cases
 
 
 def _days_late(item: WorkItem) -> int:

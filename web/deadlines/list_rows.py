@@ -19,6 +19,8 @@ from workflows.deadlines import Outlook, WorkItem, forecast_steps
 from workflows.organization.geography import NATION
 from workflows.organization.titles import unit_name
 from workflows.organization.units import unit_names
+from workflows.scheduling.results import SafeDate
+from workflows.scheduling.safe_dates import task_safe_dates
 
 ACTS: Final = ("task_created", "task_claimed", "task_released", "task_assigned", "task_completed", "variables_set")
 """What people do with the work; what the machine does by itself is no action of theirs."""
@@ -40,12 +42,14 @@ class Line:
     """When somebody reminded last; empty where nobody did."""
     is_reminded_today: bool
     outlook: Outlook | None
+    safe: SafeDate | None
 
 
 def lines_of(read: Reading, items: Sequence[WorkItem], *, acts: bool = True) -> list[Line]:
     """Return due dates in words; without `acts` not what was done last."""
     days_off = read_calendar(read.session, (NATION,)).days_off
     outlooks = forecast_steps(read.session, items, now=read.now, days_off=days_off)
+    safe_dates = task_safe_dates(read, items)
     subjects = composition().panels.subjects(read, sorted({item.business_key for item in items if item.business_key}))
     people = {item.assignee for item in items if item.assignee} | {user for item in items for user in item.users}
     last = read.history.latest_of({item.instance_id for item in items}, kinds=ACTS) if acts else {}
@@ -75,6 +79,7 @@ def lines_of(read: Reading, items: Sequence[WorkItem], *, acts: bool = True) -> 
                 cause=labels.label(labels.COUNTED_CAUSES, item.cause) if item.cause else "",
                 reminded=short_date(item.reminded_at) if item.reminded_at is not None else "",
                 outlook=outlooks.get(item.clock_id),
+                safe=safe_dates.get(item.task_id),
                 is_reminded_today=item.reminded_at is not None and day_of(item.reminded_at) == day_of(read.now),
             )
         )

@@ -22,6 +22,7 @@ from web.plans.at_the_centre import AtTheCentre, at_the_centre
 from web.plans.edition_panel import sent_without, went_unsigned
 from web.plans.findings import findings_of
 from web.plans.history import history_of
+from web.plans.outlook import outlook_values
 from web.plans.rejections import open_objection, said_in_steps
 from web.plans.run_history import told_by_runs
 from web.plans.runs import chosen_run, repair_url, runs_of
@@ -33,10 +34,7 @@ from web.plans.usual_kind import usual_kind
 from web.plans.vacant import vacant_in
 from web.tasks.holders import waited_for, whom
 from web.text.names import translated
-from workflows.calendar import read_calendar
-from workflows.deadlines import Outlook, forecast_plan
 from workflows.organization.authority import is_head_of
-from workflows.organization.geography import areas_or_nation
 from workflows.organization.roles import split_group
 from workflows.papers.letter_facts import printed_number
 from workflows.papers.letter_kinds import LetterKind
@@ -117,7 +115,6 @@ class PlanView:
     title_of: Callable[[str], str]
     capacity_of: Callable[[str], str]
     signed_as: Callable[[SendingView], str]
-    outlook: Outlook | None  # of the whole plan; None before it begins, after its end, and where it is not revised
     lies_with: LiesWith | None = None  # for those who write the plan
     is_answering: bool = False  # for them too: the same edition comes to a body again
 
@@ -286,11 +283,6 @@ def build_view(read: Reading, user: SignedIn, document: Document) -> PlanView:
         title_of=title_of,
         capacity_of=cache(lambda capacity: people.capacity_title(session, capacity)),
         signed_as=partial(sent_as, read),
-        outlook=None
-        if page.is_kept
-        else forecast_plan(
-            session, document.id, now=read.now, days_off=read_calendar(session, areas_or_nation(document.unit)).days_off
-        ),
     )
 
 
@@ -359,6 +351,7 @@ def render_page(
         told="",
         beside=False,
         back="",
+        **outlook_values(read, document, is_kept=view.page.is_kept),
     )
 
 

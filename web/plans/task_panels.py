@@ -23,6 +23,7 @@ from web.plans.dossiers import deciding_body
 from web.plans.edition_panel import Decided, decided_in
 from web.plans.late_inputs import sender_of, taken_in_slots
 from web.plans.observations_panel import remarks_slots
+from web.plans.outlook import safe_date_of
 from web.plans.page import PlanView, build_view, visible_document
 from web.plans.spoken import spoken_as_read
 from web.plans.workspace import place_of
@@ -31,6 +32,7 @@ from web.task_forms.checks import QUESTIONS, question
 from web.task_forms.said_twice import ON_RECORD, on_record
 from web.task_forms.translation import translated_option
 from web.text.names import translated
+from workflows.calendar import day_of
 from workflows.opinions.rounds import find_round_of_run
 from workflows.plans.consultation.consultations import BEFORE, TAKEN
 from workflows.plans.consultation.unamended_drafts import unamended_in
@@ -92,6 +94,7 @@ def register(panels: Panels) -> None:
     panels.contribute(standing_slots, order=10)
     panels.contribute(documents_slots, order=20)
     panels.contribute(remarks_slots, order=30)
+    panels.contribute(safe_date_slots, order=40)
 
 
 def _files_to_choose(read: Reading, task: Task) -> Sequence[Option]:
@@ -316,6 +319,12 @@ def standing_slots(read: Reading, task: Task) -> Contribution | None:
     if view is None:
         return None
     return Contribution("plans/slots/standing.html", {"view": view}, str(_("Plan status")))
+
+
+def safe_date_slots(read: Reading, task: Task) -> Contribution | None:
+    """The latest safe date of an open task, for those who may see its plan."""
+    safe = safe_date_of(read, task) if task.ended_at is None and _view(read, task) is not None else None
+    return Contribution("plans/slots/safe_date.html", {"safe": safe, "today": day_of(read.now)}) if safe else None
 
 
 def inputs_slots(read: Reading, task: Task) -> Contribution | None:

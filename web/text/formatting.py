@@ -302,6 +302,7 @@ def install_formatting(app: Flask) -> None:
     """Offer all of this to templates."""
     install_texts(app)
     app.jinja_env.filters.update(
+        bangkok_date=bangkok_date,
         short_date=short_date,
         long_date=long_date,
         weekday_date=weekday_date,

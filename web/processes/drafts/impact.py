@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from engine import Bundle, DiagramSteps, Draft, InstanceState, Process, ProcessDefinition
+from engine import Bundle, DiagramSteps, InstanceState, Process, ProcessDefinition
 from web.core.composition import Reading
 from web.processes.changes.diagram import Sentence
 from web.processes.changes.versions import changes_between, marks_of
@@ -40,9 +40,8 @@ class Touched:
         return marks_of(self.changes)
 
 
-def touched_by(read: Reading, draft: Draft) -> list[Touched]:
+def touched_by(read: Reading, bundles: Sequence[Bundle]) -> list[Touched]:
     """Return every process that a draft would put in force, with what that means for the runs there are."""
-    bundles = read.drafts.bundles(draft.id)
     counts = under_way(read) if bundles else {}
     versions = [
         (RunsOfVersion(read.deployments.get(version), counts[version]), read.deployments.process(version))

@@ -13,6 +13,8 @@ from flask_babel import lazy_gettext as _l
 from engine import Draft, DraftChanged, DraftNotEditable, DraftOvertaken, DraftState, UnitOfWork
 from web.core.approvals import approve_draft
 from web.core.composition import composition, reading, transact
+from web.processes.deadline_impact.page import impact_view
+from web.processes.deadline_impact.verdicts import Level
 from web.processes.drafts.approvers import approves_alone
 from web.processes.trials.scenarios import ScenariosChanged, require_scenarios
 
@@ -44,17 +46,19 @@ def hand_in(propose: Callable[[UnitOfWork], Draft]) -> Draft:
                 "due",
             )
             return draft
-        if composition().settings.single_administrator and not _has_grounds(draft):
+        if composition().settings.single_administrator and not _needs_review(draft):
             draft = _approve_alone(draft)
     if draft.state in _ANSWERS:
         flash(str(_ANSWERS[draft.state]), "done")
     return draft
 
 
-def _has_grounds(draft: Draft) -> bool:
-    """Tell whether it names a change of the law, which is confirmed on its page also by who approves alone."""
+def _needs_review(draft: Draft) -> bool:
+    """Return whether even a single administrator must see its page: it cites a law change or misses a deadline."""
     with reading() as read:
-        return bool(read.proposals.grounds(draft.id))
+        if read.proposals.grounds(draft.id):
+            return True
+        return impact_view(read, read.drafts.bundles(draft.id)).summary.level is Level.MISSED
 
 
 def _approve_alone(draft: Draft) -> Draft:

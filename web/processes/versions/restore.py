@@ -13,6 +13,7 @@ from web.core.http.double_submit import key_of
 from web.core.route_guards import requires_role
 from web.processes.blueprint import blueprint
 from web.processes.changes.versions import changes_between
+from web.processes.deadline_impact.page import impact_view
 from web.processes.drafts.approvers import second_people
 from web.processes.drafts.whole_versions import hand_in
 from web.processes.text.findings import told_all
@@ -31,7 +32,8 @@ def undone(definition_id: int) -> str:
     with reading() as read:
         definition = read.deployments.get(definition_id)
         newest = read.deployments.latest(definition.key)
-        changes = changes_between(read, read.deployments.bundle(newest.id), read.deployments.bundle(definition_id))
+        bundle = read.deployments.bundle(definition_id)
+        changes = changes_between(read, read.deployments.bundle(newest.id), bundle)
         files = read.deployments.files(definition_id)
         problems = told_all(read.deployments.check_proposed(files, goes_back=True), files)
         try:
@@ -43,6 +45,7 @@ def undone(definition_id: int) -> str:
             definition=definition,
             newest=newest,
             changes=changes,
+            deadlines=impact_view(read, [bundle]) if changes else None,
             scenarios=scenarios,
             problems=problems,
             second=second_people(read),

@@ -1,0 +1,163 @@
+"""Prepares a draft's deadline impact for `processes/_deadline_impact.html`."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+
+from flask import url_for
+from flask_babel import gettext as _
+
+from engine import Bundle
+from web.core.composition import Reading
+from web.core.visibility import sight
+from web.processes.deadline_impact.timeline import Axis
+from web.processes.deadline_impact.verdicts import Level, Summary, has_changed, not_calculable, summarise
+from workflows.scheduling.impact import bundles_impact
+from workflows.scheduling.results import (
+    Basis,
+    Comparison,
+    CriticalPath,
+    MilestoneChange,
+    ProcessImpact,
+    Source,
+    StepDates,
+)
+
+
+@dataclass(frozen=True, slots=True)
+class Point:
+    """When one version reaches a milestone. Without a deadline, there is no slack."""
+
+    date: dt.date
+    slack: int | None = None
+    missed: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class Row:
+    """One row of the chart and of its table."""
+
+    code: str
+    name: str
+    deadline: dt.date | None
+    before: Point | None
+    after: Point | None
+
+
+@dataclass(frozen=True, slots=True)
+class ComparisonView:
+    """The version in force beside the draft, with one kind of durations."""
+
+    basis: Basis
+    summary: Summary
+    rows: Sequence[Row]  # those that change, or else the end of the process
+    unchanged: Sequence[Row]
+    axis: Axis
+    path: CriticalPath
+    observed: int  # steps whose duration comes from history
+    steps: int
+    cases: int  # the fewest behind any observed duration
+
+    def highlight(self, process_id: str) -> dict[str, object]:
+        """Return the critical path in one diagram, with the focus on its longest step."""
+        ids = [one for process, one in (*self.path.elements, *self.path.flows) if process == process_id]
+        steps = [step for step in self.path.steps if step.process_id == process_id]
+        focus = max(steps, key=lambda step: step.days).element_id if steps else None
+        return {"kind": "critical", "path": ids, "focus": focus}
+
+
+@dataclass(frozen=True, slots=True)
+class ProcessView:
+    """The effect on one process. The first comparison uses due dates."""
+
+    impact: ProcessImpact
+    comparisons: Sequence[ComparisonView]
+
+    @property
+    def level(self) -> Level:
+        """The most serious result of its comparisons."""
+        return max(one.summary.level for one in self.comparisons)
+
+
+@dataclass(frozen=True, slots=True)
+class ImpactView:
+    """The verdict on a draft, and the processes whose dates it changes."""
+
+    summary: Summary
+    basis: Basis = Basis.DUE  # of the summary
+    processes: Sequence[ProcessView] = ()
+    undated: Sequence[str] = ()  # names of steps whose duration the draft leaves unknown
+    cycle_name: str = ""
+
+
+def impact_view(read: Reading, bundles: Sequence[Bundle]) -> ImpactView:
+    """Calculate what deploying these processes would do to the deadlines."""
+    impact = bundles_impact(read, bundles, sight())
+    if impact.reason is not None:
+        return ImpactView(not_calculable(impact.reason, impact.reason_element))
+    processes = [
+        ProcessView(process, [_comparison(one, process.start) for one in process.comparisons])
+        for process in impact.processes
+    ]
+    if not processes:
+        return ImpactView(Summary(Level.UNCHANGED, _("This draft changes no milestone date.")))
+    processes.sort(key=lambda one: one.level, reverse=True)
+    main = max((one for process in processes for one in process.comparisons), key=_importance)
+    undated = (step.name for process in impact.processes for step in _newly_undated(process.comparisons[0]))
+    return ImpactView(
+        summary=main.summary,
+        basis=main.basis,
+        processes=[one for one in processes if one.level is not Level.UNCHANGED],
+        undated=list(dict.fromkeys(undated)),
+        cycle_name=impact.cycle_name,
+    )
+
+
+def diagram_urls(read: Reading, view: ImpactView, draft_id: int, bundles: Sequence[Bundle]) -> Mapping[str, str]:
+    """Return the diagram of each affected process. One that only calls the draft keeps its version in force."""
+    files = {bundle.process.id: bundle.file for bundle in bundles}
+    return {
+        key: url_for("processes.draft_diagram", draft_id=draft_id, file=files[key])
+        if key in files
+        else url_for("processes.diagram", definition_id=read.deployments.latest(key).id)
+        for key in (one.impact.process_id for one in view.processes)
+    }
+
+
+def _importance(comparison: ComparisonView) -> tuple[bool, bool, bool, Level]:
+    """Rank by due dates first, unless only the observed durations show a missed deadline or any change."""
+    level = comparison.summary.level
+    return level is Level.MISSED, level is not Level.UNCHANGED, comparison.basis is Basis.DUE, level
+
+
+def _comparison(comparison: Comparison, start: dt.date) -> ComparisonView:
+    summary, before, after = summarise(comparison), comparison.before, comparison.after
+    end = Row("end", _("End of the process"), None, Point(before.end) if before else None, Point(after.end))
+    rows = [_row(one) for one in comparison.milestones if has_changed(one)] or [end]
+    days = [start, *(row.deadline for row in rows if row.deadline)]
+    days += [point.date for row in rows for point in (row.before, row.after) if point]
+    return ComparisonView(
+        basis=comparison.basis,
+        summary=summary,
+        rows=rows,
+        unchanged=[_row(one) for one in comparison.milestones if not has_changed(one)],
+        axis=Axis(min(days), max(days)),
+        path=(summary.milestone or after).path,
+        observed=sum(step.source is Source.OBSERVED for step in after.steps),
+        steps=len(after.steps),
+        cases=comparison.cases,
+    )
+
+
+def _row(change: MilestoneChange) -> Row:
+    old, new = (Point(one.date, one.slack, one.missed) if one else None for one in (change.before, change.after))
+    return Row(change.code, change.name, change.deadline, old, new)
+
+
+def _newly_undated(comparison: Comparison) -> list[StepDates]:
+    earlier = comparison.before.steps if comparison.before else ()
+    known = {(step.process_id, step.element_id) for step in earlier if step.source is Source.UNKNOWN}
+    undated = (step for step in comparison.after.steps if step.source is Source.UNKNOWN)
+    return [step for step in undated if (step.process_id, step.element_id) not in known]

@@ -1,0 +1,125 @@
+"""Summarises a comparison of two schedules in one sentence."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+from enum import IntEnum
+from typing import Final
+
+from flask_babel import gettext as _
+from flask_babel import ngettext
+
+from web.text.names import translated
+from workflows.scheduling.results import Comparison, Milestone, MilestoneChange, Reason, Verdict
+
+SUBMISSION: Final = "submission"
+
+
+class Level(IntEnum):
+    """How much attention a result needs."""
+
+    UNCHANGED = 0
+    CHANGED = 1
+    WARNING = 2
+    MISSED = 3
+
+
+@dataclass(frozen=True, slots=True)
+class Summary:
+    """One sentence, and the milestone that it is about."""
+
+    level: Level
+    text: str
+    milestone: Milestone | None = None
+
+
+def summarise(comparison: Comparison) -> Summary:
+    """Return the most serious effect of a draft. A delay that the version in force already has raises no alarm."""
+    changed = [one for one in comparison.milestones if has_changed(one)]
+    if missed := _main(one for one in changed if one.verdict in {Verdict.NEWLY_MISSED, Verdict.LATER}):
+        return Summary(Level.MISSED, _missed(missed), missed.after)
+    if skipped := _main(one for one in changed if one.after is None):
+        text = _("With this draft, plans no longer reach “%(name)s”.", name=translated(skipped.name))
+        return Summary(Level.WARNING, text)
+    if late := _main(one for one in changed if one.verdict is Verdict.ALREADY_LATE):
+        return Summary(Level.WARNING, _missed(late), late.after)
+    if met := _main(changed):
+        return Summary(Level.CHANGED, _met(met), met.after)
+    return _duration(comparison)
+
+
+def has_changed(change: MilestoneChange) -> bool:
+    """Return whether the draft changes a milestone's date or its slack."""
+    before, after = change.before, change.after
+    return before is None or after is None or (before.date, before.slack) != (after.date, after.slack)
+
+
+def not_calculable(reason: Reason, element: str) -> Summary:
+    """Say why a draft has no schedule."""
+    causes = {
+        Reason.NO_PROCESS: _("The deadline impact is unknown, because the draft has no readable diagram."),
+        Reason.BROKEN_PATH: _("The deadline impact is unknown, because the path does not lead from start to end."),
+        Reason.UNKNOWN_CALL: _("The deadline impact is unknown, because a called process is missing or calls itself."),
+        Reason.TOO_LARGE: _("The deadline impact is unknown, because the process has too many or too long steps."),
+    }
+    remedy = _("Check the step “%(name)s”.", name=translated(element)) if element else ""
+    return Summary(Level.WARNING, f"{causes[reason]} {remedy}".strip())
+
+
+def _main(changes: Iterable[MilestoneChange]) -> MilestoneChange | None:
+    """Prefer the submission, because a plan that misses it also misses the national review."""
+    return min(changes, key=lambda one: (one.code != SUBMISSION, one.deadline), default=None)
+
+
+def _deadline_name(change: MilestoneChange) -> str:
+    if change.code == SUBMISSION:
+        return str(_("the submission date"))
+    return str(_("the date for “%(name)s”", name=translated(change.name)))
+
+
+def _missed(change: MilestoneChange) -> str:
+    assert change.after is not None
+    text: str = ngettext(
+        "With this draft, plans miss %(deadline)s by %(num)d working day.",
+        "With this draft, plans miss %(deadline)s by %(num)d working days.",
+        -change.after.slack,
+        deadline=_deadline_name(change),
+    )
+    if change.before is None or not change.before.missed:
+        return text
+    already = ngettext(
+        "The version in force misses it by %(num)d working day.",
+        "The version in force misses it by %(num)d working days.",
+        -change.before.slack,
+    )
+    return f"{text} {already}"
+
+
+def _met(change: MilestoneChange) -> str:
+    assert change.after is not None
+    text: str = ngettext(
+        "With this draft, plans meet %(deadline)s with %(num)d working day to spare.",
+        "With this draft, plans meet %(deadline)s with %(num)d working days to spare.",
+        change.after.slack,
+        deadline=_deadline_name(change),
+    )
+    return text
+
+
+def _duration(comparison: Comparison) -> Summary:
+    before, after = comparison.before, comparison.after
+    if before is None:
+        text = ngettext("The process takes %(num)d working day.", "The process takes %(num)d working days.", after.days)
+        return Summary(Level.CHANGED, text)
+    if before.end != after.end:
+        text = ngettext(
+            "With this draft, the process takes %(num)d working day instead of %(before)s.",
+            "With this draft, the process takes %(num)d working days instead of %(before)s.",
+            after.days,
+            before=before.days,
+        )
+        return Summary(Level.CHANGED, text)
+    if comparison.milestones:
+        return Summary(Level.UNCHANGED, _("This draft changes no milestone date."))
+    return Summary(Level.UNCHANGED, _("This draft does not change how long the process takes."))
