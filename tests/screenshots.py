@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 from pathlib import Path
+from urllib.parse import urljoin
 
 from playwright.sync_api import expect, sync_playwright
 
+from tests.browser.test_deadline_impact import open_sample_proposal
 from tests.browser.test_demo_tour import click
 from tests.support.browser import launch
 from tests.support.demo import running_demo
@@ -28,16 +30,29 @@ def editor(page):
     page.get_by_text("Basic details").click()
 
 
+def deadline_impact(page):
+    open_sample_proposal(page)
+    click(page, "See the dates", "link")
+
+
 def mailbox(page):
     click(page, "Watch a deadline escalate")
     click(page, "Advance to the next escalation")
     expect(page.locator(".demo-email[open]")).to_be_visible()
 
 
+def slow_steps(page):
+    click(page, "Change a diagram")
+    page.set_viewport_size({"width": 1280, "height": 1000})
+    page.goto(urljoin(page.url, "/analytics"))
+    page.wait_for_selector("[data-diagram][data-state=ready]")
+
+
 def main():
     with running_demo() as address, sync_playwright() as playwright:
-        page = launch(playwright).new_page(viewport={"width": 1280, "height": 720}, reduced_motion="reduce")
-        for scene in (inbox, editor, mailbox):
+        page = launch(playwright).new_page(reduced_motion="reduce")
+        for scene in (inbox, editor, deadline_impact, slow_steps, mailbox):
+            page.set_viewport_size({"width": 1280, "height": 720})
             page.goto(address)
             scene(page)
             page.wait_for_load_state("networkidle")

@@ -171,7 +171,7 @@ def _scenes(today: dt.date, store: FileStore) -> Iterator[Scene | Writing]:
     yield from _criteria(today)
     for unit in PROVINCES:
         yield from _until_survey(today, unit, store)
-    for unit, sent in (("TH-50", -17), ("TH-51", -16), ("TH-52", -14)):
+    for unit, sent in (("TH-50", -17), ("TH-51", -16), ("TH-52", -27)):
         yield _scene(
             today, sent, unit, "cluster_input",
             projects="เส้นทางท่องเที่ยวเชื่อมโยงสี่จังหวัด\nป้องกันไฟป่าแนวเขตต่อเนื่อง",

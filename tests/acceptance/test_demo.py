@@ -20,7 +20,7 @@ from tests.support.product import Product
 from tests.support.reading import alike, lines_of
 from tests.support.turns import IN_FULL
 from web.accounts.demo import create_demo_accounts
-from workflows import demo, install
+from workflows import analytics, demo, install
 from workflows.calendar import day_of, read_calendar
 from workflows.clocks.models import Clock
 from workflows.content.checks.blocking_rules import examined
@@ -38,6 +38,7 @@ from workflows.papers.models import Printing
 from workflows.plans.editions.documents import get_document
 from workflows.plans.models import CycleDue, Document, Observation, Opinion, Step
 from workflows.plans.states import Disposition, Sector, StepState, Way
+from workflows.plans.visibility import Sight
 from workflows.replay import fy2570
 from workflows.replay.cast import PROVINCES, office_holder, people
 
@@ -205,6 +206,21 @@ def test_anybody_reads_last_years_report_with_both_changes(url: str, tmp_path: P
     assert "โครงการกระจายน้ำจากทะเลสาบดอยเต่า" in report.text_content()
     assert "118,000" in "".join(page.xpath("//del//text()"))
     assert "121,500" in "".join(page.xpath("//ins//text()"))
+
+
+def test_the_history_has_one_clear_bottleneck_with_returns_and_escalations(engine: ProcessEngine) -> None:
+    analytics.refresh(engine)
+    selection = analytics.Selection("provincial-plan", Sight(NATION))
+    with engine.reading() as read:
+        steps, levels = analytics.step_report(read, selection).steps, analytics.escalation_levels(read, selection)
+    slowest, second, *_others = (step for step in steps if step.kind == "task")
+
+    assert (slowest.element_id, slowest.completed, slowest.open) == ("committee_resolution", 5, 1)
+    assert slowest.total.median >= 2 * second.total.median
+    assert slowest.waiting.median > slowest.working.median > 0
+    returns = {step.element_id: step.returns for step in steps if step.returns}
+    assert returns == {"committee_resolution": 1, "sign_invitation": 2}
+    assert any(level.level > 0 and 0 < level.acted < level.fired for level in levels)
 
 
 def test_loading_again_does_nothing(url: str, tmp_path: Path) -> None:

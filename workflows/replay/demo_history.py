@@ -13,6 +13,7 @@ from workflows.replay import fy2570, hearing
 from workflows.replay.scenes import BESIDE_CONTENT, Year, meeting
 from workflows.replay.script import Claim, Reissue, Scene, Writing, at
 
+_CLUSTER_INPUTS: Final = {"TH-50": "2025-06-24", "TH-51": "2025-06-26", "TH-52": "2025-06-27"}
 _WAITING_SHARE: Final = {
     "work_plan": 0.5,
     "analysis": 0.3,
@@ -49,6 +50,7 @@ def with_claims(scenes: Iterable[Scene | Reissue | Writing]) -> Iterator[Scene |
 
 def _with_slow_committee(year: Year) -> Year:
     unit = year.key.rpartition("/")[2]
+    year = replace(year, cluster_input=_CLUSTER_INPUTS.get(unit, year.cluster_input))
     if unit == "TH-50":
         return replace(year, committee="2025-08-26", sign="2025-08-29", announce="2026-08-31")
     if unit == "TH-51":
