@@ -14,21 +14,21 @@ from tests.support.product import Product
 pytestmark = pytest.mark.browser
 
 
-def test_a_stuck_plan_is_rescued_from_its_page(desk, sqlite_url, tmp_path):
+def test_a_stuck_plan_is_rescued_from_its_page(phone, sqlite_url, tmp_path):
     with closing(Product(sqlite_url, tmp_path)) as product, served(product.app) as address:
         deploy_with(product.engine, JOIN, before="work_plan")
         story = ProductStory(product)
         deploy_with(product.engine, REVIEW, before="sign_submission")
-        sign_in(desk, address, person=product.holder(ADMIN).actor.id)
-        desk.goto(f"{address}/plans/{story.key(UNIT)}")
-        look(desk, "stuck-plan")
+        sign_in(phone, address, person=product.holder(ADMIN).actor.id)
+        phone.goto(f"{address}/plans/{story.key(UNIT)}")
+        look(phone, "stuck-plan")
 
-        desk.get_by_role("link", name="ย้ายไปใช้รุ่นล่าสุด").click()
-        expect(desk.locator("[data-outlook=will]")).to_contain_text("ตรวจสอบข้อกฎหมาย")
-        look(desk, "stuck-plan-preview")
-        desk.locator("#reason").fill("แก้แผนภาพแล้ว")
-        desk.locator("form:has(#reason) [type=submit]").click()
-        desk.wait_for_url("**/moved")
+        phone.get_by_role("link", name="ย้ายไปใช้รุ่นล่าสุด").click()
+        expect(phone.locator("[data-outlook=will]")).to_contain_text("ตรวจสอบข้อกฎหมาย")
+        look(phone, "stuck-plan-preview")
+        phone.locator("#reason").fill("แก้แผนภาพแล้ว")
+        phone.locator("form:has(#reason) [type=submit]").click()
+        phone.wait_for_url("**/moved")
         product.engine.run_due()
 
         assert story.open(UNIT) == ["cluster_input", "work_plan"]

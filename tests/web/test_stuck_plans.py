@@ -58,6 +58,7 @@ def test_a_stuck_plan_says_so_has_one_incident_and_is_rescued(product, key, step
     assert all(words in notice.text_content() for words in ("ติดขัดที่ “รวมเส้นทาง”", "ผู้ดูแลระบบ", "ติดต่อได้ที่"))
     assert not notice.xpath(".//a")
     (link,) = _find(admin, page, "//a[@data-rescue]/@href")
+    assert admin.get(f"{link}x").status_code == 404
     (form,) = _find(admin, link, "//form[.//*[@data-outlook='resumes']]")
     assert admin.post(form.action, {**dict(form.form_values()), "reason": "แก้แผนภาพแล้ว"}).status_code == 303
     product.engine.run_due()

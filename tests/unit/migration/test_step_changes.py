@@ -145,7 +145,8 @@ def test_no_future_contradicts_the_preview_with_any_kind_of_element():
         random = Random(seed)
         model = Model(random, random.randint(3, 25))
         changed = draw(model.body).builder
-        random.choice([_with_a_step_more, _with_a_step_more, _with_a_branch_more, _with_a_step_less])(random, changed)
+        edit = random.choice([_with_a_step_more, _with_a_step_more, _with_a_branch_more, _with_a_step_less])
+        edit(random, changed)
         run = Run(_model(draw(model.body).builder), model.variables(), model.begins)
         _play(run, random, model, random.randrange(6))
         if (found := _migrated(run, _model(changed))) is None:
@@ -154,7 +155,8 @@ def test_no_future_contradicts_the_preview_with_any_kind_of_element():
         outlooks.update(preview.values())
         for _ in range(4):
             future = _copy(moved)
-            _play(future, random, model, 12)
+            if edit is not _with_a_step_less:  # repeating a loop that has lost its only task would never end
+                _play(future, random, model, 12)
             future.finish(random, model.closing())
             for step, outlook in preview.items():
                 assert (step in future.entered) in REACHED.get(outlook, {False}), (seed, step, outlook)

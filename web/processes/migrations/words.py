@@ -30,7 +30,8 @@ OBSTACLES: Final[Mapping[ObstacleCode, LazyString]] = {
     ),
     ObstacleCode.CANNOT_TELL: _l("The system could not determine whether this state is valid in the new version."),
     ObstacleCode.TARGET_GETS_STUCK: _l(
-        "Plans get stuck at “%(step)s” in that version. Correct it in a new draft, and migrate to the corrected version."
+        "Plans get stuck at “%(step)s” in that version. "
+        "Correct it in a new draft, and migrate to the corrected version."
     ),
     ObstacleCode.JOIN_CHANGED: _l("Different paths now join at “%(step)s”."),
     ObstacleCode.INPUTS_CHANGED: _l("“%(step)s” has started with other data than the new version gives it."),
