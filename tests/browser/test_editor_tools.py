@@ -86,6 +86,7 @@ def _findings_have_the_panel_until_a_step_is_selected_and_keys_work_on_a_thai_ke
 
     editor.evaluate(SELECT)
     editor.keyboard.press("Delete")
+    expect(editor.locator("[data-step-result]")).to_be_visible()
     assert editor.evaluate(NAMES) == 0
 
     session = editor.context.new_cdp_session(editor)
@@ -93,7 +94,7 @@ def _findings_have_the_panel_until_a_step_is_selected_and_keys_work_on_a_thai_ke
         key = {"key": typed, "code": code, "modifiers": 2, "windowsVirtualKeyCode": ord(code[-1])}
         session.send("Input.dispatchKeyEvent", {"type": "rawKeyDown", **key})
         session.send("Input.dispatchKeyEvent", {"type": "keyUp", **key})
-        assert editor.evaluate(NAMES) == count, code
+        wait_until(editor, f"() => ({NAMES})() === {count}")
 
 
 def _the_mark_of_bpmn_io_is_uncovered_and_the_drawing_has_its_room_in_every_width(editor: Page) -> None:

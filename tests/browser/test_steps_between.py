@@ -1,4 +1,4 @@
-"""A step comes between two others by one click, and finds room."""
+"""A step comes between two others, and finds room."""
 
 from __future__ import annotations
 
@@ -53,9 +53,11 @@ def test_a_step_comes_between_two_others_and_finds_room(desk: Page, address: str
 
     desk.mouse.click(*desk.evaluate(MIDDLE, "write"))
     assert desk.locator("[data-action='append.end-event']").count() == 0  # the step leads on
-    desk.locator("[data-action='append.append-task']").click()
-    desk.keyboard.type("ตรวจทาน")
+    desk.locator("[data-action='insert.after']").click()
+    desk.get_by_label("ประเภทขั้นตอน").select_option("task")
+    desk.get_by_label("ชื่อขั้นตอนใหม่").fill("ตรวจทาน")
     desk.keyboard.press("Enter")
+    expect(desk.locator("#step-dialog")).to_be_hidden()
     expect(desk.locator("[data-panel]").get_by_label("บทบาท")).to_be_visible()  # somebody does it
     assert has_room(desk)
     expect(desk.locator("[data-save-state]")).to_have_attribute("data-state", "saved")
@@ -69,7 +71,7 @@ def test_on_a_way_back_it_comes_on_the_side_to_which_that_leads(desk: Page, addr
     edit_new_draft(desk, address, office, bundle("provincial-plan"))
 
     desk.evaluate(SHOW, "amend")
-    desk.locator("[data-action='append.append-task']").click()
+    desk.locator("[data-action='append.gateway']").click()
     first, (begin, end) = desk.evaluate(BEHIND, "amend")
 
     assert begin < end < first

@@ -74,7 +74,7 @@ ROUTES: Final = under(
     Route("GET", "processes.draft_diagram", _l("The diagram of a draft"), managed_lines()),
     Route("POST", "processes.present_at_draft", _l("Who else has a draft open"), managed_lines()),
     Route("POST", "processes.save_draft", _l("Save the diagram"), managed_lines()),
-    Route("GET", "processes.step_dialog", _l("The form for a new step"), managed_lines()),
+    Route("GET", "processes.step_dialog", _l("The form for a new step"), managed_lines(answer=Answer.CHECKED)),
     Route("POST", "processes.edit_step", _l("Insert or remove a step in the diagram"), managed_lines()),
     Route("GET", "processes.new_matter", _l("Start a new case"), page_lines(SIGNED_IN)),
     Route("POST", "processes.start", _l("Start this case"), page_lines(SIGNED_IN, answer=Answer.CHECKED)),

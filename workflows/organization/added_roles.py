@@ -15,7 +15,7 @@ from workflows.organization.authority import administers
 from workflows.organization.last_administrator import take_turns
 from workflows.organization.models import Position, RoleName
 from workflows.organization.role_names import check_unused, role_names
-from workflows.organization.roles import ADDED_LEVELS, UnitKind, group
+from workflows.organization.roles import ADDED_LEVELS, ADDED_PREFIX, UnitKind, group
 from workflows.organization.units import renew_names, units_of_kind
 
 MAX_ROLE_NAME: Final = 120
@@ -51,7 +51,7 @@ def add_role(session: Session, name_th: str, name_en: str = "", *, level: str, a
     renew_names(session)
     check_unused(session, names)
     taken = role_names(session).roles
-    codes = (f"added_{level}_{hashlib.sha256(f'{thai}{n}'.encode()).hexdigest()[:8]}" for n in count())
+    codes = (f"{ADDED_PREFIX}{level}_{hashlib.sha256(f'{thai}{n}'.encode()).hexdigest()[:8]}" for n in count())
     code = next(one for one in codes if one not in taken)
     session.add(
         RoleName(

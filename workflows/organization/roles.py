@@ -132,7 +132,8 @@ ADDED_LEVELS: Final[Mapping[UnitKind, str]] = {
     UnitKind.NATION: "nesdc",
 }
 """The levels at which administrators can add a role, each with the superior of such roles."""
-_ADDED: Final = re.compile(rf"added_({'|'.join(ADDED_LEVELS)})_[0-9a-f]{{8}}")
+ADDED_PREFIX: Final = "added_"
+_ADDED: Final = re.compile(rf"{ADDED_PREFIX}({'|'.join(ADDED_LEVELS)})_[0-9a-f]{{8}}")
 
 
 def is_added(code: str) -> bool:

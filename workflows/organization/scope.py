@@ -15,7 +15,7 @@ from workflows.errors import DomainError
 from workflows.organization.capacities import filled
 from workflows.organization.geography import NATION, clusters, province_of, provinces, provinces_around
 from workflows.organization.models import Adoption, Holding, Position, ScopeChange, covers
-from workflows.organization.roles import ADMINISTRATOR, WITHOUT_TASKS, group
+from workflows.organization.roles import ADDED_PREFIX, ADMINISTRATOR, WITHOUT_TASKS, group
 
 _SERVED: Final = Prepared(
     select(ScopeChange.serves).where(ScopeChange.id == select(func.max(ScopeChange.id)).scalar_subquery())
@@ -81,7 +81,8 @@ def offered_positions(session: Session, at: dt.datetime) -> ColumnElement[bool]:
     if served(session) == NATION:
         return true()
     held = select(Holding.id).where(Holding.position == Position.code, covers(Holding, at)).exists()
-    return (Position.unit != NATION) | Position.role.in_([ADMINISTRATOR, *WITHOUT_TASKS]) | held
+    own = Position.role.in_([ADMINISTRATOR, *WITHOUT_TASKS]) | Position.role.startswith(ADDED_PREFIX)
+    return (Position.unit != NATION) | own | held
 
 
 def serve(session: Session, unit: str, *, actor: Actor, now: dt.datetime) -> bool:

@@ -71,9 +71,10 @@ def count_vacancies(
 
 def units_lacking(session: Session, role: str, at: dt.datetime, *, limit: int) -> Sequence[str]:
     """Return the units that this installation serves and at which nobody holds or acts in a role."""
-    vacant = (Position.role == role) & _is_vacant(session, None, at, ahead=False)
-    units = select(Unit.code).join(Position, Unit.code == Position.unit).where(vacant)
-    return session.scalars(units.order_by(Unit.code).limit(limit)).all()
+    units = select(Position.unit).where(Position.role == role, _nobody_in(at, ahead=False))
+    if (served := served_units(session, at)) is not None:
+        units = units.where(Position.unit.in_({NATION, *served}))
+    return session.scalars(units.order_by(Position.unit).limit(limit)).all()
 
 
 def existing(session: Session, groups: Collection[str]) -> set[str]:

@@ -36,8 +36,7 @@ def remove_step(files: Mapping[str, bytes], file: str, step: str) -> Edit:
             diagram.disconnect(way.id)
         for orphan in (one for one in orphans if not one.attached_to):
             diagram.remove(orphan.id)
-    for lane in {one.lane for one in original} - {one.lane for one in diagram.steps()}:
-        diagram.remove_empty_lane(lane)
+    diagram.close_gaps()
     kept = {one.id for one in diagram.steps()}
     changed = {file: diagram.written()}
     forms = unused_forms({**files, **changed}) - unused_forms(files)

@@ -40,6 +40,7 @@ def move_into_lane(board: Board, steps: Sequence[str], lane: str) -> bool:
         )
 
     rows = sorted({one.middle[1] for one in shapes.values() if one.kind not in AROUND and area.holds(one)})
+    rows.sort(key=lambda middle: abs(middle - moving[steps[0]].middle[1]))
     row = next(filter(is_free, (*rows, area.middle[1])), None)
     if row is None:
         open_gap(board.drawing, board.hosts, board.ends, axis=DOWN, at=area.y + 1, size=_ROW)

@@ -44,7 +44,7 @@ class Document:
 
     def __init__(self, data: bytes, file: str, limits: Limits) -> None:
         self.root = parse(data, file, limits, whole=True)
-        self._file, self._limits = file, limits
+        self._data, self._file, self._limits = data, file, limits
         self._seed = hashlib.sha256(data).hexdigest()[:8]
         if any(not flow.get("id") for flow in self.root.iter(SEQUENCE_FLOW)):
             name_flows(self.root, read(data, file, limits))
@@ -55,6 +55,10 @@ class Document:
         """Return the file."""
         text = etree.tostring(self.root.getroottree(), encoding="unicode")
         return f'<?xml version="1.0" encoding="UTF-8"?>\n{text}\n'.encode()
+
+    def original(self) -> etree._Element:
+        """Return the XML as it was before any edit."""
+        return parse(self._data, self._file, self._limits, whole=True)
 
     def parsed(self) -> Definitions:
         """Return the model of the file."""

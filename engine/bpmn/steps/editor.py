@@ -8,12 +8,15 @@ from typing import Final, NoReturn
 from lxml import etree
 
 from engine.bpmn.layout.block import Block
+from engine.bpmn.layout.board import Board
+from engine.bpmn.layout.columns import put_in_column
 from engine.bpmn.layout.drawn import Drawn
 from engine.bpmn.limits import Limits
 from engine.bpmn.model import Definitions, EventKind
 from engine.bpmn.parse_context import text_of
+from engine.bpmn.steps.closing_gaps import close_gaps
 from engine.bpmn.steps.document import Document, ids_in
-from engine.bpmn.steps.lanes import put_into_lanes, remove_empty_lane, shift_to_lane
+from engine.bpmn.steps.lanes import put_into_lanes, shift_to_lane
 from engine.bpmn.steps.messages import message_settings, write_message
 from engine.bpmn.steps.piece import read_piece
 from engine.bpmn.steps.settings import list_result, write_setting
@@ -104,12 +107,11 @@ class DiagramSteps:
         if changed:
             self.lay_out()
 
-    def remove_empty_lane(self, lane: str) -> None:
-        """Remove the lane with this name if it contains no steps."""
-        if not remove_empty_lane(self._document, lane):
-            self.lay_out()
+    def close_gaps(self) -> None:
+        """Remove the space and the lanes that removed steps have left empty."""
+        close_gaps(self._document)
 
-    def insert(self, piece: bytes, place: str, *, name: str = "", lane: str = "", joining: Iterable[str] = ()) -> str:
+    def insert(self, piece: bytes, place: str, *, name: str = "", lane: str = "", joining: Collection[str] = ()) -> str:
         """Insert a process fragment into a sequence flow or after a step, and return the ID of its first step.
 
         Args:
@@ -137,8 +139,9 @@ class DiagramSteps:
         self._into_lanes(after, [str(xml.get("id")) for xml in new.steps])
         if name:
             self.rename(new.block.entry, name)
-        self._draw(drawn, fits=self._tie(drawn, new.block, new.block.entry, behind=source, on=flow, onward=new.onward))
-        if lane and not shift_to_lane(self._document, [str(xml.get("id")) for xml in new.steps], lane):
+        fits = self._tie(drawn, new.block, new.block.entry, behind=source, on=flow, onward=new.onward, lane=lane)
+        self._draw(drawn, fits=fits)
+        if lane and not shift_to_lane(self._document, [str(xml.get("id")) for xml in new.steps], lane, joining):
             self.lay_out()
         self._lead(joining, new.block.entry)
         return new.block.entry
@@ -367,6 +370,7 @@ class DiagramSteps:
         behind: etree._Element,
         on: etree._Element | None,
         onward: etree._Element | None,
+        lane: str = "",
     ) -> bool:
         """Connect what is new behind a step, or on a way from it; tell whether it found its place in the drawing."""
         board = drawn.board if drawn is not None else None
@@ -380,7 +384,8 @@ class DiagramSteps:
         else:
             led = str(onward.get("id"))
             self._document.lead(onward, target)
-        return board is not None and block is not None and board.put_on(str(on.get("id")), block, led)
+        place = put_in_column if lane else Board.put_on
+        return board is not None and block is not None and place(board, str(on.get("id")), block, led)
 
     def _draw(self, drawn: Drawn | None, *, fits: bool) -> None:
         """Write the changed drawing; where it has no room, or there was none, all is laid out anew."""

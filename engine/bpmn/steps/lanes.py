@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 
 from lxml import etree
 
@@ -54,12 +54,12 @@ def put_into_lanes(document: Document, process: etree._Element, steps: Sequence[
         document.purge({str(lane.get("id"))})
 
 
-def shift_to_lane(document: Document, steps: Sequence[str], name: str) -> bool:
+def shift_to_lane(document: Document, steps: Sequence[str], name: str, redrawn: Iterable[str]) -> bool:
     """Move a row of steps into the lane of this name, which may be new. Return whether the drawing could follow."""
     noted = [xml for xml in document.root.iter(FLOW_NODE_REF) if text_of(xml) in steps]
     own = noted[-1].getparent() if noted else None
-    if own is None or name == (own.get("name") or own.get("id")):
-        return True
+    if own is None:
+        return False
     lanes = inner_lanes(next(own.iterancestors(PROCESS)))
     lane = next((one for one in lanes if name == (one.get("name") or one.get("id"))), None)
     if lane is None:
@@ -74,6 +74,8 @@ def shift_to_lane(document: Document, steps: Sequence[str], name: str) -> bool:
         return False
     if lane not in lanes:
         add_lane(drawn.board, str(lane.get("id")), above=str(own.get("id")))
+    for flow in redrawn:  # the caller routes these afterwards, so they are no obstacles
+        drawn.board.drawing.edges.pop(flow, None)
     fits = move_into_lane(drawn.board, steps, str(lane.get("id")))
     drawn.write()
     return fits

@@ -122,7 +122,7 @@ export function startSaving({ modeler, settings, addresses, state, conflict, onC
   });
   document.addEventListener("click", async (event) => {
     const link = event.target.closest("a[href]");
-    if (!link || !unsaved || link.hasAttribute("download")) return;
+    if (!link || !(unsaved || state.dataset.state === "saving") || link.hasAttribute("download")) return;
     event.preventDefault();
     await queue();
     if (!unsaved) location.assign(link.href);

@@ -30,6 +30,7 @@ from web.processes.text.step_lines import BEFORE
 from web.task_forms import BoundForm
 from web.task_forms.values import clean_text
 from web.text.typed_text import whole
+from workflows.step_edits import remove_step
 
 Sent = Mapping[str, str]
 LONGEST_NAME: Final = 255
@@ -51,7 +52,7 @@ REFUSALS: Final[dict[str, LazyString]] = {
 class Act:
     """A change from the list, and the words for having done it; it returns the step to look at next, if any."""
 
-    do: Callable[[DiagramSteps, Sent], str]
+    do: Callable[[DiagramSteps, Sent], str] | None  # None removes the step, which also changes other files
     done: LazyString
     onward: str = "processes.draft_step"  # the page of that step that comes next
 
@@ -84,11 +85,6 @@ def _redirect(steps: DiagramSteps, sent: Sent) -> str:
 def _part(steps: DiagramSteps, sent: Sent) -> str:
     steps.disconnect(sent.get("way", ""))
     return sent.get("step", "")
-
-
-def _remove(steps: DiagramSteps, sent: Sent) -> str:
-    steps.remove(sent.get("step", ""))
-    return ""
 
 
 def _attach(steps: DiagramSteps, sent: Sent) -> str:
@@ -124,7 +120,7 @@ ACTS: Final[dict[str, Act]] = {
     "connect": Act(_connect, _l("Path added.")),
     "redirect": Act(_redirect, _l("Path redirected. Its name and condition are unchanged.")),
     "part": Act(_part, _l("Path removed.")),
-    "remove": Act(_remove, _l("Removed. The steps before and after it are now connected.")),
+    "remove": Act(None, _l("Removed. The steps before and after it are now connected.")),
     "attach": Act(_attach, _l("Added. Now configure it.")),
     "arrange": Act(_arrange, _l("The diagram has been rearranged.")),
     "lane": Act(_lane, _l("Moved.")),
@@ -142,6 +138,10 @@ def keep_change(draft_id: int, sent: Sent, act: Act, *, form: BoundForm | None =
         steps = DiagramSteps(files[name], name)
         if str(draft.revision) != revision and sent.get("seen") not in {seal_of(one) for one in steps.steps()}:
             raise DraftChanged(revision=draft.revision)
+        if act.do is None:
+            changes = remove_step(files, name, sent.get("step", "")).changes
+            uow.drafts.save(draft_id, changes, revision=draft.revision, undoable=True)
+            return ""
         following = act.do(steps, sent)
         forms = PIECES[sent["piece"]].forms if act is ACTS["add"] else {}
         brought = {form: content for form, content in forms.items() if form not in files}

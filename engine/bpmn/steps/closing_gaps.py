@@ -1,0 +1,28 @@
+"""Tidies a diagram after steps were removed from it."""
+
+from __future__ import annotations
+
+from engine.bpmn.layout.columns import close_column
+from engine.bpmn.layout.drawn import PLANE, Drawn
+from engine.bpmn.steps.document import Document
+from engine.bpmn.steps.lanes import remove_empty_lane
+from engine.bpmn.steps.step import steps_in
+
+
+def close_gaps(document: Document) -> None:
+    """Redraw the flows that bridge removed steps, and take out the columns and lanes that these have left empty."""
+    original = document.original()
+    planes = {plane.get("id"): Drawn.of(plane, original).board for plane in original.iter(PLANE)}
+    for plane in document.root.iter(PLANE):
+        drawn = Drawn.of(plane, document.root)
+        old, board = planes.get(plane.get("id"), drawn.board), drawn.board
+        for flow, ends in list(board.ends.items()):
+            if ends != old.ends.get(flow):
+                board.connect(flow, *ends)
+        removed = old.drawing.shapes.keys() - board.drawing.shapes.keys()
+        if removed:
+            close_column(board, min(old.drawing.shapes[name].middle[0] for name in removed))
+        drawn.write()
+    for lane in sorted({one.lane for one in steps_in(original)} - {one.lane for one in steps_in(document.root)}):
+        if not remove_empty_lane(document, lane):
+            document.lay_out()

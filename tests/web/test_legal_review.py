@@ -1,0 +1,105 @@
+"""An administrator adds a legal officer and a review before the signature, and a real plan passes through it."""
+
+import io
+import re
+
+import pytest
+
+from engine import SYSTEM, NotAuthorized
+from tests.acceptance.story import MEETING
+from tests.support.bodies import Bodies
+from tests.support.customising import approve
+from tests.support.with_law import FIRST, SECOND
+from tests.web.test_what_is_signed import LAMPANG, add, decided
+from workflows.definitions import bundle
+from workflows.organization.added_roles import add_role
+from workflows.organization.scope import serve
+from workflows.step_edits import NewStep, insert_step
+
+ADMIN, FILE, PLAN = "system_admin@TH", "provincial-plan.bpmn", bundle("provincial-plan")
+REVIEW, VACANT = "ตรวจสอบทางกฎหมาย", "ยังไม่มีผู้ทำหน้าที่ “นิติกร”"
+
+
+def new_role(admin, name="นิติกร", level="province"):
+    return admin.post("/processes/roles", {"v:name_th": name, "v:level": level})
+
+
+def new_draft(product, files):
+    with product.engine.unit_of_work(product.holder(ADMIN).actor) as uow:
+        return uow.drafts.create(files, base_id=uow.deployments.latest("provincial-plan").id, authors={FIRST}).id
+
+
+def test_a_legal_officer_returns_a_plan_and_then_approves_it(product, tmp_path):
+    admin = product.browser(FIRST, ADMIN)
+    role = new_role(admin).location.rpartition("/")[2]
+    position = f"{role}@{LAMPANG}"
+    edit = insert_step(PLAN, FILE, NewStep(REVIEW, role, approval=True), before="sign_submission")
+    draft = new_draft(product, edit.files)
+    with product.engine.unit_of_work(product.holder(ADMIN).actor) as uow:
+        uow.proposals.propose(draft, revision=uow.drafts.get(draft).revision, note="เพิ่ม")
+    proposal = product.browser(SECOND, ADMIN).get(f"/processes/drafts/{draft}").text
+    assert f"{VACANT} 76 แห่ง" in proposal
+    assert f"“ลงนามแจ้งไม่ทบทวนแผน” จะไม่ผ่าน “{REVIEW}”" in proposal
+    approve(product.engine, draft)
+
+    today, person = product.day(), product.holder("province_strategy@TH-50").actor.id
+    start = {"v:start:day": today.day, "v:start:month": today.month, "v:start:year": today.year + 543}
+    assert admin.confirm(f"/positions/{position}", {"act": "appoint", "v:person": person} | start).status_code == 303
+    assert f"{VACANT} 75 แห่ง" in admin.get(f"/processes/roles/{role}").text
+    for page in (f"/positions?unit={LAMPANG}", f"/offices/{LAMPANG}", f"/people/{person}", f"/substitutes/{role}"):
+        assert "นิติกร" in admin.get(page).text, page
+
+    story = Bodies(product, tmp_path / "files")
+    story.open_cycle(LAMPANG)
+    story.to_draft(LAMPANG)
+    add(story, "แผน.pdf")
+    story.do("draft", {"edition": 1, "substance_changed": False}, unit=LAMPANG)
+    story.do("committee_resolution", MEETING, "approve", unit=LAMPANG)
+    task, officer = story.task(edit.step, LAMPANG), story.browser(position)
+    page = story.page(task)
+    assert REVIEW in officer.get("/", follow_redirects=True).text
+    assert "แผน.pdf" in decided(page)
+    for link in (re.search(r'href="(/plans/[^"]+/files/\d+)"', page.text)[1], f"/plans/{story.key(LAMPANG)}", "/help"):
+        with officer.get(link, follow_redirects=True) as answer:
+            assert answer.status_code == 200, link
+
+    assert story.send(task, {"v:outcome": "return"}).status_code == 422
+    assert story.send(task, {"v:outcome": "return", "v:comment": "อ้างมาตราผิด"}).status_code == 303
+    assert "อ้างมาตราผิด" in story.page(story.task("amend", LAMPANG)).text
+    add(story, "แผน.pdf", text="สอง")
+    story.do("amend", {"edition": 2, "substance_changed": False}, unit=LAMPANG, comment="แก้แล้ว")
+    story.do("committee_resolution", MEETING, "approve", unit=LAMPANG)
+    assert story.send(story.task(edit.step, LAMPANG), {"v:outcome": "approve"}).status_code == 303
+    story.do("sign_submission", {}, "sign", unit=LAMPANG, comment="ส่งเอกสารตามมา")
+    assert story.task("screen").candidate_groups == ("central_team@TH",)
+
+
+def test_a_refused_edit_adds_no_role_and_a_used_form_is_not_dropped(product):
+    admin, draft = product.browser(FIRST, ADMIN), new_draft(product, PLAN)
+    sent = {"revision": 1, "act": "before", "step": "draft", "name": REVIEW, "role": "+", "name_th": "นิติกร"}
+
+    def send(action, diagram=PLAN[FILE], **fields):
+        fields = sent | {"level": "province", "files": (io.BytesIO(diagram), FILE)} | fields
+        return admin.post(f"/processes/drafts/{draft}/{action}", fields)
+
+    wrong = ({"name": ""}, {"due_kind": "working-days", "due": "0"}, {"level": "agency"}, {"diagram": b"<"})
+    answers = [send("step-edit", **fields) for fields in wrong]
+    assert [(one.status_code, one.json["field"]) for one in answers] == [(422, f) for f in ("name", "due", "level", "")]
+    assert [new_role(admin, name).status_code for name in ("นิติกร", " นิติกร ", "{unit}")] == [303, 422, 422]
+    assert send("save", drop=f"plan-sign.form/{FILE}").status_code == 200
+    with product.engine.reading() as read:
+        assert read.drafts.files(draft).keys() == PLAN.keys()
+    with pytest.raises(NotAuthorized), product.engine.unit_of_work(product.holder("governor@TH-52").actor) as uow:
+        add_role(uow.session, "ที่ปรึกษา", level="province", actor=uow.actor, now=uow.now)
+
+
+@pytest.mark.parametrize(
+    ("level", "unit", "name"), [("province", LAMPANG, "จังหวัดลำปาง"), ("nation", "TH", "ประเทศไทย")]
+)
+def test_an_installation_for_one_province_is_told_of_its_own_vacancy(product, level, unit, name):
+    with product.engine.unit_of_work() as uow:
+        serve(uow.session, LAMPANG, actor=SYSTEM, now=uow.now)
+    admin = product.browser(FIRST, ADMIN)
+
+    assert f"{VACANT} ใน{name} " in admin.get(new_role(admin, level=level).location).text
+    assert "นิติกร" in admin.get(f"/positions?unit={unit}").text
