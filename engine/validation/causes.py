@@ -14,7 +14,7 @@ from typing import Final
 
 from engine.bpmn.hardened_xml import UnreadableXml, parse
 from engine.bpmn.limits import Limits
-from engine.problems import Problem, Severity
+from engine.problems import Problem, Severity, StuckProblem
 from engine.validation.gaps import Gap, Graph, deleted, guessed
 from engine.validation.gate import is_resource
 
@@ -22,7 +22,6 @@ _MOST_GAPS: Final = 6  # each one costs a validation
 _CUT_OFF: Final = frozenset({"implicit_start", "unreachable"})
 _DEAD_ENDS: Final = frozenset(
     {"way_stops", "event_without_outgoing", "gateway_idle", "case_missing", "default_missing", "event_gateway_one"}
-    | {"stuck_without_flow"}
 )
 
 
@@ -65,9 +64,10 @@ def group_by_cause(
         gaps += guesses
         rest = after_closing(gaps)
     independent = set(map(_key, rest))
-    if {_key(one) for one in rest if one.severity is Severity.ERROR} - set(map(_key, problems)):
+    errors = (one for one in rest if one.severity is Severity.ERROR and not isinstance(one, StuckProblem))
+    if set(map(_key, errors)) - set(map(_key, problems)):
         # Closing a gap brought a new error. Stuck paths are not searched for then, so their absence proves nothing.
-        stuck = (one for one in problems if one.rule.startswith("stuck_"))
+        stuck = (one for one in problems if isinstance(one, StuckProblem))
         independent |= {_key(one) for one in stuck if not any(_touches(gap, one) for gap in gaps)}
     caused = {gap: set(map(_key, problems)) - independent for gap in gaps}
     if len(gaps) > 1 and any(caused.values()):

@@ -36,7 +36,7 @@ def _finding(group: ProblemGroup, names: Mapping[str, str]) -> ToldProblem:
     def rank(one: ToldProblem) -> tuple[bool, ...]:
         at_gap = one.element_id in group.beside and not one.needs_grounds
         return (
-            one.rule.startswith("stuck_"),  # it has a path to show on the diagram
+            one.path is not None,
             at_gap and one.refuses and one.rule != RESULT_GONE.code,
             one.rule == REQUIRED_STEP_GONE.code,
             at_gap and one.rule in {"implicit_start", "unreachable"},
