@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Collection, Mapping
+from collections.abc import Callable, Collection, Mapping
 from contextlib import suppress
 from functools import partial
 from itertools import takewhile
-from typing import Final
+from typing import Any, Final
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
@@ -81,7 +81,7 @@ class Context:
         self._of_unit = {"unit", "plan_key", "cluster_key"}
         self._session, self._due_dates = session, _GivenDates(days)
         working = UnitCalendar(areas_or_nation)
-        self._functions = {
+        self._functions: dict[str, Callable[..., Any]] = {
             engine.ADD_WORKING_DAYS: partial(working.add, session),
             engine.WORKING_DAYS_BETWEEN: partial(working.between, session),
         }

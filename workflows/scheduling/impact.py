@@ -77,7 +77,8 @@ class _Calculation:
 
     def impact(self) -> DraftImpact:
         plans = [PROVINCE] if self._unit in provinces() else [PROVINCE, CLUSTER]
-        found, covered = [], set()
+        found = []
+        covered: set[str] = set()
         for root in [*plans, *self._own]:
             if used := self._drafted.keys() & self._used([root, *self._partners(root, self._after)]):
                 found.append(self._compare(root))
@@ -155,7 +156,7 @@ class _Calculation:
         targets = self._targets(root, context)
         new, new_end = self._network(root, self._after, context)
         old: Sequence[Node] = ()
-        old_end = None
+        old_end: Node | None = None
         with suppress(NotCalculable):
             old, old_end = self._network(root, self._before, context)
         comparisons = []

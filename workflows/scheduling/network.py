@@ -80,7 +80,9 @@ class Network:
         one_by_one = owner is not None and owner.ad_hoc is not None and owner.ad_hoc.sequential
         arriving: dict[str, dict[Node, str]] = {}
         choices: dict[str, set[str]] = {}  # the flows of open choices without which an element is not reached
-        ends, terminating, last = {}, [], entry
+        ends: dict[Node, str] = {}
+        terminating: list[Node] = []
+        last = entry
         for element, variables, flows in self._path(scope):
             position = scope.position if scope.position and scope.position[0][1] == element.id else ()
             after = arriving.get(element.id, {}) | ({last: ""} if one_by_one else {})

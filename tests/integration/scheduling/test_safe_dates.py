@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 import datetime as dt
+from contextlib import closing
 from types import SimpleNamespace
 
 from sqlalchemy import select
 
-from tests.integration.scheduling.support import noon, play, with_review
-from tests.web.test_data_and_invitation import to_the_draft
+from tests.integration.scheduling.support import impact_of, milestones, noon, play, with_review
+from tests.support.product import Product
+from tests.web.test_shown_editions import to_the_draft
+from tests.web.test_signing import LETTER, to_the_signature
 from workflows.calendar import end_of, read_calendar
 from workflows.plans.models import Cycle, CycleDue
 from workflows.plans.schedule.reference_dates import first_meeting_day
@@ -119,3 +122,16 @@ def test_a_list_agrees_with_the_plan_pages_and_respects_a_units_own_date(product
     assert listed == {task.id: safe(product, task.business_key)[task.element_id] for task in tasks}
     assert [safe(product, f"{cycle}/{unit}")["work_plan"].latest.day for unit in ("TH-50", "TH-52")] == [9, 12]
     assert "settle_addendum" not in safe(product, f"{cycle}/NU1")
+
+
+def test_a_returned_plan_aims_at_the_date_for_its_resubmission(database_url, tmp_path):
+    with closing(Product(database_url, tmp_path)) as product:
+        key, back = to_the_signature(product), product.day(10)
+        product.act(key, "sign_submission", LETTER | {"document_date": product.day()}, "sign")
+        assert "sign_submission" not in safe(product, key)
+
+        product.act(key.split("/")[0], "screen", {"fix_by": back, "comment": "Indicators are missing."}, "return")
+
+        correction = safe(product, key)["correct"]
+        assert (correction.is_open, correction.milestone, correction.latest) == (True, "submission", back)
+        assert milestones(impact_of(product.engine, with_review(2)))["submission"].deadline > back
