@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator
 from functools import cached_property
 from typing import TYPE_CHECKING
 
+from lxml import etree
 from sqlalchemy import select
 
 from engine import Element, ElementKind, EventKind, Process, SequenceFlow, link_targets, walk_from
@@ -96,6 +97,7 @@ class Diagrams:
         self._read = read
         self._versions: dict[str, dict[int, int]] = {}
         self._loaded: dict[int, Diagram] = {}
+        self._names: dict[tuple[str, int], dict[str, str | None]] = {}
 
     def versions(self, process_id: str) -> dict[int, int]:
         """Return the definition ID of each version of a process, newest first."""
@@ -118,6 +120,17 @@ class Diagrams:
         The names of tasks are never used, because an expression can put personal data into them.
         """
         for number in sorted(self.versions(process_id), key=lambda number: number != version):
-            if element := self.get(process_id, number).process.elements.get(element_id):
-                return " ".join((element.name or element_id).split())
+            if (process_id, number) not in self._names:
+                self._names[process_id, number] = self._read_names(process_id, number)
+            if element_id in (names := self._names[process_id, number]):
+                return " ".join((names[element_id] or "").split()) or element_id
         return element_id
+
+    def _read_names(self, process_id: str, version: int) -> dict[str, str | None]:
+        """Read names straight from the file, which is much faster than loading a model that is not cached."""
+        xml = self._read.deployments.xml(self.versions(process_id)[version])
+        try:
+            root = etree.fromstring(xml, etree.XMLParser(resolve_entities=False, no_network=True, load_dtd=False))
+        except etree.XMLSyntaxError:  # The engine reads more encodings than lxml does.
+            return {key: one.name for key, one in self.get(process_id, version).process.elements.items()}
+        return {one.get("id", ""): one.get("name") for one in root.iterfind(".//*[@id]")}

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections import Counter, defaultdict, deque
-from collections.abc import Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import Final
 
@@ -62,7 +62,7 @@ class Trace:
         self._listed: set[tuple[str, int]] = set()
         self._completed: defaultdict[str, dict[int, set[tuple[str, int]]]] = defaultdict(dict)
         self._last: Execution | None = None
-        for entry in _without_undone(source.history):
+        for entry in _without_undone(_without_reopened_calls(source)):
             self._follow(entry)
         executions = [*self._tasks.values(), *self._calls.values(), *self._real_waits()]
         self.executions = sorted(executions, key=lambda one: one.started_at)
@@ -206,7 +206,22 @@ class Trace:
         return found[::-1]
 
 
-def _without_undone(history: Sequence[Entry]) -> list[Entry]:
+def _without_reopened_calls(source: Source) -> Iterator[Entry]:
+    """Skip what followed the end of a called instance whose last task was later reopened."""
+    reopened = {str(row.id) for row in source.children if state_of(row.state) is not Subset.COMPLETED}
+    last_end = {entry.details.get("child"): entry for entry in source.history if entry.kind == "child_completed"}
+    undone_at = None
+    for entry in source.history:
+        if entry.kind == "child_completed":
+            child = entry.details.get("child")
+            undone_at = entry.at if child in reopened or last_end[child] is not entry else None
+        elif entry.kind in ("task_completed", *WAIT_ENDINGS, *MIGRATIONS):
+            undone_at = None
+        if entry.at != undone_at:
+            yield entry
+
+
+def _without_undone(history: Iterable[Entry]) -> list[Entry]:
     """Remove each completion that was undone, together with the steps that it caused."""
     kept: list[Entry] = []
     completions: dict[str | None, int] = {}

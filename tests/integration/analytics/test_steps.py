@@ -167,18 +167,24 @@ def test_the_order_of_parallel_steps_makes_no_new_path(engine):
     assert [(path.count, len(path.flows)) for path in ask(engine, common_paths)] == [(2, 6)]
 
 
-def test_an_undone_return_is_neither_a_return_nor_rework(engine):
-    engine.deploy(review())
+@pytest.mark.parametrize("is_called", [False, True])
+def test_an_undone_return_is_neither_a_return_nor_rework(engine, is_called):
+    engine.deploy(process("inner").start().user_task("decide").end().file())
+    flow = process("p").start().user_task("write")
+    flow = flow.call("review", "inner", propagate_all=True) if is_called else flow.user_task("review")
+    engine.deploy(flow.exclusive("decided").flow_if("=again").to("write").at("decided").otherwise().end().file())
     engine.start("p")
     complete(engine, "write")
-    task = complete(engine, "review", again=True)
+    (task,) = engine.tasks()
+    with engine.unit_of_work("somchai") as uow, uow.reopenings.keeping(task.id):
+        uow.tasks.complete(task.id, {"again": True})
     assert steps(engine)["review"].returns == 1
     with engine.unit_of_work("somchai") as uow:
         uow.reopenings.reopen(task.id)
+    assert (steps(engine)["review"].open, steps(engine)["review"].returns) == (1, 0)
+    complete(engine, task.element_id, again=False)
 
-    found = steps(engine)
-
-    assert (found["review"].open, found["review"].returns, found["write"].rework) == (1, 0, 0)
+    assert not any(step.returns or step.rework for step in steps(engine).values())
     assert ask(engine, common_paths)[0].steps == ("write", "review")
 
 

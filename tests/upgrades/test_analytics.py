@@ -1,0 +1,34 @@
+"""Analytics reads the history that earlier releases stored."""
+
+from contextlib import closing
+
+import pytest
+from sqlalchemy import text
+
+from engine import ProcessEngine
+from tests.upgrades.conftest import Released
+from workflows.analytics import Selection, StepKind, refresh, step_report, visible_processes
+from workflows.plans.visibility import Sight
+
+TASKS = text(
+    "SELECT d.key, t.element_id, count(*), count(t.ended_at) FROM bpm_task t"
+    " JOIN bpm_process_definition d ON d.id = t.definition_id GROUP BY d.key, t.element_id"
+)
+
+
+@pytest.mark.parametrize("name", ["waits", "planning"])
+def test_every_stored_task_is_counted_once(release, name, request):
+    with closing(ProcessEngine.open(Released(release, "sqlite", request).load(name), migrate=True)) as engine:
+        assert refresh(engine)
+        assert refresh(engine, batches=0)
+        with engine.reading() as read:
+            stored = {(key, step): (count - ended, ended) for key, step, count, ended in read.session.execute(TASKS)}
+            counted = {
+                (key, step.element_id): (step.open, step.completed + step.cancelled + step.paper)
+                for key in visible_processes(read, Sight("TH"))
+                for step in step_report(read, Selection(key, Sight("TH"))).steps
+                if step.process_id == key and step.kind is StepKind.TASK
+            }
+
+    assert stored
+    assert counted == stored
