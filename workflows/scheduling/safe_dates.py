@@ -20,6 +20,7 @@ from workflows.plans.values import day, mapping
 from workflows.scheduling.context import Context, CycleCalendars
 from workflows.scheduling.library import Library
 from workflows.scheduling.network import Network, Position
+from workflows.scheduling.nodes import Node
 from workflows.scheduling.passes import Timing
 from workflows.scheduling.results import NotCalculable, SafeDate
 from workflows.scheduling.statutory import CYCLE
@@ -78,6 +79,20 @@ def _waits(read: UnitOfWork, instance_id: str) -> Iterator[tuple[int, str]]:
         for child in read.instances.find(parent_id=instance_id):
             if child.state in _RUNNING:
                 yield from _waits(read, child.id)
+
+
+def _overdue_work(nodes: Collection[Node], context: Context) -> dict[tuple[str, str], int]:
+    """Return the working days that the calendar gave each remaining preparatory task whose date has passed."""
+    dates, statutory = context.deadlines, {node.milestone for node in nodes}
+    days = {}
+    for node in nodes:
+        due = dates.get(node.cycle_step)
+        if due is None or due >= context.start or node.is_open or node.cycle_step in statutory:
+            continue
+        earlier = [dates[one.cycle_step] for one in node.ancestors() if one.cycle_step and one is not node]
+        since = max(earlier or [date for date in dates.values() if date < due], default=due)
+        days[node.key] = max(0, context.days_off.between(since, due))
+    return days
 
 
 class _RunningPlans:
@@ -148,7 +163,8 @@ class _RunningPlans:
         try:
             network = Network(self._library, context)
             network.add(position[0][0], position)
-            limits = Timing(network.connected(), context, {}, {}).limits(milestones, task_dates)
+            nodes = network.connected()
+            limits = Timing(nodes, context, {}, _overdue_work(nodes, context)).limits(milestones, task_dates)
         except NotCalculable:
             return []
         return [

@@ -103,7 +103,9 @@ def test_a_plan_keeps_its_version_and_an_overdue_step_aims_at_the_next_date(prod
     product.clock.advance(days=9)
     assert (first["work_plan"].milestone, safe(product, key)["work_plan"].milestone) == ("work_plan", "data_returns")
     product.clock.advance(days=90)
-    assert safe(product, key)["work_plan"].slack < 0
+    late = safe(product, key)
+    assert late["work_plan"].slack < 0
+    assert late["analysis"].slack - late["close_collection"].slack == 5, "the analysis keeps its week in the calendar"
     assert safe(product, "no such plan") == {}
 
 
