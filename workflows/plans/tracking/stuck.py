@@ -26,8 +26,8 @@ def stuck_run(read: UnitOfWork, plan_key: str, *, has_tasks: bool) -> StuckRun |
         for incident in read.incidents.find(instance_id=run.id, limit=1):
             return StuckRun(run, incident.element_id or "", incident)
     for run in runs:
-        tokens = read.instances.tokens(run.id)
-        is_idle = bool(tokens) and _WAITS.isdisjoint(token.kind for token in tokens)
-        if is_idle and any(job.state is JobState.FAILED for job in read.jobs.find(instance_id=run.id, troubled=True)):
-            return StuckRun(run, tokens[-1].element_id)
+        if any(job.state is JobState.FAILED for job in read.jobs.find(instance_id=run.id, troubled=True)):
+            tokens = read.instances.tokens(run.id)
+            if tokens and _WAITS.isdisjoint(token.kind for token in tokens):
+                return StuckRun(run, tokens[-1].element_id)
     return None
