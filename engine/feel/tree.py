@@ -6,6 +6,8 @@ from collections import abc
 from dataclasses import dataclass
 from typing import Any
 
+from typing_extensions import override
+
 from engine.feel.environment import Closure
 from engine.feel.values import FeelType
 
@@ -20,6 +22,15 @@ class Literal(Node):
     """A value written out."""
 
     value: Any
+
+    @override
+    def __eq__(self, other: object) -> bool:
+        """Compare the types too, because `true` is not `1` in FEEL."""
+        return isinstance(other, Literal) and (type(self.value), self.value) == (type(other.value), other.value)
+
+    @override
+    def __hash__(self) -> int:
+        return hash(self.value)
 
 
 @dataclass(frozen=True, slots=True)

@@ -8,7 +8,7 @@ from typing import Final
 
 from sqlalchemy import func, select
 
-from engine.bpmn.model import CallSettings, Process
+from engine.bpmn.model import CallSettings, Expression, Process
 from engine.bpmn.walks import walk_from
 from engine.cache import Cache
 from engine.errors import ProcessNotFound
@@ -77,12 +77,12 @@ class StuckVersions:
     def in_draft(self) -> Iterator[Stuck]:
         """Yield each place where the drafted processes get stuck, or newly make a deployed caller get stuck."""
         called = called_by(bundle.process for bundle in self._drafted.values())
-        found = [
-            stuck
-            for name in self._drafted
-            for stuck in self.find(name)
-            if name not in called or stuck.problem.rule != c.CANNOT_END.code  # The caller may interrupt a loop.
-        ]
+        # A process that the draft calls is judged with the data and the boundary events of its callers.
+        roots = [name for name in self._drafted if name not in called]
+        linked = walk_from((self._source(name, ()) for name in roots), lambda source: dict(source.calls).values())
+        covered = {source.content_hash for source in linked}
+        roots += [name for name, bundle in self._drafted.items() if bundle.sha256 not in covered]
+        found = [stuck for name in roots for stuck in self.find(name)]
         for caller in self._callers():
             if after := self.find(caller):
                 before = {stuck.place for stuck in StuckVersions(self._tx).find(caller)}
@@ -124,8 +124,18 @@ class StuckVersions:
                 called = self._called(version, element.call) if element.call else None
                 if called is not None and called not in callers:
                     calls.append((element.id, self._source(called, callers)))
-            self._linked[version] = replace(source, calls=tuple(calls))
+            self._linked[version] = replace(source, calls=tuple(calls), lost_flows=self._lost_flows(version, source))
         return self._linked[version]
+
+    def _lost_flows(self, version: int | str, source: Source) -> frozenset[str]:
+        """Return the elements that have lost a flow since the previous version, while their other conditions stayed."""
+        tx, process = self._tx, source.process
+        now = {name: tests for name, tests in _conditions(process).items() if tests and None not in tests}
+        earlier = select(func.max(_D.id)).where(_D.key == process.id, _D.bundle_hash != source.content_hash)
+        earlier = earlier.where(_D.id < version) if isinstance(version, int) else earlier
+        previous = tx.connection.execute(earlier).scalar() if now else None
+        before = {} if previous is None else _conditions(tx.models.get(tx.connection, previous).process)
+        return frozenset(name for name, tests in now.items() if tests < before.get(name, set()))
 
     def _unlinked(self, version: int | str) -> Source:
         if isinstance(version, str):
@@ -150,6 +160,10 @@ class StuckVersions:
             return find_called(self._tx, caller if isinstance(caller, int) else 0, wanted)
         except ProcessNotFound:
             return None
+
+
+def _conditions(process: Process) -> dict[str, set[Expression | None]]:
+    return {one.id: {process.flows[flow].condition for flow in one.outgoing} for one in process.elements.values()}
 
 
 def _source_of(bundle: Bundle) -> Source:

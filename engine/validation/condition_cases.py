@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import datetime as dt
 import math
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Hashable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from decimal import Decimal
 from functools import lru_cache
@@ -20,7 +20,7 @@ from typing import Final
 from engine.feel import FeelError, YearsMonthsDuration, compile_expression
 from engine.feel.compiler import compile_tree
 from engine.feel.environment import Closure, Run
-from engine.feel.free_names import free_names
+from engine.feel.free_names import free_names, read_names
 from engine.feel.json_values import spelled
 from engine.feel.tree import (
     Between,
@@ -45,7 +45,7 @@ Choices = Mapping[str, frozenset[str]]
 
 _NOW: Final = dt.datetime(2026, 1, 1, tzinfo=dt.UTC)
 _MOST: Final = 500  # combinations
-_OTHER: Final = "something else"
+OTHER_TEXT: Final = "something else"
 _ALIKE: Final = ("=", "!=")
 _TRUE: Final = Literal(value=True)
 _CONSTANT: Final = frozenset({"date", "time", "date and time", "duration", "years and months duration"})
@@ -199,7 +199,7 @@ class Terms:
     def _operand(self, node: Node) -> Node:
         if isinstance(node, Literal):
             return node
-        if free_names(node) <= _CONSTANT:
+        if free_names(node) <= _CONSTANT and not read_names(node):
             return Literal(compile_tree(node)(Run({}, _NOW, dt.UTC, None)))
         if node not in self._names:
             name = self._names[node] = f"{len(self._names)}"  # no variable begins with a digit
@@ -228,6 +228,8 @@ class Terms:
 
 
 def _representatives(group: _Group) -> list[Value]:
+    if not all(isinstance(value, Hashable) for value in group.constants):
+        raise Undecided
     constants = list(dict.fromkeys(value for value in group.constants if value is not None))
     kinds = {kind_of(value) for value in constants} or {Kind.NUMBER}
     kind = kinds.pop()
@@ -237,7 +239,7 @@ def _representatives(group: _Group) -> list[Value]:
     if kind is Kind.BOOLEAN:
         found: list[Value] = [False, True]
     elif kind is Kind.STRING and not group.ordered:
-        found = [*(_OTHER if number == 1 else f"{_OTHER} {number}" for number in beside), *constants]
+        found = [*(OTHER_TEXT if number == 1 else f"{OTHER_TEXT} {number}" for number in beside), *constants]
     elif kind is Kind.NUMBER:
         numbers = constants or [0]
         finest = min(0, *(int(Decimal(number).as_tuple().exponent) for number in numbers))

@@ -9,12 +9,16 @@ from collections import Counter
 from lxml import etree
 
 from engine import validate
-from tests.support.stuck import joined_before, strict_engine, stuck_in, without_layout
+from engine.services.stuck_versions import StuckVersions
+from engine.validation.stuck.constraints import solve
+from engine.validation.stuck.findings import find_stuck
+from engine.validation.stuck.symbols import substituted
+from tests.support.stuck import joined_before, strict_engine, without_layout
 from workflows.definitions import ORDER, bundle
 
 
 def injected(process_id):
-    """Yield the kind of fault, the element that should be reported, and the files."""
+    """Yield the kind of fault, the changed element, and the files."""
     files, name = bundle(process_id), f"{process_id}.bpmn"
     process = validate(files).definitions[0].processes[0]
     for element in process.elements.values():
@@ -24,8 +28,8 @@ def injected(process_id):
             root = etree.fromstring(files[name])
             del root.xpath("//*[@id=$id]", id=element.id)[0].attrib["default"]
             (flow,) = root.xpath("//*[@id=$id]", id=element.default_flow)
-            etree.SubElement(flow, flow.tag.replace("sequenceFlow", "conditionExpression")).text = "=false"
-            yield "default flow disabled", element.id, {**files, name: without_layout(root)}
+            flow.getparent().remove(flow)
+            yield "default flow deleted", element.id, {**files, name: without_layout(root)}
 
 
 def main():
@@ -34,19 +38,23 @@ def main():
         for process_id in ORDER:
             engine.deploy(bundle(process_id))
         for process_id in ORDER:
-            started = time.process_time()
             with engine.reading() as read:
-                read.deployments.check(bundle(process_id))
-            checked = time.process_time()
-            assert not stuck_in(engine, bundle(process_id))
-            extra = time.process_time() - checked - (checked - started)
-            sys.stdout.write(f"{process_id}: the search adds {extra * 1000:.0f} ms of CPU time\n")
+                version = read.deployments.latest(process_id).id
+                versions = StuckVersions(read.deployments._tx)
+                assert not versions.find(version)
+                for cache in (find_stuck, solve, substituted):
+                    cache.cache_clear()
+                started = time.process_time()
+                versions.find(version)
+            sys.stdout.write(f"{process_id}: searched in {(time.process_time() - started) * 1000:.0f} ms of CPU time\n")
             for kind, element_id, files in injected(process_id):
-                found = stuck_in(engine, files)
+                with engine.reading() as read:
+                    problems = read.deployments.check_proposed(files, goes_back=True)
+                found = [one for one in problems if one.severity == "error"]
                 made[kind] += 1
                 refused[kind] += bool(found)
                 if len(found) != 1:
-                    sys.stdout.write(f"  {kind} at {element_id}: {len(found)} findings\n")
+                    sys.stdout.write(f"  {kind} at {element_id}: {[(one.rule, one.element_id) for one in found]}\n")
     for kind, count in made.items():
         sys.stdout.write(f"{kind}: {refused[kind]} of {count} refused\n")
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from contextlib import closing
 
 from lxml import etree
 
@@ -14,7 +15,7 @@ YES, NO = '=outcome = "yes"', '=outcome = "no"'
 
 
 def strict_engine(url="sqlite://"):
-    return ProcessEngine.open(url, ports=Ports(refuse_stuck=True))
+    return closing(ProcessEngine.open(url, ports=Ports(refuse_stuck=True)))
 
 
 def choice(key, *values, **more):

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from contextlib import closing
+
 from lxml import html
 
 from engine import Actor, ProcessEngine
@@ -13,7 +15,7 @@ STUCK, SOUND = version("parallel", GOVERNOR), version("exclusive", GOVERNOR)
 
 
 def test_the_approver_of_an_older_proposal_sees_the_path_and_cannot_approve(product, sqlite_url):
-    with ProcessEngine.open(sqlite_url) as older, older.unit_of_work(Actor(FIRST)) as uow:
+    with closing(ProcessEngine.open(sqlite_url)) as older, older.unit_of_work(Actor(FIRST)) as uow:
         draft = uow.proposals.submit(STUCK, note="n")
     approver, address = product.browser(SECOND, "system_admin@TH"), f"/processes/drafts/{draft.id}"
 

@@ -78,7 +78,7 @@ def branches(
     presumed = [symbol for symbol in symbols if symbol.origin is Origin.PRESUMED]
     usual = data
     for symbol in presumed:
-        usual = usual.bound(symbol, Literal(symbol.presumed))
+        usual = usual.bound(symbol, symbol.presumed)
         data = data.bound(symbol, data.fresh(replace(symbol, origin=Origin.EXTERNAL)))
     # If the gateway cannot work with the presumed values, the author expects something else to set them.
     for branch in _tested(usual, conditions, first_only=first_only) if presumed else ():
@@ -93,7 +93,7 @@ def _tested(data: Data, conditions: Sequence[Node], *, first_only: bool) -> Iter
     while waiting:
         position, branch = waiting.pop()
         if position == len(conditions) or branch.failed or (first_only and branch.holding):
-            yield _concluded(branch)
+            yield _concluded(branch, first_only=first_only)
             continue
         value = branch.data.value(conditions[position])
         choice = next((symbol for symbol in symbols_in(value) if symbol.origin is Origin.CHOICE), None)
@@ -119,11 +119,14 @@ def _results(branch: Branch, position: int, value: Node) -> Iterator[Branch]:
         yield replace(result, assumed=(*branch.assumed, constraint), narrows=branch.narrows or not is_implied)
 
 
-def _concluded(branch: Branch) -> Branch:
+def _concluded(branch: Branch, *, first_only: bool) -> Branch:
     """Add a branch's assumptions to its data, as one constraint for each group that shares symbols."""
     data = branch.data
     for group in {related(branch.assumed, [one]) | {one} for one in branch.assumed if branch.narrows}:
         constraint = Conjunction(tuple(one for one in branch.assumed if one in group))
-        solution = solve(related(data.constraints, [constraint]) | {constraint})
-        data = (data if solution is not None and solution.certain else data.uncertain()).constrained(constraint)
+        earlier = related(data.constraints, [constraint])
+        solution = solve(earlier | {constraint})
+        # An alternative that somebody has drawn can be taken, unless the path so far says something about its data.
+        is_free = first_only and not earlier and all(one.origin is not Origin.UNKNOWN for one in symbols_in(constraint))
+        data = (data if is_free or (solution and solution.certain) else data.uncertain()).constrained(constraint)
     return replace(branch, data=data)

@@ -34,6 +34,11 @@ def trimmed(data: Data, live: Collection[str]) -> Data:
     return Data(variables, constraints, data.certain)
 
 
+def without_saved(data: Data) -> Data:
+    """Return only the variables that the innermost scope can read."""
+    return data.only(lambda name: _SAVED not in name)
+
+
 def forgotten(data: Data, names: Iterable[str]) -> Data:
     """Return the data with the values of these variables unknown."""
     return data.updated({name: data.fresh(Symbol(name, Origin.UNKNOWN)) for name in names})
@@ -94,15 +99,13 @@ class Effects:
         for name, value in data.variables if step.exports_results else ():
             is_answer = name in step.graph.answers and (value != NULL or name != "outcome")
             if isinstance(value, Literal) and _SAVED not in name and not is_answer:
-                values[name] = Symbol(name, Origin.PRESUMED, presumed=value.value)
+                values[name] = Symbol(name, Origin.PRESUMED, presumed=value)
         return data.updated(values)
 
     def _submitted(self, step: Step, data: Data) -> list[Data]:
         hidden: list[Assignment] = []
-        for field in step.fields:
+        for field in step.fields_for(self._relevant):
             name = field.symbol.name
-            if name not in self._relevant:
-                continue
             symbol = data.fresh(field.symbol)
             if field.hidden_if:
                 previous = f"{name} before {step.key}"
@@ -141,7 +144,7 @@ def _unset(graph: Graph, name: str, declared: Node) -> Node:
     early = walk_from(starts, lambda step: () if name in step.tested else (*step.targets, *step.boundaries))
     if any(name in inner.outcomes for step in early for inner in step.inside):
         return declared
-    return Symbol(name, Origin.PRESUMED, presumed=declared.value)
+    return Symbol(name, Origin.PRESUMED, presumed=declared)
 
 
 def _evaluated(data: Data, expression: Node) -> Iterator[tuple[Data, Node]]:

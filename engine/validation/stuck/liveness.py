@@ -23,9 +23,8 @@ class Liveness:
                 sources[field.symbol.name].update(*map(variables_in, field.hidden_if))
         #: The variables that any condition depends on.
         self.relevant = frozenset(walk_from((name for step in steps for name in step.tested), sources.__getitem__))
-        own = {step: self._reads(step) for step in steps}
         #: The live variables when a token arrives at each step.
-        self.before = {step: {name for inner in step.inside for name in own[inner]} for step in steps}
+        self.before = {step: self._reads(step) - _returned(step) for step in steps}
         self._propagate(steps)
 
     def after_body(self, step: Step) -> set[str]:
@@ -39,7 +38,7 @@ class Liveness:
                 names |= variables_in(value)
         names -= {field.symbol.name for field in step.fields if not field.hidden_if}
         names.update(*(variables_in(value) for target, value in step.inputs if root_of(target) in self.relevant))
-        names.update(*(variables_in(test) for field in step.fields for test in field.hidden_if))
+        names.update(*(variables_in(test) for field in step.fields_for(self.relevant) for test in field.hidden_if))
         return (names | step.tested) & self.relevant
 
     def _propagate(self, steps: list[Step]) -> None:
@@ -50,8 +49,8 @@ class Liveness:
             partly.update(root_of(target) for target, _value in step.inputs)
             for after in step.targets:
                 earlier[after].append((step, step.writes - partly))
-            for event in step.boundaries:
-                earlier[event].append((step, frozenset()))
+            for other in (*step.boundaries, *_entries(step)):
+                earlier[other].append((step, frozenset()))
         waiting = list(steps)
         while waiting:
             after = waiting.pop()
@@ -59,3 +58,19 @@ class Liveness:
                 if more := self.before[after] - overwritten - self.before[step]:
                     self.before[step] |= more
                     waiting.append(step)
+
+
+def _entries(step: Step) -> list[Step]:
+    """Return the first steps inside a step, if they can read the variables around it."""
+    call = step.element.call
+    body = step.body if call is None or call.propagate_all_parent_variables else []
+    return [inner for inner in body if not (inner.element.incoming or inner.element.attached_to)]
+
+
+def _returned(step: Step) -> set[str]:
+    """Return the variables that a call activity's output mappings take from a process that cannot see the caller's."""
+    call = step.element.call
+    if call is None or call.propagate_all_parent_variables:
+        return set()
+    passed = step.tested.union(*(variables_in(value) for _target, value in step.inputs))
+    return {name for inner in step.body for name in inner.writes_inside} - passed

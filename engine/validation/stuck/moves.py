@@ -11,7 +11,7 @@ from engine.bpmn.model import ElementKind, EventDefinition, EventKind
 from engine.bpmn.starts import begins_alone
 from engine.validation.catalogue.structure import CANNOT_END
 from engine.validation.stuck.data import Data, branches
-from engine.validation.stuck.effects import Effects, forgotten
+from engine.validation.stuck.effects import Effects, forgotten, without_saved
 from engine.validation.stuck.liveness import Liveness
 from engine.validation.stuck.routing import dead_join, departures, is_dead, joined, without
 from engine.validation.stuck.states import Fault, Move, State, Thrown, Token, Visit, ended
@@ -140,11 +140,22 @@ class Scope:
             if not step.body or step.element.ad_hoc:
                 yield from self._complete(step, state._replace(data=data))
                 continue
-            keep = self.liveness.after_body(step) | self.live(state.tokens)
-            graph, name = (step.called, step.called.process.id) if step.called else (self.graph, step.id)
-            for result in self.explore(replace(self, graph=graph, id=name, keep=frozenset(keep)), data):
+            for result in self._run_body(step, data, state.tokens):
                 visits = (Visit(step, (), data.answers), *result.visits)
                 yield from _after(visits, self._resume(step, state, result))
+
+    def _run_body(self, step: Step, data: Data, others: Iterable[Token]) -> Iterator[Move]:
+        graph, name = (step.called, step.called.process.id) if step.called else (self.graph, step.id)
+        call = step.element.call
+        if call is None or call.propagate_all_child_variables or step.outputs or step.aborts:
+            keep = self.live(others) | self.liveness.after_body(step)
+            yield from self.explore(replace(self, graph=graph, id=name, keep=keep), data)
+            return
+        # The called process returns nothing, so its search does not depend on the caller's own variables.
+        ends = self.explore(replace(self, graph=graph, id=name, keep=frozenset()), without_saved(data))
+        yield from (move for move in ends if move.end)
+        for move in [move for move in ends if not move.end][:1]:
+            yield move._replace(state=State((), replace(data, answers=())))
 
     def _resume(self, step: Step, state: State, result: Move) -> Iterator[Move]:
         """Continue after the inside of a sub-process or called process has ended."""

@@ -9,7 +9,7 @@ from engine.bpmn.model import ElementKind
 from engine.feel.json_values import spelled
 from engine.feel.tree import Literal, Node, parts_of
 from engine.validation.catalogue.structure import CASE_MISSING, JOIN_NEVER_FIRES
-from engine.validation.condition_cases import is_variable, path_of
+from engine.validation.condition_cases import OTHER_TEXT, is_variable, path_of
 from engine.validation.stuck.constraints import Solution, related, solve
 from engine.validation.stuck.data import Branch, Data, branches
 from engine.validation.stuck.states import Fault, Move, State, Token, Visit, ended
@@ -21,10 +21,10 @@ def departures(step: Step, state: State) -> Iterator[Move]:
     """Yield the ways in which a token leaves a completed step. `state` has only the other tokens."""
     element, data = step.element, state.data
     is_exact = element.kind is not ElementKind.COMPLEX_GATEWAY and element.start_quantity == 1
-    if not is_exact or step.tested & step.graph.volatile or UNKNOWN in step.conditions:
+    if not is_exact or step.tests_volatile or UNKNOWN in step.conditions:
         data = Data(certain=False)
     if element.kind is ElementKind.EVENT_BASED_GATEWAY and element.event_gateway_type != "Parallel":
-        data = data.uncertain() if step.delay > 1 else data
+        data = data.uncertain() if step.delay > 1 and state.tokens else data
         yield from (_along(step, [flow], state, data) for flow in element.outgoing)
     elif element.kind is ElementKind.PARALLEL_GATEWAY or not step.flows:
         yield _along(step, element.outgoing, state, data)
@@ -56,6 +56,7 @@ def _no_flow(step: Step, state: State, branch: Branch) -> Move:
     external = example.keys() - typed.keys()
     # The diagram does not say which combinations of external values occur, nor what a function can return.
     occurs = solution.expected and len(external) <= 1 and all(map(is_variable, external))
+    occurs |= solution.certain and step.expects_other_cases
     # A default flow does not help a condition that is neither true nor false; other rules report those.
     if (branch.assumed and not occurs) or (branch.failed and step.element.default_flow):
         data = data.uncertain()
@@ -71,7 +72,11 @@ def _case(step: Step, data: Data, example: dict[Node, object]) -> str:
         value = data.value(term)
         if isinstance(value, Literal) or value in example:
             values[path_of(term)] = value.value if isinstance(value, Literal) else example[value]
-    return ", ".join(f"{name} = {spelled(value)}" for name, value in sorted(values.items()))
+    case = ", ".join(f"{name} = {spelled(value)}" for name, value in sorted(values.items()))
+    if case and OTHER_TEXT not in case:
+        return case
+    conditions = (step.graph.process.flows[flow].condition for flow in step.flows)
+    return " and ".join(f"not({condition.text.strip()})" for condition in conditions if condition)
 
 
 def joined(join: Step, tokens: Sequence[Token]) -> tuple[Token, ...] | None:

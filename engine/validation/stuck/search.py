@@ -21,6 +21,7 @@ from engine.validation.stuck.symbols import reads_clock
 
 MAX_MOVES: Final = 20_000
 _MAX_FIRINGS: Final = 2  # of non-interrupting boundary events on one path through a scope
+_MAX_POSTPONED: Final = 4  # states in which the token at one step is postponed
 _MAX_COPIES: Final = 3  # of one token or escalation; a loop that makes more is not followed further
 
 
@@ -64,6 +65,7 @@ class _StateSpace:
         self._following: dict[int, list[int]] = {}  # only for states whose moves all stay among the known states
         self._earlier: defaultdict[int | None, list[int]] = defaultdict(list)  # None stands for any end
         self._ending: set[int | None] = {None}  # the states from which an end, or a postponement, was reached
+        self._postponed: Counter[tuple[str, bool]] = Counter()
         self._arrivals: Counter[object] = Counter()
         self.queue: list[tuple[bool, int, int]] = []
         self.ends: dict[object, Move] = {}
@@ -84,28 +86,36 @@ class _StateSpace:
             state = self._states[number]
             tokens = [] if number in self._ending else [one for one in self._scope.movable(state) if not one.postponed]
             step = self._scope.graph.steps[tokens[0].at] if len(tokens) > 1 else None
-            if step and step.delay and any(step in after.ahead for after in (*step.targets, *step.boundaries)):
+            if step is None or not step.delay or self._postponed[step.id, state.data.certain] >= _MAX_POSTPONED:
+                continue
+            if any(step in after.ahead for after in (*step.targets, *step.boundaries)):
+                self._postponed[step.id, state.data.certain] += 1
                 later = (*without(state.tokens, tokens[:1]), tokens[0]._replace(postponed=True))
                 self._add(number, Move(state._replace(tokens=later), ()))
-                self._link(number, None)
+                self._link(number, None, certain=True)
                 self._following.pop(number, None)
                 if self.queue:
                     return True
         return False
 
-    def _link(self, origin: int | None, target: int | None) -> None:
-        if origin is None:
-            return
-        self._earlier[target].append(origin)
-        if target in self._ending and origin not in self._ending:
-            self._ending |= set(walk_from([origin], lambda number: set(self._earlier[number]) - self._ending))
+    def _link(self, origin: int | None, target: int | None, *, certain: bool) -> None:
+        """Record a move. An end that a certain state reaches only on an uncertain path does not count for it."""
+
+        def sources(number: int) -> list[int]:
+            alike = self._states[number].data.certain
+            return [one for one in set(self._earlier[number]) - self._ending if self._states[one].data.certain == alike]
+
+        if origin is not None:
+            self._earlier[target].append(origin)
+            if target in self._ending and (certain or not self._states[origin].data.certain):
+                self._ending |= set(walk_from([origin], sources))
 
     def _add(self, origin: int | None, move: Move) -> int | None:
         tokens, data, escalated = move.state
         data = Data(certain=data.certain) if isinstance(move.end, Fault) else trimmed(data, self._scope.live(tokens))
         state = State(tuple(sorted(tokens)), data, tuple(sorted(escalated)))
         if not tokens:
-            self._link(origin, None)
+            self._link(origin, None, certain=data.certain)
             if (state, move.end) not in self.ends:
                 self.ends[state, move.end] = Move(state, (*self._path(origin), *move.visits), move.end)
             return None
@@ -126,7 +136,7 @@ class _StateSpace:
             place = (data.certain, move.visits[-1][:2] if move.visits else None)
             heapq.heappush(self.queue, (not data.certain, self._arrivals[place], number))
             self._arrivals.update([place, frozenset(copies)])
-        self._link(origin, number)
+        self._link(origin, number, certain=data.certain)
         return number
 
     def _path(self, number: int | None) -> list[Visit]:

@@ -20,6 +20,7 @@ Assignment = tuple[str, Node]
 THROWN: Final = frozenset({EventKind.ERROR, EventKind.ESCALATION, EventKind.CANCEL})
 _SENT: Final = frozenset({EventKind.MESSAGE, EventKind.SIGNAL})
 _THROWING: Final = frozenset({ElementKind.END_EVENT, ElementKind.INTERMEDIATE_THROW_EVENT})
+_CHOOSING: Final = frozenset({ElementKind.EXCLUSIVE_GATEWAY, ElementKind.INCLUSIVE_GATEWAY})
 _JOINS: Final = frozenset({ElementKind.PARALLEL_GATEWAY, ElementKind.INCLUSIVE_GATEWAY, ElementKind.COMPLEX_GATEWAY})
 
 
@@ -32,6 +33,7 @@ class Source:
     forms: Forms = field(compare=False)
     calls: tuple[tuple[str, Source], ...] = ()
     tables: tuple[tuple[str, Node], ...] = ()  #: The expressions of the decisions that it is known to use, by ID.
+    lost_flows: frozenset[str] = frozenset()  #: The elements that had the same and more flows in the previous version.
 
 
 def root_of(target: str) -> str:
@@ -46,6 +48,7 @@ class Graph:
         """Build the graph and those of the called processes, and add them to `built`."""
         self.process = source.process
         self.tables = dict(source.tables)
+        self.lost_flows = source.lost_flows
         self.links = link_targets(self.process)
         calls = {name: built.get(called) or Graph(called, built) for name, called in source.calls}
         self.steps: Mapping[str, Step] = {
@@ -64,15 +67,14 @@ class Graph:
         return frozenset(name for step in self.steps.values() for name in step.answers) - computed
 
     @cached_property
-    def volatile(self) -> frozenset[str]:
-        """The variables that the process changes beside its flow, in compensation or in event sub-processes."""
-        return frozenset(
-            name
+    def side_writers(self) -> list[Step]:
+        """The compensation handlers and event sub-processes that the process itself starts beside its flow."""
+        return [
+            step
             for step in self.steps.values()
             if step.element.for_compensation
             or any(start.is_internal and not start.element.interrupting for start in step.triggers)
-            for name in step.writes_inside
-        )
+        ]
 
 
 class Step:
@@ -117,6 +119,13 @@ class Step:
     def target(self, flow: str) -> Step:
         """Return the step that a flow leads to."""
         return self.graph.steps[self.graph.process.flows[flow].target]
+
+    def fields_for(self, variables: frozenset[str]) -> list[Field]:
+        """Return the form fields that can affect these variables."""
+        keys = set(variables if self.exports_results else ())
+        keys.update(*(variables_in(value) for target, value in self.outputs if root_of(target) in variables))
+        keys.update(*(variables_in(test) for one in self.fields for test in one.hidden_if))
+        return [one for one in self.fields if one.symbol.name in keys & variables]
 
     def flows_before(self, join: Step, *, events: bool = True) -> set[str]:
         """Return the flows that a token here can reach without passing a join, with or without boundary events."""
@@ -264,6 +273,16 @@ class Step:
         """The variables that decide whether and where a token leaves."""
         tests = [*self.conditions, self.exit_test[0]] if self.exit_test else self.conditions
         return frozenset(name for test in tests for name in variables_in(test))
+
+    @cached_property
+    def tests_volatile(self) -> bool:
+        """Whether one of those variables can change at a time that the search does not model."""
+        return any(self.tested & side.writes_inside and self not in side.inside for side in self.graph.side_writers)
+
+    @cached_property
+    def expects_other_cases(self) -> bool:
+        """Whether the conditions are known to be incomplete: a flow was deleted, or a gateway has only one."""
+        return self.id in self.graph.lost_flows or (self.element.kind in _CHOOSING and len(self.element.outgoing) == 1)
 
 
 def _name_of(event: EventDefinition) -> object:

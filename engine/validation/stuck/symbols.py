@@ -54,7 +54,7 @@ class Symbol(Name):
     visit: int = 0
     label: str = ""  #: The label of the form field.
     options: tuple[tuple[Hashable, str], ...] = ()  #: Each value with its label.
-    presumed: Hashable = None
+    presumed: Literal = NULL
     required: bool = False
     is_outcome: bool = False
 
@@ -122,6 +122,8 @@ def _substituted(node: Node, values: dict[Name, Node]) -> Node:
             for name, value in entries:
                 inner[Name(name)] = _substituted(value, inner)
             return tree.Context(tuple((name, inner[Name(name)]) for name, _value in entries))
+        case tree.Call(Name(name) as function, arguments, names) if name in BUILTINS:
+            return _simplified(tree.Call(function, tuple(_substituted(one, values) for one in arguments), names))
         case tree.For() | tree.Quantified() | tree.FunctionOf() | tree.Filter():
             free = free_names(node)
             values = {name: value for name, value in values.items() if isinstance(name, Symbol) or name.name in free}

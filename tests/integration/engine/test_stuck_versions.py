@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from contextlib import closing
+
 import pytest
 
 from engine import Actor, DeploymentRejected, ObstacleCode, ProcessEngine, VersionGetsStuck
@@ -39,7 +41,7 @@ def test_it_is_deployed_with_a_warning_but_neither_proposed_nor_restored(engine)
 
 
 def test_a_pending_proposal_is_approved_only_by_an_engine_without_the_rule(engine, database_url):
-    with ProcessEngine.open(database_url) as plain:
+    with closing(ProcessEngine.open(database_url)) as plain:
         with plain.unit_of_work(AUTHOR) as uow:
             draft = uow.proposals.submit(STUCK, note="n")
         for actor in (APPROVER, AUTHOR):
@@ -84,3 +86,17 @@ def test_callers_and_called_processes_are_checked_against_each_other(engine):
     assert [one.facts for one in stuck_in(engine, parent)] == [{"case": 'outcome = "later"'}]
     (problem,) = stuck_in(engine, process("outer").start().call("run", "parent").end().file())
     assert (problem.rule, problem.element_id) == ("stuck_in_other_process", "run")
+
+
+def test_the_previous_version_shows_that_the_case_of_a_deleted_flow_occurs(engine):
+    built = process("p").start().exclusive("g").flow_if('=kind = "a"').end().at("g").flow_if('=kind = "b"').end("b")
+    without_default = built.file()
+    assert stuck_in(engine, without_default) == []
+
+    engine.deploy(built.at("g").otherwise().end("other").file())
+    assert [one.facts["case"] for one in stuck_in(engine, without_default)] == ['not(kind = "a") and not(kind = "b")']
+    run = engine.start("p", {"kind": "c"})
+    engine.deploy(without_default)
+    with engine.reading() as read:
+        (obstacle,) = read.migrations.check(read.migrations.between(run.process_id, 1, 2))
+    assert obstacle.code is ObstacleCode.TARGET_GETS_STUCK

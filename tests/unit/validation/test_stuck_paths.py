@@ -58,6 +58,7 @@ def test_a_parallel_join_of_alternatives_has_a_path_and_the_matching_remedy(engi
         ([AMOUNT], ["=n > 5", "=n < 5"], CASE),
         ([AMOUNT], ["=n > 5", "=n in [1..5]"], []),
         ([choice("outcome", "yes", "no"), choice("k", "a", conditional={"hide": NO})], [NO, '=k = "a"'], []),
+        ([], ['=date > date("2027-01-01")', '=date < date("2027-01-01")'], CASE),
         ([], ["=budget > 5", "=budget < 5"], CASE),
         ([], ['=kind = "a"', '=kind = "b"'], []),
         ([], ["=is_large", "=is_small"], []),

@@ -1,5 +1,6 @@
 // Draws the path on which a plan gets stuck, and lists its steps in the finding.
 import { highlighter } from "../viewer/highlight.js";
+import { zoomTo } from "./view.js";
 
 const element = (tag, properties) => Object.assign(document.createElement(tag), properties);
 
@@ -18,6 +19,12 @@ export function stuckPaths(modeler) {
     return details;
   }
 
+  function show(path) {
+    const shape = modeler.get("elementRegistry").get(path.highlight.focus);
+    highlight(path.highlight);
+    if (shape) zoomTo(modeler, shape); // At the edge of the view, the palette or minimap could cover it.
+  }
+
   return {
     /** Draw the first stuck path in a file, or clear the last one. The view stays where the user is working. */
     draw(problems, file) {
@@ -28,7 +35,7 @@ export function stuckPaths(modeler) {
       const earlier = path.earlier.length ? [collapsed(`${translate("Earlier steps")} (${path.earlier.length})`, list(path.earlier, 1))] : [];
       const details = collapsed(translate("Path that gets stuck"), ...earlier, list(path.lines, path.earlier.length + 1));
       details.dataset.stuckPath = "";
-      details.addEventListener("toggle", () => details.open && isHere && highlight(path.highlight));
+      details.addEventListener("toggle", () => details.open && isHere && show(path));
       return details;
     },
   };
