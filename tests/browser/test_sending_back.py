@@ -42,6 +42,6 @@ def test_sending_back_gets_its_way_and_its_answer(product: Product, address: str
     expect(desk.locator("[data-save-state]")).to_have_attribute("data-state", "saved")
 
     desk.goto(f"{address}/processes/drafts/{draft}")
-    desk.locator("[data-diagram]").scroll_into_view_if_needed()
+    desk.locator("[aria-labelledby=changes-title] [data-diagram]").scroll_into_view_if_needed()
     expect(desk.locator('.djs-element[data-element-id="decide"]')).to_be_visible()
     look(desk, "new-process")

@@ -161,7 +161,7 @@ def test_who_approves_a_new_process_sees_its_diagram_and_who_does_what(
 
     page = second.get(draft).text
 
-    (address,) = re.findall(r'data-diagram="([^"]+)"', page)
+    (address,) = re.findall(r'data-diagram="([^"]+)"', page.partition("data-new-steps")[0])
     assert "BPMNShape" in second.get(address).text
     steps = page.partition("data-new-steps")[2].partition("</ol>")[0]
     assert re.search("พิจารณา.*ใครทำ: ผู้ว่าราชการจังหวัด.*ทำต่อ.*ใครทำ: [^<]*สศช", steps, re.DOTALL)

@@ -24,7 +24,7 @@ from engine import (
     UnitOfWork,
 )
 from web.core.approvals import approve_draft
-from web.core.composition import composition, reading, transact, update_analytics
+from web.core.composition import composition, reading, transact
 from web.core.http.request_limits import takes_files
 from web.core.route_guards import requires_role
 from web.processes.blueprint import blueprint
@@ -102,7 +102,6 @@ def begin_draft() -> Response | tuple[str, int]:
 @requires_role(ADMINISTRATOR)
 def draft(draft_id: int) -> str:
     """Show one draft: what the check says, what happened to it, and what may happen next."""
-    update_analytics()  # the deadline impact uses observed durations
     with reading() as read:
         return draft_page(read, draft_id)
 
