@@ -54,12 +54,23 @@ class Copier:
     def flush(self):
         for name, table in self.tables.items():
             if rows := self.copies.pop(name, None):
-                self.connection.execute(insert(table), rows)
+                self._insert(table, rows)
             if name in self.ids and self.connection.dialect.name == "postgresql":
                 self.connection.execute(
                     text("SELECT setval(pg_get_serial_sequence(:table, 'id'), :last)"),
                     {"table": name, "last": next(self.ids[name])},
                 )
+
+    def _insert(self, table, rows):
+        if self.connection.dialect.name != "postgresql":
+            self.connection.execute(insert(table), rows)
+            return
+        with (
+            self.connection.connection.driver_connection.cursor() as cursor,
+            cursor.copy(f"COPY {table.name} ({', '.join(rows[0])}) FROM STDIN") as stream,
+        ):
+            for row in rows:
+                stream.write_row(tuple(row.values()))
 
 
 def fill(engine):

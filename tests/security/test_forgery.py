@@ -34,7 +34,14 @@ LEFT_BY_READING: Final = {
 }
 LEFT_BY_FOLLOWING: Final = {("note_notification", "read_at")}  # Route.trace says so on the auditors' page
 LEFT_BY_DOWNLOADING: Final = {("plan_file_read", column.name) for column in FileRead.__table__.columns}
+LEFT_BY_ANALYTICS: Final = {
+    (name, column.name)
+    for name, table in FileRead.metadata.tables.items()
+    if name.startswith("analytics_")
+    for column in table.columns
+}
 LEFT_BY: Final = {
+    **dict.fromkeys(("analytics.index", "analytics.cases", "analytics.export"), LEFT_BY_ANALYTICS),
     "notifications.follow": LEFT_BY_FOLLOWING,
     "findings.pins": LEFT_BY_DOWNLOADING,
     "findings.summary": LEFT_BY_DOWNLOADING,

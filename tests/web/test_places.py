@@ -35,7 +35,7 @@ def test_every_role_and_combination_leaves_room_for_the_reserved_entries(office)
             assert rail.entries[0].url == ("/audit" if acting.role == "auditor" else "/tasks")
 
 
-@pytest.mark.parametrize(("person", "count"), [("somchai", 8), ("admin", len(PLACES) - 1)])
+@pytest.mark.parametrize(("person", "count"), [("somchai", 9), ("admin", len(PLACES) - 1)])
 def test_every_page_is_listed_once_opens_and_has_a_shortcut(office, person, count):
     browser = office.browser(person)
     page = html.fromstring(browser.get("/places").text)

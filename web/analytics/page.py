@@ -37,7 +37,7 @@ class Heatmap:
         bottleneck = report.bottleneck
         longest = max((bottleneck.total.median or 0) if bottleneck else 0, _LEVELS - 1)
         self._limits = [longest * level // _LEVELS for level in range(1, _LEVELS)]
-        self.rows = [self._row(step, filters, process) for step in report.steps]
+        self.rows = [self._row(step, filters, process) for step in report.steps if _is_listed(step)]
         self.tasks = [row for row in self.rows if row.stats.kind is StepKind.TASK]
         self.others = [row for row in self.rows if row.stats.kind is not StepKind.TASK]
         self.slowest = next((row for row in self.rows if row.stats is bottleneck), None)
@@ -71,6 +71,11 @@ class Heatmap:
             is_own=is_own,
             shape=shape if shape in process.elements else "",
         )
+
+
+def _is_listed(step: StepStats) -> bool:
+    """Leave out waits without a name, as the other lists of steps do."""
+    return step.kind is not StepKind.WAIT or step.name not in {"", step.element_id}
 
 
 def _caller(process: Process, called: str) -> str:
