@@ -22,6 +22,14 @@ from workflows.step_edits import NewStep, insert_step
 APPROVER = "demo-th-second-admin"
 PLAN = "provincial-plan"
 MISSED = "With this draft, plans miss the submission date by 56 working days."
+OWN_PROCESS = b"""<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL"
+  xmlns:zeebe="http://camunda.org/schema/zeebe/1.0" targetNamespace="test"><process id="own" isExecutable="true">
+  <startEvent id="start"/><sequenceFlow id="in" sourceRef="start" targetRef="check"/>
+  <userTask id="check" name="Check"><extensionElements>
+    <zeebe:assignmentDefinition candidateGroups="nesdc@TH"/><zeebe:taskSchedule dueDate="working-days:3"/>
+  </extensionElements></userTask>
+  <sequenceFlow id="out" sourceRef="check" targetRef="end"/><endEvent id="end"/>
+</process></definitions>"""
 
 
 def english(app, person):
@@ -108,6 +116,16 @@ def test_a_draft_of_a_called_process_shows_its_effect_on_both_kinds_of_plans(dra
 
     assert "plans miss the submission date" in verdict(page)
     assert page.xpath("//*[@id='deadline-impact']//@data-process") == [PLAN, "cluster-plan"]
+
+
+def test_a_process_without_milestones_shows_its_duration(drafting):
+    drafting.engine.deploy(files := {"own.bpmn": OWN_PROCESS})
+    longer = {name: content.replace(b"working-days:3", b"working-days:8") for name, content in files.items()}
+
+    page = authors_page(drafting, longer)
+
+    assert "the process takes 8 working days instead of 3." in verdict(page)
+    assert page.xpath("//*[@data-milestone='end']//@datetime") == ["2026-03-16", "2026-03-23"]
 
 
 def test_a_broken_draft_says_why_it_has_no_dates(drafting):

@@ -8,7 +8,7 @@ from typing import Any, Final, Protocol
 
 from sqlalchemy import Row, or_, select
 
-from engine import Base, Element, InstanceState, Process, UnitOfWork
+from engine import Base, Element, InstanceState, Process, StateUnreadable, UnitOfWork
 from workflows.calendar import day_of, read_calendar
 from workflows.organization.areas import areas_of
 from workflows.organization.geography import NATION
@@ -26,6 +26,7 @@ from workflows.scheduling.results import NotCalculable, SafeDate
 from workflows.scheduling.statutory import CYCLE
 
 _INSTANCE: Final = Base.metadata.tables["bpm_process_instance"].c
+_BATCH: Final = 200  # for a much longer list of IDs, PostgreSQL may scan the whole table
 _RUNNING: Final = (InstanceState.ACTIVE, InstanceState.SUSPENDED)
 
 
@@ -73,7 +74,10 @@ def task_safe_dates(read: UnitOfWork, items: Iterable[OpenTask]) -> dict[str, Sa
 
 def _waits(read: UnitOfWork, instance_id: str) -> Iterator[tuple[int, str]]:
     """Yield the instance and element of everything for which an instance and its called instances wait."""
-    tokens = [token for token in read.instances.tokens(instance_id) if not token.whole]
+    try:
+        tokens = [token for token in read.instances.tokens(instance_id) if not token.whole]
+    except (KeyError, StateUnreadable):  # A plan's page must open even if its stored state is missing or unreadable.
+        return
     yield from ((int(instance_id), token.element_id) for token in tokens if token.kind != "child")
     if any(token.kind == "child" for token in tokens):
         for child in read.instances.find(parent_id=instance_id):
@@ -103,10 +107,12 @@ class _RunningPlans:
         self._today = day_of(read.now)
         self._instances: dict[int, Row[Any]] = {}
         columns = select(*_INSTANCE["id", "definition_id", "business_key", "parent_id", "parent_element_id"])
-        while instance_ids:
-            rows = session.execute(columns.where(_INSTANCE.id.in_(instance_ids))).all()
+        pending = set(instance_ids)
+        while batch := sorted(pending)[:_BATCH]:
+            rows = session.execute(columns.where(_INSTANCE.id.in_(batch))).all()
             self._instances |= {row.id: row for row in rows}
-            instance_ids = {row.parent_id for row in rows if row.parent_id} - self._instances.keys()
+            pending.difference_update(batch)
+            pending |= {row.parent_id for row in rows if row.parent_id} - self._instances.keys()
         versions = {row.definition_id for row in self._instances.values()}
         self._processes = {version: read.deployments.process(version) for version in versions}
         keys = {row.business_key for row in self._instances.values() if row.business_key}

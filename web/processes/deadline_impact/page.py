@@ -126,10 +126,10 @@ def diagram_urls(read: Reading, view: ImpactView, draft_id: int, bundles: Sequen
     }
 
 
-def _importance(comparison: ComparisonView) -> tuple[bool, bool, bool, Level]:
-    """Rank by due dates first, unless only the observed durations show a missed deadline or any change."""
+def _importance(comparison: ComparisonView) -> tuple[bool, bool, Level]:
+    """Rank by due dates first, unless only the observed durations show a change."""
     level = comparison.summary.level
-    return level is Level.MISSED, level is not Level.UNCHANGED, comparison.basis is Basis.DUE, level
+    return level is not Level.UNCHANGED, comparison.basis is Basis.DUE, level
 
 
 def _comparison(comparison: Comparison, start: dt.date) -> ComparisonView:
