@@ -87,7 +87,7 @@ class StuckVersions:
             if after := self.find(caller):
                 before = {stuck.place for stuck in StuckVersions(self._tx).find(caller)}
                 found += [stuck for stuck in after if stuck.place not in before]
-        seen = set()
+        seen: set[tuple[str, str]] = set()
         for stuck in found:
             if stuck.place not in seen and (problem := self._located(stuck)):
                 seen.add(stuck.place)

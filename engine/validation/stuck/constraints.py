@@ -54,7 +54,8 @@ def _solve(constraints: Sequence[Node]) -> Solution | None:
     terms = Terms({})
     tests = [compile_tree(terms.boolean(one)) for one in constraints]
     values = terms.values()
-    nodes, expected = {}, {}
+    nodes: dict[str, Node] = {}
+    expected: dict[str, list[Value]] = {}
     for name, node, constants, ordered in terms.compared():
         if isinstance(node, Symbol) and node.required:
             values[name] = [value for value in values[name] if value not in (None, "")]

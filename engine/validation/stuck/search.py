@@ -20,6 +20,7 @@ from engine.validation.stuck.steps import Graph, Source
 from engine.validation.stuck.symbols import reads_clock
 
 MAX_MOVES: Final = 20_000
+_END: Final = -1  # the state number that stands for any end of the scope
 _MAX_FIRINGS: Final = 2  # of non-interrupting boundary events on one path through a scope
 _MAX_POSTPONED: Final = 4  # states in which the token at one step is postponed
 _MAX_COPIES: Final = 3  # of one token or escalation; a loop that makes more is not followed further
@@ -63,8 +64,8 @@ class _StateSpace:
         self._origins: list[tuple[int | None, tuple[Visit, ...]]] = []
         self._fired: list[int] = []  # the number of non-interrupting events on the path to each state
         self._following: dict[int, list[int]] = {}  # only for states whose moves all stay among the known states
-        self._earlier: defaultdict[int | None, list[int]] = defaultdict(list)  # None stands for any end
-        self._ending: set[int | None] = {None}  # the states from which an end, or a postponement, was reached
+        self._earlier: defaultdict[int, list[int]] = defaultdict(list)
+        self._ending: set[int] = {_END}  # the states from which an end, or a postponement, was reached
         self._postponed: Counter[tuple[str, bool]] = Counter()
         self._arrivals: Counter[object] = Counter()
         self.queue: list[tuple[bool, int, int]] = []
@@ -88,17 +89,17 @@ class _StateSpace:
             step = self._scope.graph.steps[tokens[0].at] if len(tokens) > 1 else None
             if step is None or not step.delay or self._postponed[step.id, state.data.certain] >= _MAX_POSTPONED:
                 continue
-            if any(step in after.ahead for after in (*step.targets, *step.boundaries)):
+            if step.is_in_loop:
                 self._postponed[step.id, state.data.certain] += 1
                 later = (*without(state.tokens, tokens[:1]), tokens[0]._replace(postponed=True))
                 self._add(number, Move(state._replace(tokens=later), ()))
-                self._link(number, None, certain=True)
+                self._link(number, _END, certain=True)
                 self._following.pop(number, None)
                 if self.queue:
                     return True
         return False
 
-    def _link(self, origin: int | None, target: int | None, *, certain: bool) -> None:
+    def _link(self, origin: int | None, target: int, *, certain: bool) -> None:
         """Record a move. An end that a certain state reaches only on an uncertain path does not count for it."""
 
         def sources(number: int) -> list[int]:
@@ -108,14 +109,15 @@ class _StateSpace:
         if origin is not None:
             self._earlier[target].append(origin)
             if target in self._ending and (certain or not self._states[origin].data.certain):
-                self._ending |= set(walk_from([origin], sources))
+                ending = list(walk_from([origin], sources))
+                self._ending.update(ending)
 
     def _add(self, origin: int | None, move: Move) -> int | None:
         tokens, data, escalated = move.state
         data = Data(certain=data.certain) if isinstance(move.end, Fault) else trimmed(data, self._scope.live(tokens))
         state = State(tuple(sorted(tokens)), data, tuple(sorted(escalated)))
         if not tokens:
-            self._link(origin, None, certain=data.certain)
+            self._link(origin, _END, certain=data.certain)
             if (state, move.end) not in self.ends:
                 self.ends[state, move.end] = Move(state, (*self._path(origin), *move.visits), move.end)
             return None
@@ -176,9 +178,11 @@ class _StateSpace:
     def _loop_fault(self, cycle: Sequence[State]) -> Fault:
         graph = self._scope.graph
         steps = [graph.steps[token.at] for state in cycle for token in self._scope.movable(state)[:1]]
+        steps = [step for step in steps if step.is_in_loop]
         # A reminder loop that would have been terminated after a dead join is not the cause.
         reachable = {step.id for token in self._scope.movable(cycle[0]) for step in graph.steps[token.at].ahead}
         dead = [one for one in cycle[0].tokens if one.at not in reachable and all(one in s.tokens for s in cycle)]
-        if dead or not steps:
-            return dead_join(graph, dead or cycle[0].tokens)
+        if dead and steps:
+            return dead_join(graph, dead)
+        steps = steps or [graph.steps[token.at] for state in cycle for token in state.tokens]
         return Fault(CANNOT_END, steps[0], {"elements": ", ".join(dict.fromkeys(step.id for step in steps))})

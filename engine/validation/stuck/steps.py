@@ -156,6 +156,11 @@ class Step:
         return frozenset(walk_from([self], lambda step: (*step.targets, *step.boundaries)))
 
     @cached_property
+    def is_in_loop(self) -> bool:
+        """Whether a token can return to this step."""
+        return any(self in after.ahead for after in (*self.targets, *self.boundaries))
+
+    @cached_property
     def body(self) -> list[Step]:
         """The steps directly inside a sub-process or called process."""
         return self.called.children(self.called.process.id) if self.called else self.graph.children(self.id)
