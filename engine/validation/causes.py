@@ -12,8 +12,9 @@ from dataclasses import dataclass
 from itertools import islice
 from typing import Final
 
-from engine.bpmn.hardened_xml import UnreadableXml, parse
+from engine.bpmn.hardened_xml import parse
 from engine.bpmn.limits import Limits
+from engine.bpmn.rules import UnreadableXml
 from engine.problems import Problem, Severity, StuckProblem
 from engine.validation.gaps import Gap, Graph, deleted, guessed
 from engine.validation.gate import is_resource

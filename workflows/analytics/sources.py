@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections import defaultdict
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from typing import Any, Final
 
@@ -103,6 +103,6 @@ def read_sources(session: Session, ids: Collection[int]) -> list[Source]:
     ]
 
 
-def _entry(row: Row[Any]) -> Entry:
+def _entry(row: Sequence[Any]) -> Entry:
     _instance, kind, element_id, at, by_person, details = row
     return Entry(kind, element_id or "", at, by_person, read_variables(details))

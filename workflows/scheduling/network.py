@@ -162,7 +162,7 @@ class Network:
         if isinstance(value, list):
             items = [{many.input_element or "": item} for item in value]
         elif isinstance(value, int | Decimal) or (isinstance(value, str) and value.isdecimal()):
-            items *= int(max(0, min(Decimal(value), MAX_NODES)))
+            items *= int(max(Decimal(0), min(Decimal(value), Decimal(MAX_NODES))))
         return items if many.sequential else items[:1]
 
     def _once(self, scope: _Scope, element: Element, previous: Node) -> Node:

@@ -27,7 +27,9 @@ def move_into_lane(board: Board, steps: Sequence[str], lane: str) -> bool:
     """Move a row of steps up or down into a lane, which grows if needed. Return whether their flows found routes."""
     shapes, edges = board.drawing.shapes, board.drawing.edges
     moving = {step: shapes.pop(step) for step in steps}
-    flows = {flow: ends for flow, ends in board.ends.items() if moving.keys() & ends and edges.pop(flow, None)}
+    flows = {flow: ends for flow, ends in board.ends.items() if moving.keys() & ends and edges.get(flow)}
+    for flow in flows:
+        del edges[flow]
     left, right = min(one.x for one in moving.values()), max(one.right for one in moving.values())
     height, area = max(one.height for one in moving.values()) + 2 * _MARGIN, shapes[lane]
 
