@@ -151,8 +151,10 @@ class _StateSpace:
     def endless_loops(self) -> Iterator[Move]:
         """Yield a path into a set of states that no choice or event can leave, if there is one."""
         trapped = set(range(len(self._states)))
-        trapped -= set(walk_from(trapped - self._following.keys(), self._earlier.__getitem__))
-        trapped -= set(walk_from(filter(self._may_escape, trapped), self._earlier.__getitem__))
+        escaping = set(walk_from(trapped - self._following.keys(), self._earlier.__getitem__))
+        trapped -= escaping
+        escaping = set(walk_from(filter(self._may_escape, trapped), self._earlier.__getitem__))
+        trapped -= escaping
         first = min((number for number in trapped if self._states[number].data.certain), default=None)
         if first is None or self._scope.effects.truncated:
             return
