@@ -22,11 +22,13 @@ from workflows.step_edits import NewStep, insert_step
 APPROVER = "demo-th-second-admin"
 PLAN = "provincial-plan"
 MISSED = "With this draft, plans miss the submission date by 56 working days."
+OWN_FORM = b'{"id": "check", "type": "default", "components": []}'
 OWN_PROCESS = b"""<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL"
   xmlns:zeebe="http://camunda.org/schema/zeebe/1.0" targetNamespace="test"><process id="own" isExecutable="true">
   <startEvent id="start"/><sequenceFlow id="in" sourceRef="start" targetRef="check"/>
   <userTask id="check" name="Check"><extensionElements>
     <zeebe:assignmentDefinition candidateGroups="nesdc@TH"/><zeebe:taskSchedule dueDate="working-days:3"/>
+    <zeebe:formDefinition formId="check"/>
   </extensionElements></userTask>
   <sequenceFlow id="out" sourceRef="check" targetRef="end"/><endEvent id="end"/>
 </process></definitions>"""
@@ -119,7 +121,7 @@ def test_a_draft_of_a_called_process_shows_its_effect_on_both_kinds_of_plans(dra
 
 
 def test_a_process_without_milestones_shows_its_duration(drafting):
-    drafting.engine.deploy(files := {"own.bpmn": OWN_PROCESS})
+    drafting.engine.deploy(files := {"own.bpmn": OWN_PROCESS, "check.form": OWN_FORM})
     longer = {name: content.replace(b"working-days:3", b"working-days:8") for name, content in files.items()}
 
     page = authors_page(drafting, longer)

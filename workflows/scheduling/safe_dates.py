@@ -26,7 +26,7 @@ from workflows.scheduling.results import NotCalculable, SafeDate
 from workflows.scheduling.statutory import CYCLE
 
 _INSTANCE: Final = Base.metadata.tables["bpm_process_instance"].c
-_BATCH: Final = 200  # for a much longer list of IDs, PostgreSQL may scan the whole table
+_BATCH: Final = 64  # for a much longer list of IDs, PostgreSQL may scan the whole table
 _RUNNING: Final = (InstanceState.ACTIVE, InstanceState.SUSPENDED)
 
 
