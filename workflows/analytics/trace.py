@@ -62,6 +62,7 @@ class Trace:
         self._listed: set[tuple[str, int]] = set()
         self._completed: defaultdict[str, dict[int, set[tuple[str, int]]]] = defaultdict(dict)
         self._last: Execution | None = None
+        self._flows_before_signal: set[str] | None = None
         for entry in _without_undone(_without_reopened_calls(source)):
             self._follow(entry)
         executions = [*self._tasks.values(), *self._calls.values(), *self._real_waits()]
@@ -90,6 +91,8 @@ class Trace:
         return calls
 
     def _follow(self, entry: Entry) -> None:
+        if entry.kind not in ("element_entered", "element_cancelled"):
+            self._flows_before_signal = set(self.flows) if entry.kind == "signal_received" else None
         if entry.kind == "element_entered":
             for flow in entry.details.get("flows", ()):
                 self._take(flow, entry.at)
@@ -132,6 +135,8 @@ class Trace:
                 is_only_way = len(before.outgoing) == 1 and before.id in self._entries
                 if is_only_way or element.kind is ElementKind.PARALLEL_GATEWAY:
                     self.flows.add(flow)
+        if element.kind is ElementKind.EVENT_BASED_GATEWAY and self._resume(key, at):
+            return
         waits = key in self._diagram.waits
         if waits or element.work:
             self._waits.append(Execution(StepKind.WAIT, key, self._version, at, is_job=not waits))
@@ -143,6 +148,16 @@ class Trace:
             if visit not in self._listed or not (waits or self._diagram.is_per_item(key)):
                 self._listed.add(visit)
                 self.steps.append(key)
+
+    def _resume(self, element_id: str, at: dt.datetime) -> bool:
+        """Continue a wait that a signal led straight back to. Signals are broadcast, and often concern other plans."""
+        wait = self._last
+        if self._flows_before_signal is None or not wait or (wait.element_id, wait.ended_at) != (element_id, at):
+            return False
+        wait.ended_at, wait.state, wait.is_return = None, Subset.OPEN, False
+        self._waiting[element_id].append(wait)
+        self.flows, self._flows_before_signal, self._last = self._flows_before_signal, None, None
+        return True
 
     def _follow_task(self, task: Execution, entry: Entry) -> None:
         completed = self._completed[task.element_id]
