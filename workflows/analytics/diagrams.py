@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from functools import cached_property
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 from lxml import etree
 from sqlalchemy import select
@@ -14,6 +14,9 @@ from workflows.analytics.sources import DEFINITIONS
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
+
+_ONCE_PER_BUNDLE: Final = ("national-review", "close_intake")
+"""Each turn of this step's loop concerns other plans, which its diagram cannot show."""
 
 
 class Diagram:
@@ -31,6 +34,16 @@ class Diagram:
     def is_per_item(self, element_id: str) -> bool:
         """Tell whether an element runs once for each item of a list, or for each occurrence of an event."""
         return any(one.multi_instance or one.triggered_by_event for one in self.enclosing(element_id))
+
+    def is_in_loop(self, element_id: str) -> bool:
+        """Tell whether the diagram can lead back to an element, or to a sub-process around it, to do it again."""
+        return any(one.standard_loop or one.id in self._in_loops for one in self.enclosing(element_id))
+
+    @cached_property
+    def _in_loops(self) -> frozenset[str]:
+        graph = self._with_boundaries
+        found = (key for key, after in graph.items() if key in _reach(graph, after, set()))
+        return frozenset(key for key in found if (self.process.id, key) != _ONCE_PER_BUNDLE)
 
     @cached_property
     def waits(self) -> frozenset[str]:
@@ -62,8 +75,7 @@ class Diagram:
         process, following = self.process, self._following
         targets = {target for after in following.values() for target in after}
         starts = [key for key in following if key not in targets and not process.elements[key].attached_to]
-        with_boundaries = {key: [*after, *process.elements[key].boundary] for key, after in following.items()}
-        reached_without = {key: _reach(with_boundaries, starts, {key}) for key in following}
+        reached_without = {key: _reach(self._with_boundaries, starts, {key}) for key in following}
         found = set()
         for flow in process.flows.values():
             source = process.elements[flow.source]
@@ -76,6 +88,10 @@ class Diagram:
         return frozenset(
             key for key in found if not found.issuperset(process.elements[process.flows[key].source].outgoing)
         )
+
+    @cached_property
+    def _with_boundaries(self) -> dict[str, list[str]]:
+        return {key: [*after, *self.process.elements[key].boundary] for key, after in self._following.items()}
 
     @cached_property
     def _following(self) -> dict[str, list[str]]:

@@ -61,10 +61,14 @@ class Trace:
         self._arriving: set[str] = set()
         self._listed: set[tuple[str, int]] = set()
         self._completed: defaultdict[str, dict[int, set[tuple[str, int]]]] = defaultdict(dict)
+        self._call_rounds: dict[str, int] = {}
+        self._was_repaired = any(entry.kind == "instance_repaired" for entry in source.history)
+        self._returned_by = ""  # the step whose outcome was `return`, until the instance has gone back
         self._last: Execution | None = None
         self._flows_before_signal: set[str] | None = None
         for entry in _without_undone(_without_reopened_calls(source)):
             self._follow(entry)
+        self._mark_repeated_calls()
         executions = [*self._tasks.values(), *self._calls.values(), *self._real_waits()]
         self.executions = sorted(executions, key=lambda one: one.started_at)
 
@@ -78,17 +82,25 @@ class Trace:
         }  # fmt: skip
 
     def _read_calls(self) -> dict[str, Execution]:
-        calls: dict[str, Execution] = {}
-        first_end: dict[str, dt.datetime] = {}
-        for row in self._source.children:
-            key, state = row.parent_element_id or "", state_of(row.state)
-            call = Execution(StepKind.CALL, key, self._version, row.started_at, row.ended_at, state, child_id=row.id)
-            if key in first_end and not self._diagram.is_per_item(key):
-                call.is_rework = first_end[key] <= row.started_at
-            if state is Subset.COMPLETED:
-                first_end.setdefault(key, row.ended_at)
-            calls[str(row.id)] = call
-        return calls
+        return {
+            str(row.id): Execution(
+                StepKind.CALL, row.parent_element_id or "", self._version, row.started_at, row.ended_at,
+                state_of(row.state), child_id=row.id,
+            )
+            for row in self._source.children
+        }  # fmt: skip
+
+    def _mark_repeated_calls(self) -> None:
+        """Mark the calls that followed a completed one. Items of a list must also belong to a later round."""
+        first: dict[str, tuple[dt.datetime, int]] = {}
+        for name, call in self._calls.items():
+            key = call.element_id
+            this = self._call_rounds.get(name, self._round(key))
+            if key in first and first[key][0] <= call.started_at:
+                is_item = self._diagram.is_per_item(key)
+                call.is_rework = self._is_later_round(key, this, first[key][1]) if is_item else self._can_repeat(key)
+            if call.state is Subset.COMPLETED and call.ended_at:
+                first.setdefault(key, (call.ended_at, this))
 
     def _follow(self, entry: Entry) -> None:
         if entry.kind not in ("element_entered", "element_cancelled"):
@@ -105,7 +117,8 @@ class Trace:
         elif entry.kind == "element_cancelled":
             self._end_wait(entry.element_id, entry.at, Subset.CANCELLED)
         elif entry.kind == "child_completed":
-            self._last = self._calls.get(entry.details.get("child", ""))
+            child = entry.details.get("child", "")
+            self._last, self._call_rounds[child] = self._calls.get(child), self._round(entry.element_id)
         elif entry.kind in MIGRATIONS:
             self._migrate(entry)
 
@@ -119,7 +132,8 @@ class Trace:
         if flow.source in self._diagram.waits and not (self._last and self._last.element_id == flow.source):
             self._last = self._end_wait(flow.source, at, Subset.COMPLETED)
         if self._last is not None and self._diagram.sends_back(self._last.element_id, flow):
-            self._last.is_return = True
+            self._last.is_return |= not self._returned_by  # Resubmitting returned work is no second return.
+            self._returned_by = ""
 
     def _enter(self, element: Element, at: dt.datetime) -> None:
         key, process = element.id, self._diagram.process
@@ -162,11 +176,17 @@ class Trace:
     def _follow_task(self, task: Execution, entry: Entry) -> None:
         completed = self._completed[task.element_id]
         if entry.kind == "task_created":
-            this = self._round(entry.element_id)
-            task.is_rework = any(number < this or self._item(task) in items for number, items in completed.items())
+            key, this = entry.element_id, self._round(entry.element_id)
+            task.is_rework = self._can_repeat(key) and any(
+                self._is_later_round(key, this, number) or self._item(task) in items
+                for number, items in completed.items()
+            )
+            if self._returned_by == key:
+                self._returned_by = ""
         elif entry.kind == "task_completed":
             completed.setdefault(self._round(entry.element_id), set()).add(self._item(task))
-            task.is_return = entry.details.get("outcome") == Outcome.RETURN
+            if entry.details.get("outcome", entry.details.get("variables", {}).get("outcome")) == Outcome.RETURN:
+                task.is_return, self._returned_by = True, entry.element_id
             self._last = task
         elif entry.kind in ACTIONS:
             if entry.kind != "task_due_changed":
@@ -176,8 +196,18 @@ class Trace:
 
     def _round(self, element_id: str) -> int:
         """Count how often the instance has reached the outermost multi-instance activity around an element."""
-        repeated = [one.id for one in self._diagram.enclosing(element_id) if one.multi_instance]
-        return self._arrivals[repeated[-1]] if repeated else 0
+        return self._arrivals[self._multi_instance(element_id)]
+
+    def _multi_instance(self, element_id: str) -> str:
+        found = [one.id for one in self._diagram.enclosing(element_id) if one.multi_instance]
+        return found[-1] if found else ""
+
+    def _is_later_round(self, element_id: str, this: int, other: int) -> bool:
+        return other < this and self._can_repeat(self._multi_instance(element_id))
+
+    def _can_repeat(self, element_id: str) -> bool:
+        """Only a loop or a repair leads back to finished work. An event or a second branch brings new work."""
+        return self._was_repaired or self._diagram.is_in_loop(element_id)
 
     def _item(self, task: Execution) -> tuple[str, int]:
         """Identify a task's item within a round. Parallel items have a state part each, and the others are counted."""
