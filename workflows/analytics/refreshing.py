@@ -51,10 +51,11 @@ def refresh(engine: ProcessEngine, *, batches: int | None = None) -> bool:
             _follow_calendar(uow.session, _lock(uow.session))
             outdated = _outdated(uow.session, batches)
     remaining = _in_batches(outdated)
-    for ids in islice(remaining, batches):
+    for batch in islice(remaining, batches):
         with engine.unit_of_work() as uow:
             revision = _lock(uow.session)
-            derive(uow, {*ids, *_outdated_callers(uow.session, ids)}, revision)
+            if ids := list(_outdated(uow.session, among=batch)):  # Another refresh may have derived them meanwhile.
+                derive(uow, {*ids, *_outdated_callers(uow.session, ids)}, revision)
     if next(remaining, None) is not None:
         return False
     if sum(outdated.values()) >= PAGE_BATCHES * _BATCH_ENTRIES:
@@ -104,16 +105,14 @@ def _follow_calendar(session: Session, revision: int) -> None:
     session.connection().execute(older.values(calendar_revision=revision))
 
 
-def _outdated(session: Session, batches: int | None) -> dict[int, int]:
+def _outdated(session: Session, batches: int | None = None, *, among: list[int] | None = None) -> dict[int, int]:
     """Return the length of the history of each instance to derive. There is one more than fit into the batches."""
     limit = None if batches is None else batches * _BATCH_INSTANCES + 1
-    changed = session.execute(
-        select(_I.id, _I.history_count)
-        .outerjoin(CaseFact, CaseFact.instance_id == _I.id)
-        .where(CaseFact.history_count.is_distinct_from(_I.history_count))
-        .order_by(_I.id)
-        .limit(limit)
-    ).all()
+    instances = select(_I.id, _I.history_count).limit(limit)
+    if among is not None:
+        instances = instances.where(_I.id.in_(among))
+    with_cases = instances.outerjoin(CaseFact, CaseFact.instance_id == _I.id).order_by(_I.id)
+    changed = session.execute(with_cases.where(CaseFact.history_count.is_distinct_from(_I.history_count))).all()
     derived = select(EscalationFact.event_id).where(
         EscalationFact.instance_id == Clock.instance_id, EscalationFact.event_id == ClockEvent.id
     )
@@ -125,7 +124,7 @@ def _outdated(session: Session, batches: int | None) -> dict[int, int]:
     escalated = select(Clock.instance_id).where(
         Clock.ended_at.is_(None), Clock.climbed.is_not(None), new_events.scalar_subquery() > 0
     )
-    notified = session.execute(select(_I.id, _I.history_count).where(_I.id.in_(escalated)).limit(limit)).all()
+    notified = session.execute(instances.where(_I.id.in_(escalated))).all()
     return {row.id: row.history_count for row in (*changed, *notified)}
 
 
