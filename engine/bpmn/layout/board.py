@@ -37,7 +37,7 @@ class Board:
         source, target = self.ends.get(way, ("", ""))
         if source not in self.drawing.shapes or target not in self.drawing.shapes:
             return False
-        points = self.drawing.edges.get(way, [])
+        points = self.drawing.edges[way] = straightened(self.drawing.edges.get(way, []))
         level = [place for place, (one, other) in enumerate(pairwise(points)) if one[1] == other[1]]
         level.sort(key=lambda place: -abs(points[place][0] - points[place + 1][0]))
         tries = [partial(self._on_level, way, place, block, onward) for place in level]
