@@ -26,6 +26,7 @@ from web.processes.drafts.forms import proposal_form
 from web.processes.drafts.impact import RunsOfVersion, Touched, left_behind, touched_by
 from web.processes.drafts.overtaken import Meanwhile, meanwhile_of
 from web.processes.drafts.presence import editors_of
+from web.processes.drafts.step_notes import step_notes
 from web.processes.drafts.words import EVENTS, STATES, law_words
 from web.processes.text.decision_tables import told_decisions
 from web.processes.text.diagrams import diagrams_in
@@ -156,6 +157,7 @@ def draft_page(
         "processes/draft.html",
         deadlines=deadlines,
         deadline_diagrams=diagram_urls(read, deadlines, draft_id, bundles) if deadlines else {},
+        notes=step_notes(read, bundles) if page.touched else [],
         comments=comments_of(read, draft_id),
         strays=lanes_of(processes)["strays"],
         page=page,

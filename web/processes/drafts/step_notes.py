@@ -9,8 +9,7 @@ from flask import url_for
 from flask_babel import gettext as _
 
 from engine import Bundle, Process
-from web.core.composition import Reading, reading
-from web.processes.blueprint import blueprint
+from web.core.composition import Reading
 from web.processes.roles import vacancy_words
 from web.text.names import translated
 from workflows.deploy_rules.added_roles import roles_of
@@ -24,13 +23,6 @@ class Note:
 
     text: str
     url: str = ""
-
-
-@blueprint.app_template_global()
-def draft_step_notes(draft_id: int) -> list[Note]:
-    """Return the notes on all new steps of a draft."""
-    with reading() as read:
-        return step_notes(read, read.drafts.bundles(draft_id))
 
 
 def step_notes(read: Reading, bundles: Iterable[Bundle], *, only: str = "") -> list[Note]:
