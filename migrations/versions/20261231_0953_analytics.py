@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from importlib import import_module
+
 import sqlalchemy as sa
 from alembic import op
 
@@ -68,3 +70,20 @@ def upgrade() -> None:
 def downgrade() -> None:
     for table in ("analytics_escalation", "analytics_step", "analytics_path", "analytics_case"):
         op.drop_table(table)
+    _delete_added_roles()
+
+
+def _delete_added_roles() -> None:
+    """Delete the roles that administrators added, because earlier versions fail on a role that they do not know."""
+    unguarded = import_module("migrations.versions.20261224_2106_words_of_later_versions")._open_to_changes  # noqa: SLF001
+    unnamed = sa.text(
+        "UPDATE org_substitute_rule SET office = replace(office, :role, ''), above = replace(above, :role, '')"
+    )
+    for role in op.get_bind().scalars(sa.text("SELECT DISTINCT role FROM org_role_name")).all():
+        if role.startswith("added_"):
+            op.execute(unnamed.bindparams(role=role))
+    for table in ("org_holding", "org_acting_order"):
+        with unguarded(table):
+            op.execute(sa.delete(sa.table(table)).where(sa.column("position").startswith("added_")))
+    for table in ("org_position", "org_substitute_rule", "org_role_name"):
+        op.execute(sa.delete(sa.table(table)).where(sa.column("role").startswith("added_")))

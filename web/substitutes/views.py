@@ -87,7 +87,7 @@ def show(role: str) -> str:
     _check(role)
     with reading() as read:
         able = substitutes_at(read.session, [role], read.now)[role]
-        known = {other: _may(able, other) for other in able_roles(role)}
+        known = {other: _may(able, other) for other in able_roles(role, present_names())}
         return _page(read, role, _form(read, role).open({**known, "start": bangkok_date(read.now).isoformat()}))
 
 
@@ -156,7 +156,7 @@ def _form(read: Reading, role: str) -> TaskForm:
             (May.ABOVE, str(_("may where the office has nobody else"))),
         ]
     )
-    fields = [choice_field(other, role_words(other), values=ways) for other in able_roles(role)]
+    fields = [choice_field(other, role_words(other), values=ways) for other in able_roles(role, present_names())]
     hint = _("Existing orders and absences stay valid until they end.")
     day = date_field(
         "start", _("Effective from"), hint=hint, within={"earliest": years_away(-1), "latest": years_away(5)}
@@ -165,7 +165,7 @@ def _form(read: Reading, role: str) -> TaskForm:
 
 
 def _named(role: str, values: Mapping[str, object], how: May) -> tuple[str, ...]:
-    return tuple(other for other in able_roles(role) if values.get(other) == how)
+    return tuple(other for other in able_roles(role, present_names()) if values.get(other) == how)
 
 
 def _may(able: Substitutes, other: str) -> May:

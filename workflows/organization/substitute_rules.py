@@ -14,7 +14,8 @@ from engine import Actor
 from workflows.errors import DomainError
 from workflows.organization.last_administrator import take_turns
 from workflows.organization.models import SubstituteRule
-from workflows.organization.roles import IN_PROVINCES, ROLES, UnitKind, role_of
+from workflows.organization.role_names import SHIPPED, RoleNames, role_names
+from workflows.organization.roles import IN_PROVINCES, UnitKind, role_of
 from workflows.organization.second_person import guard
 
 
@@ -71,12 +72,12 @@ class SubstitutesRefused(DomainError):
     code = "substitutes_refused"
 
 
-def able_roles(role: str) -> tuple[str, ...]:
+def able_roles(role: str, names: RoleNames = SHIPPED) -> tuple[str, ...]:
     """Return the roles that a rule can let act for one; none for those that stay apart."""
     if role in APART:
         return ()
     around = _AROUND[role_of(role).level]
-    return tuple(each.code for each in ROLES.values() if each.level in around and each.code not in {role, *APART})
+    return tuple(code for code, each in names.roles.items() if each.level in around and code not in {role, *APART})
 
 
 def substitutes_at(session: Session, roles: Collection[str], at: dt.datetime) -> dict[str, Substitutes]:
@@ -134,11 +135,9 @@ def change_rule(
         SubstitutesRefused: A role can not act for this one, or is named twice.
         SubstitutesChanged: Somebody has saved another rule for it meanwhile.
     """
-    named = (*able.office, *able.above)
-    if not set(named) <= set(able_roles(role)) or len(set(named)) < len(named):
-        raise SubstitutesRefused(
-            f"Expected some of {able_roles(role)} for {role}, each once, but got {named}.", role=role
-        )
+    named, allowed = (*able.office, *able.above), able_roles(role, role_names(session))
+    if not set(named) <= set(allowed) or len(set(named)) < len(named):
+        raise SubstitutesRefused(f"Expected some of {allowed} for {role}, each once, but got {named}.", role=role)
     take_turns(session)
     guard(session, actor, "substitutes")
     newest = next((row.id for row in rules_for(session, role, limit=1)), 0)

@@ -12,7 +12,8 @@ from sqlalchemy.orm import Session
 
 from workflows.organization.geography import NATION, clusters
 from workflows.organization.models import Correction, Holding, Person, Position, Unit
-from workflows.organization.roles import UnitKind
+from workflows.organization.role_names import role_names
+from workflows.organization.roles import UnitKind, is_added
 from workflows.organization.staff_lists.register import KnownOffice, KnownPerson, KnownTerm, Register
 from workflows.organization.undone_imports import is_undone_office, is_undone_term
 
@@ -38,7 +39,9 @@ def look_up(session: Session, province: str, emails: Collection[str], now: dt.da
     people = {person.id: person for person in _people(session, Person.id.in_(at_offices), now)}
     named = {person.id: person for person in _people(session, Person.email.in_(emails), now)}
     terms |= {term.id: term for term in _terms(session, Holding.person_id.in_(named.keys() - people.keys()))}
-    return Register(province, now, offices, people | named, [terms[key] for key in sorted(terms)])
+    roles = role_names(session).roles.values()
+    added = [role.code for role in roles if is_added(role.code) and role.level is UnitKind.PROVINCE]
+    return Register(province, now, offices, people | named, [terms[key] for key in sorted(terms)], added)
 
 
 def _terms(session: Session, which: ColumnElement[bool]) -> Iterator[KnownTerm]:

@@ -157,8 +157,8 @@ class _Finder:
 
     def _ask_role(self, code: str, part: str, position: str, numbers: list[int]) -> None:
         """Ask what people of the provincial office do; who is in another group of it has no part in planning."""
-        key = f"role:{part or position}"
-        options = [*(f"role:{role}" for role in roles_at(UnitKind.PROVINCE)), OWN, LEAVE]
+        key, roles = f"role:{part or position}", [*roles_at(UnitKind.PROVINCE), *self._register.added_roles]
+        options = [*(f"role:{role}" for role in roles), OWN, LEAVE]
         answer = self._answers.get(key, "") or (OWN if part else "")
         if not answer:  # naming a person as planner answers the question for that person only
             named = [number for number in numbers if grant(number).items() <= self._answers.items()]
@@ -178,7 +178,7 @@ class _Finder:
                 self.found.new[f"{NEW}{OWN}"] = NewOffice(f"{NEW}{OWN}", UnitKind.AGENCY, home, takes_part=False)
             self._put(there[0] if there else f"{NEW}{OWN}", numbers)
             self.found.plans.update(dict.fromkeys(numbers, False))
-        elif way == "role" and role in roles_at(UnitKind.PROVINCE):
+        elif way == "role" and role in roles:
             self.found.of_line.update(dict.fromkeys(numbers, group(role, code)))
             self.found.plans.update(dict.fromkeys(numbers, True))
         else:

@@ -90,6 +90,7 @@ class Register:
     offices: Mapping[str, KnownOffice]
     people: Mapping[str, KnownPerson]
     terms: Sequence[KnownTerm]
+    added_roles: Sequence[str] = ()  # the provincial roles that administrators have added
     by_key: Mapping[str, Sequence[str]] = field(init=False)  # codes of offices
     by_email: Mapping[str, Sequence[str]] = field(init=False)  # ids of people
     by_name: Mapping[NameKey, Sequence[str]] = field(init=False)
