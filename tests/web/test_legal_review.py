@@ -4,16 +4,22 @@ import io
 import re
 
 import pytest
+from sqlalchemy import text
 
-from engine import SYSTEM, NotAuthorized
+from engine import SYSTEM, NotAuthorized, downgrade
 from tests.acceptance.story import MEETING
 from tests.support.bodies import Bodies
+from tests.support.changed_plans import ProductStory
 from tests.support.customising import approve
+from tests.support.staff_lists import line, proposed
 from tests.support.with_law import FIRST, SECOND
 from tests.web.test_what_is_signed import LAMPANG, add, decided
 from workflows.definitions import bundle
 from workflows.organization.added_roles import add_role
+from workflows.organization.appointments import appoint
 from workflows.organization.scope import serve
+from workflows.organization.staff_lists.looking_up import look_up
+from workflows.organization.substitute_rules import Substitutes, change_rule
 from workflows.step_edits import NewStep, insert_step
 
 ADMIN, FILE, PLAN = "system_admin@TH", "provincial-plan.bpmn", bundle("provincial-plan")
@@ -103,3 +109,36 @@ def test_an_installation_for_one_province_is_told_of_its_own_vacancy(product, le
 
     assert f"{VACANT} ใน{name} " in admin.get(new_role(admin, level=level).location).text
     assert "นิติกร" in admin.get(f"/positions?unit={unit}").text
+
+
+@pytest.mark.parametrize(("role", "doer"), [("deputy_governor",) * 2, ("cluster_committee", "province_strategy")])
+def test_a_step_in_a_consultation_goes_to_the_role_if_the_level_has_it(product, role, doer):
+    edit = insert_step(bundle("consultation"), "consultation.bpmn", NewStep(REVIEW, role), before="plan_meeting")
+    product.engine.deploy(edit.files)
+    story = ProductStory(product)
+    story.to_consultation()
+
+    assert story.task(edit.step, LAMPANG).candidate_groups == (f"{doer}@{LAMPANG}",)
+    assert REVIEW in product.browser(FIRST, ADMIN).get(f"/plans/{story.key(LAMPANG)}").text
+
+
+def test_an_added_role_in_imports_substitutes_and_a_downgrade(product):
+    admin = product.browser(FIRST, ADMIN)
+    role = new_role(admin).location.rpartition("/")[2]
+    assert f'name="v:{role}"' in admin.get("/substitutes/province_strategy").text
+    with product.engine.unit_of_work() as uow:
+        able, database = Substitutes(("governor", role)), uow.session.connection().engine
+        change_rule(
+            uow.session, "province_strategy", able, start=uow.now, seen=0, reason="x", actor=SYSTEM, now=uow.now
+        )
+        appoint(uow.session, person_id=FIRST, position=f"{role}@{LAMPANG}", start=uow.now, actor=SYSTEM, now=uow.now)
+        known = look_up(uow.session, LAMPANG, (), uow.now)
+    officer = line("นายนิติ ธรรมดี", "นิติกร", "สำนักงานจังหวัดลำปาง")
+    proposal = proposed(officer, known=known, answers={"role:นิติกร": f"role:{role}"})
+    assert [term.position for term in proposal.terms] == [f"{role}@{LAMPANG}"]
+
+    downgrade(database, "20261231_0952")
+
+    with database.connect() as connection:
+        assert role not in connection.scalars(text("SELECT role FROM org_position")).all()
+        assert connection.scalar(text("SELECT office FROM org_substitute_rule")).split() == ["governor"]

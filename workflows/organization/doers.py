@@ -27,14 +27,24 @@ REGISTRATION: Final = "plan-registration"
 """The process that holds the audit trail of a registered plan."""
 _AREAS: Final = (UnitKind.PROVINCE, UnitKind.CLUSTER, UnitKind.REGION)
 _AT_VALUE: Final = re.compile(rf'"(\w+)@"\s*\+\s*({UNIT}|{OFFICE})(?![\w.]|\s*\+)')
+CONSULTATION: Final = "consultation"
+AT_LEVEL: Final = '=if level = "{level}" then "{role}@" + unit else secretariat'
+"""Provinces and clusters share the consultation. Its secretariat does the step of a role that only the other has."""
+_AT_LEVEL: Final = re.compile(r'=?if level = "(\w+)" then "(\w+)@" \+ unit else secretariat')
 _NAMED: Final = re.compile(r"\w+@[\w-]+")
+
+
+def role_at_level(expression: str) -> str:
+    """Return the role in an `AT_LEVEL` expression that names the role's own level, or else an empty string."""
+    found = _AT_LEVEL.fullmatch(expression.strip())
+    return role.code if found and (role := find_role(found[2])) and role.level == found[1] else ""
 
 
 def roles_at_values(process: Process) -> Iterator[tuple[Element, str, str]]:
     """Yield each task with a known role of it and the value that holds its unit: `UNIT` or `OFFICE`."""
     for element in process.elements.values():
         for role, value in dict.fromkeys(_AT_VALUE.findall(_groups(element))):
-            if find_role(role) is not None:
+            if find_role(role) is not None and not (process.id == CONSULTATION and role_at_level(_groups(element))):
                 yield element, role, value
 
 
@@ -50,7 +60,7 @@ def kinds_of(process: Process) -> dict[str, UnitKind | None]:
 
 def runs_for_all_units(process: Process) -> bool:
     """Tell whether each province, cluster or region has runs of its own, in which its own people work."""
-    return process.id == "consultation" or kinds_of(process)[UNIT] is not None
+    return process.id == CONSULTATION or kinds_of(process)[UNIT] is not None
 
 
 def fixed_to_a_unit(task: Element) -> bool:

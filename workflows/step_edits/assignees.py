@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from workflows.organization.doers import OFFICE, PLANNING, UNIT, kinds_of
+from workflows.organization.doers import AT_LEVEL, CONSULTATION, OFFICE, PLANNING, UNIT, kinds_of
 from workflows.organization.geography import NATION
 from workflows.organization.roles import IN_PROVINCES, WITHOUT_TASKS, UnitKind, find_role
 from workflows.step_edits.edit import StepEditRefused
@@ -15,7 +15,7 @@ _POSITION: Final = re.compile(r'"(\w+)(@[\w-]+"|@"\s*\+\s*[\w.]+)')
 
 
 def role_levels(outline: Outline) -> dict[UnitKind, str]:
-    """Return the kinds of units whose roles can work here, each with the expression that follows the role's code."""
+    """Return the kinds of units whose roles can work here, each with a template of their candidate group."""
     process, levels = outline.process, dict[UnitKind, str]()
     kinds = kinds_of(process)
     for one in (outline.step, *process.elements.values()):
@@ -32,7 +32,12 @@ def role_levels(outline: Outline) -> dict[UnitKind, str]:
         if kinds[OFFICE] is None and kinds[UNIT] in (None, UnitKind.PROVINCE):
             for kind in IN_PROVINCES:
                 levels.setdefault(kind, f'@" + {OFFICE}')
-    return levels | {UnitKind.NATION: f'@{NATION}"'}
+    levels[UnitKind.NATION] = f'@{NATION}"'
+    templates = {kind: f'="{{role}}{unit}' for kind, unit in levels.items()}
+    if process.id == CONSULTATION:
+        shared = dict.fromkeys((UnitKind.PROVINCE, UnitKind.CLUSTER), AT_LEVEL)
+        return shared | {kind: template for kind, template in templates.items() if kind not in shared}
+    return templates
 
 
 def same_assignee(outline: Outline) -> str:
@@ -53,4 +58,4 @@ def assignee(outline: Outline, code: str) -> str:
     role, levels = find_role(code), role_levels(outline)
     if role is None or code in WITHOUT_TASKS or role.level not in levels:
         raise StepEditRefused(f"Expected a role that can work in this process, but got {code!r}.", field="role")
-    return f'="{code}{levels[role.level]}'
+    return levels[role.level].format(role=code, level=role.level)

@@ -10,6 +10,7 @@ from itertools import count
 from typing import Final
 
 from engine import DiagramSteps, Step
+from workflows.organization.doers import role_at_level
 from workflows.organization.lanes import role_named
 from workflows.organization.role_names import SHIPPED, RoleNames
 from workflows.step_edits import templates
@@ -90,7 +91,7 @@ def _return_target(outline: Outline, wanted: str, *, before: bool) -> str:
 
 def _lane(diagram: DiagramSteps, selected: str, group: str, names: RoleNames) -> str:
     """Return the name of the role's lane, which may be new. Lanes that are not named after roles are left alone."""
-    own, role = _step(diagram, selected).lane, group.lstrip('="').partition("@")[0]
+    own, role = _step(diagram, selected).lane, role_at_level(group) or group.lstrip('="').partition("@")[0]
     lanes = {role_named(lane, names): lane for lane in diagram.inner_lanes()}
     if not own or role not in names.roles or not any(lanes):
         return own

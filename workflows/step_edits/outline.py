@@ -15,7 +15,9 @@ from workflows.deploy_rules.ways import Ways
 CORRECTION: Final = "+"
 """As `return_to`, this adds a correction step that leads back to the approval."""
 _JOINS: Final = frozenset({ElementKind.PARALLEL_GATEWAY, ElementKind.INCLUSIVE_GATEWAY, ElementKind.COMPLEX_GATEWAY})
-_WAITS: Final = frozenset({ElementKind.RECEIVE_TASK, ElementKind.EVENT_BASED_GATEWAY, ElementKind.BOUNDARY_EVENT})
+_EVENT_STEPS: Final = frozenset(
+    {ElementKind.SEND_TASK, ElementKind.RECEIVE_TASK, ElementKind.EVENT_BASED_GATEWAY, ElementKind.BOUNDARY_EVENT}
+)
 _OUTCOME: Final = re.compile(r"outcome\b")
 
 
@@ -78,27 +80,33 @@ class Outline:
     def return_targets(self, *, before: bool) -> list[str]:
         """Return the tasks to which a new approval can return the work, with the recommended one first.
 
-        A return never crosses a parallel gateway or a wait for a message, because the case could get stuck there.
-        Unless the process already returns work that way, one that repeats a decision or an automatic step is not
-        recommended.
+        One that repeats a decision or an automatic step is recommended only if the adjacent decision does the same.
         """
         elements = self.process.elements
 
         def preceding(step: str) -> list[str]:
-            one = elements[step]
-            waits = one.kind is ElementKind.INTERMEDIATE_CATCH_EVENT and any(e.kind != "timer" for e in one.events)
-            return [] if waits or one.kind in _JOINS | _WAITS else [self.process.flows[f].source for f in one.incoming]
+            return list(filter(self._can_repeat, (self.process.flows[f].source for f in elements[step].incoming)))
 
         flows = self.flows(before=before, approval=True)
-        sources = [flow.source for flow in flows] or [self.step.id]
+        sources = list(filter(self._can_repeat, [flow.source for flow in flows] or [self.step.id]))
         tasks = [one for one in walk_from(sources, preceding) if elements[one].user_task is not None]
         tasks = [one for one in tasks if one not in {flow.target for flow in flows}]
         earlier = [one for one in tasks if one in self._earlier]
-        decisions = filter(None, (self.decision(elements[one]) for one in (self.step.id, *earlier[:1])))
+        previous = filter(None, (self.decision(elements[one]) for one in earlier))
+        adjacent = (one for one in previous if one.gateway.id in {*sources, *(flow.target for flow in flows)})
+        decisions = filter(None, (self.decision(self.step), *adjacent))
         usual = [flow.target for one in decisions for flow in one.others if '"return"' in _condition(flow)]
         nearest = walk_from(sources, lambda one: preceding(one) if elements[one].kind.endswith("Gateway") else ())
         direct = [one for one in nearest if one in earlier and not self.decision(elements[one])]
         return list(dict.fromkeys((*(one for one in usual if one in tasks), *direct, CORRECTION, *earlier)))
+
+    def _can_repeat(self, step: str) -> bool:
+        """Return whether returned work can pass a step again without getting stuck, splitting or being sent twice."""
+        one = self.process.elements[step]
+        if one.kind in _JOINS | _EVENT_STEPS or any(event.kind != "timer" for event in one.events):
+            return False
+        always = any(flow != one.default_flow and not _condition(self.process.flows[flow]) for flow in one.outgoing)
+        return one.kind is ElementKind.EXCLUSIVE_GATEWAY or not (always and len(one.outgoing) > 1)
 
     def _incoming(self, *, approval: bool) -> list[SequenceFlow]:
         flows = [self.process.flows[flow] for flow in self.step.incoming]

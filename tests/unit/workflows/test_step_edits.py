@@ -80,6 +80,8 @@ def test_every_shipped_task_can_be_edited(errors, key, task):
         ("draft", True, "survey"),
         ("announce", True, CORRECTION),  # the national review does not answer twice
         ("cluster_input", True, CORRECTION),
+        ("submit", False, CORRECTION),  # the plan is already submitted
+        ("record_committee", True, CORRECTION),  # the resolution would never be recorded
     ],
 )
 def test_the_recommended_return(step, before, target):
@@ -129,3 +131,30 @@ def test_an_impossible_place_is_refused(place):
 def test_a_role_that_only_another_installation_has_added_is_unknown(errors):
     edit = insert_step(PLAN, FILE, NewStep("ตรวจ", "added_province_0123abcd"), before="draft")
     assert errors(edit.files) == {"unknown_role"}
+
+
+def test_a_return_does_not_repeat_a_hearing_a_message_or_a_split():
+    split = DiagramSteps(PLAN[FILE])
+    split.connect("analysis", "no_cluster")
+
+    assert Outline(bundle("consultation"), "consultation.bpmn", "answer").return_targets(before=True)[0] == CORRECTION
+    assert Outline(PLAN, FILE, "submitted").return_targets(before=False) == [CORRECTION]
+    assert Outline({**PLAN, FILE: split.written()}, FILE, "draft").return_targets(before=True) == ["survey", CORRECTION]
+
+
+def test_a_consultation_takes_the_roles_of_provinces_and_of_clusters(errors):
+    files = bundle("consultation")
+    for role in ("deputy_governor", "cluster_committee"):
+        files = insert_step(files, "consultation.bpmn", replace(REVIEW, role=role), before="sign_invitation").files
+    assert errors(files) == set()
+
+
+def test_a_flow_may_have_a_waypoint_at_which_it_does_not_turn():
+    diagram = DiagramSteps(b"""<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL"><process id="p">
+    <startEvent id="a"/><endEvent id="b"/><sequenceFlow id="f" sourceRef="a" targetRef="b"/></process></definitions>""")
+    diagram.lay_out()
+    root = etree.fromstring(diagram.written())
+    first = next(root.iter("{*}waypoint"))
+    first.addnext(etree.Element(first.tag, x=str(float(first.get("x")) + 5), y=first.get("y")))
+
+    assert drawing_faults(insert_step({FILE: etree.tostring(root)}, FILE, REVIEW, after="a").files, FILE) == set()

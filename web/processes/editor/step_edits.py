@@ -24,7 +24,7 @@ from web.text.ladders import note_role_names, present_names, role_words
 from web.text.names import translated
 from workflows.calendar.durations import read_duration
 from workflows.organization.added_roles import RoleInvalid, add_role
-from workflows.organization.doers import PLANNING
+from workflows.organization.doers import CONSULTATION, PLANNING
 from workflows.organization.role_names import RoleNameTaken
 from workflows.organization.roles import ADMINISTRATOR, WITHOUT_TASKS
 from workflows.plans.steps import CALENDAR
@@ -66,6 +66,7 @@ def step_dialog(draft_id: int) -> Response | tuple[Response, int]:
         selected=names[outline.step.id],
         has_assignee=bool(same_assignee(outline)),
         roles={code: role_words(code) for code in roles if code not in WITHOUT_TASKS},
+        shared=outline.process.id == CONSULTATION,
         new_role=NEW_ROLE,
         levels={level: words for level, words in LEVELS.items() if level in levels},
         dates=CALENDAR if outline.process.id in PLANNING else (),

@@ -27,7 +27,7 @@ from web.text.areas import area_name
 from web.text.labels import PROCESS_MESSAGES, cycle_date_words
 from web.text.ladders import role_words
 from web.text.names import translated
-from workflows.organization.doers import OFFICE
+from workflows.organization.doers import OFFICE, role_at_level
 from workflows.organization.roles import UnitKind, find_role
 from workflows.plans.schedule.cycle_dates import CYCLE_DUE, read_cycle_date
 from workflows.plans.steps import CALENDAR_NAMES
@@ -264,6 +264,8 @@ def _due(due: Due) -> str:
 
 def _who(text: str) -> str:
     """Return a role in words, with its unit where the diagram names one; empty where the text is none."""
+    if code := role_at_level(text):
+        return str(_("%(role)s (in plans of another level: the secretariat)", role=role_words(code)))
     group, who = _GROUP.fullmatch(text), read_who(text)
     role = find_role(group[1]) if group else None
     if role is None:
