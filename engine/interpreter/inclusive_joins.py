@@ -5,13 +5,17 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any, Final
 
-from engine.bpmn.model import ElementKind, EventKind
+from engine.bpmn.model import Element, ElementKind, EventKind
+from engine.bpmn.vocabulary import CONTAINERS
 from engine.bpmn.walks import walk_from
 from engine.interpreter.contract import StepFailed
 from engine.interpreter.elements.join import Join
 from engine.interpreter.spiffworkflow import AT_A_JOIN, FlowNode, Token, order_of
 
-_ENDING: Final = frozenset({EventKind.TERMINATE, EventKind.CANCEL, EventKind.ERROR})
+_ENDING: Final = frozenset(
+    {EventKind.TERMINATE, EventKind.CANCEL, EventKind.ERROR, EventKind.ESCALATION, EventKind.SIGNAL}
+)
+_THROWING: Final = frozenset({ElementKind.END_EVENT, ElementKind.INTERMEDIATE_THROW_EVENT})
 
 
 def ready_join(workflow: Any) -> Join | None:
@@ -53,7 +57,16 @@ def dead_joins(workflow: Any) -> list[Join]:
     """Return the joins of a scope that can never continue, in the diagram's order."""
     tokens = (token for token in workflow.root_tokens() if not token.task_spec.beside_scope)
     active = {token.task_spec for token in tokens if token.state != AT_A_JOIN}
-    return sorted((spec for spec in workflow.joining if active <= _independent(spec)), key=_place)
+    dead = [spec for spec in workflow.joining if active <= _independent(spec)]
+    return [] if dead and active and _catches_events(workflow) else sorted(dead, key=_place)
+
+
+def _catches_events(workflow: Any) -> bool:
+    """Tell whether a scope, or one around it, has an event through which an active token could end it."""
+    host = workflow.host
+    if workflow.spec.handlers:
+        return True
+    return host is not None and (bool(host.task_spec.element.boundary) or _catches_events(host.workflow))
 
 
 def _independent(join: Join) -> frozenset[FlowNode]:
@@ -66,15 +79,18 @@ def _independent(join: Join) -> frozenset[FlowNode]:
             for target in (*(flow.target for flow in node.flows), *node.boundary):
                 after[node.element.id].add(target.element.id)
                 before[target.element.id].add(node.element.id)
-        ends = (one.element.id for one in nodes if one.handles_events or one.holds_choice or _ends_scope(one))
+        ends = (one.element.id for one in nodes if one.holds_choice or _may_end_scope(one.element))
         related = set(walk_from([*walk_from([join.element.id], after.__getitem__), *ends], before.__getitem__))
         is_parallel = join.element.kind is ElementKind.PARALLEL_GATEWAY
         join.independent = frozenset(one for one in nodes if is_parallel and one.element.id not in related)
     return join.independent
 
 
-def _ends_scope(node: FlowNode) -> bool:
-    return node.element.kind is ElementKind.END_EVENT and any(one.kind in _ENDING for one in node.element.events)
+def _may_end_scope(element: Element) -> bool:
+    """Tell whether an element, or something inside it, may end the scope or make a calling process end it."""
+    if element.kind in _THROWING:
+        return any(one.kind in _ENDING for one in element.events)
+    return element.kind in CONTAINERS or element.call is not None
 
 
 def refuse_dead_joins(workflow: Any) -> None:
