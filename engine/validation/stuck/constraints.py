@@ -19,7 +19,7 @@ from engine.feel.values import Value
 from engine.validation.condition_cases import Terms, Undecided, combinations, is_variable
 from engine.validation.stuck.symbols import ANY_TIME, Origin, Symbol, reads_clock, symbols_in
 
-_MAX_CASES: Final = 2000
+_MAX_CASES: Final = 256
 
 
 @dataclass(frozen=True, slots=True)

@@ -25,7 +25,7 @@ def fields_of(form: Mapping[str, Any], writer: str, hidden_if: tuple[Node, ...] 
     """Yield the fields of a form or group that step `writer` submits."""
     components = form.get("components")
     for part in components if isinstance(components, list) else ():
-        if not isinstance(part, Mapping) or part.get("disabled") is True:
+        if not isinstance(part, Mapping) or _is_read_only(part):
             continue
         hide = _section(part, "conditional").get("hide")
         own = [parsed(Expression(hide.removeprefix("="), is_feel=True))] if isinstance(hide, str) and hide else []
@@ -41,6 +41,10 @@ def fields_of(form: Mapping[str, Any], writer: str, hidden_if: tuple[Node, ...] 
 def _section(part: Mapping[str, Any], name: str) -> Mapping[str, Any]:
     section = part.get(name)
     return section if isinstance(section, Mapping) else {}
+
+
+def _is_read_only(part: Mapping[str, Any]) -> bool:
+    return True in (part.get("disabled"), part.get("readonly"), _section(part, "saanphaen").get("shown"))
 
 
 def _symbol(part: Mapping[str, Any], key: str, writer: str) -> Symbol:

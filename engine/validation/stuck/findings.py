@@ -5,19 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import asdict, dataclass, replace
 from functools import lru_cache
-from typing import Final
 
 from engine.bpmn.model import ElementKind
 from engine.problems import PathAnswer, PathStep, Problem, Severity, StuckProblem
 from engine.validation.catalogue.structure import JOIN_NEVER_FIRES
-from engine.validation.dead_joins import check_dead_joins
-from engine.validation.reachability import entries_of
-from engine.validation.report import Report
 from engine.validation.stuck.search import Search
 from engine.validation.stuck.states import Fault, Visit
-from engine.validation.stuck.steps import Source, Step
-
-_EXCLUSIVE: Final = frozenset({ElementKind.EXCLUSIVE_GATEWAY, ElementKind.EVENT_BASED_GATEWAY})
+from engine.validation.stuck.steps import Source
 
 
 @dataclass(frozen=True, slots=True)
@@ -65,31 +59,12 @@ def with_path(problem: Problem, path: Sequence[PathStep]) -> StuckProblem:
 
 def _facts(fault: Fault) -> dict[str, str]:
     """Add to a dead join's facts whether several of its flows can be taken together, which decides the remedy."""
-    is_mixed = fault.rule is JOIN_NEVER_FIRES and _has_concurrent_inputs(fault.step)
+    is_mixed = fault.rule is JOIN_NEVER_FIRES and fault.step.has_concurrent_inputs
     return {**fault.facts, "join": "inclusive"} if is_mixed else fault.facts
 
 
-def _has_concurrent_inputs(join: Step) -> bool:
-    """Return whether anything can send two tokens towards a join."""
-    graph, scope = join.graph, join.element.scope
-    groups = [[graph.steps[name] for name in entries_of(graph.process, scope)]]
-    for split in graph.children(scope):
-        element = split.element
-        chooses = element.kind in _EXCLUSIVE and element.event_gateway_type != "Parallel"
-        beside = [event for event in split.boundaries if not event.element.interrupting]
-        groups.append([] if chooses else split.targets * element.completion_quantity + beside * 2)
-    return any(sum(join in step.ahead for step in group) > 1 for group in groups)
-
-
 def _is_structural(fault: Fault) -> bool:
-    """Return whether the flows alone show that a join never continues, whatever the data is."""
-    if fault.rule is not JOIN_NEVER_FIRES:
-        return False
-    if not _has_concurrent_inputs(fault.step):
-        return True
-    report = Report("")
-    check_dead_joins(fault.step.graph.process, report)
-    return any(problem.element_id == fault.step.id for problem in report.problems)
+    return fault.rule is JOIN_NEVER_FIRES and fault.step.never_joins
 
 
 def _path(visits: Sequence[Visit]) -> list[PathStep]:

@@ -68,7 +68,7 @@ class Scope:
             if (rest := joined(join, state.tokens)) is not None:
                 yield from departures(join, state._replace(tokens=rest))
                 return
-            if movable and is_dead(join, state.tokens) and not any(one.element.interrupting for one in self.triggers):
+            if movable and is_dead(join, state.tokens, self.triggers):
                 fault = dead_join(self.graph, [token for token in state.tokens if token.at == join.id])
                 yield ended(state, (Visit(join),), fault)
                 return

@@ -91,8 +91,11 @@ def joined(join: Step, tokens: Sequence[Token]) -> tuple[Token, ...] | None:
     return without(tokens, (Token(join.id, flow) for flow in filled))
 
 
-def is_dead(join: Step, tokens: Sequence[Token]) -> bool:
-    """Return whether no token can reach a flow that a parallel join needs, and none can end the scope instead."""
+def is_dead(join: Step, tokens: Sequence[Token], triggers: Iterable[Step]) -> bool:
+    """Return whether no token can reach a flow that a parallel join needs.
+
+    Waiting until another token or an event ends the scope is sound, but only at a join that continues in other cases.
+    """
     if join.element.kind is not ElementKind.PARALLEL_GATEWAY:
         return False
     others = {join.graph.steps[token.at] for token in tokens} - {join}
@@ -100,7 +103,8 @@ def is_dead(join: Step, tokens: Sequence[Token]) -> bool:
     if reachable.union(token.flow for token in tokens).issuperset(join.element.incoming):
         return False
     passed = others.union(map(join.target, reachable))
-    return not any(step.aborts for step in passed)
+    may_end = any(step.aborts for step in passed) or any(start.element.interrupting for start in triggers)
+    return not may_end or join.never_joins
 
 
 def without(tokens: Sequence[Token], taken: Iterable[Token]) -> tuple[Token, ...]:

@@ -8,18 +8,21 @@ from collections.abc import Iterator, Sequence
 from itertools import islice
 from typing import Final
 
+from engine.bpmn.model import ElementKind
 from engine.bpmn.walks import walk_from
 from engine.validation.catalogue.structure import CANNOT_END
+from engine.validation.reachability import entries_of
 from engine.validation.stuck.data import Data
 from engine.validation.stuck.effects import MAX_BRANCHES, Effects, trimmed
 from engine.validation.stuck.liveness import Liveness
 from engine.validation.stuck.moves import Scope
 from engine.validation.stuck.routing import dead_join, without
 from engine.validation.stuck.states import Fault, Move, State, Token, Visit, ended
-from engine.validation.stuck.steps import Graph, Source
+from engine.validation.stuck.steps import Graph, Source, Step
 from engine.validation.stuck.symbols import reads_clock
 
 MAX_MOVES: Final = 20_000
+_TOKENS_PER_MOVE: Final = 16  # a move among this many tokens costs about as much as one more move
 _END: Final = -1  # the state number that stands for any end of the scope
 _MAX_FIRINGS: Final = 2  # of non-interrupting boundary events on one path through a scope
 _MAX_POSTPONED: Final = 4  # states in which the token at one step is postponed
@@ -35,11 +38,15 @@ class Search:
         liveness = Liveness(graphs.values())
         self._root = Scope(graph, graph.process.id, frozenset(), liveness, Effects(liveness.relevant), self._explore)
         self._known: dict[tuple[Scope, Data], Sequence[Move]] = {}
-        self.moves = 0  #: The number of moves made so far.
+        self.moves = 0  #: The number of moves made so far, weighted by the size of their states.
+        self._unfinished = False
 
     def run(self) -> Sequence[Move]:
         """Return a path to each distinct end, including faults."""
-        return self._explore(self._root, Data().updated(self._root.effects.initial(self._root.graph)))
+        root = self._root
+        ends = self._explore(root, Data().updated(root.effects.initial(root.graph)))
+        has_fault = any(isinstance(move.end, Fault) and move.state.data.certain for move in ends)
+        return [*ends, *_drawn_dead_joins(root.graph)] if self._unfinished and not has_fault else ends
 
     def _explore(self, scope: Scope, data: Data) -> Sequence[Move]:
         data = trimmed(data, scope.live(Token(step.id) for step in scope.graph.children(scope.id)))
@@ -50,8 +57,30 @@ class Search:
             while self.moves < limit and (space.queue or space.postpone_loop()):
                 made = space.expand()
                 self.moves += made
+            self._unfinished |= bool(space.queue)
             self._known[scope, data] = [*space.ends.values(), *space.endless_loops()]
         return self._known[scope, data]
+
+
+def _drawn_dead_joins(graph: Graph) -> Iterator[Move]:
+    """Yield the shortest path to each join that never continues. This needs no states, so it has no limit."""
+    origins: dict[Step, Visit | None] = {graph.steps[one]: None for one in entries_of(graph.process, graph.process.id)}
+    queue = list(origins)
+    for step in queue:
+        origin = origins[step]
+        if origin and step.is_join and step.element.kind is ElementKind.PARALLEL_GATEWAY and step.never_joins:
+            path = [Visit(step)]
+            while before := origins[path[-1].step]:
+                path.append(before)
+            fault = dead_join(step.graph, [Token(step.id, *origin.flows)])
+            yield ended(State((), Data(certain=False)), tuple(reversed(path)), fault)
+            continue
+        flows = {step.target(flow): (flow,) for flow in step.element.outgoing}
+        starts = (inner for inner in step.body if inner.element.kind is ElementKind.START_EVENT)
+        for after in (*step.targets, *step.boundaries, *starts):
+            if after not in origins:
+                origins[after] = Visit(step, flows.get(after, ()))
+                queue.append(after)
 
 
 class _StateSpace:
@@ -74,12 +103,13 @@ class _StateSpace:
             self._add(None, move)
 
     def expand(self) -> int:
-        """Make the moves of the next state, and return their number."""
+        """Make the moves of the next state, and return their cost."""
         number = heapq.heappop(self.queue)[-1]
         reached = [self._add(number, move) for move in islice(self._scope.moves(self._states[number]), MAX_BRANCHES)]
         if 0 < len(reached) < MAX_BRANCHES and None not in reached:
             self._following[number] = [one for one in reached if one is not None]
-        return len(reached)
+        states = (self._states[number if one is None else one] for one in reached)
+        return sum(1 + len(state.tokens) // _TOKENS_PER_MOVE + len(state.data.constraints) // 2 for state in states)
 
     def postpone_loop(self) -> bool:
         """Let the other tokens move where one token's loop never ends. Return whether that gave a new state."""

@@ -13,6 +13,9 @@ from engine.bpmn.starts import awaited_by
 from engine.bpmn.walks import walk_from
 from engine.feel.tree import Node
 from engine.validation.coverage import Forms
+from engine.validation.dead_joins import check_dead_joins
+from engine.validation.reachability import entries_of
+from engine.validation.report import Report
 from engine.validation.stuck.fields import Field, fields_of
 from engine.validation.stuck.symbols import Symbol, parsed, parsed_condition, variables_in
 
@@ -21,6 +24,7 @@ THROWN: Final = frozenset({EventKind.ERROR, EventKind.ESCALATION, EventKind.CANC
 _SENT: Final = frozenset({EventKind.MESSAGE, EventKind.SIGNAL})
 _THROWING: Final = frozenset({ElementKind.END_EVENT, ElementKind.INTERMEDIATE_THROW_EVENT})
 _CHOOSING: Final = frozenset({ElementKind.EXCLUSIVE_GATEWAY, ElementKind.INCLUSIVE_GATEWAY})
+_EXCLUSIVE: Final = frozenset({ElementKind.EXCLUSIVE_GATEWAY, ElementKind.EVENT_BASED_GATEWAY})
 _JOINS: Final = frozenset({ElementKind.PARALLEL_GATEWAY, ElementKind.INCLUSIVE_GATEWAY, ElementKind.COMPLEX_GATEWAY})
 
 
@@ -65,6 +69,13 @@ class Graph:
         """The variables that only forms set."""
         computed = {name for step in self.steps.values() for name in step.writes - step.answers}
         return frozenset(name for step in self.steps.values() for name in step.answers) - computed
+
+    @cached_property
+    def dead_joins(self) -> frozenset[str | None]:
+        """The IDs of the parallel joins that validation warns about."""
+        report = Report("")
+        check_dead_joins(self.process, report)
+        return frozenset(problem.element_id for problem in report.problems)
 
     @cached_property
     def side_writers(self) -> list[Step]:
@@ -159,6 +170,23 @@ class Step:
     def is_in_loop(self) -> bool:
         """Whether a token can return to this step."""
         return any(self in after.ahead for after in (*self.targets, *self.boundaries))
+
+    @cached_property
+    def has_concurrent_inputs(self) -> bool:
+        """Whether anything can send two tokens towards this step."""
+        graph, scope = self.graph, self.element.scope
+        groups = [[graph.steps[name] for name in entries_of(graph.process, scope)]]
+        for split in graph.children(scope):
+            element = split.element
+            chooses = element.kind in _EXCLUSIVE and element.event_gateway_type != "Parallel"
+            beside = [event for event in split.boundaries if not event.element.interrupting]
+            groups.append([] if chooses else split.targets * element.completion_quantity + beside * 2)
+        return any(sum(self in step.ahead for step in group) > 1 for group in groups if len(group) > 1)
+
+    @property
+    def never_joins(self) -> bool:
+        """Whether the flows alone show that this parallel join never continues, whatever the data is."""
+        return not self.has_concurrent_inputs or self.id in self.graph.dead_joins
 
     @cached_property
     def body(self) -> list[Step]:

@@ -54,6 +54,8 @@ def test_a_parallel_join_of_alternatives_has_a_path_and_the_matching_remedy(engi
         ([choice("outcome", "yes", "no")], [YES], CASE),
         ([choice("outcome", "yes", "no")], ['=starts with(outcome, "y")', '=upper case(outcome) = "NO"'], []),
         ([choice("k", "a", "b", validate={})], ['=k = "a"', '=k = "b"'], CASE),
+        ([choice("k", "a", "b", validate={}, readonly=True)], ['=k = "a"', '=k = "b"'], []),
+        ([choice("k", "a", "b", validate={}, saanphaen={"shown": True})], ['=k = "a"', '=k = "b"'], []),
         ([{"type": "checkbox", "key": "ok"}], ["=ok"], CASE),
         ([AMOUNT], ["=n > 5", "=n < 5"], CASE),
         ([AMOUNT], ["=n > 5", "=n in [1..5]"], []),
@@ -95,6 +97,19 @@ def test_a_branch_that_leaves_early_must_terminate_the_others(found, event, expe
     built = start().parallel("fork").user_task("other", form="plain").parallel("join").end()
     built.at("fork").user_task("ask", form="two").exclusive("g").flow_if(YES).to("join")
     assert found(built.at("g").otherwise().end("rejected", **event)) == expected
+
+
+@pytest.mark.parametrize(("join", "expected"), [("parallel", JOIN), ("exclusive", [])])
+def test_a_way_to_withdraw_does_not_excuse_a_join_of_alternatives(found, join, expected):
+    built = start().parallel("fork").user_task("withdraw", form="plain").end("withdrawn", terminate="yes")
+    assert found(alternatives(built.at("fork"), join).end(terminate="yes")) == expected
+
+
+@pytest.mark.parametrize(("join", "expected"), [("parallel", JOIN), ("exclusive", [])])
+def test_a_join_of_alternatives_is_found_beyond_the_limit_of_the_search(found, monkeypatch, join, expected):
+    monkeypatch.setattr("engine.validation.stuck.search.MAX_MOVES", 1)
+    built = start().parallel("fork").task("one").parallel("both").at("fork").task("two").to("both")
+    assert found(built.at("both").sub("far", alternatives(built.inner().start("s"), join).end("e")).end()) == expected
 
 
 def test_a_timeout_leaves_the_outcome_unset(found):
