@@ -141,7 +141,7 @@ class TokenPlacement:
             or isinstance(spec, CompensationDriver),
             ObstacleCode.COMPLEX_GATEWAY: isinstance(spec, ComplexJoin),
             ObstacleCode.JOIN_CHANGED: isinstance(spec, StartQuantity) and was.start_quantity != now.start_quantity,
-            ObstacleCode.NOT_AT_REST: token.state == ON_ITS_WAY and token.flow is not None,
+            ObstacleCode.NOT_AT_REST: token.state == ON_ITS_WAY and token.flow is not None and not _is_at_join(token),
             ObstacleCode.INPUTS_CHANGED: token.entered and was.inputs != now.inputs,
             ObstacleCode.ITEMS_CHANGED: _repeated(was, token) != _repeated(now, token),
             ObstacleCode.WORK_CHANGED: token.wait is WaitKind.JOB and _work(was) != _work(now),
@@ -191,7 +191,7 @@ class TokenPlacement:
             whole = _whole(token)
             if whole is not None and isinstance(whole.task_spec, EventGateway):
                 self._flows[token_id] = next(f.id for f in self._specs[whole.id].flows if f.target is there)
-            elif token.state == AT_A_JOIN and token.flow is not None and isinstance(there, Join):
+            elif _is_at_join(token) and token.flow is not None and isinstance(there, Join):
                 flow = self._flows.get(token_id) or self._way(token.flow, there)
                 if isinstance(there, StartQuantity):
                     flow = flow or token.flow  # all count there, whichever way they came
@@ -307,6 +307,11 @@ class TokenPlacement:
 
     def _refuse(self, code: ObstacleCode, element_id: str = "", to: str = "", message: str = "") -> None:
         self.obstacles.append(Obstacle(code, element_id, to, message))
+
+
+def _is_at_join(token: Token) -> bool:
+    """Tell whether a token waits at a join, or was stopped by an incident as it arrived there."""
+    return token.state == AT_A_JOIN or (token.state == ON_ITS_WAY and token.task_spec.joins and is_stuck(token))
 
 
 def _whole(token: Token) -> Token | None:

@@ -6,6 +6,7 @@ import json
 
 import pytest
 
+from engine import RepairAct, RepairPlan, RepairStep
 from tests.integration.engine.migrating import plan
 from tests.support.bpmn import process
 from tests.support.soundness import look
@@ -112,3 +113,39 @@ def test_a_join_that_loses_its_impossible_flow_continues_once(memory_driver):
     _resume(driver, moving, run)
 
     assert driver.open(run) == ["sign"]
+
+
+@pytest.mark.parametrize("order", ["ac", "ca"])
+def test_a_merge_in_front_of_the_join_rescues_the_instance(driver, order):
+    def version(target):
+        built = process("p").start().parallel("fork").user_task("c").parallel("j").user_task("sign").end()
+        built.at("fork").exclusive("x").otherwise().user_task("a").to(target)
+        return built.at("x").flow_if("= other = true").user_task("b").to(target)
+
+    moving = plan(driver, version("j"), version("merge").apart().exclusive("merge").to("j"))
+    run = driver.start("p", version=1)
+    for step in order:
+        driver.complete(step)
+    assert len(driver.engine.incidents()) == 1
+
+    _resume(driver, moving, run)
+
+    assert driver.open(run) == ["sign"]
+
+
+def test_a_split_that_becomes_parallel_needs_a_move_back_first(memory_driver):
+    old = process("p").start().user_task("ask").exclusive("x").otherwise().user_task("a").parallel("j").end()
+    new = process("p").start().user_task("ask").parallel("x").user_task("a").parallel("j").end()
+    old.at("x").flow_if("= other = true").user_task("b").to("j")
+    driver, engine = memory_driver, memory_driver.engine
+    moving, run = plan(driver, old, new.at("x").user_task("b").to("j")), driver.start("p", version=1)
+    driver.complete("ask")
+    driver.complete("a")
+    assert [one.code for one in engine.try_migration(moving, run.id).obstacles] == ["no_such_state"]
+
+    (token,) = engine.tokens(run.id)
+    engine.repair(RepairPlan(run.id, (RepairStep(RepairAct.MOVE, (token.id,), "ask"),)), reason="stuck")
+    _resume(driver, moving, run)
+    driver.complete("ask")
+
+    assert driver.open(run) == ["a", "b"]

@@ -26,7 +26,8 @@ OBSTACLES: Final[Mapping[ObstacleCode, LazyString]] = {
     ObstacleCode.NO_PLACE: _l("It is at “%(step)s”, which is not mapped to a step in the new version yet."),
     ObstacleCode.NO_SUCH_STATE: _l(
         "The plan's state would be invalid in the new version: a parallel path never started, or a step would run "
-        "twice."
+        "twice. Migrate it later. If it is stuck, first use “View and repair” on its page to move it back to a step "
+        "before the paths split."
     ),
     ObstacleCode.CANNOT_TELL: _l("The system could not determine whether this state is valid in the new version."),
     ObstacleCode.TARGET_GETS_STUCK: _l(
