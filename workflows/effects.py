@@ -29,17 +29,13 @@ from workflows.plans.models import Carrying, ClusterInput, Cycle, CycleDue, Cycl
 from workflows.plans.schedule.cycles import due_row, find_cycle, get_cycle
 from workflows.plans.schedule.imposed_dates import date_to_be_back, last_return
 from workflows.plans.states import CarriedBy, DocumentState, Level, ReviewStage, StepState
-from workflows.plans.steps import ANSWERS_REJECTION, CALENDAR_NAMES
+from workflows.plans.steps import ANSWERS_REJECTION, CALENDAR_NAMES, CLOSING
 
 if TYPE_CHECKING:
     from engine import Actor, Task, UnitOfWork
 
 _LISTED: Final = 1_000  # tasks of one run that stands still
 _MOST_JOBS: Final = 2_000
-_CLOSING: Final = frozenset(
-    {("provincial-plan", "close_collection"), ("cluster-plan", "close_gathering"), ("national-review", "close_intake")}
-)
-"""Steps that close a collection: whoever sends the last of it ends them, and takes nothing from anybody."""
 
 
 class Fate(StrEnum):
@@ -155,7 +151,7 @@ def _of_tasks(events: Sequence[engine.events.Event], actor: Actor) -> Iterator[E
             continue
         if isinstance(event, engine.events.TaskCancelled) and not event.handed_on and not _is_own(event, actor):
             ended.add(event.task_id)
-            if (event.process_id, event.element_id) not in _CLOSING:
+            if (event.process_id, event.element_id) not in CLOSING:
                 yield _effect(event, event.task_id, Fate.ENDS, event.due_at)
         elif isinstance(event, engine.events.TaskReopened) and not _is_own(event, actor):
             yield _effect(event, event.task_id, Fate.AGAIN, event.due_at)

@@ -127,7 +127,7 @@ class _Batch:
     def _is_from_paper(self, step: Execution, owner: Owner) -> bool:
         if step.ended_at is None:
             return False
-        if step.kind is StepKind.TASK:
+        if step.kind is StepKind.TASK and not step.closed_itself:
             return str(step.task_id) in self._papers.tasks
         entered = (owner.cycle_id, owner.unit, day_of(step.ended_at))
         return step.state is Subset.COMPLETED and entered in self._papers.days

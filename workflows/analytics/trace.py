@@ -13,6 +13,7 @@ from workflows.analytics.diagrams import Diagrams
 from workflows.analytics.results import StepKind, Subset
 from workflows.analytics.sources import ACTIONS, MIGRATIONS, WAIT_ENDINGS, Entry, Source
 from workflows.plans.states import Outcome
+from workflows.plans.steps import CLOSING
 
 _ENDED: Final = {"completed": Subset.COMPLETED, "cancelled": Subset.CANCELLED}
 
@@ -38,6 +39,7 @@ class Execution:
     groups: Sequence[str] = ()
     part: str = ""
     is_job: bool = False
+    closed_itself: bool = False
     is_return: bool = False
     is_rework: bool = False
     actions: list[dt.datetime] = field(default_factory=list)
@@ -62,13 +64,14 @@ class Trace:
         self._listed: set[tuple[str, int]] = set()
         self._completed: defaultdict[str, dict[int, set[tuple[str, int]]]] = defaultdict(dict)
         self._call_rounds: dict[str, int] = {}
-        self._was_repaired = any(entry.kind == "instance_repaired" for entry in source.history)
+        self._repairs = {entry.at for entry in source.history if entry.kind == "instance_repaired"}
         self._returned_by = ""  # the step whose outcome was `return`, until the instance has gone back
         self._last: Execution | None = None
         self._flows_before_signal: set[str] | None = None
         for entry in _without_undone(_without_reopened_calls(source)):
             self._follow(entry)
         self._mark_repeated_calls()
+        self._complete_collections()
         executions = [*self._tasks.values(), *self._calls.values(), *self._real_waits()]
         self.executions = sorted(executions, key=lambda one: one.started_at)
 
@@ -101,6 +104,16 @@ class Trace:
                 call.is_rework = self._is_later_round(key, this, first[key][1]) if is_item else self._can_repeat(key)
             if call.state is Subset.COMPLETED and call.ended_at:
                 first.setdefault(key, (call.ended_at, this))
+
+    def _complete_collections(self) -> None:
+        """The last reply cancels the task that closes a collection. Leaving those out would measure only late ones."""
+        instance = self._source.instance
+        undone = (entry.at for entry in self._source.history if entry.kind == "task_reopened")
+        interruptions = {instance.ended_at, *self._repairs, *undone}
+        for task in self._tasks.values():
+            is_closing = (instance.process_id, task.element_id) in CLOSING
+            if is_closing and task.state is Subset.CANCELLED and task.ended_at not in interruptions:
+                task.state, task.closed_itself = Subset.COMPLETED, True
 
     def _follow(self, entry: Entry) -> None:
         if entry.kind not in ("element_entered", "element_cancelled"):
@@ -207,7 +220,7 @@ class Trace:
 
     def _can_repeat(self, element_id: str) -> bool:
         """Only a loop or a repair leads back to finished work. An event or a second branch brings new work."""
-        return self._was_repaired or self._diagram.is_in_loop(element_id)
+        return bool(self._repairs) or self._diagram.is_in_loop(element_id)
 
     def _item(self, task: Execution) -> tuple[str, int]:
         """Identify a task's item within a round. Parallel items have a state part each, and the others are counted."""

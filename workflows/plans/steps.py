@@ -82,6 +82,10 @@ _CLUSTER: Final = (
 STAGES: Final[Mapping[Level, tuple[Stage, ...]]] = {Level.PROVINCE: _PROVINCE, Level.CLUSTER: _CLUSTER}
 BOARD_STAGES: Final = (*_PROVINCE[:6], _CLUSTER[2], *_PROVINCE[6:])
 """The columns of the board: every stage once, in the order of the path."""
+CLOSING: Final = frozenset(
+    {("provincial-plan", "close_collection"), ("cluster-plan", "close_gathering"), ("national-review", "close_intake")}
+)
+"""The tasks that close a collection, by process and element. They also end when the last reply arrives."""
 ANSWERS_REJECTION: Final = "answer_rejection"
 """The task in which a unit revises a plan that was not approved, objects, or lets it end."""
 CORRECTING: Final = "correct"

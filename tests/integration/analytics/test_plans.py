@@ -28,6 +28,7 @@ def test_paper_steps_are_kept_apart_and_other_provinces_see_nothing(office):
 
     for key in ("draft", "consult", "hold_meeting", "await_outcome"):
         assert (found[key].paper > 0, found[key].total.count) == (True, 0), key
+    assert {key for key, step in found.items() if step.completed} == {"announce"}
     assert (found["announce"].paper, found["announce"].completed) == (0, 1)
     assert [key for key, step in found.items() if step.returns or step.rework] == []
     (row,) = ask(office.engine, step_cases, PLAN, "draft", Subset.PAPER, process_id=PLAN).rows
