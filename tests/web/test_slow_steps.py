@@ -45,7 +45,7 @@ def test_the_first_visit_names_the_slowest_step_and_counts_the_open_task(product
     tokens = {token["element"]: token for token in json.loads(found.xpath("//@data-tokens")[0])}
     assert (tokens["work_plan"]["marker"], tokens["work_plan"]["badges"][0]["text"]) == ("slow-4", "7")
     assert figures(page(browser, "/analytics?tab=waiting&unit=TH-52")) == ["3", "3", "4", "4", "1"]
-    assert "8 วันทำการและยังไม่เสร็จ" in page(browser, "/analytics?unit=TH-51").text_content()
+    assert "อย่างน้อย 8 วันทำการ" in page(browser, "/analytics?unit=TH-51").text_content()
 
 
 def test_each_count_leads_to_that_many_cases_under_the_same_filter(product):

@@ -35,7 +35,7 @@ class Heatmap:
 
     def __init__(self, report: StepReport, filters: Filters, process: Process) -> None:
         bottleneck = report.bottleneck
-        longest = max((bottleneck.total.median or 0) if bottleneck else 0, _LEVELS - 1)
+        longest = max(int(bottleneck.total.median or 0) if bottleneck else 0, _LEVELS - 1)
         self._limits = [longest * level // _LEVELS for level in range(1, _LEVELS)]
         self.rows = [self._row(step, filters, process) for step in report.steps if _is_listed(step)]
         self.tasks = [row for row in self.rows if row.stats.kind is StepKind.TASK]
@@ -67,7 +67,7 @@ class Heatmap:
             stats=step,
             name=translated(step.name) or step.element_id,
             url=filters.url("cases", step=step.element_id, of=None if is_own else step.process_id),
-            level=0 if median is None or step.kind is StepKind.WAIT else bisect_left(self._limits, median) + 1,
+            level=0 if median is None or step.kind is StepKind.WAIT else bisect_left(self._limits, int(median)) + 1,
             is_own=is_own,
             shape=shape if shape in process.elements else "",
         )

@@ -37,7 +37,7 @@ def _filters(function: Callable[..., None]) -> Callable[..., None]:
 @_filters
 @click.option("--json", "as_json", is_flag=True, help="Print the rows as a JSON list.")
 def steps(*, process: str, as_json: bool, **filters: Any) -> None:
-    """Show how long each step of PROCESS takes, slowest first.
+    """Show how long each step of PROCESS takes, slowest task first.
 
     PROCESS is a process ID, such as provincial-plan. Times are in working days, and the steps of called processes are
     included. Open steps count as unfinished. Cancelled steps and steps recorded from paper are counted separately.
@@ -53,7 +53,7 @@ def steps(*, process: str, as_json: bool, **filters: Any) -> None:
     else:
         numbers = ("Count", "Median", "P90", "Waiting", "Working")
         rows = (_table_row(step, process) for step in report.steps)
-        table(f"{process}, in working days", ("Step", *numbers, "Notes"), rows, right=numbers)
+        table(f"{process}, in working days", ("Step", "Kind", *numbers, "Notes"), rows, right=numbers)
         say("Waiting and working times are medians. ≥ marks a lower bound, because steps are still open.")
 
 
@@ -64,7 +64,7 @@ def steps(*, process: str, as_json: bool, **filters: Any) -> None:
     "--format",
     "file_format",
     type=click.Choice(["xes", "csv"], case_sensitive=False),
-    help="The format of the log. Default: csv if FILE ends in .csv, otherwise xes.",
+    help="The format of the log. Default: the extension of FILE.",
 )
 @_filters
 def export(*, process: str, file: Path, file_format: str | None, **filters: Any) -> None:
@@ -74,8 +74,11 @@ def export(*, process: str, file: Path, file_format: str | None, **filters: Any)
     """
     from workflows.analytics import event_log
 
+    file_format = file_format or file.suffix.lower().removeprefix(".")
+    if file_format not in ("xes", "csv"):
+        raise click.UsageError("Give --format xes or --format csv, or a FILE that ends in .xes or .csv.")
     with _history(process, **filters) as (read, selection):
-        pieces = event_log(read, selection, file_format or ("csv" if file.suffix.lower() == ".csv" else "xes"))
+        pieces = event_log(read, selection, file_format)
         with click.open_file(file, "wb") as output:
             output.writelines(piece.encode() for piece in pieces)
     if str(file) != "-":
@@ -121,6 +124,7 @@ def _table_row(step: StepStats, process: str) -> tuple[object, ...]:
     notes = ("open", "cancelled", "paper", "returns", "rework")
     return (
         step.element_id if step.process_id == process else f"{step.element_id} ({step.process_id})",
+        step.kind,
         step.total.count,
         _days(step.total.median, at_least=step.total.median_at_least),
         _days(step.total.p90, at_least=step.total.p90_at_least),
@@ -129,5 +133,5 @@ def _table_row(step: StepStats, process: str) -> tuple[object, ...]:
     )
 
 
-def _days(days: int | None, *, at_least: bool) -> str:
+def _days(days: float | None, *, at_least: bool) -> str:
     return "-" if days is None else f"≥{days}" if at_least else str(days)

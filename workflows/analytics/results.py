@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+import math
 from collections import Counter
 from dataclasses import dataclass
 from enum import StrEnum
@@ -35,7 +36,7 @@ class Spread:
     """A duration in working days. An `at_least` flag means that too many steps are open for more than a lower bound."""
 
     count: int = 0
-    median: int | None = None
+    median: float | None = None  # a whole number, or halfway between two
     p90: int | None = None
     median_at_least: bool = False
     p90_at_least: bool = False
@@ -45,15 +46,25 @@ class Spread:
         """Return the Kaplan-Meier estimate from how many steps took, or have so far taken, each number of days."""
         if not ended and not unfinished:
             return cls()
-        durations, longest = Durations.learn(ended, unfinished), max(ended.keys() | unfinished.keys())
-        median, p90 = durations.quantile(0.5), durations.quantile(0.9)
+        durations = Durations.learn(ended, unfinished)
+        median, p90 = _median(durations), durations.quantile(0.9)
+        if_ended_today = Durations.learn(ended + unfinished)
+        middle = median or _median(if_ended_today) or 0
         return cls(
-            count=ended.total() + unfinished.total(),
-            median=longest if median is None else median,
-            p90=longest if p90 is None else p90,
+            count=if_ended_today.cases,
+            median=middle,
+            p90=p90 or max(math.ceil(middle), if_ended_today.quantile(0.9) or 0),
             median_at_least=median is None,
             p90_at_least=p90 is None,
         )
+
+
+def _median(durations: Durations) -> float | None:
+    """Return the midpoint of the days by which half, and more than half, had ended."""
+    low, high = durations.quantile(0.5), durations.quantile(0.5 + 1e-9)
+    if low is None or high is None:
+        return None
+    return (low + high) / 2 if (low + high) % 2 else (low + high) // 2
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -78,7 +89,10 @@ class StepStats:
 
 @dataclass(frozen=True, slots=True)
 class StepReport:
-    """The steps of a process and of the processes that it called, slowest first, and its number of instances."""
+    """The steps of a process and of the processes that it called, and its number of instances.
+
+    User tasks come first, because calls and waits often contain them. Each group starts with its slowest step.
+    """
 
     steps: tuple[StepStats, ...]
     cases: int
@@ -86,7 +100,7 @@ class StepReport:
     @property
     def bottleneck(self) -> StepStats | None:
         """The user task with the longest median, if any takes a working day or more."""
-        return next((step for step in self.steps if step.kind is StepKind.TASK and step.total.median), None)
+        return next((step for step in self.steps if step.kind is StepKind.TASK and (step.total.median or 0) >= 1), None)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -24,15 +24,18 @@ def step_report(read: UnitOfWork, selection: Selection) -> StepReport:
     tallies = _tally(read, scope.processes(), scope.includes(StepFact))
     steps = [tally.stats(*key, scope.name(*key)) for key, tally in sorted(tallies.items())]
     steps.sort(key=lambda step: (step.total.median or 0, step.total.p90 or 0, step.total.count), reverse=True)
+    steps.sort(key=lambda step: step.kind is not StepKind.TASK)
     cases = select(func.count()).select_from(CaseFact).where(scope.own_cases)
     return StepReport(tuple(steps), read.session.execute(cases).scalar_one())
 
 
-def observed_durations(read: UnitOfWork, process_ids: Collection[str], sight: Sight) -> dict[tuple[str, str], Spread]:
-    """Return the total time by process and element, in all versions, of each step that was completed at least once."""
+def observed_durations(
+    read: UnitOfWork, process_ids: Collection[str], sight: Sight, *, min_completed: int = 1
+) -> dict[tuple[str, str], Spread]:
+    """Return the total time by process and element, in all versions, of each step that was completed often enough."""
     cases = select(CaseFact.instance_id).where(CaseFact.process_id.in_(process_ids), visible_cases(read, sight))
     tallies = _tally(read, process_ids, (StepFact.instance_id + 0).in_(cases))
-    return {key: tally.total.spread() for key, tally in tallies.items() if tally.total.ended}
+    return {key: tally.total.spread() for key, tally in tallies.items() if tally.total.ended.total() >= min_completed}
 
 
 class _Histogram:

@@ -52,9 +52,9 @@ def _with_slow_committee(year: Year) -> Year:
     unit = year.key.rpartition("/")[2]
     year = replace(year, cluster_input=_CLUSTER_INPUTS.get(unit, year.cluster_input))
     if unit == "TH-50":
-        return replace(year, committee="2025-08-26", sign="2025-08-29", announce="2026-08-31")
+        return replace(year, committee="2025-09-09", sign="2025-09-12", announce="2026-08-31")
     if unit == "TH-51":
-        return replace(year, committee="2025-08-14", sign="2025-08-18", announce="2026-08-28")
+        return replace(year, committee="2025-09-01", sign="2025-09-03", announce="2026-08-28")
     if unit in {"TH-52", "TH-58"} and year.hearing is not None:
         amended = "2025-07-30" if year.hearing.amended else None
         on_time = replace(year.hearing, held=year.hearing.meeting, answered="2025-07-25", amended=amended)

@@ -26,7 +26,7 @@ def test_steps_are_printed_as_json_and_as_a_table(command):
 
     figures = [[row[key] for key in ("element_id", "count", "median_days", "p90_days")] for row in rows]
     assert figures == [["review", 1, 5, 5], ["write", 1, 1, 1], ["file", 1, 0, 0]]
-    assert "review 1 5 5 5 0" in " ".join(command("analytics", "steps", "p").stdout.split())
+    assert "review task 1 5 5 5 0" in " ".join(command("analytics", "steps", "p").stdout.split())
     assert json.loads(command("analytics", "steps", "p", "--unit", "th-52", "--json").stdout) == []
 
 
@@ -53,4 +53,5 @@ def test_a_wrong_argument_is_named_and_leaves_the_file_alone(command, tmp_path):
     for before in ((), *(("p", flag) for flag in ("--version", "--cycle", "--region", "--unit"))):
         answer = command("analytics", "export", *before, wrong, str(file))
         assert (answer.exit_code, wrong in answer.stderr, file.read_text("utf-8")) == (1, True, "earlier")
+    assert "--format" in command("analytics", "export", "p", str(tmp_path / "log.xlsx")).stderr
     assert "No such file" in command("analytics", "export", "p", str(tmp_path / "missing" / "log.xes")).stderr

@@ -3,7 +3,8 @@
 import datetime as dt
 import math
 import random
-from collections import defaultdict
+import statistics
+from collections import Counter, defaultdict
 
 import pytest
 from sqlalchemy import select
@@ -29,7 +30,7 @@ def test_a_planted_bottleneck_is_found_with_the_planted_figures(engine):
 
     def expected(values):
         ranked = sorted(values)
-        return Spread(len(ranked), *(ranked[math.ceil(len(ranked) * tenths / 10) - 1] for tenths in (5, 9)))
+        return Spread(len(ranked), statistics.median(ranked), ranked[math.ceil(len(ranked) * 9 / 10) - 1])
 
     engine.deploy(review("inner"))
     engine.deploy(process("p").start().call("check", "inner").end().file())
@@ -49,6 +50,7 @@ def test_a_planted_bottleneck_is_found_with_the_planted_figures(engine):
     found = steps(engine)
 
     assert ask(engine, analytics.step_report).bottleneck == found["review"]
+    assert list(found)[::3] == ["review", "check"]
     for step, times in planted.items():
         columns = [expected(column) for column in zip(*times, strict=True)]
         assert [found[step].total, found[step].waiting, found[step].working] == columns
@@ -68,6 +70,20 @@ def test_a_planted_bottleneck_is_found_with_the_planted_figures(engine):
     assert ask(engine, path_cases, paths[1].key, process_id="inner").total == 3
     with engine.reading() as read:
         assert analytics.observed_durations(read, ["inner"], NATIONAL)["inner", "review"] == found["review"].total
+
+
+@pytest.mark.parametrize(
+    ("ended", "unfinished", "expected"),
+    [
+        ([2, 10], [], Spread(2, 6, 10)),
+        ([2, 9], [0, 1], Spread(4, 5.5, 9)),
+        ([2], [10], Spread(2, 6, 10, median_at_least=True, p90_at_least=True)),
+        ([], [1, 1, 1, 100], Spread(4, 1, 100, median_at_least=True, p90_at_least=True)),
+        ([5, 6], [0] * 40 + [7], Spread(43, 6, 6, p90_at_least=True)),
+    ],
+)
+def test_the_median_is_the_usual_one_and_its_lower_bound_holds(ended, unfinished, expected):
+    assert Spread.estimate(Counter(ended), Counter(unfinished)) == expected
 
 
 def test_open_tasks_are_unfinished_and_cancelled_ones_are_not_completions(engine):
