@@ -96,7 +96,7 @@ def _may_end_scope(element: Element) -> bool:
 def refuse_dead_joins(workflow: Any) -> None:
     """Fail at a join that can never continue, even while an independent branch is still at work.
 
-    Joins that wait for each other fail only once.
+    Joins that wait for each other fail only once, at the one that holds up the others.
 
     Raises:
         StepFailed: There is such a join.
@@ -104,7 +104,7 @@ def refuse_dead_joins(workflow: Any) -> None:
     if not workflow.joining:
         return
     instance = workflow.top_workflow
-    for spec in dead_joins(workflow):
+    for spec in sorted(dead_joins(workflow), key=lambda join: bool(awaited_tokens(join, workflow))):
         parked = {token.task_spec for token in workflow.root_tokens() if token.id in instance.parked}
         if not parked <= _independent(spec) or instance.park(spec.first(workflow)):
             continue
@@ -117,6 +117,11 @@ def refuse_dead_joins(workflow: Any) -> None:
             "that branch ended elsewhere or was never taken.",
             spec.first(workflow).id,
         )
+
+
+def awaited_tokens(join: Join, workflow: Any) -> list[Token]:
+    """Return the tokens of a scope that could still reach a flow on which a join waits."""
+    return _blockers(join, workflow, workflow.root_tokens())
 
 
 def _blockers(join: Join, workflow: Any, tokens: list[Token]) -> list[Token]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Final
 
 from engine.bpmn.model import ElementKind, SequenceFlow
-from engine.interpreter.inclusive_joins import dead_joins
+from engine.interpreter.inclusive_joins import awaited_tokens, dead_joins
 from engine.interpreter.spiffworkflow import AT_A_JOIN, DONE, ON_ITS_WAY, Flow, FlowNode, ScopeSpec, Token
 from engine.migration.route import Route
 
@@ -22,7 +22,7 @@ def is_stuck(token: Token) -> bool:
 def corrected_flow(token: Token, route: Route, scope: ScopeSpec) -> Flow | None:
     """Return the flow of the new version on which a stuck token arrives again, or None if that is not clear."""
     gateway = token.task_spec.element
-    if gateway.kind not in _GATEWAYS or not is_stuck(token):
+    if gateway.kind not in _GATEWAYS or not (is_stuck(token) or _waits_in_vain(token)):
         return None
     arrivals = [route.source.process.flows[one] for one in ([token.flow] if token.flow else gateway.incoming)]
     found = {_counterpart(one, route) for one in arrivals}
@@ -30,6 +30,11 @@ def corrected_flow(token: Token, route: Route, scope: ScopeSpec) -> Flow | None:
     flows = [flow for node in nodes for flow in node.flows if flow.id in found]
     is_clear = len(flows) == 1 or (len({flow.target for flow in flows}) == 1 and not flows[0].target.joins)
     return flows[0] if is_clear and None not in found else None
+
+
+def _waits_in_vain(token: Token) -> bool:
+    """Tell whether a token is at a join that only stuck tokens could reach. It may have no incident of its own."""
+    return token.state == AT_A_JOIN and all(map(is_stuck, awaited_tokens(token.task_spec, token.workflow)))
 
 
 def _counterpart(flow: SequenceFlow, route: Route) -> str | None:

@@ -149,3 +149,23 @@ def test_a_split_that_becomes_parallel_needs_a_move_back_first(memory_driver):
     driver.complete("ask")
 
     assert driver.open(run) == ["a", "b"]
+
+
+@pytest.mark.parametrize("done", ["ac", "ca", "a"])
+def test_a_dead_join_inside_a_parallel_branch_is_named_and_rescued(memory_driver, done):
+    def version(join):
+        built = process("p").start().parallel("fork").user_task("c").parallel("outer").user_task("sign").end()
+        getattr(built.at("fork").exclusive("x").otherwise().user_task("a"), join)("inner").to("outer")
+        return built.at("x").flow_if("= other = true").user_task("b").to("inner")
+
+    driver = memory_driver
+    moving, run = plan(driver, version("parallel"), version("exclusive")), driver.start("p", version=1)
+    for step in done:
+        driver.complete(step)
+    assert [one.element_id for one in driver.engine.incidents()] == (["inner"] if "c" in done else [])
+
+    _resume(driver, moving, run)
+    if "c" not in done:
+        driver.complete("c")
+
+    assert driver.open(run) == ["sign"]

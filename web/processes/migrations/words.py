@@ -26,7 +26,7 @@ OBSTACLES: Final[Mapping[ObstacleCode, LazyString]] = {
     ObstacleCode.NO_PLACE: _l("It is at “%(step)s”, which is not mapped to a step in the new version yet."),
     ObstacleCode.NO_SUCH_STATE: _l(
         "The plan's state would be invalid in the new version: a parallel path never started, or a step would run "
-        "twice. Migrate it later. If it is stuck, first use “View and repair” on its page to move it back to a step "
+        "twice. Migrate it later. If it is stuck, first use “Repair the plan” on its page to move it back to a step "
         "before the paths split."
     ),
     ObstacleCode.CANNOT_TELL: _l("The system could not determine whether this state is valid in the new version."),
@@ -80,6 +80,8 @@ _OUTLOOKS: Final[Mapping[StepOutlook, LazyString]] = {
 }
 _NEW: Final = _l("“%(step)s” (new)")
 _AGAIN: Final = _l("“%(step)s” (again)")
+_CANCELLED: Final = _l("leaves unfinished")
+_STARTS: Final = _l("continues at")
 _RESUMES: Final = _l("is stuck, and will try again at")
 
 
@@ -102,7 +104,9 @@ def step_lines(verdict: MigrationVerdict, old: Mapping[str, str], new: Mapping[s
         words = _NEW if change.is_new else _AGAIN if change.again else "“%(step)s”"
         lines[change.outlook].steps.append(str(words) % {"step": name})
     resumes = StepLine("resumes", str(_RESUMES), [f"“{new[one]}”" for one in verdict.resumes_at])
-    return [line for line in (resumes, *lines.values()) if line.steps]
+    left = StepLine("cancelled", str(_CANCELLED), [f"“{old[one]}”" for one, _to in verdict.redirected])
+    starts = StepLine("starts", str(_STARTS), [f"“{new[to]}”" for _one, to in verdict.redirected])
+    return [line for line in (left, starts, resumes, *lines.values()) if line.steps]
 
 
 def reason(obstacle: Obstacle, old: Mapping[str, str], new: Mapping[str, str]) -> str:
