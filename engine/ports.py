@@ -340,3 +340,5 @@ class Ports:
     """Takes a process ID and the details of a history entry, and returns the details to hash and store."""
     refuse_stuck: bool = False
     """Whether to refuse proposals of, and migrations into, a version in which an instance certainly gets stuck."""
+    proposal_rules: Sequence[Callable[[Sequence[Problem], str, WithFiles, WithFiles | None], list[Problem]]] = ()
+    """Each takes the problems so far, a file name, a proposed process and its current version, and revises the list."""

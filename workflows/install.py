@@ -38,6 +38,7 @@ from workflows.content.queries import changed_by
 from workflows.definitions import ORDER, basis_of, bundle, messages, stage_of
 from workflows.deploy_rules.added_roles import added_roles
 from workflows.deploy_rules.added_steps import steps_on_one_way
+from workflows.deploy_rules.default_outcomes import default_outcomes
 from workflows.deploy_rules.exempting_answers import exempting_answers
 from workflows.deploy_rules.gate import NOT_APPROVED, definition_rules, known_offices
 from workflows.deploy_rules.lost_results import lost_results
@@ -242,6 +243,7 @@ def open_with(
         need_grounds=NEED_GROUNDS,
         not_approved=NOT_APPROVED,
         refuse_stuck=True,
+        proposal_rules=(default_outcomes,),
         mask_history=masked_history,
         messages=messages(),
         listeners=(

@@ -28,7 +28,7 @@ from engine.services.decision_versions import define_decisions, deployed_decisio
 from engine.services.pagination import bounded
 from engine.services.stuck_versions import proposal_problems
 from engine.services.version_lock import hold_versions
-from engine.services.version_rules import of_change
+from engine.services.version_rules import apply_proposal_rules, of_change
 from engine.store import BundleFileRow, DefinitionRow, DeploymentRow, ResourceRow, TaskNameRow
 from engine.store.prepared import Prepared
 from engine.validation import (
@@ -101,10 +101,13 @@ class Deployments:
         """Validate files with the stricter rules for approving a draft, and return all problems.
 
         Paths without an end event, and the warnings in `Ports.not_approved` and `Ports.need_grounds`, become errors.
-        For a rollback (`goes_back`), whose files cannot be edited, only those in `need_grounds` do.
+        For a rollback (`goes_back`), whose files cannot be edited, only those in `need_grounds` do,
+        and `Ports.proposal_rules` do not apply.
         With `Ports.refuse_stuck`, a path that certainly gets stuck is an error in both cases (a `StuckProblem`).
         """
-        return proposal_problems(self._tx, self._validate(files), files, goes_back=goes_back)
+        result = self._validate(files)
+        problems = proposal_problems(self._tx, result, files, goes_back=goes_back)
+        return problems if goes_back else apply_proposal_rules(self._tx, self, result, files, problems)
 
     def deploy(
         self, files: Files, *, note: str = "", version_tag: str | None = None, author: str | None = None

@@ -6,7 +6,9 @@ from collections.abc import Collection, Iterator, Mapping
 from typing import Protocol
 
 from engine.bpmn.model import Process
+from engine.errors import ProcessNotFound
 from engine.execution.transaction import Transaction
+from engine.ports import WithFiles
 from engine.problems import Problem
 from engine.services.bundles import Files
 from engine.validation import GateResult, executable_processes, forms_inside
@@ -40,3 +42,23 @@ def of_change(
             if comparing and newest is not None and in_force is not None:
                 both = (process, {**files, **forms_inside([definitions])}), (in_force, versions.files(newest))
                 yield from (found for compare in comparing for found in compare(definitions.file, *both))
+
+
+def apply_proposal_rules(
+    tx: Transaction, versions: Versions, result: GateResult, files: Files, problems: list[Problem]
+) -> list[Problem]:
+    """Return the problems as `Ports.proposal_rules` revise them. The rules only see files that can be deployed."""
+    for definitions in result.definitions if result.deployable else ():
+        for process in executable_processes(definitions):
+            for rule in tx.ports.proposal_rules:
+                new = process, {**files, **forms_inside([definitions])}
+                problems = rule(problems, definitions.file, new, _current(versions, process.id))
+    return problems
+
+
+def _current(versions: Versions, process_id: str) -> WithFiles | None:
+    try:
+        newest = versions.latest(process_id).id
+    except ProcessNotFound:
+        return None
+    return versions.process(newest), versions.files(newest)

@@ -225,13 +225,17 @@ def _has_its_own(process: Process, element: Element, value: str) -> bool:
     return element.scope in process.elements and _has_its_own(process, process.elements[element.scope], value)
 
 
+def outcomes_of(process: Process, resources: Mapping[str, bytes]) -> Outcomes:
+    """Return the outcomes of a process's tasks, given its forms and decision tables."""
+    tables = "".join(content.decode(errors="replace") for name, content in resources.items() if name.endswith(".dmn"))
+    return Outcomes(process, _read_forms(resources), tables)
+
+
 def outcomes_told_apart(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:
     """What somebody chooses to finish a task makes a difference to what follows."""
-    forms = _read_forms(resources)
-    tables = "".join(content.decode(errors="replace") for name, content in resources.items() if name.endswith(".dmn"))
     problems = []
     for process in definitions.processes:
-        outcomes = Outcomes(process, forms, tables)
+        outcomes = outcomes_of(process, resources)
         problems += [
             _problem(definitions, element, rule, **facts)
             for element in process.elements.values()

@@ -5,8 +5,9 @@ from __future__ import annotations
 import dataclasses
 import datetime as dt
 import json
+import re
 from collections import deque
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Container, Iterator, Mapping, Sequence
 from enum import StrEnum
 from typing import TYPE_CHECKING, Any, Final
 
@@ -18,16 +19,19 @@ if TYPE_CHECKING:
 OUTCOMES_ALIKE: Final = Rule(
     "outcomes_alike",
     "Expected a separate path for each outcome of this task, but {outcomes} lead to the same steps.",
-    "Add a gateway after the task with a path for each, or remove an outcome from its form.",
+    "If they mean different things, draw a flow for each from a gateway after the task.",
     Severity.WARNING,
 )
 OUTCOME_WITHOUT_WAY: Final = Rule(
     "outcome_without_way",
     "Expected a separate path for `{name}`, but it leads to the same steps as {outcomes}.",
-    "Add a gateway after the task with a path for each, or remove an outcome from its form.",
+    "Draw a flow for this outcome from a gateway after the task. "
+    "If it means the same as another outcome, name both in the condition of that outcome's flow.",
     Severity.WARNING,
 )
 _OUTCOME: Final = "outcome"
+_APPROVING: Final = ("approve", "approve_with_observations", "note")  # share a default flow in the built-in processes
+_UNKNOWN: Final = "\0"  # an outcome that no condition names
 _NOW: Final = dt.datetime(2026, 1, 1, tzinfo=dt.UTC)
 Form = Mapping[str, Any]
 Values = dict[str, Any]
@@ -63,6 +67,8 @@ class Outcomes:
         if field is None or self._is_one_of_several(task):
             return
         for group in self._alike(task, field):
+            if self._are_named_together(task, field, group):
+                continue
             mildest = min(map(_stance, group), key=list(Stance).index)
             harmless = {mildest, Stance.NO} if self._is_last(task) else {mildest}  # the answer itself is the result
             same = ", ".join(f"`{_words(one)}`" for one in group if _stance(one) in harmless)
@@ -72,6 +78,89 @@ class Outcomes:
                 yield OUTCOME_WITHOUT_WAY, {"name": _words(one), "outcomes": same, **way}
             if len(group) - len(others) > 1:
                 yield OUTCOMES_ALIKE, {"outcomes": same}
+
+    def without_flow(self, task: Element, before: Outcomes | None) -> Iterator[dict[str, str]]:
+        """Yield the facts of each outcome that shares another's default flow, unless it did so in version `before`."""
+        field = next(filter(_is_outcome, self._asked(task)), None)
+        named, unnamed = self.by_naming(task.id)
+        if field is None or not unnamed[1:]:
+            return
+        was_named, was_unnamed = before.by_naming(task.id) if before else ([], [])
+        if not named and not was_named:  # The task only records an answer.
+            return
+        accepted = [one.get("value") for one in was_unnamed]
+        owners = [one for one in unnamed if one.get("value") in accepted] or [
+            min(unnamed, key=lambda one: (one.get("value") not in _APPROVING, list(Stance).index(_stance(one))))
+        ]
+        if any(one.get("value") in _APPROVING for one in owners):
+            owners = [one for one in unnamed if one in owners or one.get("value") in _APPROVING]
+        same = ", ".join(f"`{_words(one)}`" for one in owners)
+        # The editor draws the flow right after the task, where it would bypass a step that records the decision.
+        is_recorded = any(self._process.elements[self._process.flows[flow].target].work for flow in task.outgoing)
+        for one in unnamed:
+            if one not in owners:
+                flow = {} if is_recorded else {"stance": str(_stance(one)), "condition": _condition(task, field, one)}
+                yield {"name": _words(one), "outcomes": same, **flow}
+
+    def variables(self) -> set[str]:
+        """Return the variables that the tasks with outcomes set."""
+        tasks = self._process.elements.values()
+        fields = ((task, field) for task in tasks for field in self._asked(task) if _is_outcome(field))
+        return {name for task, field in fields for name in self._recorded(task, field, _UNKNOWN)}
+
+    def by_naming(self, task_id: str) -> tuple[list[Form], list[Form]]:
+        """Return the outcomes that a condition names, and those that go wherever an unknown outcome would go.
+
+        The second list is empty if a table or script decides, or if an unknown outcome gets stuck.
+        """
+        task = self._process.elements.get(task_id)
+        field = next(filter(_is_outcome, self._asked(task)), None) if task else None
+        if task is None or field is None or task.multi_instance is not None:
+            return [], []
+        options = [one for one in field["values"] if isinstance(one, Mapping)]
+        values = [one.get("value") for one in options]
+        unknown, *cases = (self._recorded(task, field, value) for value in (_UNKNOWN, *values))
+        names = {name for case in cases for name in case if case[name] != unknown.get(name)}
+        named, closed = set[int](), set[str]()
+        for element in self._following(task, names, closed):
+            if element is not task and self._writes_anew(element, names):
+                continue
+            for flow in element.outgoing:
+                condition = self._process.flows[flow].condition
+                if condition is None or not _reads(text := condition.text, names):
+                    continue
+                otherwise = _value(text, unknown)
+                differing = {number for number, case in enumerate(cases) if _value(text, case) != otherwise}
+                # A condition that also needs other data can be false for every outcome here.
+                named |= differing | {number for number, value in enumerate(values) if f'"{value}"' in text}
+                if differing and otherwise is False:
+                    closed.add(flow)
+            if self._computes_from(element, names) or (element.outgoing and closed.issuperset(element.outgoing)):
+                return options, []
+        return [options[n] for n in sorted(named)], [one for n, one in enumerate(options) if n not in named]
+
+    def _recorded(self, task: Element, field: Form, value: object) -> Values:
+        """Return the variables after an outcome. A handler that records it next repeats it in its own result."""
+        known = _brought(task, {field["key"]: value})
+        for flow in task.outgoing:
+            step = self._process.elements[self._process.flows[flow].target]
+            if step.work is not None and any(one.source.text.strip() in known for one in step.inputs):
+                known = {one.target: {_OUTCOME: value} for one in step.outputs} | known
+        return known
+
+    def _computes_from(self, element: Element, names: set[str]) -> bool:
+        if element.decision is None and element.kind is not ElementKind.SCRIPT_TASK:
+            return False
+        return any(_reads(text, names) for text in (self._tables if element.decision else "", *_expressions(element)))
+
+    def _are_named_together(self, task: Element, field: Form, group: Sequence[Form]) -> bool:
+        """Tell whether one condition gives outcomes the same flow on purpose. No return may go with an approval."""
+        if any(one.get("value") in (*_APPROVING, "sign") for one in group) and set(map(_stance, group)) != {Stance.ON}:
+            return False
+        names = set(_brought(task, {field["key"]: _UNKNOWN}))
+        flows = (self._process.flows.get(flow) for step in self._following(task, names) for flow in step.outgoing)
+        texts = (text for text in _expressions(tuple(flows)) if _reads(text, names))
+        return any(all(f'"{one.get("value")}"' in text for one in group) for text in texts)
 
     def _alike(self, task: Element, field: Form) -> list[list[Form]]:
         """Return those outcomes of a task that nothing tells apart, in their groups."""
@@ -108,15 +197,16 @@ class Outcomes:
             element = self._process.elements[element.scope]
         return element.multi_instance is not None
 
-    def _following(self, task: Element, names: set[str]) -> Iterator[Element]:
-        """Yield a task and what follows it, as far as these values are still those of the task."""
+    def _following(self, task: Element, names: set[str], closed: Container[str] = ()) -> Iterator[Element]:
+        """Yield a task and what follows it, as far as these values are still the task's, without the `closed` flows."""
         process, seen, waiting = self._process, {task.id}, [task]
         while waiting:
             element = waiting.pop()
             yield element
             if element is not task and self._writes_anew(element, names):
                 continue
-            ahead = [process.flows[flow].target for flow in element.outgoing if flow in process.flows]
+            flows = (flow for flow in element.outgoing if flow in process.flows and flow not in closed)
+            ahead = [process.flows[flow].target for flow in flows]
             ahead += [*element.boundary, *process.children.get(element.id, ())]
             if not element.outgoing:
                 ahead.append(self._links.get(element.id, element.scope))
@@ -136,6 +226,10 @@ class Outcomes:
             yield from _expressions(dataclasses.replace(element, outputs=()) if asks else element)
         if not (is_behind and any(map(_is_outcome, self._asked(element)))):
             yield from _expressions(tuple(self._process.flows.get(flow) for flow in element.outgoing))
+
+
+def _reads(text: str, names: set[str]) -> bool:
+    return any(re.search(rf"(?<![\w.]){re.escape(name)}(?!\w)", text) for name in names)
 
 
 def _words(option: Form) -> str:

@@ -11,7 +11,7 @@ from engine.problems import PathAnswer, PathStep, Problem, Severity, StuckProble
 from engine.validation.catalogue.structure import JOIN_NEVER_FIRES
 from engine.validation.stuck.search import Search
 from engine.validation.stuck.states import Fault, Visit
-from engine.validation.stuck.steps import Source
+from engine.validation.stuck.steps import Source, Step
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,7 +48,8 @@ def find_stuck(source: Source) -> tuple[Stuck, ...]:
             step, process = fault.step, fault.step.graph.process
             problem = fault.rule.problem(element_id=step.id, file="", line=step.element.line, **_facts(fault))
             ahead = frozenset(after.id for after in step.ahead)
-            found[fault] = Stuck(process.name or process.id, with_path(problem, _path(move.visits)), ahead)
+            visits = list(_leading_to(step, move.visits)) if _is_structural(fault) else move.visits
+            found[fault] = Stuck(process.name or process.id, with_path(problem, _path(visits)), ahead)
     return tuple(found.values())
 
 
@@ -65,6 +66,18 @@ def _facts(fault: Fault) -> dict[str, str]:
 
 def _is_structural(fault: Fault) -> bool:
     return fault.rule is JOIN_NEVER_FIRES and fault.step.never_joins
+
+
+def _leading_to(join: Step, visits: Sequence[Visit]) -> Iterator[Visit]:
+    """Leave out the branches that cannot reach a top-level join, with the steps inside their sub-processes."""
+    graph, leads_there = visits[0].step.graph, True
+    for visit in visits:
+        step, flows = visit.step, visit.flows
+        if step.graph is join.graph is graph and step.element.scope == join.element.scope == graph.process.id:
+            leads_there = join in step.ahead
+            flows = tuple(flow for flow in flows if join in step.target(flow).ahead) or flows
+        if leads_there:
+            yield visit._replace(flows=flows)
 
 
 def _path(visits: Sequence[Visit]) -> list[PathStep]:

@@ -338,6 +338,8 @@ def _button(problem: ToldProblem, found: Remedy) -> dict[str, object]:
         of = (*of, facts["join"])
     elif found.part:
         of = (_SETTINGS.get(said := facts.get(found.part, ""), said),)
+    elif found is _OWN_WAY and "condition" not in facts:
+        act, of = Act.NONE, ()
     elif found is _OWN_WAY:
         way = (*of, facts["stance"], facts["condition"], facts["name"])
         act, of = (act, way) if facts["condition"] else (_FORM.act, _FORM.of)
