@@ -34,7 +34,6 @@ from workflows.plans.schedule.local_calendar import proposed_calendar
 from workflows.plans.schedule.reissues import following, moves
 from workflows.plans.signing.document_evidence import attesting_kept
 from workflows.plans.states import FINAL_STATES, CycleState, FileRole, Level, ObservationState, ReviewStage
-from workflows.plans.steps import usual_calendar
 from workflows.plans.tracking.waiting_for import REVIEW
 from workflows.plans.values import as_day
 from workflows.recounts.notices import tell_reissued
@@ -79,10 +78,9 @@ def open_cycle(uow: UnitOfWork, new: NewCycle) -> str:
     cycle = cycles.create_cycle(uow.session, new, actor=uow.actor, now=uow.now)
     days_off = cycles.days_off_of(uow.session, cycle)
     unit, today = served(uow.session), as_day(uow.now)
-    if unit == NATION:
-        calendar = usual_calendar(today, days_off, kind=cycle.kind)
-    else:
-        calendar = proposed_calendar(unit, cycle.kind, new.first_step, today=today, days_off=days_off)
+    calendar = proposed_calendar(
+        unit, cycle.kind, new.first_step, today=today, days_off=days_off, notice_days=cycle.notice_days
+    )
     instance = uow.instances.start(
         CYCLE_PROCESS,
         {

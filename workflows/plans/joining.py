@@ -11,13 +11,15 @@ from sqlalchemy.orm import Session
 
 from engine import InstanceState
 from workflows.calendar import end_of
+from workflows.organization.geography import NATION
 from workflows.plans.errors import CalendarRefused, CycleOutdated, CycleRefused
 from workflows.plans.models import Cycle, CycleDue, Document
 from workflows.plans.review.national_review import awaited_plan
 from workflows.plans.schedule import cycles
 from workflows.plans.schedule.cycle_permissions import ensure_served, managing
+from workflows.plans.schedule.local_calendar import proposed_calendar
 from workflows.plans.states import CycleState
-from workflows.plans.steps import CalendarStep, calendar_row, steps_of, usual_calendar
+from workflows.plans.steps import CalendarStep, calendar_row, steps_of
 from workflows.plans.tracking.waiting_for import REVIEW
 from workflows.plans.values import as_day, day, rows, text
 
@@ -40,7 +42,10 @@ def proposed_dates(session: Session, cycle: Cycle, now: dt.datetime) -> list[dic
     if cycle.state != CycleState.ISSUED:
         return []
     of_all = _dates(cycles.calendar_rows(session, cycle))
-    usual = _dates(usual_calendar(as_day(now), cycles.days_off_of(session, cycle), kind=cycle.kind))
+    today, days_off = as_day(now), cycles.days_off_of(session, cycle)
+    usual = _dates(
+        proposed_calendar(NATION, cycle.kind, "", today=today, days_off=days_off, notice_days=cycle.notice_days)
+    )
     return [calendar_row(step, max(usual[step.code], of_all.get(step.code, dt.date.min))) for step in _steps(cycle)]
 
 

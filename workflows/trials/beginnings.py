@@ -11,12 +11,12 @@ from sqlalchemy.orm import Session
 from workflows.calendar import read_calendar
 from workflows.organization.areas import areas_of
 from workflows.organization.doers import OFFICE
-from workflows.organization.geography import cluster_of, clusters, provinces, regions
+from workflows.organization.geography import NATION, cluster_of, clusters, provinces, regions
 from workflows.organization.models import Unit
 from workflows.organization.roles import UnitKind, group
-from workflows.plans.schedule.cycles import find_cycle, plan_key
+from workflows.plans.schedule.cycles import USUAL_NOTICE_DAYS, find_cycle, plan_key
+from workflows.plans.schedule.local_calendar import proposed_calendar
 from workflows.plans.states import CycleKind, Level
-from workflows.plans.steps import usual_calendar
 
 NO_CYCLE: Final = "TRIAL"
 
@@ -35,13 +35,14 @@ def planning_data(session: Session, unit: str, cycle: str, day: dt.date) -> dict
     is_cluster = unit in clusters()
     kind = found.kind if found else str(CycleKind.NEW_PLAN)
     agencies = select(Unit.code).where(Unit.parent == unit, Unit.kind == UnitKind.AGENCY)
+    days_off = read_calendar(session, areas_of(session, unit)).days_off
     return {
         "unit": unit,
         "unit_name": _name_of(unit),
         "cycle": code,
         "kind": kind,
         "fiscal_year": found.fiscal_year if found else None,
-        "calendar": usual_calendar(day, read_calendar(session, areas_of(session, unit)).days_off, kind=kind),
+        "calendar": proposed_calendar(NATION, kind, "", today=day, days_off=days_off, notice_days=USUAL_NOTICE_DAYS),
         "plan_key": plan_key(code, unit),
         "cluster_key": plan_key(code, home) if home and not is_cluster else None,
         "level": str(Level.CLUSTER if is_cluster else Level.PROVINCE),

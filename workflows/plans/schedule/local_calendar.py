@@ -1,4 +1,4 @@
-"""The shorter calendar of a cycle that a province or cluster runs in its own installation."""
+"""The calendar that is suggested for a cycle. It is shorter in the installation of a province or cluster."""
 
 from __future__ import annotations
 
@@ -21,6 +21,10 @@ _AFTER: Final = {"notification": "submission", "announcement": "submission"}
 _USUAL_DAYS: Final = {step.code: step.days for step in CALENDAR}
 _FIRST_DAYS: Final = 14
 """The days proposed for the step with which an office starts mid-cycle."""
+_INVITATION_DAYS: Final = 3 + 2
+"""The working days to plan the meeting and to sign its invitation."""
+_RESOLUTION_DAYS: Final = 5 + 3 + 2
+"""The working days to answer the opinions, to publish the answers and to hold the committee's meeting."""
 
 
 def own_steps(unit: str, kind: str, first_step: str = "") -> list[CalendarStep]:
@@ -32,17 +36,30 @@ def own_steps(unit: str, kind: str, first_step: str = "") -> list[CalendarStep]:
 
 
 def proposed_calendar(
-    unit: str, kind: str, first_step: str, *, today: dt.date, days_off: DaysOff
+    unit: str, kind: str, first_step: str, *, today: dt.date, days_off: DaysOff, notice_days: int
 ) -> list[dict[str, object]]:
-    """Return the rows of the calendar form, with the usual intervals counted from today."""
-    passed = max(_USUAL_DAYS.get(first_step, 0) - _FIRST_DAYS, 0)
-    return [
-        calendar_row(
-            replace(step, after=_AFTER.get(step.code, step.after)),
-            days_off.next_working(today + dt.timedelta(days=max(step.days - passed, min(step.days, _FIRST_DAYS)))),
-        )
-        for step in own_steps(unit, kind, first_step)
-    ]
+    """Return the rows of the calendar form, with the usual intervals counted from today.
+
+    An interval that is too short for the shipped consultation is extended, and the later dates move with it.
+    """
+    steps, passed = list(steps_of(kind)), 0
+    if unit != NATION:
+        steps = [replace(step, after=_AFTER.get(step.code, step.after)) for step in own_steps(unit, kind, first_step)]
+        passed = max(_USUAL_DAYS.get(first_step, 0) - _FIRST_DAYS, 0)
+    dates: dict[str, dt.date] = {}
+    delay = dt.timedelta()
+    for step in steps:
+        usual = today + delay + dt.timedelta(days=max(step.days - passed, min(step.days, _FIRST_DAYS)))
+        needed = usual
+        if step.code == "consultation":
+            drafted = dates.get("cluster_draft") or dates.get("draft") or today
+            needed = days_off.shift(drafted, _INVITATION_DAYS) + dt.timedelta(days=notice_days)
+        elif step.code == "committee" and "consultation" in dates:
+            needed = days_off.shift(dates["consultation"], _RESOLUTION_DAYS)
+        due = max(usual, needed)
+        delay += due - usual
+        dates[step.code] = days_off.next_working(due)
+    return [calendar_row(step, dates[step.code]) for step in steps]
 
 
 def required_steps(session: Session, cycle: Cycle, given: Mapping[str, object]) -> tuple[CalendarStep, ...]:
