@@ -80,9 +80,11 @@ def test_the_approver_sees_that_a_60_day_review_misses_the_submission_date(draft
     assert above_button.startswith(f"{MISSED} They reach it on 5 August 2026; the deadline is 11 May 2026.")
     # The review starts after 5 May. Its 60 working days skip 13 May, 1 and 3 June, and 28 to 30 July.
     (row,) = page.xpath("//*[@data-milestone='submission']")
-    assert row.xpath(".//time/@datetime") == ["2026-05-11", "2026-05-11", "2026-08-05"]
+    assert row.xpath(".//time/@datetime") == ["2026-05-11", "2026-05-05", "2026-08-05"]
     assert texts(row, "td/small") == ["4 working days of slack", "56 working days late"]
     assert page.xpath("//*[@data-milestone='committee']//time/@datetime") == ["2026-05-05"] * 3
+    assert texts(page, "//*[@data-milestone='cabinet']/td[2]/small") == ["At risk: follows a delay"]
+    assert "Running plans keep their version unless they are migrated." in above_button
     review = texts(page, "//*[@data-critical-path]//li")[-2]
     assert review.startswith("Legal review 5 May")
     assert review.endswith("60 working days")
@@ -118,6 +120,7 @@ def test_a_draft_of_a_called_process_shows_its_effect_on_both_kinds_of_plans(dra
 
     assert "plans miss the submission date" in verdict(page)
     assert page.xpath("//*[@id='deadline-impact']//@data-process") == [PLAN, "cluster-plan"]
+    assert "can also affect running plans" in verdict(page)
 
 
 def test_a_process_without_milestones_shows_its_duration(drafting):
@@ -188,6 +191,7 @@ def test_a_plan_lists_the_latest_safe_dates_of_open_and_remaining_steps(drafting
     # The consultation needs 3 + 2 working days, 3 days of notice, then 5 + 3 working days. Songkran lies in between.
     assert dates["draft"] == "2026-04-07"
     assert "analysis" not in dates
+    assert not page.xpath("//*[@data-past-pace]")
     assert "Finish by 7 April 2026 at the latest" in texts(page, "//*[@data-outlook]")[0]
 
 
@@ -205,3 +209,9 @@ def test_every_page_says_when_the_latest_safe_date_has_passed(drafting, days, ha
         assert ("Finish by 7 April 2026 at the latest" in text) is not has_passed, url
     exported = csv.DictReader(io.StringIO(browser.get("/deadlines/late.csv?show=all&step=draft").text))
     assert [line["Latest safe date"] for line in exported] == ["2026-04-07"]
+
+
+def test_a_step_that_is_its_own_milestone_names_its_date_once(product):
+    page = page_of(english(product.app, PLANNER), f"/plans/{product.open_cycle(['TH-52'])}/TH-52")
+
+    assert texts(page, "//*[@data-outlook]") == ["The latest safe date is 9 March 2026."]

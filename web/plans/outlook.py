@@ -6,12 +6,13 @@ from typing import NamedTuple
 
 from engine import Task
 from web.core.composition import Reading
+from web.core.visibility import sight
 from workflows.calendar import read_calendar
 from workflows.deadlines import forecast_plan
 from workflows.organization.geography import areas_or_nation
 from workflows.plans.models import Document
 from workflows.scheduling.results import SafeDate
-from workflows.scheduling.safe_dates import plan_safe_dates, task_safe_dates
+from workflows.scheduling.safe_dates import plan_past_pace, plan_safe_dates, task_safe_dates
 
 
 class _OpenTask(NamedTuple):
@@ -25,7 +26,7 @@ def safe_date_of(read: Reading, task: Task) -> SafeDate | None:
     return task_safe_dates(read, [_OpenTask(task.id, task.instance_id, task.element_id)]).get(task.id)
 
 
-def outlook_values(read: Reading, document: Document, *, is_kept: bool) -> dict[str, object]:
+def outlook_values(read: Reading, document: Document, *, is_kept: bool, with_pace: bool) -> dict[str, object]:
     """Return the template values of the plan page. A plan that is kept unchanged has no forecast."""
     days_off = read_calendar(read.session, areas_or_nation(document.unit)).days_off
     dates = plan_safe_dates(read, document.plan_key)
@@ -34,5 +35,6 @@ def outlook_values(read: Reading, document: Document, *, is_kept: bool) -> dict[
     return {
         "forecast": None if is_kept else forecast_plan(read.session, document.id, now=read.now, days_off=days_off),
         "safe_dates": dates,
+        "past_pace": plan_past_pace(read, document.plan_key, sight()) if dates and with_pace else {},
         "main_safe_date": main,
     }

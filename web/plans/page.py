@@ -351,7 +351,7 @@ def render_page(
         told="",
         beside=False,
         back="",
-        **outlook_values(read, document, is_kept=view.page.is_kept),
+        **outlook_values(read, document, is_kept=view.page.is_kept, with_pace="dates" in codes),
     )
 
 

@@ -15,8 +15,10 @@ from workflows.organization.areas import areas_of
 from workflows.organization.geography import NATION, provinces
 from workflows.organization.scope import served
 from workflows.plans.models import Cycle
+from workflows.plans.schedule.cycles import USUAL_NOTICE_DAYS
+from workflows.plans.schedule.local_calendar import proposed_calendar
 from workflows.plans.states import CycleKind, CycleState
-from workflows.plans.steps import CALENDAR_NAMES, usual_calendar
+from workflows.plans.steps import CALENDAR_NAMES
 from workflows.plans.values import day
 from workflows.plans.visibility import Sight
 from workflows.scheduling.choices import Diagram
@@ -118,7 +120,9 @@ class _Calculation:
             return Context(session, self._unit, start, {}, None, by_letter=False)
         if cycle is None:
             days_off = read_calendar(session, areas_of(session, self._unit)).days_off
-            rows = usual_calendar(start, days_off, kind=CycleKind.NEW_PLAN)
+            rows = proposed_calendar(
+                self._unit, CycleKind.NEW_PLAN, "", today=start, days_off=days_off, notice_days=USUAL_NOTICE_DAYS
+            )
             days = {str(row["step"]): (day(row, "due") or start, False) for row in rows}
         else:
             days = dict(CycleCalendars(session, [cycle.id]).of(cycle.id, self._unit))
@@ -174,7 +178,8 @@ class _Calculation:
         process = self._after.get(root)
         name = process.name if process and process.name else root
         provisional = context.calendar.not_announced(context.start, max(one.after.end for one in comparisons))
-        return ProcessImpact(root, name, context.unit, context.start, tuple(comparisons), provisional)
+        calls_draft = any(key != root and key in self._drafted for key in self._used([root]))
+        return ProcessImpact(root, name, context.unit, context.start, tuple(comparisons), provisional, calls_draft)
 
     def _keeps_due_date(self, process_id: str, element_id: str) -> bool:
         """Return whether a task's history still applies. It says nothing about a due date that the draft changes."""

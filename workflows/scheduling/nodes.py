@@ -12,7 +12,7 @@ from engine import Element, ElementKind, Expression, Variables, walk_from
 from workflows.plans.schedule.cycle_dates import CYCLE_DUE, read_cycle_date
 from workflows.scheduling.context import Context
 from workflows.scheduling.results import Source
-from workflows.scheduling.statutory import READS_CUT_OFF, work_of
+from workflows.scheduling.statutory import AWAITS_RESULT, READS_CUT_OFF, work_of
 
 _MUCH_LATER: Final = dt.timedelta(days=400)
 _THROWING: Final = frozenset({ElementKind.SEND_TASK, ElementKind.INTERMEDIATE_THROW_EVENT, ElementKind.END_EVENT})
@@ -73,6 +73,8 @@ def set_duration(node: Node, element: Element, variables: Variables, context: Co
     if element.kind is ElementKind.USER_TASK:
         node.source = Source.UNKNOWN
         rule = element.user_task.due_date if element.user_task else None
+        if rule is None and node.key == AWAITS_RESULT and not node.is_open:
+            rule = Expression(f"{CYCLE_DUE}notification", is_feel=False)
     elif work_of(element) == READS_CUT_OFF:
         rule = Expression(f"{CYCLE_DUE}cluster_inputs", is_feel=False)
     elif rule or node.receives or element.call:

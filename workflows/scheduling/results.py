@@ -87,8 +87,10 @@ class Milestone:
     name: str
     deadline: dt.date
     date: dt.date
-    slack: int  # how much work still fits directly before it; negative if it is missed
+    earliest: dt.date  # if its own task does not wait for the deadline
+    slack: int  # from `earliest` to the deadline; negative if it is missed
     path: CriticalPath
+    at_risk: bool  # it follows a missed milestone, so it is met only if the steps between make up the delay
 
     @property
     def missed(self) -> bool:
@@ -137,7 +139,7 @@ class Comparison:
     before: Schedule | None
     after: Schedule
     milestones: tuple[MilestoneChange, ...]
-    cases: int = 0  # every observed duration rests on at least this many completed tasks
+    cases: int = 0  # every observed duration rests on at least this many tasks
 
 
 @dataclass(frozen=True, slots=True)
@@ -150,6 +152,7 @@ class ProcessImpact:
     start: dt.date
     comparisons: tuple[Comparison, ...]
     provisional: bool  # some holidays of the period have not been announced yet
+    calls_draft: bool  # it calls a drafted process, so the draft can reach running instances without a migration
 
 
 @dataclass(frozen=True, slots=True)
@@ -175,3 +178,12 @@ class SafeDate:
     milestone: str  # the step of the cycle's calendar that sets the limit
     milestone_name: str
     deadline: dt.date
+
+
+@dataclass(frozen=True, slots=True)
+class PastPace:
+    """A step's latest safe date if the later steps take their median durations, and the step's own median."""
+
+    latest: dt.date
+    days: int | None  # None if the step has no history
+    cases: int

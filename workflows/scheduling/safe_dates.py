@@ -17,12 +17,14 @@ from workflows.plans.schedule.due_dates import NOTICE_OF, UNAFFECTED_BY_RETURN
 from workflows.plans.schedule.imposed_dates import dates_to_be_back
 from workflows.plans.steps import CALENDAR_NAMES
 from workflows.plans.values import day, mapping
+from workflows.plans.visibility import Sight
 from workflows.scheduling.context import Context, CycleCalendars
+from workflows.scheduling.history import History
 from workflows.scheduling.library import Library
 from workflows.scheduling.network import Network, Position
 from workflows.scheduling.nodes import Node
 from workflows.scheduling.passes import Timing
-from workflows.scheduling.results import NotCalculable, SafeDate
+from workflows.scheduling.results import Basis, NotCalculable, PastPace, SafeDate
 from workflows.scheduling.statutory import CYCLE
 
 _INSTANCE: Final = Base.metadata.tables["bpm_process_instance"].c
@@ -48,11 +50,23 @@ class OpenTask(Protocol):
 
 def plan_safe_dates(read: UnitOfWork, plan_key: str) -> list[SafeDate]:
     """Return the latest safe date of each open and remaining task of a plan, earliest first."""
+    return _plan_dates(read, plan_key, History(read, None))
+
+
+def plan_past_pace(read: UnitOfWork, plan_key: str, sight: Sight) -> dict[tuple[str, str], PastPace]:
+    """Return a plan's safe dates with observed durations, by process and element, or nothing without history."""
+    history = History(read, sight, min_cases=1)  # a province completes most steps only once a year
+    latest = {(one.process_id, one.element_id): one.latest for one in _plan_dates(read, plan_key, history)}
+    paces = {key: PastPace(date, *history.median(key)) for key, date in latest.items()}
+    return paces if any(pace.cases for pace in paces.values()) else {}
+
+
+def _plan_dates(read: UnitOfWork, plan_key: str, history: History) -> list[SafeDate]:
     root = read.session.scalar(select(Document.process_instance_id).where(Document.plan_key == plan_key))
     if root is None:
         return []
     waits = list(dict.fromkeys(_waits(read, str(root))))
-    plans = _RunningPlans(read, {instance for instance, _element in waits})
+    plans = _RunningPlans(read, {instance for instance, _element in waits}, history)
     found: dict[tuple[str, str], SafeDate] = {}
     for wait in waits:
         for date in plans.dates_from(*wait):
@@ -67,7 +81,7 @@ def task_safe_dates(read: UnitOfWork, items: Iterable[OpenTask]) -> dict[str, Sa
     waits = {item.task_id: (int(item.instance_id), item.element_id) for item in items}
     if not waits:
         return {}
-    plans = _RunningPlans(read, {instance for instance, _element in waits.values()})
+    plans = _RunningPlans(read, {instance for instance, _element in waits.values()}, History(read, None))
     dates = {wait: date for wait in dict.fromkeys(waits.values()) for date in plans.dates_from(*wait) if date.is_open}
     return {task: dates[wait] for task, wait in waits.items() if wait in dates}
 
@@ -102,9 +116,9 @@ def _overdue_work(nodes: Collection[Node], context: Context) -> dict[tuple[str, 
 class _RunningPlans:
     """Reads the data of many instances at once, and calculates only once for plans that are in the same situation."""
 
-    def __init__(self, read: UnitOfWork, instance_ids: Collection[int]) -> None:
+    def __init__(self, read: UnitOfWork, instance_ids: Collection[int], history: History) -> None:
         self._read, self._library, session = read, Library(read), read.session
-        self._today = day_of(read.now)
+        self._today, self._history = day_of(read.now), history
         self._instances: dict[int, Row[Any]] = {}
         columns = select(*_INSTANCE["id", "definition_id", "business_key", "parent_id", "parent_element_id"])
         pending = set(instance_ids)
@@ -170,7 +184,8 @@ class _RunningPlans:
             network = Network(self._library, context)
             network.add(position[0][0], position)
             nodes = network.connected()
-            limits = Timing(nodes, context, {}, _overdue_work(nodes, context)).limits(milestones, task_dates)
+            durations = {**_overdue_work(nodes, context), **self._history.durations(nodes, Basis.MEDIAN)}
+            limits = Timing(nodes, context, {}, durations).limits(milestones, task_dates)
         except NotCalculable:
             return []
         return [

@@ -5,6 +5,7 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Iterator, Mapping
 
+from engine import walk_from
 from workflows.plans.steps import CALENDAR_NAMES
 from workflows.scheduling.nodes import Node
 from workflows.scheduling.passes import Timing
@@ -45,17 +46,19 @@ def _steps(timing: Timing) -> Iterator[tuple[Node, StepDates]]:
 
 def _milestones(timing: Timing, steps: Mapping[Node, StepDates]) -> Iterator[Milestone]:
     context = timing.context
+    missed = {node for node in timing.nodes if timing.end[node] > context.deadlines.get(node.milestone, dt.date.max)}
     for code, name in CALENDAR_NAMES.items():
         nodes = [node for node in timing.nodes if node.milestone == code]
         if not nodes or code not in context.deadlines:
             continue
         last, deadline = max(nodes, key=timing.end.__getitem__), context.deadlines[code]
-        if timing.end[last] > deadline:
-            slack = context.slack(timing.end[last], deadline)
-        else:  # The time for which the milestone's own task waits for its date is free for other work.
+        earliest, at_risk = timing.end[last], False
+        if last not in missed:  # The time for which the milestone's own task waits for its date is free for other work.
             prompt = Timing(timing.nodes, context, {**timing.targets, code: dt.date.min}, timing.observed)
-            slack = context.days_off.between(max(prompt.end[node] for node in nodes), deadline)
-        yield Milestone(code, name, deadline, timing.end[last], slack, _critical_path(timing, last, steps))
+            earliest = max(prompt.end[node] for node in nodes)
+            at_risk = not missed.isdisjoint(walk_from(nodes, timing.awaited.__getitem__))
+        slack, path = context.slack(earliest, deadline), _critical_path(timing, last, steps)
+        yield Milestone(code, name, deadline, timing.end[last], earliest, slack, path, at_risk)
 
 
 def _critical_path(timing: Timing, last: Node, steps: Mapping[Node, StepDates]) -> CriticalPath:

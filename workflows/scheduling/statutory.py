@@ -17,6 +17,8 @@ EXCEPTIONAL_MESSAGES: Final = frozenset({"cluster-addendum", "review-intake"})
 
 SENDS_INVITATION: Final = "consultation.invite"
 READS_CUT_OFF: Final = "cluster.read_cut_off"
+AWAITS_RESULT: Final = ("external-review", "record_letter")
+"""The task that stands for the whole national review in the installation of one province or cluster."""
 
 _BY_WORK: Final = {
     "cluster.submit_input": "cluster_inputs",

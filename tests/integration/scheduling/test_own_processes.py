@@ -42,6 +42,8 @@ DIAGRAMS = {
     "fixed dates": begun().user_task("a", due="2026-05-12").user_task("past", due="2026-04-20").end(),
     "expressions": begun().script("set", "=4", "n").user_task("a", due='="working-days:" + string(n)')
         .user_task("b", due="=add working days(today(), 6, unit)").user_task("c", due="cycle:draft").end(),
+    "days off": begun().user_task("a", due="2026-04-18").user_task("b", due="cycle:draft:working-days:-2")
+        .user_task("c", due="P2W").user_task("d", due="P4D").user_task("past", due="2026-04-20").end(),
     "parallel": begun().parallel("split").user_task("a", **days(2)).parallel("join").user_task("last", **days(1)).end()
         .at("split").user_task("b", **days(7)).to("join"),
     "return by default": begun().user_task("check", **days(2)).exclusive("ok").flow_if('=outcome = "approve"').end()
@@ -139,6 +141,8 @@ def test_history_replaces_due_dates_except_for_new_and_changed_steps(memory_driv
     runs = [engine.start("own", {"unit": "TH"}) for _run in range(3)]
     for run, day in zip(runs, (4, 5, 12), strict=True):  # 1, 2 and 7 working days; 3 March is a holiday
         memory_driver.clock.set(noon(dt.date(2026, 3, day)))
+        refresh(engine)
+        assert len(impact_of(engine, begun().end().file(), Sight("TH")).processes[0].comparisons) == 1, "too few cases"
         engine.complete(engine.tasks(instance_id=run.id)[0].id, {})
     refresh(engine)
 

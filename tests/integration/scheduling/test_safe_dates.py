@@ -5,6 +5,7 @@ from __future__ import annotations
 import datetime as dt
 from contextlib import closing
 from types import SimpleNamespace
+from unittest.mock import patch
 
 from sqlalchemy import select
 
@@ -12,10 +13,13 @@ from tests.integration.scheduling.support import impact_of, milestones, noon, pl
 from tests.support.product import Product
 from tests.web.test_shown_editions import to_the_draft
 from tests.web.test_signing import LETTER, to_the_signature
+from workflows.analytics import Spread
 from workflows.calendar import end_of, read_calendar
 from workflows.plans.models import Cycle, CycleDue
 from workflows.plans.schedule.reference_dates import first_meeting_day
-from workflows.scheduling.safe_dates import plan_safe_dates, task_safe_dates
+from workflows.plans.visibility import Sight
+from workflows.scheduling.results import PastPace
+from workflows.scheduling.safe_dates import plan_past_pace, plan_safe_dates, task_safe_dates
 from workflows.trials.beginnings import planning_data
 from workflows.trials.lending import lend_version
 from workflows.trials.playing import played
@@ -137,3 +141,16 @@ def test_a_returned_plan_aims_at_the_date_for_its_resubmission(database_url, tmp
         correction = safe(product, key)["correct"]
         assert (correction.is_open, correction.milestone, correction.latest) == (True, "submission", back)
         assert milestones(impact_of(product.engine, with_review(2)))["submission"].deadline > back
+
+
+def test_the_past_pace_reserves_time_for_a_step_with_a_fixed_date(product):
+    cycle = product.open_cycle(["TH-50", "TH-52"])
+    history = {("provincial-plan", "committee_resolution"): Spread(2, 2.5, 4)}
+
+    with product.engine.reading() as read:
+        assert plan_past_pace(read, f"{cycle}/TH-52", Sight("TH-52")) == {}
+        with patch("workflows.scheduling.history.observed_durations", return_value=history):
+            pace = plan_past_pace(read, f"{cycle}/TH-52", Sight("TH-52"))
+
+    assert pace["provincial-plan", "committee_resolution"] == PastPace(dt.date(2026, 5, 5), days=3, cases=2)
+    assert pace["consultation", "publish_answers"] == PastPace(dt.date(2026, 4, 29), None, 0)  # 4 May is a holiday

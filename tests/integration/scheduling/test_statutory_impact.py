@@ -9,9 +9,11 @@ from sqlalchemy import delete
 
 from engine import SYSTEM, DiagramSteps
 from tests.integration.scheduling.support import impact_of, milestones, new_draft, noon, play, with_review
+from workflows.calendar import DaysOff
 from workflows.definitions import ORDER, bundle
 from workflows.organization.scope import serve
 from workflows.plans.models import CycleDue
+from workflows.plans.schedule.local_calendar import proposed_calendar
 from workflows.scheduling.impact import draft_impact
 from workflows.scheduling.results import Basis, Source, Verdict
 from workflows.trials.beginnings import planning_data
@@ -25,7 +27,15 @@ def verdicts(impact, process=0):
 
 
 @pytest.mark.parametrize(
-    ("days", "before"), [(0, ""), (2, "sign_submission"), (60, "sign_submission"), (9, "must_consult")]
+    ("days", "before"),
+    [
+        (0, ""),
+        (2, "sign_submission"),
+        (60, "sign_submission"),
+        (9, "must_consult"),
+        ("calendar-days:60", "sign_submission"),
+        ("P61D", "sign_submission"),
+    ],
 )
 def test_every_date_equals_that_of_a_trial_run(product, days, before):
     cycle = product.open_cycle(["TH-52"])
@@ -49,6 +59,9 @@ def test_every_date_equals_that_of_a_trial_run(product, days, before):
     # The participants' due date is the day of the meeting, which a person chooses.
     assert real == sorted((one.element_id, one.start, one.due or ends["hold_meeting"], one.end) for one in own)
     assert len(real) == 16 + bool(days)
+    ((opened, signed),) = ((start, end) for element, start, _due, end in real if element == "sign_submission")
+    submission = milestones(impact)["submission"].after
+    assert (submission.earliest, submission.date) == (opened, signed)
 
 
 @pytest.mark.parametrize("process", ORDER)
@@ -61,6 +74,7 @@ def test_an_unchanged_process_meets_every_milestone_in_a_fresh_installation(memo
         (comparison,) = one.comparisons
         assert (comparison.basis, comparison.before) == (Basis.DUE, comparison.after)
         assert verdicts(impact, place) == {}
+        assert not any(milestone.at_risk for milestone in comparison.after.milestones)
 
 
 @pytest.mark.parametrize("month", range(1, 13, 2))
@@ -127,3 +141,35 @@ def test_a_province_that_started_its_own_cycle_halfway_is_not_late(product):
 
     assert [one.unit for one in impact.processes] == ["TH-52"]
     assert verdicts(impact) == {"submission": Verdict.NEWLY_MISSED}
+    announcement = milestones(impact)["announcement"]
+    assert announcement.before.earliest == dt.date(2026, 9, 7), "the result is expected on the notification date"
+    assert (announcement.before.at_risk, announcement.after.at_risk) == (False, True)
+
+
+def test_a_late_input_to_the_cluster_does_not_put_the_submission_at_risk(memory_driver):
+    assert not milestones(impact_of(memory_driver.engine, with_review(40, "cluster_input")))["submission"].after.at_risk
+
+
+@pytest.mark.parametrize("unit", ["TH", "TH-52", "NU1"])
+def test_the_suggested_calendar_has_no_due_date_after_a_safe_date(product, unit):
+    with product.engine.unit_of_work() as uow:
+        serve(uow.session, unit, actor=SYSTEM, now=uow.now)
+    draft = new_draft(product.engine, bundle("consultation"))
+    for _start in range(6):
+        product.clock.advance(days=58)
+        with product.engine.reading() as read:
+            steps = [step for one in draft_impact(read, draft).processes for step in one.comparisons[0].after.steps]
+        assert [one.element_id for one in steps if one.due and one.latest and one.latest < one.due] == []
+        assert min(one.days for one in steps if one.element_id == "committee_resolution") >= 2
+
+
+def test_the_suggested_calendar_allows_for_a_long_notice_period():
+    rows = proposed_calendar(
+        "TH-52", "new_plan", "consultation", today=dt.date(2027, 2, 1), days_off=DaysOff(), notice_days=15
+    )
+    dates = {row["step"]: str(row["due"]) for row in rows}
+    assert [dates[step] for step in ("consultation", "committee", "submission")] == [
+        "2027-02-23",
+        "2027-03-09",
+        "2027-03-16",
+    ]

@@ -28,11 +28,12 @@ from workflows.scheduling.results import (
 
 @dataclass(frozen=True, slots=True)
 class Point:
-    """When one version reaches a milestone. Without a deadline, there is no slack."""
+    """The first day on which one version can reach a milestone. Without a deadline, there is no slack."""
 
     date: dt.date
     slack: int | None = None
     missed: bool = False
+    at_risk: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -152,7 +153,10 @@ def _comparison(comparison: Comparison, start: dt.date) -> ComparisonView:
 
 
 def _row(change: MilestoneChange) -> Row:
-    old, new = (Point(one.date, one.slack, one.missed) if one else None for one in (change.before, change.after))
+    old, new = (
+        Point(one.earliest, one.slack, one.missed, one.at_risk) if one else None
+        for one in (change.before, change.after)
+    )
     return Row(change.code, change.name, change.deadline, old, new)
 
 

@@ -50,9 +50,11 @@ def summarise(comparison: Comparison) -> Summary:
 
 
 def has_changed(change: MilestoneChange) -> bool:
-    """Return whether the draft changes a milestone's date or its slack."""
+    """Return whether the draft changes a milestone's date, slack or risk."""
     before, after = change.before, change.after
-    return before is None or after is None or (before.date, before.slack) != (after.date, after.slack)
+    if before is None or after is None:
+        return True
+    return (before.date, before.slack, before.at_risk) != (after.date, after.slack, after.at_risk)
 
 
 def not_calculable(reason: Reason, element: str) -> Summary:
@@ -98,6 +100,9 @@ def _missed(change: MilestoneChange) -> str:
 
 def _met(change: MilestoneChange) -> str:
     assert change.after is not None
+    if change.after.at_risk:
+        name = _deadline_name(change)
+        return str(_("With this draft, plans meet %(deadline)s only if they make up an earlier delay.", deadline=name))
     text: str = ngettext(
         "With this draft, plans meet %(deadline)s with %(num)d working day to spare.",
         "With this draft, plans meet %(deadline)s with %(num)d working days to spare.",
