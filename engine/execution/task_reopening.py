@@ -207,15 +207,11 @@ def _bring_back(run: Run, kept: Mapping[str, Any], state: StateChange, task_id: 
     opened = [WaitClosed(wait, WaitKind(kind), CloseReason.CANCELLED) for wait, kind in kept["opened"]]
     close_waits(tx, run, opened, handled=frozenset())
     resolve_settled(tx, run)
-    tx.connection.execute(_APART, {"tasks": kept["opened_tasks"], "mark": f"-{run.revision}"})
     _take_work_back(run, kept["worked"])
-    for row in kept["tasks"]:
-        tx.connection.execute(_BACK, {"key": row["id"], **{f"old_{name}": row[name] for name in _RETURNING}})
-    add_candidates(tx, *kept["tasks"])
     tx.connection.execute(_WAIT_AGAIN, {"jobs": kept["jobs"]})
     correlation.subscribe(tx, kept["dropped"])
     save_state(tx, run.id, state, ())
-    _tell(run, kept["tasks"], task_id, reason)
+    restore_tasks(run, kept["tasks"], instead_of=kept["opened_tasks"], reason=reason, task_id=task_id)
 
 
 def _can_go_back(run: Run, stood: OpenRows, now: OpenRows, heard: int, work: Iterable[str]) -> bool:
@@ -267,9 +263,15 @@ def _take_work_back(run: Run, worked: Sequence[Sequence[Any]]) -> None:
     tx.session.flush()
 
 
-def _tell(run: Run, tasks: Iterable[dict[str, Any]], task_id: int, reason: str) -> None:
+def restore_tasks(
+    run: Run, tasks: Iterable[dict[str, Any]], *, instead_of: list[int], reason: str, task_id: int | None = None
+) -> None:
+    """Reopen tasks as they were, instead of cancelled ones. `task_id` is the one that the actor asked to reopen."""
     tx = run.tx
+    tx.connection.execute(_APART, {"tasks": instead_of, "mark": f"-{run.revision}"})
     for row in tasks:
+        tx.connection.execute(_BACK, {"key": row["id"], **{f"old_{name}": row[name] for name in _RETURNING}})
+        add_candidates(tx, row)
         by = {"by": tx.actor} if row["id"] == task_id else {}
         details = {"task": str(row["id"])} | ({"reason": reason} if reason else {})
         run.record("task_reopened", row["element_id"], details, **by)

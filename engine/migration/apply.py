@@ -24,6 +24,7 @@ from engine.execution.jobs import continue_later, hold_jobs, retry_job, settle_c
 from engine.execution.open_rows import open_tasks
 from engine.execution.rows import read_names
 from engine.execution.stepper import save_state
+from engine.execution.task_reopening import restore_tasks
 from engine.execution.transaction import Run
 from engine.interpreter.contract import CloseReason, StateChange, WaitClosed, WaitKind, WaitOpened
 from engine.migration.plan import MigrationPlan
@@ -53,11 +54,13 @@ def carry_out(run: Run, plan: MigrationPlan, found: Preview, *, reason: str) -> 
     assert migrated.change is not None
     previous = run.deployed.definition.version
     _go_to(run, plan.target)
-    renamed = {old: new for old, new in plan.elements.items() if old != new}
+    renamed = {old: new for old, new in migrated.places.items() if old != new}
     run.record(MIGRATED, None, _details(run, found, previous, renamed, reason), by=tx.actor)
+    run.ends_because = reason
     sync = Sync(tx, run, found.effects)
     sync.prepare(migrated.process.variables)
     sync.write(submitted={}, handled=frozenset())
+    run.ends_because = ""
     for wait, (_choice, since) in migrated.begun.items():
         tx.connection.execute(_BEGAN, {"run": run.id, "wait": wait, "since": since})
     journal, dropped = _relabel(run, plan, found)
@@ -65,6 +68,7 @@ def carry_out(run: Run, plan: MigrationPlan, found: Preview, *, reason: str) -> 
     if migrated.has_to_look:
         continue_later(run, 0)
     hold_jobs(tx, run.id, hold=run.state is InstanceState.SUSPENDED)
+    staying = {change.before["id"] for change in found.tasks}
     taken_back_by = {
         "plan": plan.id,
         "source": plan.source,
@@ -72,6 +76,7 @@ def carry_out(run: Run, plan: MigrationPlan, found: Preview, *, reason: str) -> 
         "rows": journal.lines,
         "opened": [[one.wait.id, str(one.wait.kind)] for one in found.effects if isinstance(one, WaitOpened)],
         "dropped": dropped,
+        "cancelled": [row for row in found.beside.tasks if row["id"] not in staying],
         "counted": [[change.before["id"], *change.was_counted] for change in found.tasks if change.was_counted],
     }
     _keep_before(run, migrated.change, found.parts, taken_back_by)
@@ -107,6 +112,7 @@ def undo(run: Run, *, reason: str, check_version: Callable[[int], None]) -> None
     pairs = [(row["name"], row["correlation_key"]) for row in kept["dropped"] if row["kind"] == WaitKind.MESSAGE]
     correlation.lock_correlation(tx, pairs)
     opened = [WaitClosed(wait, WaitKind(kind), CloseReason.CANCELLED) for wait, kind in kept["opened"]]
+    run.ends_because = reason
     close_waits(tx, run, opened, handled=frozenset())
     settle_continuation(run)
     take_back(tx.connection, kept["rows"])
@@ -119,7 +125,8 @@ def undo(run: Run, *, reason: str, check_version: Callable[[int], None]) -> None
     run.record(UNDONE, None, details, by=tx.actor)
     counted = {task: (due_date, since) for task, due_date, since in kept["counted"]}
     now = open_tasks(tx, run.id)
-    changes = [TaskChange(row, now[task], counted.get(task)) for task, row in seen.items()]
+    changes = [TaskChange(row, now[task], counted.get(task)) for task, row in seen.items() if task in now]
+    restore_tasks(run, kept.get("cancelled", ()), instead_of=sorted(seen.keys() - now.keys()), reason=reason)
     move_candidates(tx, *((change.before, change.after) for change in changes))
     _tell(run, changes, previous, kept["plan"], reason)
 

@@ -197,6 +197,8 @@ class MigrationVerdict:
     passed_over: tuple[str, ...] = ()  #: Earlier steps of the new version that this instance never executed.
     changes: tuple[StepChange, ...] = ()  #: The steps that the instance gains, misses or loses.
     resumes_at: tuple[str, ...] = ()  #: The elements of the new version at which a stuck instance can try again.
+    redirected: tuple[tuple[str, str], ...] = ()
+    """The pairs in `steps` whose removed step is cancelled, so that the other element starts instead."""
 
     @property
     def fires_at_once(self) -> tuple[str, ...]:

@@ -17,6 +17,7 @@ from engine.execution.stepper import context_of, load_state, note_loads
 from engine.execution.transaction import Transaction
 from engine.interpreter.contract import Effect, StepFailed, Wait, WaitKind, WaitOpened
 from engine.migration.plan import MigrationPlan, MigrationVerdict, Obstacle, ObstacleCode, TimeChoice, TimeMove
+from engine.migration.redirects import split
 from engine.migration.rows import entered
 from engine.migration.state import Kept, Migrated, Route, migrate
 from engine.search_text import own_words
@@ -66,22 +67,25 @@ def preview(tx: Transaction, run: Columns, plan: MigrationPlan) -> Preview:
     migrated = migrate(state, route, context_of(tx, HandlerCalls(tx, {}), called=run["parent_id"] is not None))
     if migrated.obstacles:
         return _refused(run, plan, beside, migrated)
-    found = Preview(_verdict(run, plan, migrated), beside, migrated, parts)
+    redirected = tuple(step for step in migrated.steps if step[0] in route.redirects)
+    found = Preview(replace(_verdict(run, plan, migrated), redirected=redirected), beside, migrated, parts)
     return _RowPreview(tx, plan, route, found).work_out()
 
 
 def _route(tx: Transaction, run: Columns, plan: MigrationPlan, beside: OpenRows) -> Route:
     source, target = (tx.models.get(tx.connection, version) for version in (plan.source, plan.target))
     dated = {task["element_id"] for task in beside.tasks if task["due_at"] is not None}
+    places, redirects = split(source.process, target.process, plan.elements)
     return Route(
         source.model,
         target.model,
-        plan.elements,
+        places,
         plan.times,
         began={**beside.began(), "": run["started_at"]},
         entered=entered(tx, run["id"]),
         due={task["wait_id"]: task["due_at"] or task["follow_up_at"] for task in beside.tasks},
-        follows=frozenset(_following(target.process, {plan.elements.get(element_id, "") for element_id in dated})),
+        follows=frozenset(_following(target.process, {places.get(element_id, "") for element_id in dated})),
+        redirects=redirects,
     )
 
 
@@ -126,6 +130,9 @@ class _RowPreview:
                 found.tasks.append(self._task(tasks[one.id], one))
             except StepFailed as failure:
                 self._refuse(ObstacleCode.EXPRESSION_FAILED, one, failure.message)
+        for effect in found.migrated.effects:
+            if isinstance(effect, WaitOpened) and effect.wait.kind is WaitKind.USER_TASK:
+                self._new_task(effect.wait)
         due = self._due_of_hosts()
         for one in (one for one in kept if one.kind is WaitKind.TIMER):
             self._timer(jobs[one.id], one, due)
@@ -165,6 +172,17 @@ class _RowPreview:
         counted = spelled_due_date(self._tx, kept.wait, seen, kept.since), kept.since
         begun = row["created_at"]
         return TaskChange(row, after, counted, (spelled_due_date(self._tx, before, seen, begun), begun))
+
+    def _new_task(self, wait: Wait) -> None:
+        """Report the due date of a task that replaces a removed step."""
+        assert self._found.migrated.process is not None
+        seen = self._found.migrated.process.variables(wait.id)
+        try:
+            due_at, _follow_up = due_moments(self._tx, wait, seen, self._tx.now)
+        except StepFailed as failure:
+            self._obstacles.append(Obstacle(ObstacleCode.EXPRESSION_FAILED, "", wait.element_id, failure.message))
+        else:
+            self._tell_time(wait.element_id, TimeChoice.RESTART, None, due_at)
 
     def _is_counted(self, row: Columns, before: Wait, seen: Mapping[str, object]) -> bool:
         """Tell whether a task is due as its diagram says: a date that was set since stands above that."""

@@ -10,6 +10,7 @@ from engine.execution.reserved import kept_anew, passed_on_the_way, stops_of
 from engine.execution.transaction import Transaction
 from engine.migration import mapping
 from engine.migration.plan import MigrationPlan, Obstacle, ObstacleCode
+from engine.migration.redirects import next_elements, split
 from engine.migration.rows import entered
 
 
@@ -31,12 +32,17 @@ def led_past(
     if reserved is None or not chosen:
         return
     calling, been = calls(plan.target), entered(tx, run_id)
-    visited, stops = {plan.elements.get(one, one) for one in been}, stops_of(reserved, new, calling)
+    places, redirects = split(old, new, plan.elements)
+    visited, stops = {places.get(one, one) for one in been}, stops_of(reserved, new, calling)
     proposed = mapping.propose(old, new)
     earlier = {after: before for before, after in proposed.items()}
     for before, after in chosen:
         here = proposed.get(before)
         if here == after:
+            continue
+        if before in redirects and after in next_elements(
+            old, new, before, stops_of(reserved, old, calls(plan.source))
+        ):
             continue
         decides = before in {*reserved.steps(old), *calls(plan.source)}
         if here is not None:

@@ -22,6 +22,7 @@ class Route:
     entered: Mapping[str, dt.datetime]  # elements of the old version by when a token last came there
     due: Mapping[str, dt.datetime | None]  # open tasks by wait: when they are due, or come up again
     follows: frozenset[str] = frozenset()  # timers of the new version that come when their task is due
+    redirects: Mapping[str, str] = field(default_factory=dict)  # by removed step: the element that starts instead
     origins: Mapping[str, str] = field(init=False)  # the places the other way round
 
     def __post_init__(self) -> None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Iterable, Mapping, Sequence
+from itertools import pairwise
 from typing import Any, Final
 
 from sqlalchemy import BindParameter, Connection, bindparam, func, select, update
@@ -24,14 +25,19 @@ _ENTERED: Final = (
     .group_by(_H.element_id)
 )
 _MOVES: Final = (
-    select(_H.at, _H.kind, _H.details).where(_H.instance_id == _RUN, _H.kind.in_([MIGRATED, UNDONE])).order_by(_H.seq)
+    select(_H.seq, _H.at, _H.kind, _H.details)
+    .where(_H.instance_id == _RUN, _H.kind.in_([MIGRATED, UNDONE]))
+    .order_by(_H.seq)
 )
 
 
 def entered(tx: Transaction, run_id: int) -> dict[str, dt.datetime]:
     """Return the elements to which a run has ever come, by when it last did, under the names of its present version."""
-    found: dict[str, dt.datetime] = {row.element_id: row.at for row in tx.connection.execute(_ENTERED, {"run": run_id})}
-    for move in tx.connection.execute(_MOVES, {"run": run_id}).all():
+    moves = tx.connection.execute(_MOVES, {"run": run_id}).all()
+    not_undone = [~_H.seq.between(move.seq, back.seq) for move, back in pairwise(moves) if back.kind == UNDONE]
+    rows = tx.connection.execute(_ENTERED.where(*not_undone), {"run": run_id})
+    found: dict[str, dt.datetime] = {row.element_id: row.at for row in rows}
+    for move in moves:
         renamed = codec.loads(move.details).get("renamed", {})
         before = {old: found.pop(old) for old in renamed if old in found and found[old] <= move.at}
         found |= {renamed[old]: at for old, at in before.items()}

@@ -14,7 +14,7 @@ from engine.errors import InstanceNotFound, InvalidArgument, ProcessNotFound, Ve
 from engine.execution.rows import Columns, instance_view
 from engine.execution.run_locks import lock_run
 from engine.execution.transaction import Transaction
-from engine.migration import mapping
+from engine.migration import mapping, redirects
 from engine.migration.apply import carry_out, retry_stuck, undo
 from engine.migration.plan import MigrationPlan, MigrationVerdict, Obstacle, ObstacleCode, TimeChoice
 from engine.migration.preview import Preview, preview
@@ -66,6 +66,15 @@ class Migrations:
         """
         return self.propose(*(find_version(self._tx, process_id, version=version) for version in (source, target)))
 
+    def successors(self, source: int, target: int) -> dict[str, str]:
+        """Suggest for each removed step the element that follows it, as `elements` for `MigrationPlan.edited`.
+
+        Raises:
+            ProcessNotFound: The process version does not exist.
+            InvalidArgument: The source and target are not two versions of the same process.
+        """
+        return redirects.successors(*self._versions(source, target))
+
     def check(self, plan: MigrationPlan) -> tuple[Obstacle, ...]:
         """Return the obstacles in a plan's target version and element mapping, without looking at any instance.
 
@@ -74,7 +83,7 @@ class Migrations:
             InvalidArgument: The source and target are not two versions of the same process.
         """
         old, new = self._versions(plan.source, plan.target)
-        return self._stuck_in(plan.target) or mapping.check(old, new, plan.elements)
+        return self._stuck_in(plan.target) or mapping.check(old, new, redirects.split(old, new, plan.elements)[0])
 
     def try_out(self, plan: MigrationPlan, instance_id: str) -> MigrationVerdict:
         """Preview the migration of an instance without changing anything.
@@ -186,7 +195,7 @@ class Migrations:
             found.verdict = replace(
                 found.verdict,
                 changes=step_changes(
-                    self._version(plan.source), self._version(plan.target), plan.elements, found.migrated
+                    self._version(plan.source), self._version(plan.target), found.migrated.places, found.migrated
                 ),
                 resumes_at=tuple(dict.fromkeys(found.migrated.stuck.values())),
             )

@@ -44,6 +44,7 @@ class Migrated:
     before: frozenset[Position] = frozenset()  # the tokens in the old version
     after: frozenset[Position] = frozenset()
     entered: Collection[str] = ()  # the elements of the old version that the run has visited
+    places: Mapping[str, str] = field(default_factory=dict)  # the mapping without the redirected steps
     evaluate: Evaluate | None = None
     stuck: Mapping[str, str] = field(default_factory=dict)  # by token: the element at which it can try again
 
@@ -62,7 +63,9 @@ def migrate(state: ProcessState, route: Route, context: StepContext) -> Migrated
     new = RunningInstance(route.target, context, parts)
     load_head(new)
     settled = WaitUpdate(new, route, seats.before)
-    if not settled.settle():
+    is_settled = settled.settle()
+    after = positions_of(new)  # the task that replaces a removed step still counts as ahead
+    if not (is_settled and settled.open_tasks(seats.starting)):
         return Migrated(settled.obstacles, tuple(seats.steps))
     process = LoadedProcess(new)
     effects = [*old.effects, *process.drain()]
@@ -78,7 +81,8 @@ def migrate(state: ProcessState, route: Route, context: StepContext) -> Migrated
         seats.counted,
         new.to_look or bool(new.moving) or (bool(seats.stuck) and not new.parked),
         before=before,
-        after=positions_of(new),
+        after=after,
+        places=route.places,
         entered=route.entered,
         evaluate=partial(_holds, new),
         stuck=seats.stuck,

@@ -12,7 +12,6 @@ from typing import Any, Final
 
 from engine.bpmn.model import Element, ElementKind, WorkSettings
 from engine.bpmn.vocabulary import ACTIVITIES
-from engine.bpmn.walks import walk_from
 from engine.interpreter.as_of import as_of
 from engine.interpreter.compensation_records import activities_in, renamed
 from engine.interpreter.contract import StepFailed, Wait, WaitKind
@@ -28,6 +27,7 @@ from engine.interpreter.instance import Instance
 from engine.interpreter.spiffworkflow import AT_A_JOIN, ON_ITS_WAY, Flow, FlowNode, ScopeSpec, Token
 from engine.migration.plan import Obstacle, ObstacleCode, TimeChoice
 from engine.migration.reachable_states import ReachableStates, Spot, TooManyWays, same_shape
+from engine.migration.redirects import exits, predecessors
 from engine.migration.route import Route
 from engine.migration.stuck_tokens import corrected_flow, is_stuck
 
@@ -44,6 +44,8 @@ class TokenPlacement:
         self.before: dict[str, FlowNode] = {}  # by token
         self.counted: dict[str, Wait] = {}  # tasks, by wait, as the old version counts their due dates from their start
         self.stuck: dict[str, str] = {}  # by token that the old diagram has stopped: the element where it tries again
+        self.starting: list[str] = []  # the new tokens that replace those at removed steps
+        self._redirected: dict[str, FlowNode] = {}  # by token at a removed step: what starts instead
         self._arriving: set[str] = set()  # stuck tokens that arrive again, at the corrected element
         self._released: set[tuple[int, FlowNode]] = set()  # by scope: stuck joins that can continue now
         self._instance = instance
@@ -59,6 +61,7 @@ class TokenPlacement:
             self._refuse(ObstacleCode.NOT_AT_REST)
         for token in (one for root in instance.root_tokens() for one in instance.subtree(root)):
             self._place(token)
+        self._specs |= self._redirected  # only now, so that nothing inside or beside them gets a place
         self._look_at_what_is_done()
         if not self.obstacles:
             self._label()
@@ -78,6 +81,12 @@ class TokenPlacement:
             workflow.records.rename(self._route.places)
         for token_id, spec in self._specs.items():
             token = instance.index[token_id]
+            if token_id in self._redirected:
+                instance.terminate(token)
+                (fresh,) = instance.set_out(token.workflow, [spec])
+                fresh.flow = self._flows.get(token_id)
+                self.starting.append(fresh.id)
+                continue
             token.task_spec = spec
             token.flow = self._flows.get(token_id, token.flow)
             if token_id in self._arriving:
@@ -91,10 +100,18 @@ class TokenPlacement:
     # -- one token ---------------------------------------------------------------------------------------------------
 
     def _place(self, token: Token) -> None:
-        spec, element, whole = token.task_spec, token.task_spec.element, _whole(token)
+        element, whole = token.task_spec.element, _whole(token)
         scope = self._scope_of(token.workflow)
         if scope is None or (whole is not None and whole.id not in self._specs):
             return  # it goes with what it is inside of, or beside
+        if whole is None and element.id in self._route.redirects:
+            self._redirect(token, scope.task_specs[self._route.redirects[element.id]])
+        else:
+            self._keep(token, scope)
+
+    def _keep(self, token: Token, scope: ScopeSpec) -> None:
+        """Place a token at the counterpart of its element."""
+        spec, element = token.task_spec, token.task_spec.element
         place = self._route.places.get(element.id)
         there = None if place is None else scope.task_specs.get(place + spec.name[len(element.id) :])
         fits = isinstance(there, FlowNode) and type(there) is type(spec)
@@ -118,6 +135,22 @@ class TokenPlacement:
             self._refuse(code, element.id, place)
         if token.wait is WaitKind.USER_TASK and self._route.choices.get(place, TimeChoice.KEEP) is not TimeChoice.KEEP:
             self._count(token)
+
+    def _redirect(self, token: Token, there: FlowNode) -> None:
+        """Let a token leave a removed step, and arrive at another element."""
+        step, to, flow = token.task_spec.element.id, there.element.id, None
+        if isinstance(there, Join):
+            leaving = exits(self._route.source.process, step, self._route.places)
+            flow = next((self._way(one, there) for one, target in leaving.items() if target == to), None)
+        if there.joins and flow is None:
+            self._refuse(ObstacleCode.JOIN_CHANGED, step, to)
+        elif token.state == ON_ITS_WAY:  # an incident kept the step from starting, so there is nothing to cancel
+            self._reroute(token, Flow(flow or "", there, None, is_default=False))
+        elif any(one.id in self._instance.parked for one in self._instance.subtree(token)):
+            self._refuse(ObstacleCode.NOT_AT_REST, step)
+        else:
+            self._redirected[token.id], self.steps[step, to] = there, None
+            self._flows |= {token.id: flow} if flow else {}
 
     def _reroute(self, token: Token, flow: Flow) -> None:
         """Let a stuck token arrive on a flow of the new version, because its gateway was replaced or removed."""
@@ -208,7 +241,7 @@ class TokenPlacement:
             waiting.setdefault((id(instance.index[token_id].workflow), self._specs[token_id]), []).append(token_id)
         for (scope, join), tokens in waiting.items():
             flows, kind = {self._flows[one] for one in tokens}, join.element.kind
-            if len(flows) < len(tokens) or self.stuck.keys().isdisjoint(tokens):
+            if len(flows) < len(tokens) or {*self.stuck, *self._redirected}.isdisjoint(tokens):
                 continue
             if kind is ElementKind.PARALLEL_GATEWAY and flows == set(join.incoming):
                 # A parallel join only continues when a token arrives.
@@ -233,21 +266,11 @@ class TokenPlacement:
         if direct:
             alike = [one for one in old.elements[old.flows[flow].target].incoming if old.flows[one].source == source]
             return direct[alike.index(flow)] if len(direct) == len(alike) else None
-        behind = self._nearest(source)
+        behind = {self._route.target.specs[one] for one in predecessors(old, source, self._route.places)}
         found = [
             incoming for incoming in join.incoming if behind and behind <= reaching(join, incoming, by_events=True)
         ]
         return found[0] if len(found) == 1 else None
-
-    def _nearest(self, element_id: str) -> set[FlowNode]:
-        """Return where the steps are now that come before an old one, or that one itself: the last that are left."""
-        process, specs = self._route.source.process, self._route.target.specs
-        places = self._route.places
-
-        def before(one: str) -> list[str]:
-            return [] if one in places else [process.flows[flow].source for flow in process.elements[one].incoming]
-
-        return {specs[places[one]] for one in walk_from([element_id], before) if one in places}
 
     # -- the whole ---------------------------------------------------------------------------------------------------
 

@@ -8,7 +8,7 @@ out anew. Events beside a step that are new begin to be waited for; those that h
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from functools import partial
@@ -20,6 +20,7 @@ from engine.interpreter.contract import CloseReason, StepFailed, Wait, WaitKind,
 from engine.interpreter.elements.event_gateway import EventGateway
 from engine.interpreter.elements.event_sub_process import is_interrupted
 from engine.interpreter.elements.sub_process import SubProcess
+from engine.interpreter.elements.user_task import UserTask
 from engine.interpreter.instance import Instance
 from engine.interpreter.spiffworkflow import DONE, LIVE, FlowNode, Token
 from engine.interpreter.start import first_values, give
@@ -69,6 +70,16 @@ class WaitUpdate:
             self._open_beside(token)
         for workflow in instance.workflows():
             self._open_handlers(workflow)
+        return not self.obstacles
+
+    def open_tasks(self, token_ids: Iterable[str]) -> bool:
+        """Open the user tasks at which these tokens arrive, so that the preview shows them and an undo cancels them."""
+        for token in (self._instance.index[one] for one in token_ids):
+            if isinstance(task := token.task_spec, UserTask):
+                self._instance.moving.remove(token)
+                with self._noting(task.element.id):
+                    task.enter(token)
+                    task.start(token)
         return not self.obstacles
 
     @contextmanager

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Final
 
@@ -14,6 +14,7 @@ from werkzeug.datastructures import MultiDict
 from werkzeug.wrappers import Response
 
 from engine import (
+    ElementKind,
     Instance,
     InstanceNotFound,
     InstanceState,
@@ -87,6 +88,7 @@ class MigrationPage:
     verdicts: Sequence[Verdict] = ()
     rest: int = 0  # plans of this version that are not shown
     seen: int = 0  # the latest act: a form that is sent again still names it
+    suggested: Sequence[tuple[str, str]] = ()  # the preselected fields, which the confirmation must send too
 
     @property
     def moving(self) -> int:
@@ -202,12 +204,18 @@ def _build(read: Reading, source: ProcessDefinition, sent: MultiDict[str, str]) 
     plan = _plan(read, source, target, sent)
     runs = _runs(read, source, sent.get("only", ""))
     verdicts = [read.migrations.try_out(plan, run.id) for run in runs]
+    steps = list(_asked_steps(plan, verdicts, sent))
+    following = read.migrations.successors(source.id, target.id)
+    if suggested := {one: following[one] for one in steps if one in following and f"{_PLACE}{one}" not in sent}:
+        plan = plan.edited(suggested)
+        verdicts = [read.migrations.try_out(plan, run.id) for run in runs]
     old, new = read.deployments.process(source.id), read.deployments.process(target.id)
+    same = read.migrations.propose(source.id, target.id).elements
     return MigrationPage(
         source,
         target,
         others,
-        _places(old, new, plan, verdicts),
+        _places((old, new), plan, steps, same=same, following=following),
         _times(new, plan, verdicts, sent),
         _told(
             read,
@@ -219,6 +227,7 @@ def _build(read: Reading, source: ProcessDefinition, sent: MultiDict[str, str]) 
         ),
         rest=max(0, under_way(read, source.key).get(source.id, 0) - len(runs)),
         seen=next((batch.id for batch in read.migration_batches.find(source.id, limit=1)), 0),
+        suggested=[(f"{_PLACE}{step}", to) for step, to in suggested.items()],
     )
 
 
@@ -233,18 +242,38 @@ def _runs(read: Reading, source: ProcessDefinition, only: str) -> list[Instance]
     return [run for page in pages for run in page][:RUNS_SHOWN]
 
 
-def _places(old: Process, new: Process, plan: MigrationPlan, verdicts: Iterable[MigrationVerdict]) -> list[Pick]:
-    """Return the steps at which plans stand, each with the steps of its kind in the new version."""
-    standing = {step: None for verdict in verdicts for step, _place in verdict.steps if step in plan.elements}
-    for verdict in verdicts:
-        standing |= {each.element_id: None for each in verdict.obstacles if each.code in _UNPLACED}
-    names, targets = picked_names(old), picked_names(new)
+def _places(
+    versions: tuple[Process, Process],
+    plan: MigrationPlan,
+    steps: Iterable[str],
+    *,
+    same: Mapping[str, str],
+    following: Mapping[str, str],
+) -> list[Pick]:
+    """Return the choices for these steps. Only a removed step can go to another step that both versions have."""
+    old, new = versions
+    names, targets, existing = picked_names(old), picked_names(new), set(same.values())
     picks = []
-    for element in (old.elements[element_id] for element_id in standing if element_id in old.elements):
-        alike = {one.id: targets[one.id] for one in new.elements.values() if one.kind is element.kind}
-        options = {"": _("nowhere: do not migrate plans at this step"), **alike}
-        picks.append(Pick(f"{_PLACE}{element.id}", names[element.id], plan.elements.get(element.id, ""), options))
+    for step in (old.elements[one] for one in dict.fromkeys(steps) if one in old.elements):
+        chosen = plan.elements.get(step.id, "")
+        offered = {
+            one.id: targets[one.id]
+            for one in new.elements.values()
+            if one.id in (chosen, same.get(step.id), following.get(step.id))
+            or (one.kind is step.kind and one.id not in existing)
+            or (one.kind is step.kind is ElementKind.USER_TASK and step.id not in same)
+        }
+        options = {"": _("nowhere: do not migrate plans at this step"), **offered}
+        picks.append(Pick(f"{_PLACE}{step.id}", names[step.id], chosen, options))
     return picks
+
+
+def _asked_steps(plan: MigrationPlan, verdicts: Iterable[MigrationVerdict], sent: MultiDict[str, str]) -> Iterator[str]:
+    """Yield the steps that already have a choice, so that a refused one can be changed, and those where plans wait."""
+    yield from (name.removeprefix(_PLACE) for name in sent if name.startswith(_PLACE))
+    for verdict in verdicts:
+        yield from (step for step, _place in verdict.steps if step in plan.elements)
+        yield from (each.element_id for each in verdict.obstacles if each.code in _UNPLACED)
 
 
 def _times(
