@@ -107,7 +107,10 @@ def test_an_installation_for_one_province_is_told_of_its_own_vacancy(product, le
         serve(uow.session, LAMPANG, actor=SYSTEM, now=uow.now)
     admin = product.browser(FIRST, ADMIN)
 
-    assert f"{VACANT} ใน{name} " in admin.get(new_role(admin, level=level).location).text
+    role = new_role(admin, level=level).location
+    assert f"{VACANT} ใน{name} " in admin.get(role).text
+    position = admin.get(f"{role}?unit={unit}", follow_redirects=True)
+    assert (position.status_code, position.request.path) == (200, f"/positions/{role.rpartition('/')[2]}@{unit}")
     assert "นิติกร" in admin.get(f"/positions?unit={unit}").text
 
 
@@ -120,6 +123,23 @@ def test_a_step_in_a_consultation_goes_to_the_role_if_the_level_has_it(product, 
 
     assert story.task(edit.step, LAMPANG).candidate_groups == (f"{doer}@{LAMPANG}",)
     assert REVIEW in product.browser(FIRST, ADMIN).get(f"/plans/{story.key(LAMPANG)}").text
+
+
+def test_a_returned_draft_shows_why_and_one_province_is_not_warned_about_others(product):
+    admin, draft = product.browser(FIRST, ADMIN), new_draft(product, PLAN)
+    address = f"/processes/drafts/{draft}"
+    admin.post(f"{address}/propose", {"revision": 1, "v:note": "ตามคำสั่งจังหวัด"})
+    product.browser(SECOND, ADMIN).post(f"{address}/give_back", {"revision": 2, "note": "นานเกินไป"})
+
+    page = admin.get(address).text
+    assert "นานเกินไป" in page.partition('id="next-title"')[0]
+    assert "ตามคำสั่งจังหวัด</textarea>" in page
+    assert "data-for-all" in page
+
+    with product.engine.unit_of_work() as uow:
+        serve(uow.session, LAMPANG, actor=SYSTEM, now=uow.now)
+    admin.post(f"{address}/propose", {"revision": 3, "v:note": "แก้แล้ว"})
+    assert not re.search("data-returned|data-for-all", admin.get(address).text)
 
 
 def test_an_added_role_in_imports_substitutes_and_a_downgrade(product):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from web.core.composition import reading_at_hand
 from web.text.areas import area_choices
-from workflows.organization.geography import NATION, areas_of_code
+from workflows.organization.geography import NATION, areas_of_code, provinces
 from workflows.organization.scope import served, staffed_units
 
 
@@ -13,6 +13,11 @@ def own_unit() -> str:
     with reading_at_hand() as read:
         unit = served(read.session)
     return "" if unit == NATION else unit
+
+
+def serves_one_province() -> bool:
+    """Tell whether the installation serves a single province, so that its changes affect no other unit."""
+    return own_unit() in provinces()
 
 
 def served_choices(*, clusters_too: bool = False) -> list[tuple[str, str]]:

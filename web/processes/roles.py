@@ -89,10 +89,12 @@ def create_role() -> Response | tuple[str, int]:
 
 @blueprint.get("/processes/roles/<role>")
 @requires_role(ADMINISTRATOR)
-def role(role: str) -> str:
-    """Show a role with all that uses it, to be renamed."""
+def role(role: str) -> str | Response:
+    """Show a role with all that uses it, to be renamed. With `unit`, open the role's position in that unit."""
     with reading() as read:
         form = _form(read, role)
+        if (unit := request.args.get("unit", "")) and unit in _vacant_units(read, role):
+            return redirect(url_for("staffing.show", position=f"{role}@{unit}"))
         latest = next(iter(renamings_of(read.session, role, limit=1)), None)
         said = {
             key: getattr(latest or present_names().roles[role], key)

@@ -10,6 +10,7 @@ from typing import TypedDict
 
 from flask_babel import gettext as _
 
+from engine import Draft, DraftState
 from web.core.composition import Reading, evaluate
 from web.core.forms.confirm_questions import PageForm
 from web.core.forms.page_forms import years_away
@@ -30,10 +31,24 @@ class Said(TypedDict):
     grounds: str
 
 
-def proposal_form(read: Reading, typed: Mapping[str, list[str]] | None = None, *, grounds: bool = False) -> BoundForm:
-    """Return the form, empty or with what was typed and what is wrong with it; `grounds` asks for a change of law."""
+def proposal_form(
+    read: Reading, typed: Mapping[str, list[str]] | None = None, *, grounds: bool = False, draft: Draft | None = None
+) -> BoundForm:
+    """Return the form as it was typed, or with the last proposal of `draft`; `grounds` asks for a change of law."""
     form = PageForm(_schema(select_locale(), grounds=grounds), evaluate=evaluate, today=bangkok_date(read.now))
-    return form.open({}) if typed is None else form.submit({}, typed)
+    return form.open(_last_proposal(read, draft) if draft else {}) if typed is None else form.submit({}, typed)
+
+
+def _last_proposal(read: Reading, draft: Draft) -> dict[str, object]:
+    if draft.proposed_by is None or draft.state is not DraftState.EDITING:
+        return {}
+    starts = draft.effective_at
+    return {
+        "note": draft.note,
+        "effective": bangkok_date(starts).isoformat() if starts and starts > read.now else None,
+        "version_tag": draft.version_tag,
+        "grounds": read.proposals.grounds(draft.id),
+    }
 
 
 def said_in(form: BoundForm) -> Said:

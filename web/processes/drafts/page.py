@@ -19,6 +19,7 @@ from engine import (
 from web.core.approvals import may_approve
 from web.core.composition import Reading, directory, reading
 from web.core.pagination import cursor_page, int_cursor
+from web.core.scope import serves_one_province
 from web.processes.deadline_impact.page import diagram_urls, impact_view
 from web.processes.drafts.approvers import SecondPeople, second_people
 from web.processes.drafts.comments import comments_of
@@ -76,7 +77,13 @@ class DraftPage:
     def is_for_all(self) -> bool:
         """Tell whether it changes a process by which every unit makes its plan."""
         keys = {self.draft.process_id, *(one.newest.key for one in self.touched if one.newest is not None)}
-        return not PLANNING.isdisjoint(keys)
+        return not PLANNING.isdisjoint(keys) and not serves_one_province()
+
+    @property
+    def returned(self) -> DraftEvent | None:
+        """The approver's return of the draft, until it is proposed again."""
+        last = next((one for one in reversed(self.events) if one.kind in ("proposed", "returned")), None)
+        return last if last is not None and last.kind == "returned" else None
 
     @property
     def has_diagram(self) -> bool:
@@ -144,7 +151,7 @@ def draft_page(
         second=second_people(read, found),
         grounds=read.proposals.grounds(draft_id),
         files=sorted(files),
-        form=form or proposal_form(read, grounds=any(problem.needs_grounds for problem in problems)),
+        form=form or proposal_form(read, grounds=any(problem.needs_grounds for problem in problems), draft=found),
         touched=touched_by(read, bundles) if found.state is not DraftState.DEPLOYED else (),
         decisions=told_decisions(processes, files),
         scenarios=scenario_lines(read, draft_id),

@@ -30,6 +30,7 @@ from web.core.composition import Reading, directory, reading, transact
 from web.core.http.request_limits import takes_files
 from web.core.people_picker import Offices
 from web.core.route_guards import requires_role
+from web.core.scope import serves_one_province
 from web.processes.blueprint import blueprint
 from web.processes.drafts.archives import packed
 from web.processes.drafts.comments import comments_of, copy_comments
@@ -100,7 +101,7 @@ def edit_draft(draft_id: int) -> str:
             file=file,
             settings=settings,
             pieces=READY,
-            is_for_all=draft.process_id in PLANNING,
+            is_for_all=draft.process_id in PLANNING and not serves_one_province(),
             comments=comments_of(read, draft_id),
             base=read.deployments.get(draft.base_id) if draft.base_id else None,
         )

@@ -11,6 +11,7 @@ from flask_babel import gettext as _
 
 from engine import DeploymentRejected, DiagramSteps, Draft, DraftState, Step
 from web.core.composition import Reading
+from web.core.scope import serves_one_province
 from web.processes.editor.pieces import EVENTS, READY, STEPS
 from web.processes.editor.steps.forms import open_form, submit_form
 from web.processes.editor.typed_together import BEGAN, began_with, inputs_of
@@ -62,7 +63,7 @@ class StepsPage:
     @property
     def is_for_all(self) -> bool:
         """Tell whether it changes a process by which every unit makes its plan."""
-        return self.draft.process_id in PLANNING
+        return self.draft.process_id in PLANNING and not serves_one_province()
 
     def laws(self) -> dict[str, str]:
         """Return the steps that the law asks for, each with that law: those of the version in force."""
