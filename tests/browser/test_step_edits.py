@@ -59,6 +59,7 @@ def test_a_legal_review_with_a_new_role_is_proposed_within_15_clicks(desk, saved
     look(desk, "step-dialog")
     click(dialog.get_by_role("button", name="แทรกขั้นตอน"))
     expect(desk.locator("[data-step-result]")).to_contain_text("ยังไม่มีผู้ทำหน้าที่ “นิติกร”", timeout=20_000)
+    expect(desk.locator("[data-deadline-warning]")).to_contain_text(f"“{REVIEW}” ใช้เวลาได้ไม่เกิน", timeout=20_000)
     look(desk, "step-inserted")
     click(desk.get_by_role("link", name="วาดเสร็จแล้ว"))
     click(desk.locator("[name='v:note']"), "เพิ่มการตรวจสอบทางกฎหมาย")

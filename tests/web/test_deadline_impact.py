@@ -12,6 +12,7 @@ from contextlib import closing
 import lxml.html
 import pytest
 
+from tests.support import bpmn
 from tests.support.demo import demo_app
 from tests.support.drafting import LAMPANG, open_drafting
 from tests.support.web import new_browser
@@ -85,6 +86,8 @@ def test_the_approver_sees_that_a_60_day_review_misses_the_submission_date(draft
     assert page.xpath("//*[@data-milestone='committee']//time/@datetime") == ["2026-05-05"] * 3
     assert texts(page, "//*[@data-milestone='cabinet']/td[2]/small") == ["At risk: follows a delay"]
     assert "Running plans keep their version unless they are migrated." in above_button
+    # The meeting is possible from 20 April and due on the 27th, but the answers need it to be held by the 22nd.
+    assert texts(page, "//*[@data-milestone='consultation']/td[1]/small") == ["2 working days of slack"]
     review = texts(page, "//*[@data-critical-path]//li")[-2]
     assert review.startswith("Legal review 5 May")
     assert review.endswith("60 working days")
@@ -94,8 +97,12 @@ def test_the_approver_sees_that_a_60_day_review_misses_the_submission_date(draft
 @pytest.mark.parametrize(
     ("due", "expected"),
     [
-        ("working-days:4", "plans meet the submission date with 0 working days to spare."),
+        (
+            "working-days:4",
+            "plans meet the submission date with 0 working days to spare. “Sign and submit the plan” must",
+        ),
         ("working-days:5", "plans miss the submission date by 1 working day."),
+        ("working-days:60", "At most 4 working days fit for “<blink>Review”."),
         ("calendar-days:60", "They reach it on 6 July 2026"),
         ("", "Steps of unknown duration are not counted: <blink>Review"),
     ],
@@ -138,6 +145,13 @@ def test_a_broken_draft_says_why_it_has_no_dates(drafting):
     files[f"{PLAN}.bpmn"] = files[f"{PLAN}.bpmn"].replace(b'sourceRef="analysis"', b'sourceRef="missing"')
 
     assert "the path does not lead from start to end" in verdict(authors_page(drafting, files))
+
+
+def test_a_draft_that_gets_stuck_has_no_dates(drafting):
+    drawn = bpmn.process("own").start().exclusive("split").otherwise().parallel("join").end()
+    drawn.at("split").flow_if('=unit = "TH-52"').to("join")
+
+    assert "because a plan can get stuck" in verdict(authors_page(drafting, drawn.file()))
 
 
 def test_a_draft_is_not_blamed_for_a_delay_of_the_version_in_force(drafting):
@@ -214,4 +228,4 @@ def test_every_page_says_when_the_latest_safe_date_has_passed(drafting, days, ha
 def test_a_step_that_is_its_own_milestone_names_its_date_once(product):
     page = page_of(english(product.app, PLANNER), f"/plans/{product.open_cycle(['TH-52'])}/TH-52")
 
-    assert texts(page, "//*[@data-outlook]") == ["The latest safe date is 9 March 2026."]
+    assert texts(page, "//*[@data-outlook]") == ["Plan the work: The latest safe date is 9 March 2026."]

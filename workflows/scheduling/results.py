@@ -88,7 +88,7 @@ class Milestone:
     deadline: dt.date
     date: dt.date
     earliest: dt.date  # if its own task does not wait for the deadline
-    slack: int  # from `earliest` to the deadline; negative if it is missed
+    slack: int  # from `earliest` to the deadline, less what later shipped steps need; negative if it is missed
     path: CriticalPath
     at_risk: bool  # it follows a missed milestone, so it is met only if the steps between make up the delay
 

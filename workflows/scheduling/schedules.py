@@ -58,6 +58,8 @@ def _milestones(timing: Timing, steps: Mapping[Node, StepDates]) -> Iterator[Mil
             earliest = max(prompt.end[node] for node in nodes)
             at_risk = not missed.isdisjoint(walk_from(nodes, timing.awaited.__getitem__))
         slack, path = context.slack(earliest, deadline), _critical_path(timing, last, steps)
+        if code in timing.targets and not timing.observed:  # The shipped steps after it need the remaining days.
+            slack = min(slack, max(0, context.slack(earliest, timing.targets[code])))
         yield Milestone(code, name, deadline, timing.end[last], earliest, slack, path, at_risk)
 
 

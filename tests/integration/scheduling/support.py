@@ -20,9 +20,7 @@ def with_review(days, before="sign_submission", process="provincial-plan"):
     """Return the files of a shipped process, with an approval added for some working days or a due date rule."""
     if not days:
         return bundle(process)
-    step = NewStep(
-        name="Legal review", role="nesdc", due="working-days:99", approval=True
-    )
+    step = NewStep(name="Legal review", role="nesdc", due="working-days:99", approval=True)
     files = insert_step(bundle(process), f"{process}.bpmn", step, before=before).files
     rule = days if isinstance(days, str) else f"working-days:{days}"
     return {name: content.replace(step.due.encode(), rule.encode()) for name, content in files.items()}

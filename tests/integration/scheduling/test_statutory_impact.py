@@ -45,13 +45,15 @@ def test_every_date_equals_that_of_a_trial_run(product, days, before):
         steps = impact.processes[0].comparisons[0].after.steps
         own = [one for one in steps if one.process_id != "national-review" and one.source is not Source.NOTICE]
         ends = {one.element_id: one.end for one in own}
+        finish = {key: ends[key] for key in ("draft", "hold_meeting")}  # planned ahead of their cycle dates
+        due = dt.date(2026, 5, 11)  # An ISO period can end on a Sunday, on which nobody signs.
         script = Script(
             begins=noon(product.day()), variables=planning_data(read.session, "TH-52", cycle, product.day())
         )
         with played(lend(read, draft), script, seconds=200) as trial:
             real = play(
                 trial,
-                finish={key: ends[key] for key in ("draft", "hold_meeting")},  # planned ahead of their cycle dates
+                finish=finish | {"sign_submission": lambda opened: max(due, DaysOff().next_working(opened))},
                 values={"meeting_date": ends["hold_meeting"], "edition": 1},
                 outcome_on=milestones(impact)["notification"].after.date,
             )
@@ -61,7 +63,7 @@ def test_every_date_equals_that_of_a_trial_run(product, days, before):
     assert len(real) == 16 + bool(days)
     ((opened, signed),) = ((start, end) for element, start, _due, end in real if element == "sign_submission")
     submission = milestones(impact)["submission"].after
-    assert (submission.earliest, submission.date) == (opened, signed)
+    assert (submission.earliest, submission.date) == (DaysOff().next_working(opened), signed)
 
 
 @pytest.mark.parametrize("process", ORDER)

@@ -9,12 +9,12 @@ from dataclasses import dataclass
 from flask import url_for
 from flask_babel import gettext as _
 
-from engine import Bundle
+from engine import Bundle, Problem, Severity, StuckProblem
 from web.core.composition import Reading
 from web.core.visibility import sight
 from web.processes.deadline_impact.timeline import Axis
 from web.processes.deadline_impact.verdicts import Level, Summary, has_changed, not_calculable, summarise
-from workflows.scheduling.impact import bundles_impact
+from workflows.scheduling.impact import bundles_impact, draft_impact
 from workflows.scheduling.results import (
     Basis,
     Comparison,
@@ -93,11 +93,13 @@ class ImpactView:
     cycle_name: str = ""
 
 
-def impact_view(read: Reading, bundles: Sequence[Bundle]) -> ImpactView:
+def impact_view(read: Reading, bundles: Sequence[Bundle], problems: Sequence[Problem] = ()) -> ImpactView:
     """Calculate what deploying these processes would do to the deadlines."""
     impact = bundles_impact(read, bundles, sight())
     if impact.reason is not None:
         return ImpactView(not_calculable(impact.reason, impact.reason_element))
+    if any(isinstance(one, StuckProblem) and one.severity is Severity.ERROR for one in problems):
+        return ImpactView(Summary(Level.WARNING, _("The deadline impact is unknown, because a plan can get stuck.")))
     processes = [
         ProcessView(process, [_comparison(one, process.start) for one in process.comparisons])
         for process in impact.processes
@@ -114,6 +116,15 @@ def impact_view(read: Reading, bundles: Sequence[Bundle]) -> ImpactView:
         undated=list(dict.fromkeys(undated)),
         cycle_name=impact.cycle_name,
     )
+
+
+def deadline_warning(read: Reading, draft_id: int, problems: Sequence[Problem]) -> str:
+    """Return the editor's one-line verdict by due dates, if a draft without errors endangers a deadline."""
+    if any(one.severity is Severity.ERROR for one in problems):
+        return ""
+    summaries = (summarise(one.comparisons[0]) for one in draft_impact(read, draft_id).processes)
+    worst = max(summaries, key=lambda one: one.level, default=None)
+    return f"{worst.text} {worst.advice}".strip() if worst and worst.level >= Level.WARNING else ""
 
 
 def diagram_urls(read: Reading, view: ImpactView, draft_id: int, bundles: Sequence[Bundle]) -> Mapping[str, str]:

@@ -11,7 +11,7 @@ from flask_babel import gettext as _
 from flask_babel import ngettext
 
 from web.text.names import translated
-from workflows.scheduling.results import Comparison, Milestone, MilestoneChange, Reason, Verdict
+from workflows.scheduling.results import Comparison, Milestone, MilestoneChange, Reason, Source, Verdict
 
 SUBMISSION: Final = "submission"
 
@@ -32,18 +32,22 @@ class Summary:
     level: Level
     text: str
     milestone: Milestone | None = None
+    advice: str = ""
 
 
 def summarise(comparison: Comparison) -> Summary:
     """Return the most serious effect of a draft. A delay that the version in force already has raises no alarm."""
     changed = [one for one in comparison.milestones if has_changed(one)]
     if missed := _main(one for one in changed if one.verdict in {Verdict.NEWLY_MISSED, Verdict.LATER}):
-        return Summary(Level.MISSED, _missed(missed), missed.after)
+        return Summary(Level.MISSED, _missed(missed), missed.after, _days_that_fit(comparison))
     if skipped := _main(one for one in changed if one.after is None):
         text = _("With this draft, plans no longer reach “%(name)s”.", name=translated(skipped.name))
         return Summary(Level.WARNING, text)
     if late := _main(one for one in changed if one.verdict is Verdict.ALREADY_LATE):
         return Summary(Level.WARNING, _missed(late), late.after)
+    if tight := _main(one for one in changed if _same_day_step(one)):
+        advice = _("“%(name)s” must be done on the day that it arrives.", name=translated(_same_day_step(tight)))
+        return Summary(Level.WARNING, _met(tight), tight.after, advice)
     if met := _main(changed):
         return Summary(Level.CHANGED, _met(met), met.after)
     return _duration(comparison)
@@ -72,6 +76,37 @@ def not_calculable(reason: Reason, element: str) -> Summary:
 def _main(changes: Iterable[MilestoneChange]) -> MilestoneChange | None:
     """Prefer the submission, because a plan that misses it also misses the national review."""
     return min(changes, key=lambda one: (one.code != SUBMISSION, one.deadline), default=None)
+
+
+def _same_day_step(change: MilestoneChange) -> str:
+    """Return the name of a milestone's own task if the draft leaves it no day."""
+    if change.after is None or change.after.slack or not change.after.path.steps:
+        return ""
+    last = change.after.path.steps[-1]
+    return last.name if last.source is Source.FIXED_DATE and not last.days else ""
+
+
+def _days_that_fit(comparison: Comparison) -> str:
+    """Say how long a step may take, if it is the only new or longer step that causes the delay."""
+    before = comparison.before
+    if before is None or any(one.missed for one in before.milestones):
+        return ""
+    days = {(step.process_id, step.element_id): step.days for step in before.steps if step.source is Source.PERIOD}
+    late = [step for step in comparison.after.steps if step.source is Source.PERIOD and (step.slack or 0) < 0]
+    new = [step for step in late if (step.process_id, step.element_id) not in days]
+    causes = new or [step for step in late if step.days > days[step.process_id, step.element_id]]
+    if len(causes) != 1:
+        return ""
+    name, fitting = translated(causes[0].name), causes[0].days + (causes[0].slack or 0)
+    if fitting <= 0:
+        return str(_("The calendar leaves no time for “%(name)s” at this place.", name=name))
+    text: str = ngettext(
+        "At most %(num)d working day fits for “%(name)s”.",
+        "At most %(num)d working days fit for “%(name)s”.",
+        fitting,
+        name=name,
+    )
+    return text
 
 
 def _deadline_name(change: MilestoneChange) -> str:

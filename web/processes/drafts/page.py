@@ -159,7 +159,7 @@ def draft_page(
         meanwhile=meanwhile_of(read, draft_id),
         is_update=read.drafts.offered_release(draft_id) is not None,
     )
-    deadlines = impact_view(read, bundles) if found.state in _WAITING else None
+    deadlines = impact_view(read, bundles, validated) if found.state in _WAITING else None
     return render_template(
         "processes/draft.html",
         deadlines=deadlines,

@@ -32,6 +32,7 @@ from web.core.people_picker import Offices
 from web.core.route_guards import requires_role
 from web.core.scope import serves_one_province
 from web.processes.blueprint import blueprint
+from web.processes.deadline_impact.page import deadline_warning
 from web.processes.drafts.archives import packed
 from web.processes.drafts.comments import comments_of, copy_comments
 from web.processes.drafts.merging import SameSteps, save_merged
@@ -71,6 +72,7 @@ def edit_draft(draft_id: int) -> str:
         files = read.drafts.files(draft_id)
         diagrams = diagrams_in(files)
         file = chosen_diagram(files, request.args.get("file", ""))
+        problems = read.deployments.check_proposed(files)
         settings = {
             "file": file,
             "revision": draft.revision,
@@ -90,7 +92,8 @@ def edit_draft(draft_id: int) -> str:
             "step": request.args.get("step", ""),  # from whose form or table somebody comes back
             "finding": request.args.get("finding", ""),  # which somebody wants to mend
             "pages": {name: url_for(f"processes.draft_{name}", draft_id=draft_id) for name in _BESIDE},
-            "problems": with_remedies(grouped_findings(read, read.deployments.check_proposed(files), files)),
+            "problems": with_remedies(grouped_findings(read, problems, files)),
+            "deadline": deadline_warning(read, draft_id, problems),
             "lanes": _lanes(read, draft_id, files),
             "xml": with_present_names(files[file], present_names()).decode("utf-8", "replace"),
         }
@@ -144,7 +147,10 @@ def save_draft(draft_id: int) -> tuple[Response, int]:
     merged = present[file].decode() if file in files and present[file] != files[file] else None
     with reading() as read:
         told = with_remedies(grouped_findings(read, problems, present))
-    return jsonify(revision=draft.revision, problems=told, known=known, lanes=lanes, merged=merged), 200
+        deadline = deadline_warning(read, draft_id, problems)
+    return jsonify(
+        revision=draft.revision, problems=told, deadline=deadline, known=known, lanes=lanes, merged=merged
+    ), 200
 
 
 @blueprint.post("/processes/drafts/<int:draft_id>/copy")

@@ -4,7 +4,7 @@ import { stuckPaths } from "./stuck-path.js";
 const WORDS = { field: "Open the field", mapping: "Open the field", change: "Choose another kind", remove: "Remove", draw: "Fix it", clean: "Fix it", mend: "Fix it", files: "Go to the files", law: "Cite the legal change" };
 const DRAWN = { to: "Draw a line to …", from: "Draw a line from …", end: "Let it end here", ends: "Add an end event", start: "Add a start event", "way out": "End instead of looping", twin: "Merge the two", dissolve: "Remove", outcome: "Draw its path", gather: "Connect that path here too" };
 
-/** Make `show(problems, file)`; without `mend` the draft can only be looked at, and there are no buttons. */
+/** Make `show(problems, file, deadline)`; without `mend` the draft can only be looked at, and there are no buttons. */
 export function startFindings({ modeler, place, mend, draft, files }) {
   const [list, count] = ["[data-findings]", "[data-findings-count]"].map((name) => place.querySelector(name));
   const shapes = modeler.get("elementRegistry");
@@ -67,7 +67,8 @@ export function startFindings({ modeler, place, mend, draft, files }) {
     return form;
   }
 
-  return (problems, file) => {
+  return (problems, file, deadline) => {
+    Object.assign(place.querySelector("[data-deadline-warning]"), { textContent: deadline, hidden: !deadline });
     for (const id of marked) for (const name of ["is-refused", "is-remarked"]) if (shapes.get(id)) board.removeMarker(id, name);
     overlays.remove({ type: "finding" });
     marked = [];
@@ -82,7 +83,7 @@ export function startFindings({ modeler, place, mend, draft, files }) {
       board.addMarker(shape.id, problem.refuses ? "is-refused" : "is-remarked");
       overlays.add(shape.id, "finding", { position: { top: -10, right: 12 }, html: badge(problem) });
     }
-    if (!problems.length) return void list.replaceChildren(Object.assign(document.createElement("li"), { textContent: translate("nothing to fix") }));
+    if (!problems.length && !deadline) return void list.replaceChildren(Object.assign(document.createElement("li"), { textContent: translate("nothing to fix") }));
     list.replaceChildren(...problems.map((problem) => line(problem, problem.file === file || !problem.file)));
   };
 }

@@ -69,9 +69,9 @@ async function start() {
       addresses: { save, copy, meanwhile, edit },
       state: place.querySelector("[data-save-state]"),
       conflict: document.querySelector("#draft-conflict"),
-      onChecked: ({ problems, known, lanes }) => {
+      onChecked: ({ problems, deadline, known, lanes }) => {
         showLanes(lanes);
-        show(problems, settings.file);
+        show(problems, settings.file, deadline);
         place.querySelector("[data-step-list][open]")?.dispatchEvent(new Event("diagram-kept")); // the list beside it follows
         if (JSON.stringify(known) === JSON.stringify(settings.known)) return;
         Object.assign(settings.known, known); // a step was added or has another form: conditions may ask for that now
@@ -89,7 +89,7 @@ async function start() {
     });
   }
   const show = startFindings({ modeler, place, mend, draft, files });
-  show(settings.problems, settings.file);
+  show(settings.problems, settings.file, settings.deadline);
   startTools(modeler, place, settings.file);
   startComments({ modeler, place, dialog: document.querySelector("#draft-comments"), saved });
   tellUndone(modeler, place.querySelector("[data-undone]"), settings.file);
