@@ -50,7 +50,7 @@ def other_unit(typed: str, unit: str) -> str:
     said = found[1].lower() if found else ""
     duration, kind = read_duration(typed), _kind_of_days(unit)
     if duration and kind:
-        return "" if duration.kind in {"", kind} else said or typed.strip()
+        return "" if duration.kind in {"", kind} and read_duration(typed, exact=True) else said or typed.strip()
     return said if unit and (duration or said in _KNOWN) and said != unit and not _same_days(said, unit) else ""
 
 
@@ -81,7 +81,7 @@ def _same_days(said: str, unit: str) -> bool:
 
 def _in_days(text: str, unit: str) -> str:
     """Convert a duration to the field's days. A range or a comparison only loses the words that mean those days."""
-    duration = read_duration(text)
+    duration = read_duration(text, exact=True)
     if duration and duration.kind in {"", _kind_of_days(unit)}:
         return str(duration.days)
     return _WORDS_AFTER_NUMBER.sub(lambda found: "" if _same_days(found[1], unit) else found[0], text)

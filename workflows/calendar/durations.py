@@ -41,10 +41,11 @@ class Duration:
     kind: str = ""
 
 
-def read_duration(typed: str) -> Duration | None:
+def read_duration(typed: str, *, exact: bool = False) -> Duration | None:
     """Read a text such as "5 working days", "๒ สัปดาห์ ๓ วัน" or "P10D". The caller checks the range and the kind.
 
     Return None if the text is not a whole number of days, or if it mixes working days with other units.
+    With `exact`, also return None for months and years, whose lengths vary.
     """
     # Some keyboards and PDF files write the vowel of ทำ as two characters.
     text = " ".join(typed.translate(_PLAIN).replace("\u0e4d\u0e32", "\u0e33").lower().split())
@@ -56,6 +57,8 @@ def read_duration(typed: str) -> Duration | None:
         return None
     lengths, kinds = zip(*(UNITS[unit] for _count, unit in terms), strict=True)
     if len(set(lengths)) < len(terms) or (WORKING in kinds and len(terms) > 1):
+        return None
+    if exact and max(lengths) > UNITS["week"][0]:
         return None
     return Duration(sign * sum(count * UNITS[unit][0] for count, unit in terms), next(filter(None, kinds), ""))
 
