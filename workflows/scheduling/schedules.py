@@ -56,7 +56,7 @@ def _milestones(timing: Timing, steps: Mapping[Node, StepDates]) -> Iterator[Mil
         if last not in missed:  # The time for which the milestone's own task waits for its date is free for other work.
             prompt = Timing(timing.nodes, context, {**timing.targets, code: dt.date.min}, timing.observed)
             earliest = max(prompt.end[node] for node in nodes)
-            at_risk = not missed.isdisjoint(walk_from(nodes, timing.awaited.__getitem__))
+            at_risk = any(node in missed for node in walk_from(nodes, timing.awaited.__getitem__))
         slack, path = context.slack(earliest, deadline), _critical_path(timing, last, steps)
         if code in timing.targets and not timing.observed:  # The shipped steps after it need the remaining days.
             slack = min(slack, max(0, context.slack(earliest, timing.targets[code])))

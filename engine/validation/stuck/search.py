@@ -72,7 +72,7 @@ def _drawn_dead_joins(graph: Graph) -> Iterator[Move]:
             path = [Visit(step)]
             while before := origins[path[-1].step]:
                 path.append(before)
-            fault = dead_join(step.graph, [Token(step.id, *origin.flows)])
+            fault = dead_join(step.graph, [Token(step.id, next(iter(origin.flows), ""))])
             yield ended(State((), Data(certain=False)), tuple(reversed(path)), fault)
             continue
         flows = {step.target(flow): (flow,) for flow in step.element.outgoing}

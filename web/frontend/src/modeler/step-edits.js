@@ -20,7 +20,7 @@ export function startStepEdits({ modeler, place, settings, saving }) {
   let busy = false;
 
   const tell = ({ html, message }) => {
-    Object.assign(result.firstElementChild, html ? { innerHTML: html } : { textContent: message ?? "" });
+    Object.assign(result.querySelector("[data-step-message]"), html ? { innerHTML: html } : { textContent: message ?? "" });
     result.hidden = !(html || message);
   };
   const answerOf = async (request) => {
