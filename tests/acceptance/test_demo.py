@@ -220,6 +220,8 @@ def test_the_history_has_one_clear_bottleneck_with_returns_and_escalations(engin
     assert slowest.waiting.median > slowest.working.median > 0
     collection = next(step for step in steps if step.element_id == "close_collection")
     assert (collection.completed, collection.open, collection.cancelled) == (7, 1, 0)
+    assert collection.kind == "wait"
+    assert next(step for step in steps if step.element_id == "await_outcome").total.count == 4  # one for each plan
     returns = {step.element_id: step.returns for step in steps if step.returns}
     assert returns == {"committee_resolution": 1, "sign_invitation": 2}
     assert any(level.level > 0 and 0 < level.acted < level.fired for level in levels)

@@ -8,6 +8,7 @@ from sqlalchemy import text
 from engine import ProcessEngine
 from tests.upgrades.conftest import Released
 from workflows.analytics import Selection, StepKind, refresh, step_report, visible_processes
+from workflows.plans.steps import CLOSING
 from workflows.plans.visibility import Sight
 
 TASKS = text(
@@ -24,10 +25,10 @@ def test_every_stored_task_is_counted_once(release, name, request):
         with engine.reading() as read:
             stored = {(key, step): (count - ended, ended) for key, step, count, ended in read.session.execute(TASKS)}
             counted = {
-                (key, step.element_id): (step.open, step.completed + step.cancelled + step.paper)
+                (key, step.element_id): (step.open, step.completed + step.timed_out + step.cancelled + step.paper)
                 for key in visible_processes(read, Sight("TH"))
                 for step in step_report(read, Selection(key, Sight("TH"))).steps
-                if step.process_id == key and step.kind is StepKind.TASK
+                if step.process_id == key and (step.kind is StepKind.TASK or (key, step.element_id) in CLOSING)
             }
 
     assert stored

@@ -13,6 +13,8 @@ from tests.support.product import Product
 from tests.support.slow_steps import product_with_history
 from tests.support.web import Office
 from web.analytics.words import TABS
+from workflows.analytics import refresh
+from workflows.organization.units import unit_names
 
 
 @pytest.fixture
@@ -45,7 +47,7 @@ def test_the_first_visit_names_the_slowest_step_and_counts_the_open_task(product
     tokens = {token["element"]: token for token in json.loads(found.xpath("//@data-tokens")[0])}
     assert (tokens["work_plan"]["marker"], tokens["work_plan"]["badges"][0]["text"]) == ("slow-4", "7")
     assert figures(page(browser, "/analytics?tab=waiting&unit=TH-52")) == ["3", "3", "4", "4", "1"]
-    assert "อย่างน้อย 8 วันทำการ" in page(browser, "/analytics?unit=TH-51").text_content()
+    assert "อย่างน้อย 8 วันทำการ (มีข้อมูลเพียง 1 รายการ)" in page(browser, "/analytics?unit=TH-51").text_content()
 
 
 def test_each_count_leads_to_that_many_cases_under_the_same_filter(product):
@@ -72,6 +74,37 @@ def test_a_governor_sees_only_the_own_province_and_no_person(product):
             assert "วางแผนงาน" in answer.text
             assert [word for word in ("TH-50", "TH-51", planner.name) if word in answer.text] == []
             assert "export" not in url or planner.actor.id not in answer.text
+
+
+def test_a_collection_is_a_wait_and_its_late_agencies_are_named(product):
+    browser, key = browser_of(product), "FY2571-NEW/TH-50"
+    group = product.task(key, "return_data").candidate_groups[0]
+    with product.engine.reading() as read:
+        (agency,) = unit_names(read.session, [group.partition("@")[2]]).values()
+    product.act(key, "close_collection", {"comment": "พ้นกำหนด"})
+
+    found = page(browser, "/analytics?unit=TH-50")
+
+    assert "ส่งข้อมูลให้จังหวัด" in found.find_class("lead-sentence")[0].text
+    assert figures(found, "return_data")[0] == "≥ 6"
+    url = "/analytics/cases?unit=TH-50&step=return_data&subset=timed_out"
+    assert agency.name_th in page(browser, url).text_content()
+    assert len(page(browser_of(product, group), url).xpath("//tbody//th/span")) == 1
+
+
+def test_a_level_that_was_skipped_for_a_short_task_did_not_fire(sqlite_url, tmp_path):
+    with closing(Product(sqlite_url, tmp_path)) as product:
+        form = {"id": "note", "type": "default", "components": [{"type": "textfield", "key": "note", "label": "Note"}]}
+        flow = process("own").start().user_task("check", form="note", groups="nesdc@TH", due='="working-days:3"').end()
+        product.engine.deploy({**flow.file(), "note.form": json.dumps(form).encode()})
+        product.engine.start("own")
+        product.engine.work()
+
+        found = page(browser_of(product), "/analytics?process=own&tab=escalations")
+
+        assert found.find_class("empty")
+        assert "ยังไม่มีงานที่ดำเนินการแล้วเสร็จ" in found.find_class("lead-sentence")[0].text
+        assert refresh(product.engine, batches=0)
 
 
 def test_invalid_parameters_give_no_server_error(product):

@@ -18,7 +18,10 @@ from web.core.pagination import PAGE_SIZE, offset_page, page_number
 from web.core.route_guards import signed_in
 from web.text.areas import area_name
 from web.text.ladders import when_words
+from web.text.template_texts import language
 from workflows.analytics import CasePage, Selection, Subset, escalation_cases, path_cases, step_cases
+from workflows.organization.titles import unit_name
+from workflows.organization.units import unit_names
 
 
 @dataclass(frozen=True, slots=True)
@@ -44,6 +47,7 @@ def cases() -> str:
         if page.number != page_number():
             found = figure.find(offset=page.offset, limit=PAGE_SIZE)
         keys = {key for row in found.rows if (key := row.plan_key or row.business_key)}
+        offices = unit_names(read.session, {row.office for row in found.rows if row.office})
         return render_template(
             "analytics/cases.html",
             words=words,
@@ -53,6 +57,7 @@ def cases() -> str:
             rows=found.rows,
             page=page,
             plans=composition().panels.subjects(read, sorted(keys)),
+            offices={code: unit_name(names, language=language()) for code, names in offices.items()},
             area_name=area_name,
         )
 

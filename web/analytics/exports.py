@@ -15,6 +15,7 @@ from web.core.cpu_slots import computing
 from web.core.http.downloads import download
 from web.core.route_guards import signed_in
 from web.text.ladders import diagram_for_reader
+from web.text.names import translated
 from workflows.analytics import event_log
 
 _MEDIA_TYPES: Final = {"xes": "application/xml", "csv": "text/csv"}
@@ -40,7 +41,7 @@ def export() -> Response:
         file = on_error.enter_context(TemporaryFile())
         with reading() as read:
             selection = read_filters(read).selection
-            file.writelines(part.encode() for part in event_log(read, selection, file_format))
+            file.writelines(part.encode() for part in event_log(read, selection, file_format, translate=translated))
         file.seek(0)
         on_error.pop_all()
     return download(file, f"{selection.process_id}.{file_format}", media_type)

@@ -9,7 +9,7 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from engine import Process
+from engine import ElementKind, Process
 from web.analytics.filters import Filters
 from web.analytics.words import days
 from web.text.names import translated
@@ -34,7 +34,7 @@ class Heatmap:
     """The steps of a report. The colours divide the slowest task's median into four equal ranges."""
 
     def __init__(self, report: StepReport, filters: Filters, process: Process) -> None:
-        bottleneck = report.bottleneck
+        self._process, bottleneck = process, report.bottleneck
         longest = max(int(bottleneck.total.median or 0) if bottleneck else 0, _LEVELS - 1)
         self._limits = [longest * level // _LEVELS for level in range(1, _LEVELS)]
         self.rows = [self._row(step, filters, process) for step in report.steps if _is_listed(step)]
@@ -42,6 +42,13 @@ class Heatmap:
         self.others = [row for row in self.rows if row.stats.kind is not StepKind.TASK]
         self.slowest = next((row for row in self.rows if row.stats is bottleneck), None)
         self._drawn = [row for row in self.rows if row.is_own and row.shape and row.stats.total.count]
+
+    @property
+    def longest_wait(self) -> Row | None:
+        """The wait with the longest median, if it is longer than the slowest task."""
+        task = (self.slowest.stats.total.median if self.slowest else None) or 0
+        waits = (row for row in self.others if row.stats.kind is StepKind.WAIT and not self._only_listens(row))
+        return next((row for row in waits if (row.stats.total.median or 0) > task), None)
 
     @property
     def legend(self) -> list[str]:
@@ -59,6 +66,13 @@ class Heatmap:
     def tokens(self) -> Sequence[dict[str, object]]:
         """The colour and the linked median of each step, for the diagram viewer."""
         return [{"element": row.shape, "marker": f"slow-{row.level}", "badges": [_badge(row)]} for row in self._drawn]
+
+    def _only_listens(self, row: Row) -> bool:
+        """Tell whether a wait always starts again, like the one for late input. Such a wait delays nothing."""
+        flows, elements = self._process.flows.values(), self._process.elements
+        before = {flow.source for flow in flows if flow.target == row.shape}
+        after = {flow.target for flow in flows if flow.source == row.shape}
+        return any(elements[key].kind is ElementKind.PARALLEL_GATEWAY for key in before & after)
 
     def _row(self, step: StepStats, filters: Filters, process: Process) -> Row:
         is_own, median = step.process_id == process.id, step.total.median

@@ -40,21 +40,22 @@ def steps(*, process: str, as_json: bool, **filters: Any) -> None:
     """Show how long each step of PROCESS takes, slowest task first.
 
     PROCESS is a process ID, such as provincial-plan. Times are in working days, and the steps of called processes are
-    included. Open steps count as unfinished. Cancelled steps and steps recorded from paper are counted separately.
+    included. Open and timed-out steps count as unfinished. Cancelled steps and paper steps are counted separately.
     """
     from workflows.analytics import step_report
+    from workflows.translations.custom import current_catalogue
 
     with _history(process, **filters) as (read, selection):
-        report = step_report(read, selection)
+        report, names = step_report(read, selection), current_catalogue(read.session)
     if as_json:
         say_json([_json_row(step) for step in report.steps])
     elif not report.steps:
         say(f"No steps of {process} have run" + (" that match these filters." if any(filters.values()) else " yet."))
     else:
         numbers = ("Count", "Median", "P90", "Waiting", "Working")
-        rows = (_table_row(step, process) for step in report.steps)
+        rows = (_table_row(step, names.find(step.name) or step.name, process) for step in report.steps)
         table(f"{process}, in working days", ("Step", "Kind", *numbers, "Notes"), rows, right=numbers)
-        say("Waiting and working times are medians. ≥ marks a lower bound, because steps are still open.")
+        say("Waiting and working times are medians. ≥ marks a lower bound, because steps are unfinished.")
 
 
 @command.command()
@@ -100,7 +101,7 @@ def _history(
 
 
 def _json_row(step: StepStats) -> dict[str, object]:
-    counts = ("completed", "open", "cancelled", "paper", "returns", "rework", "rework_days")
+    counts = ("completed", "open", "timed_out", "cancelled", "paper", "returns", "rework", "rework_days")
     return {
         **{name: getattr(step, name) for name in ("process_id", "element_id", "name", "kind")},
         **_json_spread(step.total),
@@ -120,16 +121,17 @@ def _json_spread(spread: Spread) -> dict[str, object]:
     }
 
 
-def _table_row(step: StepStats, process: str) -> tuple[object, ...]:
-    notes = ("open", "cancelled", "paper", "returns", "rework")
+def _table_row(step: StepStats, title: str, process: str) -> tuple[object, ...]:
+    notes = ("open", "timed_out", "cancelled", "paper", "returns", "rework")
+    key = step.element_id if step.process_id == process else f"{step.process_id}: {step.element_id}"
     return (
-        step.element_id if step.process_id == process else f"{step.element_id} ({step.process_id})",
+        key if title == step.element_id else f"{title} ({key})",
         step.kind,
         step.total.count,
         _days(step.total.median, at_least=step.total.median_at_least),
         _days(step.total.p90, at_least=step.total.p90_at_least),
         *(_days(spread.median, at_least=spread.median_at_least) for spread in (step.waiting, step.working)),
-        ", ".join(f"{name}: {getattr(step, name)}" for name in notes if getattr(step, name)),
+        ", ".join(f"{name.replace('_', ' ')}: {getattr(step, name)}" for name in notes if getattr(step, name)),
     )
 
 

@@ -6,20 +6,23 @@ from typing import TYPE_CHECKING, Any, Final
 
 from sqlalchemy import ColumnElement, Row, Select, func, select
 
+from engine import read_variables
 from workflows.analytics.models import CaseFact, EscalationFact, StepFact
-from workflows.analytics.results import CasePage, CaseRow, StepKind, Subset
+from workflows.analytics.owners import area_of, task_unit
+from workflows.analytics.results import MEASURED_STATES, CasePage, CaseRow, StepKind, Subset
 from workflows.analytics.selection import Scope, Selection
-from workflows.analytics.sources import INSTANCES
+from workflows.analytics.sources import INSTANCES, TASKS
 from workflows.analytics.working_days import WorkingDays
 from workflows.plans.models import Document
+from workflows.plans.visibility import Sight
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
 _LARGEST_PAGE: Final = 500
-_MEASURED: Final = StepFact.state.in_([Subset.COMPLETED, Subset.OPEN])
+_MEASURED: Final = StepFact.state.in_(MEASURED_STATES)
 _SUBSETS: Final[dict[Subset, ColumnElement[bool]]] = {
-    **{state: StepFact.state == state for state in (Subset.COMPLETED, Subset.OPEN, Subset.CANCELLED, Subset.PAPER)},
+    **{state: StepFact.state == state for state in (*MEASURED_STATES, Subset.CANCELLED, Subset.PAPER)},
     Subset.MEASURED: _MEASURED,
     Subset.RETURNS: StepFact.is_return.is_(True),
     Subset.REWORK: _MEASURED & StepFact.is_rework,
@@ -91,11 +94,14 @@ def path_cases(read: UnitOfWork, selection: Selection, key: str = "", *, offset:
 def _step_page(read: UnitOfWork, scope: Scope, wanted: Select[Any], offset: int, limit: int) -> CasePage:
     rows, count = _page(read, wanted.order_by(*_SLOWEST_FIRST), offset, limit)
     days, cases = WorkingDays(read.session), []
+    offices = _offices(read, scope.sight, {row.task_id for row, _case in rows} - {None})
     for row, case in rows:
         total, waiting = row.total_days, row.waiting_days
-        if row.ended_at is None:
-            total, waiting = days.of_step(row.area, row.started_at, row.claimed_at, read.now)
-        was_worked_on = total is not None and row.kind == StepKind.TASK and (row.claimed_at or row.ended_at)
+        if row.state in (Subset.OPEN, Subset.TIMED_OUT):
+            total, waiting = days.of_step(row.area, row.started_at, row.claimed_at, row.ended_at or read.now)
+        was_worked_on = (
+            total is not None and row.kind == StepKind.TASK and (row.claimed_at or row.state == Subset.COMPLETED)
+        )
         cases.append(
             CaseRow(
                 **_identity(row, case),
@@ -107,11 +113,19 @@ def _step_page(read: UnitOfWork, scope: Scope, wanted: Select[Any], offset: int,
                 element_id=row.element_id,
                 name=scope.name(row.process_id, row.element_id),
                 task_id=None if row.task_id is None else str(row.task_id),
+                office=offices.get(row.task_id, ""),
                 is_return=row.is_return,
                 is_rework=row.is_rework,
             )
         )
     return CasePage(tuple(cases), count)
+
+
+def _offices(read: UnitOfWork, sight: Sight, task_ids: set[int]) -> dict[int, str]:
+    """Return the agency of each task that has one. An agency is not told how long another one took."""
+    tasks = read.session.execute(select(TASKS.c.id, TASKS.c.candidate_groups).where(TASKS.c.id.in_(task_ids)))
+    units = {key: task_unit(read_variables(groups or "[]")) for key, groups in tasks}
+    return {key: unit for key, unit in units.items() if area_of(unit) != unit and (sight.upward or unit == sight.seat)}
 
 
 def _page(

@@ -65,6 +65,15 @@ class Diagram:
         comes_back = not own.isdisjoint(_reach(self._following, [flow.target], set()))
         return comes_back and any(self._has_work(elements[key]) for key in before_waiting)
 
+    def corrections(self, flow: SequenceFlow, visited: Iterable[str]) -> set[str]:
+        """Return the steps that a returning flow adds before it reaches a visited element or the next choice."""
+        elements = self.process.elements
+        choices = {
+            key for key, one in elements.items() if len(one.outgoing) > 1 and one.kind is ElementKind.EXCLUSIVE_GATEWAY
+        }
+        added = _reach(self._following, [flow.target], {*visited, *choices}) & self._in_loops
+        return {key for key in elements if any(one.id in added for one in self.enclosing(key))}
+
     def _has_work(self, element: Element) -> bool:
         inside = (self.process.elements[key] for key in self.process.children.get(element.id, ()))
         return element.kind in (ElementKind.USER_TASK, ElementKind.CALL_ACTIVITY) or any(map(self._has_work, inside))

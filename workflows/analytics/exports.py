@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
+from functools import cache
 from itertools import chain, groupby
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
@@ -63,19 +64,25 @@ class _Event(NamedTuple):
     rework: str
 
 
-def event_log(read: UnitOfWork, selection: Selection, file_format: str) -> Iterator[str]:
+def event_log(
+    read: UnitOfWork, selection: Selection, file_format: str, *, translate: Callable[[str], str] = str
+) -> Iterator[str]:
     """Check the selection, and return the log in pieces. Keep the unit of work open while you read them.
+
+    `translate` turns the name of a step into the name of its activity.
 
     Raises:
         InvalidArgument: The format is neither `xes` nor `csv`.
     """
     if file_format not in ("xes", "csv"):
         raise InvalidArgument(f"There is no format {file_format!r}. Use xes or csv.")
-    traces = _traces(read, Scope(read, selection), selection.version)
+    traces = _traces(read, Scope(read, selection), selection.version, cache(translate))
     return _xes(traces) if file_format == "xes" else csv_lines(chain([_Event._fields], chain.from_iterable(traces)))
 
 
-def _traces(read: UnitOfWork, scope: Scope, version: int | None) -> Iterator[list[_Event]]:
+def _traces(
+    read: UnitOfWork, scope: Scope, version: int | None, translate: Callable[[str], str]
+) -> Iterator[list[_Event]]:
     tree = scope.tree.c
     wanted = (
         select(StepFact.__table__, tree.top_id, tree.unit, tree.region, Cycle.code.label("cycle"))
@@ -87,7 +94,9 @@ def _traces(read: UnitOfWork, scope: Scope, version: int | None) -> Iterator[lis
         wanted = wanted.where(or_(StepFact.version == version, tree.instance_id != tree.top_id))
     with read.session.connection().execute(wanted.execution_options(yield_per=1_000)) as rows:
         for _case, steps in groupby(rows, lambda row: row.top_id):
-            events = (event for row in steps for event in _events(row, scope.name(row.process_id, row.element_id)))
+            events = (
+                event for row in steps for event in _events(row, translate(scope.name(row.process_id, row.element_id)))
+            )
             yield sorted(events, key=lambda event: event.timestamp)
 
 
@@ -97,7 +106,7 @@ def _events(row: Row[Any], name: str) -> Iterator[_Event]:
     moments: dict[str, dt.datetime | None] = {
         "schedule": row.started_at,
         "start": started,
-        cancelled if row.state == Subset.CANCELLED else "complete": row.ended_at,
+        cancelled if row.state in (Subset.CANCELLED, Subset.TIMED_OUT) else "complete": row.ended_at,
     }
     step = (
         f"{row.instance_id}-{row.number}", row.process_id, str(row.version), row.element_id, row.kind, row.cycle or "",

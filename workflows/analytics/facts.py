@@ -5,7 +5,7 @@ from __future__ import annotations
 import hashlib
 import json
 from collections import defaultdict
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 from itertools import zip_longest
 from typing import TYPE_CHECKING, Any, Final
 
@@ -14,7 +14,7 @@ from sqlalchemy import Row, delete, insert, select
 from engine import Base
 from workflows.analytics.diagrams import Diagrams
 from workflows.analytics.models import CaseFact, EscalationFact, PathFact, StepFact
-from workflows.analytics.owners import Owner, Owners, Papers, area_of, read_papers
+from workflows.analytics.owners import Owner, Owners, Papers, area_of, read_papers, task_unit
 from workflows.analytics.results import StepKind, Subset
 from workflows.analytics.sources import Source, read_sources
 from workflows.analytics.trace import Execution, Trace, state_of
@@ -41,8 +41,8 @@ def derive(uow: UnitOfWork, ids: Collection[int], calendar_revision: int) -> Non
     ]
     for table in (CaseFact, StepFact, EscalationFact):
         session.connection().execute(delete(table).where(table.instance_id.in_(ids)))
-    repeated = select(StepFact.child_id).where(StepFact.child_id.in_(ids), StepFact.is_rework)
-    batch = _Batch(WorkingDays(session), read_papers(session, owners), set(session.scalars(repeated)))
+    calls = select(StepFact.child_id, StepFact.is_rework, StepFact.state).where(StepFact.child_id.in_(ids))
+    batch = _Batch(WorkingDays(session), read_papers(session, owners), session.execute(calls).all())
     for source, trace, owner in zip(sources, traces, owners, strict=True):
         batch.add_case(source, trace, owner, calendar_revision)
         batch.add_steps(source, trace, owner)
@@ -54,16 +54,18 @@ def derive(uow: UnitOfWork, ids: Collection[int], calendar_revision: int) -> Non
 
 
 def _task_area(step: Execution) -> str | None:
-    return area_of(step.groups[0].rpartition("@")[2]) if step.groups and "@" in step.groups[0] else None
+    return area_of(unit) if (unit := task_unit(step.groups)) else None
 
 
 class _Batch:
     """Collects the rows to insert."""
 
-    def __init__(self, days: WorkingDays, papers: Papers, repeated_calls: set[int | None]) -> None:
+    def __init__(self, days: WorkingDays, papers: Papers, calls: Sequence[Row[int | None, bool, str]]) -> None:
         self.rows: defaultdict[type[Base], list[dict[str, object]]] = defaultdict(list)
         self.paths: dict[str, dict[str, object]] = {}
-        self._days, self._papers, self._repeated_calls = days, papers, repeated_calls
+        self._days, self._papers = days, papers
+        self._repeated_calls = {call.child_id for call in calls if call.is_rework}
+        self._timed_out_calls = {call.child_id for call in calls if call.state == Subset.TIMED_OUT}
 
     def add_case(self, source: Source, trace: Trace, owner: Owner, calendar_revision: int) -> None:
         instance, flows = source.instance, sorted(trace.flows)
@@ -97,10 +99,13 @@ class _Batch:
         for number, step in enumerate(trace.executions):
             key = {"instance_id": instance_id, "number": number, "version": step.version}
             area = _task_area(step) or owner.unit
-            state = Subset.PAPER if self._is_from_paper(step, owner) else step.state
+            state = self._state(step, source.instance, owner)
             total = waiting = None
-            if state is Subset.COMPLETED and step.ended_at is not None:
+            if state in (Subset.COMPLETED, Subset.TIMED_OUT) and step.ended_at is not None:
                 total, waiting = self._days.of_step(area, step.started_at, step.claimed_at, step.ended_at)
+            if state is Subset.TIMED_OUT:
+                self._timed_out_calls.add(step.child_id)
+                waiting = waiting if step.claimed_at else None
             is_rework = step.is_rework or instance_id in self._repeated_calls
             if is_rework:
                 self._repeated_calls.add(step.child_id)
@@ -124,13 +129,17 @@ class _Batch:
                 for event, following in zip_longest(events, events[1:])
             )
 
-    def _is_from_paper(self, step: Execution, owner: Owner) -> bool:
+    def _state(self, step: Execution, instance: Row[Any], owner: Owner) -> Subset:
         if step.ended_at is None:
-            return False
-        if step.kind is StepKind.TASK and not step.closed_itself:
-            return str(step.task_id) in self._papers.tasks
-        entered = (owner.cycle_id, owner.unit, day_of(step.ended_at))
-        return step.state is Subset.COMPLETED and entered in self._papers.days
+            return step.state
+        is_task = step.kind is StepKind.TASK and not step.closed_itself
+        if is_task and str(step.task_id) in self._papers.tasks:
+            return Subset.PAPER
+        is_paper_day = (owner.cycle_id, owner.unit, day_of(step.ended_at)) in self._papers.days
+        if step.state is Subset.COMPLETED:
+            return Subset.PAPER if is_paper_day and not is_task else step.state
+        with_caller = instance.id in self._timed_out_calls and step.ended_at == instance.ended_at
+        return Subset.TIMED_OUT if (step.timed_out or with_caller) and not is_paper_day else step.state
 
     def _acted(self, step: Execution, area: str, event: Row[Any], following: Row[Any] | None) -> bool:
         completion = [step.ended_at] if step.state is Subset.COMPLETED and step.ended_at else []

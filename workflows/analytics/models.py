@@ -50,7 +50,7 @@ class PathFact(Base):
 
 
 class StepFact(Base):
-    """One execution of a step. Only completed ones store durations, because those of open ones grow daily."""
+    """One execution of a step. Only completed and timed-out ones store durations, because open ones grow daily."""
 
     __tablename__ = "analytics_step"
     __table_args__ = (
@@ -73,7 +73,7 @@ class StepFact(Base):
     claimed_at: Mapped[Moment | None]
     ended_at: Mapped[Moment | None]
     total_days: Mapped[int | None]
-    waiting_days: Mapped[int | None]
+    waiting_days: Mapped[int | None]  # None if the step timed out unclaimed
     is_return: Mapped[bool]
     is_rework: Mapped[bool]
 

@@ -40,6 +40,11 @@ def area_of(unit: str) -> str:
     return home_of(areas_or_nation(unit)[-1])
 
 
+def task_unit(groups: Sequence[str]) -> str:
+    """Return the unit of a task's first candidate group, or an empty string if it names none."""
+    return groups[0].partition("@")[2] if groups else ""
+
+
 class Owners:
     """The owners of a batch of instances. Ask for callers before the instances that they called."""
 

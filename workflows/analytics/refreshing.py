@@ -18,10 +18,9 @@ from sqlalchemy.orm import Session
 from engine import DatabaseUnavailable
 from workflows.analytics.facts import derive
 from workflows.analytics.models import CaseFact, EscalationFact, StepFact
-from workflows.analytics.sources import INSTANCES
+from workflows.analytics.sources import INSTANCES, LEVEL_FIRED
 from workflows.calendar.models import CalendarRevision, Holiday
 from workflows.clocks.models import Clock, ClockEvent
-from workflows.clocks.states import ClockEventKind
 
 if TYPE_CHECKING:
     from engine import ProcessEngine
@@ -118,7 +117,7 @@ def _outdated(session: Session, batches: int | None = None, *, among: list[int] 
     )
     new_events = select(func.count()).where(
         ClockEvent.clock_id == Clock.id,
-        ClockEvent.kind == ClockEventKind.RUNG,
+        LEVEL_FIRED,
         ~derived.correlate(Clock, ClockEvent).exists(),
     )
     escalated = select(Clock.instance_id).where(

@@ -7,6 +7,7 @@ import math
 from collections import Counter
 from dataclasses import dataclass
 from enum import StrEnum
+from typing import Final
 
 from workflows.deadlines.survival import Durations
 
@@ -16,19 +17,23 @@ class StepKind(StrEnum):
 
     TASK = "task"  # a user task
     CALL = "call"  # a called process as a whole
-    WAIT = "wait"  # a message, timer, signal or external job
+    WAIT = "wait"  # a message, timer, signal or external job, or the replies to a collection
 
 
 class Subset(StrEnum):
-    """The executions behind one figure. `COMPLETED`, `OPEN`, `CANCELLED` and `PAPER` are also their states."""
+    """The executions behind one figure. The values from `COMPLETED` to `PAPER` are also their states."""
 
-    MEASURED = "measured"  # completed or open
+    MEASURED = "measured"  # completed, open or timed out
     COMPLETED = "completed"
     OPEN = "open"
+    TIMED_OUT = "timed_out"  # cancelled by a timer, or because its collection was closed
     CANCELLED = "cancelled"
     PAPER = "paper"
     RETURNS = "returns"
     REWORK = "rework"
+
+
+MEASURED_STATES: Final = (Subset.COMPLETED, Subset.OPEN, Subset.TIMED_OUT)
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,7 +74,7 @@ def _median(durations: Durations) -> float | None:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class StepStats:
-    """The figures of one step. `total.count` is `completed` plus `open`."""
+    """The figures of one step. `total.count` is the sum of `completed`, `open` and `timed_out`."""
 
     process_id: str
     element_id: str
@@ -80,6 +85,7 @@ class StepStats:
     working: Spread
     completed: int
     open: int
+    timed_out: int
     cancelled: int
     paper: int
     returns: int
@@ -145,6 +151,7 @@ class CaseRow:
     element_id: str = ""
     name: str = ""
     task_id: str | None = None
+    office: str = ""  # the code of the agency that had the task, if the reader may know it
     is_return: bool = False
     is_rework: bool = False
 

@@ -62,7 +62,7 @@ class Scope:
     """
 
     def __init__(self, read: UnitOfWork, selection: Selection) -> None:
-        self.diagrams = Diagrams(read)
+        self.diagrams, self.sight = Diagrams(read), selection.sight
         self._read, self._selection = read, selection
         if not selection.process_id.isprintable() or not self.diagrams.versions(selection.process_id):
             message = f"There is no process {selection.process_id!r}. Use the ID of a deployed process."

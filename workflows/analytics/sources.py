@@ -8,7 +8,7 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from typing import Any, Final
 
-from sqlalchemy import Executable, Row, case, select, text
+from sqlalchemy import Executable, Row, case, or_, select, text
 from sqlalchemy.orm import Session
 
 from engine import Base, JobKind, read_variables
@@ -17,17 +17,23 @@ from workflows.clocks.states import ClockEventKind
 
 INSTANCES: Final = Base.metadata.tables["bpm_process_instance"]
 DEFINITIONS: Final = Base.metadata.tables["bpm_process_definition"]
-_I, _D = INSTANCES.c, DEFINITIONS.c
-_T, _H, _J = (Base.metadata.tables[name].c for name in ("bpm_task", "bpm_history", "bpm_job"))
+TASKS: Final = Base.metadata.tables["bpm_task"]
+_I, _D, _T = INSTANCES.c, DEFINITIONS.c, TASKS.c
+_H, _J = (Base.metadata.tables[name].c for name in ("bpm_history", "bpm_job"))
 
 WAIT_ENDINGS: Final = ("message_received", "signal_received", "timer_fired", "job_finished", "job_threw_error")
 MIGRATIONS: Final = ("instance_migrated", "migration_undone")
 ACTIONS: Final = ("task_claimed", "task_assigned", "task_due_changed")
 _WITH_DETAILS: Final = (
     *("instance_started", "element_entered", "child_completed", "task_created", "task_completed", "task_reopened"),
+    "task_cancelled",
     *MIGRATIONS,
     *ACTIONS,
 )
+LEVEL_FIRED: Final = (ClockEvent.kind == ClockEventKind.RUNG) & or_(
+    ClockEvent.planned_at > Clock.started_at, ClockEvent.told != "{}"
+)
+"""A level whose day had passed when the task opened is recorded too, but usually sends nothing."""
 _OPEN_JOB: Final = text("state IN ('waiting', 'locked', 'failed')")  # as in the partial index
 
 
@@ -94,7 +100,7 @@ def read_sources(session: Session, ids: Collection[int]) -> list[Source]:
     escalations = by_instance(
         select(_T.instance_id, Clock.task_id, ClockEvent.id, ClockEvent.at, ClockEvent.rung)
         .where(_T.instance_id.in_(ids), Clock.task_id == _T.id, ClockEvent.clock_id == Clock.id)
-        .where(ClockEvent.kind == ClockEventKind.RUNG)
+        .where(LEVEL_FIRED)
         .order_by(ClockEvent.id)
     )
     return [

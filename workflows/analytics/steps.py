@@ -9,9 +9,10 @@ from typing import TYPE_CHECKING
 from sqlalchemy import ColumnElement, func, select
 
 from workflows.analytics.models import HISTOGRAM, CaseFact, StepFact
-from workflows.analytics.results import Spread, StepKind, StepReport, StepStats, Subset
+from workflows.analytics.results import MEASURED_STATES, Spread, StepKind, StepReport, StepStats, Subset
 from workflows.analytics.selection import Scope, Selection, visible_cases
 from workflows.analytics.working_days import WorkingDays
+from workflows.plans.steps import CLOSING
 from workflows.plans.visibility import Sight
 
 if TYPE_CHECKING:
@@ -61,23 +62,26 @@ class _Tally:
         self.waiting.ended[waiting] += count
         self.working.ended[total - waiting] += count
 
-    def add_open(self, total: int, waiting: int, count: int, *, is_claimed: bool) -> None:
+    def add_unfinished(self, total: int, waiting: int, count: int, *, is_claimed: bool) -> None:
         self.total.unfinished[total] += count
         (self.waiting.ended if is_claimed else self.waiting.unfinished)[waiting] += count
         if is_claimed:
             self.working.unfinished[total - waiting] += count
 
     def stats(self, process_id: str, element_id: str, name: str) -> StepStats:
+        # A task that closes a collection stays open while others reply, so its owner is not the one who is slow.
+        kind = StepKind.WAIT if (process_id, element_id) in CLOSING else StepKind(self.kind)
         return StepStats(
             process_id=process_id,
             element_id=element_id,
             name=name,
-            kind=StepKind(self.kind),
+            kind=kind,
             total=self.total.spread(),
             waiting=self.waiting.spread(),
             working=self.working.spread() if self.kind == StepKind.TASK else Spread(),
             completed=self.states[Subset.COMPLETED],
             open=self.states[Subset.OPEN],
+            timed_out=self.states[Subset.TIMED_OUT],
             cancelled=self.states[Subset.CANCELLED],
             paper=self.states[Subset.PAPER],
             returns=self.returns,
@@ -97,11 +101,13 @@ def _tally(read: UnitOfWork, processes: Collection[str], wanted: ColumnElement[b
         tally = tallies[process_id, element_id]
         tally.kind = kind
         tally.states[state] += count
-        if total is not None:
+        if state == Subset.TIMED_OUT:
+            tally.add_unfinished(total, total if waiting is None else waiting, count, is_claimed=waiting is not None)
+        elif total is not None:
             tally.add_completed(total, waiting, count)
         if is_return:
             tally.returns += count
-        if is_rework and state in (Subset.COMPLETED, Subset.OPEN):
+        if is_rework and state in MEASURED_STATES:
             tally.rework += count
             tally.rework_days += (total or 0) * count
 
@@ -111,7 +117,7 @@ def _tally(read: UnitOfWork, processes: Collection[str], wanted: ColumnElement[b
     for count, area, process_id, element_id, started_at, claimed_at, is_rework in rows:
         total, waiting = days.of_step(area, started_at, claimed_at, read.now)
         tally = tallies[process_id, element_id]
-        tally.add_open(total, waiting, count, is_claimed=claimed_at is not None)
+        tally.add_unfinished(total, waiting, count, is_claimed=claimed_at is not None)
         if is_rework:
             tally.rework_days += total * count
     return tallies

@@ -16,6 +16,7 @@ from workflows.plans.states import Outcome
 from workflows.plans.steps import CLOSING
 
 _ENDED: Final = {"completed": Subset.COMPLETED, "cancelled": Subset.CANCELLED}
+_CONSEQUENCES: Final = ("element_entered", "element_cancelled", "variables_changed")
 
 
 def state_of(stored: str) -> Subset:
@@ -40,6 +41,7 @@ class Execution:
     part: str = ""
     is_job: bool = False
     closed_itself: bool = False
+    timed_out: bool = False
     is_return: bool = False
     is_rework: bool = False
     actions: list[dt.datetime] = field(default_factory=list)
@@ -67,6 +69,10 @@ class Trace:
         self._repairs = {entry.at for entry in source.history if entry.kind == "instance_repaired"}
         self._returned_by = ""  # the step whose outcome was `return`, until the instance has gone back
         self._last: Execution | None = None
+        self._has_new_work = False  # whether a task, call or branch has started since a wait last ended
+        self._corrections: set[str] = set()
+        self._timed_out: set[tuple[str, dt.datetime]] = set()
+        self._timeout: dt.datetime | None = None  # set while the entries follow from a timeout
         self._flows_before_signal: set[str] | None = None
         for entry in _without_undone(_without_reopened_calls(source)):
             self._follow(entry)
@@ -102,6 +108,7 @@ class Trace:
             if key in first and first[key][0] <= call.started_at:
                 is_item = self._diagram.is_per_item(key)
                 call.is_rework = self._is_later_round(key, this, first[key][1]) if is_item else self._can_repeat(key)
+            call.is_rework |= key in self._corrections
             if call.state is Subset.COMPLETED and call.ended_at:
                 first.setdefault(key, (call.ended_at, this))
 
@@ -115,9 +122,16 @@ class Trace:
             if is_closing and task.state is Subset.CANCELLED and task.ended_at not in interruptions:
                 task.state, task.closed_itself = Subset.COMPLETED, True
 
-    def _follow(self, entry: Entry) -> None:
+    def _note_cause(self, entry: Entry) -> None:
+        """Remember whether the next entries follow from a signal or a timeout."""
         if entry.kind not in ("element_entered", "element_cancelled"):
             self._flows_before_signal = set(self.flows) if entry.kind == "signal_received" else None
+        if entry.kind not in _CONSEQUENCES:
+            closes = entry.kind == "task_completed" and (self._source.instance.process_id, entry.element_id) in CLOSING
+            self._timeout = entry.at if closes or entry.kind == "timer_fired" else None
+
+    def _follow(self, entry: Entry) -> None:
+        self._note_cause(entry)
         if entry.kind == "element_entered":
             for flow in entry.details.get("flows", ()):
                 self._take(flow, entry.at)
@@ -128,12 +142,20 @@ class Trace:
         elif entry.kind in WAIT_ENDINGS:
             self._last = self._end_wait(entry.element_id, entry.at, Subset.COMPLETED)
         elif entry.kind == "element_cancelled":
-            self._end_wait(entry.element_id, entry.at, Subset.CANCELLED)
+            self._cancel(entry)
         elif entry.kind == "child_completed":
             child = entry.details.get("child", "")
             self._last, self._call_rounds[child] = self._calls.get(child), self._round(entry.element_id)
         elif entry.kind in MIGRATIONS:
             self._migrate(entry)
+
+    def _cancel(self, entry: Entry) -> None:
+        wait = self._end_wait(entry.element_id, entry.at, Subset.CANCELLED)
+        if entry.at == self._timeout:
+            self._timed_out.add((entry.element_id, entry.at))
+            for step in [wait] if wait else self._calls.values():
+                if step.element_id == entry.element_id and step.started_at <= entry.at <= (step.ended_at or entry.at):
+                    step.timed_out = True
 
     def _take(self, flow_id: str, at: dt.datetime) -> None:
         if (flow := self._diagram.process.flows.get(flow_id)) is None:
@@ -147,6 +169,8 @@ class Trace:
         if self._last is not None and self._diagram.sends_back(self._last.element_id, flow):
             self._last.is_return |= not self._returned_by  # Resubmitting returned work is no second return.
             self._returned_by = ""
+        if self._last and self._last.is_return and len(self._diagram.process.elements[flow.source].outgoing) > 1:
+            self._corrections |= self._diagram.corrections(flow, self._entries)
 
     def _enter(self, element: Element, at: dt.datetime) -> None:
         key, process = element.id, self._diagram.process
@@ -156,34 +180,40 @@ class Trace:
         if is_arrival and (element.multi_instance or element.standard_loop):
             return  # Each repetition has an entry of its own.
         if element.kind in (ElementKind.PARALLEL_GATEWAY, ElementKind.INCLUSIVE_GATEWAY, ElementKind.COMPLEX_GATEWAY):
+            self._has_new_work |= len(element.outgoing) > 1
             # The history omits the flows of the branches that reached a join early.
             for flow in element.incoming:
                 before = process.elements[process.flows[flow].source]
                 is_only_way = len(before.outgoing) == 1 and before.id in self._entries
                 if is_only_way or element.kind is ElementKind.PARALLEL_GATEWAY:
                     self.flows.add(flow)
-        if element.kind is ElementKind.EVENT_BASED_GATEWAY and self._resume(key, at):
-            return
         waits = key in self._diagram.waits
+        if waits and self._resume(key, at):
+            return
         if waits or element.work:
             self._waits.append(Execution(StepKind.WAIT, key, self._version, at, is_job=not waits))
             self._waiting[key].append(self._waits[-1])
             if self._last is not None and self._last.element_id == key:
                 self._last = None
         if waits or element.kind in (ElementKind.USER_TASK, ElementKind.CALL_ACTIVITY):
+            self._has_new_work |= not waits
             visit = (key, self._round(key))
             if visit not in self._listed or not (waits or self._diagram.is_per_item(key)):
                 self._listed.add(visit)
                 self.steps.append(key)
 
     def _resume(self, element_id: str, at: dt.datetime) -> bool:
-        """Continue a wait that a signal led straight back to. Signals are broadcast, and often concern other plans."""
+        """Continue a wait that a loop led straight back to, such as the wait for one national body after another."""
         wait = self._last
-        if self._flows_before_signal is None or not wait or (wait.element_id, wait.ended_at) != (element_id, at):
+        if not wait or (wait.element_id, wait.ended_at) != (element_id, at) or self._has_new_work:
+            return False
+        if self._diagram.is_per_item(element_id) or not self._diagram.is_in_loop(element_id):
             return False
         wait.ended_at, wait.state, wait.is_return = None, Subset.OPEN, False
         self._waiting[element_id].append(wait)
-        self.flows, self._flows_before_signal, self._last = self._flows_before_signal, None, None
+        if self._flows_before_signal is not None:  # Signals are broadcast, and often concern other plans.
+            self.flows = self._flows_before_signal
+        self._flows_before_signal = self._last = None
         return True
 
     def _follow_task(self, task: Execution, entry: Entry) -> None:
@@ -194,6 +224,7 @@ class Trace:
                 self._is_later_round(key, this, number) or self._item(task) in items
                 for number, items in completed.items()
             )
+            task.is_rework |= key in self._corrections
             if self._returned_by == key:
                 self._returned_by = ""
         elif entry.kind == "task_completed":
@@ -201,6 +232,8 @@ class Trace:
             if entry.details.get("outcome", entry.details.get("variables", {}).get("outcome")) == Outcome.RETURN:
                 task.is_return, self._returned_by = True, entry.element_id
             self._last = task
+        elif entry.kind == "task_cancelled":
+            task.timed_out = (entry.element_id, entry.at) in self._timed_out
         elif entry.kind in ACTIONS:
             if entry.kind != "task_due_changed":
                 task.claimed_at = min(entry.at, task.claimed_at or entry.at)
@@ -235,6 +268,7 @@ class Trace:
             return None
         wait = self._waiting[element_id].popleft()
         wait.ended_at, wait.state = at, state
+        self._has_new_work = False
         return wait
 
     def _migrate(self, entry: Entry) -> None:

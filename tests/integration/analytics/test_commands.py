@@ -26,6 +26,7 @@ def test_steps_are_printed_as_json_and_as_a_table(command):
 
     figures = [[row[key] for key in ("element_id", "count", "median_days", "p90_days")] for row in rows]
     assert figures == [["review", 1, 5, 5], ["write", 1, 1, 1], ["file", 1, 0, 0]]
+    assert f"{NAME} (write)" in command("analytics", "steps", "p").stdout
     assert "review task 1 5 5 5 0" in " ".join(command("analytics", "steps", "p").stdout.split())
     assert json.loads(command("analytics", "steps", "p", "--unit", "th-52", "--json").stdout) == []
 

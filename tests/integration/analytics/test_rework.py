@@ -53,4 +53,17 @@ def test_the_reviewer_returns_work_although_its_author_could_withdraw(engine):
     complete(engine, "review", again=True, outcome="return")
     complete(engine, "amend")
 
-    assert counts(engine) == {"review": (1, 1)}
+    assert counts(engine) == {"review": (1, 1), "amend": (0, 1)}
+
+
+def test_every_correction_is_rework_but_the_steps_after_approval_are_not(engine):
+    flow = process("p").start().user_task("review").exclusive("decided").flow_if("=again").user_task("amend")
+    flow.user_task("proofread").to("review").at("decided").otherwise().user_task("sign").exclusive("signed")
+    engine.deploy(flow.flow_if("=again").to("amend").at("signed").otherwise().end().file())
+    engine.start("p")
+    complete(engine, "review", again=True)
+    for step, days in (("amend", 2), ("proofread", 1), ("review", 1), ("sign", 3)):
+        complete(engine, step, days, again=False)
+
+    days = {key: step.rework_days for key, step in steps(engine).items()}
+    assert days == {"amend": 2, "proofread": 1, "review": 1, "sign": 0}
