@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Iterable
 from dataclasses import asdict, replace
 from functools import partial
 from typing import Any, Final
@@ -75,6 +75,12 @@ class Migrations:
         """
         return redirects.successors(*self._versions(source, target))
 
+    def suggested_destinations(self, plan: MigrationPlan, verdicts: Iterable[MigrationVerdict]) -> dict[str, str]:
+        """Return the `successors` of the removed steps that block the previewed instances."""
+        steps = {one.element_id for each in verdicts for one in each.obstacles if one.code is ObstacleCode.NO_PLACE}
+        following = self.successors(plan.source, plan.target) if steps else {}
+        return {step: to for step, to in following.items() if step in steps}
+
     def check(self, plan: MigrationPlan) -> tuple[Obstacle, ...]:
         """Return the obstacles in a plan's target version and element mapping, without looking at any instance.
 
@@ -96,12 +102,16 @@ class Migrations:
     def try_with_default_times(self, plan: MigrationPlan, instance_id: str) -> tuple[MigrationPlan, MigrationVerdict]:
         """Preview a migration like `try_out`, keeping undecided running times and starting new ones now.
 
-        The returned plan includes the kept times, so passing it for the next instance saves work.
+        An instance at a removed step goes to its suggested destination. The returned plan includes these destinations
+        and the kept times, so passing it for the next instance saves work.
 
         Raises:
             InstanceNotFound: The instance does not exist.
         """
         verdict = self.try_out(plan, instance_id)
+        if destinations := self.suggested_destinations(plan, [verdict]):
+            plan = plan.edited(destinations)
+            verdict = self.try_out(plan, instance_id)
         if kept := {one.to: TimeChoice.KEEP for one in verdict.obstacles if one.code is ObstacleCode.TIME_UNDECIDED}:
             plan = plan.edited(times=kept)
             verdict = self.try_out(plan, instance_id)

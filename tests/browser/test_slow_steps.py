@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from itertools import pairwise
+
 import pytest
 from playwright.sync_api import expect
 
@@ -9,6 +11,12 @@ from tests.support.browser import look, served, sign_in
 from tests.support.slow_steps import product_with_history
 
 pytestmark = pytest.mark.browser
+
+TEXT_BOXES = """cells => cells.map(cell => {
+    const range = new Range();
+    range.selectNodeContents(cell);
+    return range.getBoundingClientRect().toJSON();
+})"""
 
 
 def test_the_heatmap_opens_at_the_slowest_step_and_leads_to_the_plan(sqlite_url, tmp_path, desk, phone):
@@ -22,6 +30,10 @@ def test_the_heatmap_opens_at_the_slowest_step_and_leads_to_the_plan(sqlite_url,
             expect(shape).to_have_css("fill", "rgb(239, 127, 90)")
             assert shape.bounding_box()["width"] >= 75
             look(page, "slow-steps")
+
+        desk.locator("[data-step=work_plan] button").evaluate("name => name.append(' long name'.repeat(9))")
+        headings = desk.locator(".slow-table thead .num").evaluate_all(TEXT_BOXES)
+        assert min(second["left"] - first["right"] for first, second in pairwise(headings)) >= 20
 
         desk.locator("[data-step=return_data] button").click()
         expect(desk.locator("g.path-focus")).to_have_attribute("data-element-id", "return_data")

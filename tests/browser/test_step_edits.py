@@ -80,6 +80,7 @@ def test_each_edit_is_one_undo_and_earlier_changes_can_still_be_undone(desk, sav
     expect(undo).to_be_enabled()
     desk.locator("[data-action='insert.after']").dispatch_event("click")
     dialog.get_by_label("ชื่อขั้นตอนใหม่").fill(REVIEW)
+    expect(dialog.get_by_label("กี่วัน")).to_have_value("3")
     dialog.get_by_label("กี่วัน").fill("นาน")
     desk.keyboard.press("Enter")
     expect(dialog.get_by_role("alert")).to_contain_text("กรอกจำนวนวัน")

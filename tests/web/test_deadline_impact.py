@@ -102,7 +102,7 @@ def test_the_approver_sees_that_a_60_day_review_misses_the_submission_date(draft
             "plans meet the submission date with 0 working days to spare. “Sign and submit the plan” must",
         ),
         ("working-days:5", "plans miss the submission date by 1 working day."),
-        ("working-days:60", "At most 4 working days fit for “<blink>Review”."),
+        ("working-days:60", "At most 3 working days fit for “<blink>Review”."),
         ("calendar-days:60", "They reach it on 6 July 2026"),
         ("", "Steps of unknown duration are not counted: <blink>Review"),
     ],
@@ -113,6 +113,20 @@ def test_the_author_sees_the_verdict_before_proposing(drafting, due, expected):
     assert expected in verdict(page)
     assert page.xpath("//*[@data-deadline-verdict]/following::form[contains(@action, '/propose')]")
     assert not page.xpath("//blink")
+
+
+@pytest.mark.parametrize("before", ["sign_submission", "draft"])
+def test_the_advised_period_is_the_longest_that_raises_no_warning(drafting, before):
+    def with_days(days):
+        return verdict(authors_page(drafting, with_step(drafting, f"working-days:{days}", before=before)))
+
+    advised = int(with_days(60).split("At most ")[1].split()[0])
+
+    fitting = with_days(advised)
+    assert "plans miss" not in fitting
+    assert "must be done on the day" not in fitting
+    longer = with_days(advised + 1)
+    assert "must be done on the day" in longer or "plans miss" in longer
 
 
 def test_a_draft_that_changes_no_date_gets_one_line(drafting):

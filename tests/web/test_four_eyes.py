@@ -119,7 +119,10 @@ def test_whoever_approves_sees_how_many_plans_could_not_go_over_and_why(
     decides = office.start("plan:TH-52")
     office.engine.complete(decides.id, {})
 
-    draft = admin.deploy(*files()).location  # there is no draft any more
+    # A new step replaces the drafting, so no destination is suggested.
+    plan = process("plan", "จัดทำแผน").start().user_task("check", name="ตรวจ", groups=GOVERNOR, form="decide")
+    plan.user_task("decide", name="พิจารณาแผน", groups=GOVERNOR, form="decide").end()
+    draft = admin.deploy(("plan.bpmn", plan.xml()), files()[1]).location
 
     page = second.get(draft).text
     assert f'hx-get="{draft}/held-back"' in page

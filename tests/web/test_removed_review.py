@@ -1,13 +1,18 @@
 """A plan waits at a legal review that the next version removes, and an administrator migrates it."""
 
+import json
 import re
+from functools import partial
 
+import lxml.html
 import pytest
 
 from engine import NotAuthorized
 from tests.acceptance.story import MEETING
 from tests.support.bodies import Bodies
+from tests.support.command import Command
 from tests.support.with_law import FIRST
+from tests.web.test_deadline_impact import page_of, texts
 from tests.web.test_legal_review import ADMIN, FILE, PLAN, REVIEW
 from tests.web.test_what_is_signed import LAMPANG, add
 from workflows.step_edits import NewStep, insert_step, remove_step
@@ -40,6 +45,41 @@ def test_a_signed_plan_is_submitted_when_the_review_after_the_signature_is_remov
     assert story.task("screen").candidate_groups == ("central_team@TH",)
 
 
+def test_both_previews_use_the_destination_that_the_migration_page_suggests(product, sqlite_url, tmp_path):
+    _story, edit, _address = approved_by_committee(product, tmp_path, before="sign_submission")
+    with product.engine.unit_of_work() as uow:
+        draft = uow.drafts.create(files := remove_step(edit.files, FILE, edit.step).files)
+
+    page = page_of(product.browser(FIRST, ADMIN), f"/processes/drafts/{draft.id}/held-back")
+
+    assert "ลงนามส่งแผน" in texts(page, "//*[@data-outlook='starts']")[0]
+    assert texts(page, "//*[@id='held-back']") == ["ย้ายได้ทุกเรื่อง"]
+
+    product.engine.deploy(files)
+    preview = partial(Command(sqlite_url, tmp_path / "files"), "migration", "preview", "provincial-plan", "2", "3")
+    assert f"can be migrated\n  redirected: {edit.step} is cancelled, and sign_submission starts" in preview().stdout
+    assert {edit.step: "sign_submission"} in [row["redirected"] for row in json.loads(preview("--json").stdout)]
+
+
+def test_the_governor_sees_the_objection_of_a_removed_review_beside_the_answer(product, tmp_path):
+    story, edit, _address = approved_by_committee(product, tmp_path, before="sign_submission")
+    engine, run = product.engine, story.task(edit.step, LAMPANG).instance_id
+    product.clock.advance(minutes=1)
+    story.do(edit.step, {}, "return", unit=LAMPANG, comment="อ้างผิดมาตรา")
+    product.clock.advance(minutes=1)
+    story.do("amend", {"edition": 1, "substance_changed": False}, unit=LAMPANG, comment="มาตราถูกต้อง")
+    story.do("committee_resolution", MEETING, "approve", unit=LAMPANG)
+    engine.deploy(remove_step(edit.files, FILE, edit.step).files)
+    plan = engine.plan_migration("provincial-plan", 2, 3).edited({edit.step: "sign_submission"})
+    engine.migrate(plan, run, actor=product.holder(ADMIN).actor)
+    engine.run_due()
+
+    page = lxml.html.fromstring(story.page(story.task("sign_submission", LAMPANG)).text)
+
+    (note,) = texts(page, "//*[@data-unit-note]")
+    assert re.search("ส่งกลับ.*“อ้างผิดมาตรา”.*“มาตราถูกต้อง”", note)
+
+
 def test_a_plan_leaves_a_removed_review(product, tmp_path):
     engine, admin = product.engine, product.browser(FIRST, ADMIN)
     story, edit, address = approved_by_committee(product, tmp_path, before="sign_submission")
@@ -68,6 +108,11 @@ def test_a_plan_leaves_a_removed_review(product, tmp_path):
     assert story.task(edit.step, LAMPANG) == review
 
     migrate()
+    history = page_of(admin, f"/plans/{story.key(LAMPANG)}?tab=history")
+    latest, undone, _first = texts(history, "//ol[contains(@class, 'plan-history')]/li[contains(., 'จากรุ่น')]")
+    assert "“ยกเลิกการตรวจ”" in latest
+    assert "งานที่ยกเลิก: ตรวจ" in latest
+    assert "งานที่ยกเลิก: แก้ไขร่างแผน" in undone
     task = story.task("sign_submission", LAMPANG)
     assert (task.assignee, task.candidate_groups, task.form_id) == (None, (f"governor@{LAMPANG}",), "plan-sign")
     assert task.due_at not in (None, review.due_at)

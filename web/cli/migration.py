@@ -29,7 +29,8 @@ def command() -> None:
 def preview(*, process: str, source: int, target: int, as_json: bool) -> None:
     """Show what migrating from version SOURCE of PROCESS to version TARGET would do to each running instance.
 
-    The command changes nothing. It assumes that running due dates are kept and that new timers start now.
+    The command changes nothing. It assumes that running due dates are kept, that new timers start now, and that
+    an instance at a removed step goes to the step that the migration page suggests.
     """
     from web.cli.context import opened
 
@@ -44,6 +45,8 @@ def preview(*, process: str, source: int, target: int, as_json: bool) -> None:
         say(f"{run.business_key or run.id}: {'can' if verdict.moves else 'cannot'} be migrated")
         for obstacle in verdict.obstacles:
             say(f"  {obstacle.code}: {obstacle.message}")
+        for step, destination in verdict.redirected:
+            say(f"  redirected: {step} is cancelled, and {destination} starts")
         for change in verdict.changes:
             say(f"  {change.outlook}: {change.name} ({'/'.join((*change.calls, change.element_id))})")
 
@@ -63,5 +66,6 @@ def _row(run: Instance, verdict: MigrationVerdict) -> dict[str, object]:
         "business_key": run.business_key,
         "moves": verdict.moves,
         "obstacles": [asdict(one) for one in verdict.obstacles],
+        "redirected": dict(verdict.redirected),
         "changes": [asdict(one) for one in verdict.changes],
     }

@@ -10,6 +10,7 @@ from web.core.composition import Reading
 from web.core.display.instance_history import read_lines
 from web.plans.history import Happening
 from web.plans.kept_changes import kept_changes
+from web.plans.migration_history import CANCELLED, MIGRATED, UNDONE, migrations
 from web.plans.taken_back import DONE, REOPENED, taken_back
 from web.text.names import translated
 from workflows.plans.access.edition_access import KNOWS_SPEAKERS, Reader
@@ -21,17 +22,19 @@ from workflows.plans.signing.document_evidence import KEPT_CHANGED
 
 
 def told_by_runs(read: Reading, document: Document, page: PlanPage, reader: Reader) -> list[Happening]:
-    """Return withheld files, the changes of kept files, then steps that were taken back; of each the latest first."""
+    """Return withheld files, the changes of kept files, reopened steps and migrations; of each the latest first."""
     runs = {str(one) for one in (page.summary.instance_id, *(one.instance_id for one in page.consultations)) if one}
-    touched = sorted(read.history.latest_of(runs, kinds=(REOPENED, KEPT_CHANGED)))
-    lines = [line for run in touched for line in read_lines(read, run, (DONE, REOPENED, KEPT_CHANGED))]
+    touched = sorted(read.history.latest_of(runs, kinds=(REOPENED, KEPT_CHANGED, MIGRATED)))
+    kinds = (DONE, REOPENED, KEPT_CHANGED, MIGRATED, UNDONE, CANCELLED)
+    lines = [line for run in touched for line in read_lines(read, run, kinds)]
     acts = withholdings_of(read.session, document)
     withheld = {sha256 for sha256, one in {one.sha256: one for one in reversed(acts)}.items() if one.withholds}
     changes = kept_changes(lines, reader, withheld) if page.files or reader is Reader.OWN else []
     if reader not in KNOWS_SPEAKERS:  # they would name who gave an opinion
         lines = [line for line in lines if line.element_id != OPINING[1]]
-    back = taken_back(lines, {step.task_id: translated(step.name) for step in page.steps})
-    return [*(_withholdings(acts, page) if reader in KNOWS_SPEAKERS else ()), *changes, *back]
+    names = {step.task_id: translated(step.name) for step in page.steps}
+    steps = [*taken_back(lines, names), *migrations(lines, names)]
+    return [*(_withholdings(acts, page) if reader in KNOWS_SPEAKERS else ()), *changes, *steps]
 
 
 def _withholdings(acts: Iterable[Withholding], page: PlanPage) -> list[Happening]:

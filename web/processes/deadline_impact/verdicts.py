@@ -80,9 +80,13 @@ def _main(changes: Iterable[MilestoneChange]) -> MilestoneChange | None:
 
 def _same_day_step(change: MilestoneChange) -> str:
     """Return the name of a milestone's own task if the draft leaves it no day."""
-    if change.after is None or change.after.slack or not change.after.path.steps:
+    return "" if change.after is None or change.after.slack else _step_without_days(change.after)
+
+
+def _step_without_days(milestone: Milestone) -> str:
+    if not milestone.path.steps:
         return ""
-    last = change.after.path.steps[-1]
+    last = milestone.path.steps[-1]
     return last.name if last.source is Source.FIXED_DATE and not last.days else ""
 
 
@@ -97,7 +101,10 @@ def _days_that_fit(comparison: Comparison) -> str:
     causes = new or [step for step in late if step.days > days[step.process_id, step.element_id]]
     if len(causes) != 1:
         return ""
-    name, fitting = translated(causes[0].name), causes[0].days + (causes[0].slack or 0)
+    # A milestone's own task, such as the signature, keeps one day if it had any.
+    had_slack = (one.after for one in comparison.milestones if one.after and (one.before is None or one.before.slack))
+    slacks = [one.slack - 1 for one in had_slack if one.missed and _step_without_days(one)]
+    name, fitting = translated(causes[0].name), causes[0].days + min([causes[0].slack or 0, *slacks])
     if fitting <= 0:
         return str(_("The calendar leaves no time for “%(name)s” at this place.", name=name))
     text: str = ngettext(

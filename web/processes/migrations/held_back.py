@@ -66,7 +66,9 @@ def _stretch(read: Reading, draft: Draft) -> Stretch:
         verdicts = [(run, migration.try_out(run)) for run in runs]
         names = element_names(migration.process)
         found += _told(
-            read, [(run, one) for run, one in verdicts if one.obstacles or one.changes or one.resumes_at], names
+            read,
+            [(run, one) for run, one in verdicts if one.obstacles or one.changes or one.resumes_at or one.redirected],
+            names,
         )
         tried += len(runs)
         is_full = len(runs) == room

@@ -206,7 +206,8 @@ def _build(read: Reading, source: ProcessDefinition, sent: MultiDict[str, str]) 
     verdicts = [read.migrations.try_out(plan, run.id) for run in runs]
     steps = list(_asked_steps(plan, verdicts, sent))
     following = read.migrations.successors(source.id, target.id)
-    if suggested := {one: following[one] for one in steps if one in following and f"{_PLACE}{one}" not in sent}:
+    destinations = read.migrations.suggested_destinations(plan, verdicts)
+    if suggested := {one: to for one, to in destinations.items() if f"{_PLACE}{one}" not in sent}:
         plan = plan.edited(suggested)
         verdicts = [read.migrations.try_out(plan, run.id) for run in runs]
     old, new = read.deployments.process(source.id), read.deployments.process(target.id)
