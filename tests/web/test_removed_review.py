@@ -113,6 +113,8 @@ def test_a_plan_leaves_a_removed_review(product, tmp_path):
     assert "“ยกเลิกการตรวจ”" in latest
     assert "งานที่ยกเลิก: ตรวจ" in latest
     assert "งานที่ยกเลิก: แก้ไขร่างแผน" in undone
+    partner = page_of(product.browser("demo-th52-agency"), f"/plans/{story.key(LAMPANG)}?tab=history")
+    assert "ยกเลิกการตรวจ" not in partner.text_content()
     task = story.task("sign_submission", LAMPANG)
     assert (task.assignee, task.candidate_groups, task.form_id) == (None, (f"governor@{LAMPANG}",), "plan-sign")
     assert task.due_at not in (None, review.due_at)

@@ -33,7 +33,7 @@ def told_by_runs(read: Reading, document: Document, page: PlanPage, reader: Read
     if reader not in KNOWS_SPEAKERS:  # they would name who gave an opinion
         lines = [line for line in lines if line.element_id != OPINING[1]]
     names = {step.task_id: translated(step.name) for step in page.steps}
-    steps = [*taken_back(lines, names), *migrations(lines, names)]
+    steps = [*taken_back(lines, names), *(() if reader is Reader.PARTNER else migrations(lines, names))]
     return [*(_withholdings(acts, page) if reader in KNOWS_SPEAKERS else ()), *changes, *steps]
 
 
