@@ -164,7 +164,7 @@ def test_a_task_that_opens_after_its_date_is_late_only_since_it_came(story: Bodi
     assert "มี 1 งานที่พ้นกำหนดก่อนงานมาถึง" in part(story, "/deadlines/calendar", r"<main.*?</main>")
     late = story.browser(NESDC).get("/deadlines/late.csv").text.splitlines()
     (columns,) = (line.split(",") for line in late if task.name in line)
-    assert (columns[7], columns[-1]) == ("0", "2")  # late by its own fault, and since it came
+    assert (columns[7], columns[14]) == ("0", "2")  # late by its own fault, and since it came
     assert task.name in part(story, "/deadlines/causes?cause=came_late", r"<main.*?</main>")
     assert "พ้นกำหนดก่อนงานมาถึง,1,1," in story.browser(NESDC).get("/deadlines/causes.csv").text
     assert re.search(r"ลำปาง,[^,]*,1,0,0", story.browser(NESDC).get("/deadlines/rates.csv").text)  # the committee's own

@@ -147,7 +147,10 @@ class Shown:
 
     @cached_property
     def pages(self) -> list[Shown]:
-        """This page of the list and all after it."""
+        """This page of the list and all after it. The analytics page shows totals, so its list of cases is read."""
+        if urlsplit(self.address).path == "/analytics":
+            cases = self.main.xpath(".//a[@data-all-cases]/@href")
+            return Shown(self.browser, cases[0]).pages if cases else []
         following = self.main.xpath(".//nav[@class='pager']/a[@rel='next']/@href")
         return [self, *(Shown(self.browser, urljoin(self.address, following[0])).pages if following else ())]
 

@@ -244,7 +244,7 @@ def test_a_committee_and_the_central_team_take_back_what_they_recorded(bodies: B
     first = text_of(bodies.page(bodies.task("criteria_resolution")).text, "//main")
     criteria = bodies.do("criteria_resolution", HELD, "approve", comment="ตามที่เสนอ")
     second = text_of(bodies.page(bodies.task("cabinet_criteria")).text, "//main")
-    for proposed in ("หลักเกณฑ์และที่มามติ ก.น.บ.", "ส่งแผนถึง สศช.11 พฤษภาคม 2569"):
+    for proposed in ("หลักเกณฑ์และที่มามติ ก.น.บ.", "ส่งแผนถึง สศช.19 พฤษภาคม 2569"):
         assert (proposed in first, proposed in second) == (True, True)
     assert "ก.น.บ. เห็นชอบ ประชุมครั้งที่ 1/2568 · 20 มิ.ย. 68 “ตามที่เสนอ”" in second
     recall(bodies, criteria)
