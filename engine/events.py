@@ -177,6 +177,7 @@ class TaskMigrated(TaskDueChanged):
     counted_from: dt.datetime | None = None  #: The start of the due period, or None if the due date is kept.
     properties: Mapping[str, str] = field(default_factory=dict)  #: The task's extension properties in the diagram.
     further_groups: tuple[str, ...] = ()  #: The candidate groups that the migration added.
+    previous_assignee: str | None = None  #: The assignee before the migration.
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

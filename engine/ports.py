@@ -342,3 +342,5 @@ class Ports:
     """Whether to refuse proposals of, and migrations into, a version in which an instance certainly gets stuck."""
     proposal_rules: Sequence[Callable[[Sequence[Problem], str, WithFiles, WithFiles | None], list[Problem]]] = ()
     """Each takes the problems so far, a file name, a proposed process and its current version, and revises the list."""
+    release_on_migration: bool = False
+    """Whether a migration releases a claimed task that its assignee may not do in the new version."""

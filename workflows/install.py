@@ -243,6 +243,7 @@ def open_with(
         need_grounds=NEED_GROUNDS,
         not_approved=NOT_APPROVED,
         refuse_stuck=True,
+        release_on_migration=True,
         proposal_rules=(default_outcomes,),
         mask_history=masked_history,
         messages=messages(),

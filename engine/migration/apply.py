@@ -27,6 +27,7 @@ from engine.execution.stepper import save_state
 from engine.execution.task_reopening import restore_tasks
 from engine.execution.transaction import Run
 from engine.interpreter.contract import CloseReason, StateChange, WaitClosed, WaitKind, WaitOpened
+from engine.migration.assignees import release_if_ineligible
 from engine.migration.plan import MigrationPlan
 from engine.migration.preview import Preview, TaskChange
 from engine.migration.rows import MIGRATED, UNDONE, Journal, is_as_left, take_back
@@ -63,6 +64,8 @@ def carry_out(run: Run, plan: MigrationPlan, found: Preview, *, reason: str) -> 
     run.ends_because = ""
     for wait, (_choice, since) in migrated.begun.items():
         tx.connection.execute(_BEGAN, {"run": run.id, "wait": wait, "since": since})
+    if tx.ports.release_on_migration:
+        found.tasks = [release_if_ineligible(run, change) for change in found.tasks]
     journal, dropped = _relabel(run, plan, found)
     save_state(tx, run.id, migrated.change, found.parts)
     if migrated.has_to_look:
@@ -197,6 +200,7 @@ def _tell(run: Run, changes: Sequence[TaskChange], previous: int, plan_id: str, 
             TaskMigrated(
                 **facts,
                 **task_facts(dict(change.after)),
+                previous_assignee=change.before["assignee"],
                 previous_due_at=change.before["due_at"],
                 reason=reason,
                 due_date=due_date,

@@ -119,7 +119,7 @@ def _happening(event: engine.events.TaskEvent) -> tuple[Happening | None, str]:
 
 def _taken_away(event: engine.events.TaskEvent) -> str:
     """Return how somebody has lost an open task by another's act; empty where nobody has."""
-    if not isinstance(event, engine.events.TaskAssigned | engine.events.TaskReleased):
+    if not isinstance(event, engine.events.TaskAssigned | engine.events.TaskReleased | engine.events.TaskMigrated):
         return ""
     if event.previous_assignee in {None, event.actor, event.assignee}:
         return ""

@@ -234,6 +234,7 @@ class ClockKeeper:
             "name": event.name,
             "groups": ",".join(groups),
             "users": ",".join(event.candidate_users),
+            "assignee": event.assignee,
             "role": role_of(groups),
             "ladder": named,
             "basis": basis,

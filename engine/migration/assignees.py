@@ -1,0 +1,30 @@
+"""Releases a migrated task that its assignee may no longer do (`Ports.release_on_migration`)."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import Final
+
+from engine.errors import NotAuthorized
+from engine.execution.rows import task_view
+from engine.execution.transaction import Run
+from engine.migration.preview import TaskChange
+from engine.ports import Actor
+from engine.services.authority import check_task
+from engine.states import TaskState
+
+_ELIGIBILITY: Final = ("element_id", "candidate_groups", "candidate_users")
+
+
+def release_if_ineligible(run: Run, change: TaskChange) -> TaskChange:
+    """Return the change, without the assignee if they could not claim the task in the instance's new version."""
+    before, after = change.before, change.after
+    if before["assignee"] is None or all(before[name] == after[name] for name in _ELIGIBILITY):
+        return change
+    try:
+        check_task(run.tx, "claim", task_view(after, run.deployed.definition), actor=Actor(before["assignee"]))
+    except NotAuthorized:
+        details = {"task": str(before["id"]), "assignee": before["assignee"]}
+        run.record("task_released", after["element_id"], details, by=run.tx.actor)
+        return replace(change, after={**after, "state": str(TaskState.CREATED), "assignee": None, "claimed_at": None})
+    return change
