@@ -40,7 +40,7 @@ BESIDE = {
     "h.form": b'{"id": "h", "type": "default", "components": [{"type": "textfield", "key": "a", "label": "a"}]}',
     **{
         f"{form}.form": TWO_OUTCOMES.replace(b'"g"', f'"{form}"'.encode()).replace(b"return", second)
-        for form, second in (("g-agreed", b"agree"), ("g-back", b"return"), ("g-down", b"reject"))
+        for form, second in (("g-agreed", b"agree"), ("g-back", b"return"), ("g-down", b"reject"), ("g-own", b"own"))
     },
 }
 FORM = '<zeebe:formDefinition formId="f"/>'
@@ -62,6 +62,11 @@ SIDE_BY_SIDE = '<bpmn:parallelGateway id="g"/>' + "".join(
 EACH = ext('<zeebe:loopCharacteristics inputCollection="=xs" inputElement="one"/>')
 FOR_EACH = f"<bpmn:multiInstanceLoopCharacteristics>{EACH}</bpmn:multiInstanceLoopCharacteristics>"
 SCREENED = ext('<zeebe:taskDefinition type="review.record_screening"/>')
+RECORDS = ext(
+    '<zeebe:taskDefinition type="review.record_screening"/>'
+    '<zeebe:ioMapping><zeebe:input source="={outcome: outcome}" target="decision"/></zeebe:ioMapping>'
+)
+SCREENS = ext(_for("central_team@TH") + FORM.replace('"f"', '"g-own"'))
 GIVER = WHOLE.replace('"f"', '"h"')
 GIVES = b'<zeebe:ioMapping><zeebe:output source="=a + 1" target="total"/></zeebe:ioMapping>'
 IN_FORCE = {
@@ -88,6 +93,7 @@ OF_THE_DOMAIN: list[tuple[str, str | None, bytes]] = [
     ("result_shared", "x", bpmn_file(S + E + SIDE_BY_SIDE + line("s", "g", "t", "e") + line("g", "x", "e"))),
     ("answer_may_be_blank", "y", IN_FORCE["p.bpmn"].replace(GIVES, b"").replace(b"=total = 1", b"=string length(a) = 1 or a &gt; &quot;m&quot;")),
     ("answers_not_collected", "x", node("userTask", ASKS + FOR_EACH)),
+    ("outcome_not_recordable", "x", bpmn_file(S + E + f'<bpmn:userTask id="x">{SCREENS}</bpmn:userTask><bpmn:serviceTask id="y">{RECORDS}</bpmn:serviceTask>' + line("s", "x", "y", "e"))),
     ("outcomes_alike", "x", _asking("g-agreed")),
     ("outcome_without_way", "x", _asking("g-back")),
     ("outcome_without_way", "x", _asking("g-down").replace(line("x", "e").encode(), ('<bpmn:manualTask id="y"/>' + line("x", "y", "e")).encode())),
@@ -173,7 +179,7 @@ OTHER_FILES = {"duplicate_process": {"0.bpmn": bpmn_file(S + E + line("s", "e"),
 """By rule: what else the bundle holds."""
 SCRIPT = ["=1", ["resultVariable", "r"]]
 ANSWERS: dict[str, Sequence[Any]] = {
-    "step_of_nobody": ["replace-with-manual-task"], "call_recursion": [None], "name_too_long": ["n"], "role_without_authority": ["central_team"],
+    "step_of_nobody": ["replace-with-manual-task"], "outcome_not_recordable": ["g-back"], "call_recursion": [None], "name_too_long": ["n"], "role_without_authority": ["central_team"],
     **dict.fromkeys(("case_missing", "default_missing", "condition_missing", "assumed_condition"), ("default",)),
     "answer_gone": ["h"], "answer_may_be_blank": ["f"], "link_name_missing": ["l"], "link_dangling": ["l"], "start_key_unused": [""], "unit_fixed": [""],
     "message_name_missing": ["own", ["message-key", None]], "start_name_not_literal": ["own"], "signal_missing": ["s"],

@@ -28,7 +28,7 @@ from workflows.deploy_rules.form_rules import (
     form_problems,
 )
 from workflows.deploy_rules.lost_results import ANSWER_GONE, RESULT_GONE, answers_in
-from workflows.deploy_rules.outcomes import OUTCOME_WITHOUT_WAY, OUTCOMES_ALIKE, Outcomes
+from workflows.deploy_rules.outcomes import OUTCOME_NOT_RECORDABLE, OUTCOME_WITHOUT_WAY, OUTCOMES_ALIKE, Outcomes
 from workflows.deploy_rules.required_steps import LAW_RULES
 from workflows.deploy_rules.shared_results import ANSWERS_NOT_COLLECTED, RESULT_SHARED, not_collected, shared_results
 from workflows.organization.doers import OWN_WORK, kinds_of, roles_at_values
@@ -103,6 +103,7 @@ DOMAIN_RULES: Final = {
         ROLE_WITHOUT_AUTHORITY,
         OUTCOMES_ALIKE,
         OUTCOME_WITHOUT_WAY,
+        OUTCOME_NOT_RECORDABLE,
         ROLES_ALIKE,
         NOBODY_MAY_TAKE_IT,
         ANSWER_WITHOUT_ROLE,
@@ -128,7 +129,8 @@ DOMAIN_RULES: Final = {
 }
 """Rule by code: for pages that say it in Thai."""
 NOT_APPROVED: Final = frozenset(
-    rule.code for rule in (OUTCOME_WITHOUT_WAY, ROLES_ALIKE, RESULT_GONE, ROLE_WITHOUT_AUTHORITY)
+    rule.code
+    for rule in (OUTCOME_WITHOUT_WAY, OUTCOME_NOT_RECORDABLE, ROLES_ALIKE, RESULT_GONE, ROLE_WITHOUT_AUTHORITY)
 )
 """Warnings of what runs, but cannot do what it says: no proposal passes with them."""
 

@@ -11,7 +11,9 @@ from collections.abc import Container, Iterator, Mapping, Sequence
 from enum import StrEnum
 from typing import TYPE_CHECKING, Any, Final
 
-from engine import ElementKind, Expression, FeelError, Rule, Severity, compile_expression, link_targets
+from engine import ElementKind, Expression, FeelError, Rule, Severity, compile_expression, link_targets, walk_from
+from workflows.plans.signing.decision_steps import SAYS
+from workflows.plans.states import Outcome
 
 if TYPE_CHECKING:
     from engine import Element, Process
@@ -29,7 +31,16 @@ OUTCOME_WITHOUT_WAY: Final = Rule(
     "If it means the same as another outcome, name both in the condition of that outcome's flow.",
     Severity.WARNING,
 )
+OUTCOME_NOT_RECORDABLE: Final = Rule(
+    "outcome_not_recordable",
+    "Saanphaen cannot record `{name}` as a resolution, because it is not one of the standard outcomes.",
+    "Remove this outcome from the form, and delete its flow if it has one. "
+    "Use a standard outcome with a comment, or insert a separate approval step for your own outcomes.",
+    Severity.WARNING,
+)
 _OUTCOME: Final = "outcome"
+_DECISION: Final = "decision"
+_RECORDABLE: Final = tuple(Outcome)
 _APPROVING: Final = ("approve", "approve_with_observations", "note")  # share a default flow in the built-in processes
 _UNKNOWN: Final = "\0"  # an outcome that no condition names
 _NOW: Final = dt.datetime(2026, 1, 1, tzinfo=dt.UTC)
@@ -58,11 +69,15 @@ class Outcomes:
     def __init__(self, process: Process, forms: Mapping[str, Form], tables: str) -> None:
         self._process = process
         self._fields = {name: list(fields_of(form)) for name, form in forms.items()}
+        self._forms = forms
         self._tables = tables
         self._links = link_targets(process)
 
     def findings(self, task: Element) -> Iterator[tuple[Rule, dict[str, str]]]:
         """Yield each outcome that goes the way of one that means something else; else those that only go one way."""
+        if unrecordable := self._unrecordable(task):
+            yield from ((OUTCOME_NOT_RECORDABLE, {"name": name}) for name in unrecordable)
+            return
         field = next(filter(_is_outcome, self._asked(task)), None)
         if field is None or self._is_one_of_several(task):
             return
@@ -83,7 +98,7 @@ class Outcomes:
         """Yield the facts of each outcome that shares another's default flow, unless it did so in version `before`."""
         field = next(filter(_is_outcome, self._asked(task)), None)
         named, unnamed = self.by_naming(task.id)
-        if field is None or not unnamed[1:]:
+        if field is None or not unnamed[1:] or self._unrecordable(task):  # A flow would not help the latter.
             return
         was_named, was_unnamed = before.by_naming(task.id) if before else ([], [])
         if not named and not was_named:  # The task only records an answer.
@@ -138,6 +153,36 @@ class Outcomes:
             if self._computes_from(element, names) or (element.outgoing and closed.issuperset(element.outgoing)):
                 return options, []
         return [options[n] for n in sorted(named)], [one for n, one in enumerate(options) if n not in named]
+
+    def _unrecordable(self, task: Element) -> list[str]:
+        """Return the names of a task's outcomes that the register of decisions would reject."""
+        form = self._forms.get(task.user_task.form_id or "", {}) if task.user_task else {}
+        options = [one for one in _agenda_options(form) if one.get("value") not in _RECORDABLE]
+        for field in filter(_is_outcome, self._asked(task)):
+            custom = (one for one in _objects(field["values"]) if one.get("value") not in _RECORDABLE)
+            options += [one for one in custom if self._is_rejected(task, {field["key"]: one.get("value")})]
+        return list(dict.fromkeys(map(_words, options)))
+
+    def _is_rejected(self, task: Element, answer: Values) -> bool:
+        """Tell whether an answer reaches a step that records a decision, with a code which that step does not know."""
+        process, known = self._process, _brought(task, answer)
+        names = set(known)
+
+        def onward(step_id: str) -> list[str]:
+            step = process.elements[step_id]
+            if step is not task and self._writes_anew(step, names):
+                return []
+            flows = [process.flows[one] for one in step.outgoing if one in process.flows]
+            texts = {one.id: one.condition.text for one in flows if one.condition}
+            holds = {flow: _value(text, known) for flow, text in texts.items() if _reads(text, names)}
+            if step.default_flow and True in holds.values():
+                holds[step.default_flow] = False
+            return [one.target for one in flows if holds.get(one.id) is not False and one.target in process.elements]
+
+        steps = (process.elements[one] for one in walk_from([task.id], onward))
+        recording = (one for one in steps if one.work and SAYS.get(one.work.type.text) == _DECISION)
+        given = [_value(one.source.text, known) for step in recording for one in step.inputs if one.target == _DECISION]
+        return any(one.get(_OUTCOME) not in (None, *_RECORDABLE) for one in _objects(given))
 
     def _recorded(self, task: Element, field: Form, value: object) -> Values:
         """Return the variables after an outcome. A handler that records it next repeats it in its own result."""
@@ -226,6 +271,22 @@ class Outcomes:
             yield from _expressions(dataclasses.replace(element, outputs=()) if asks else element)
         if not (is_behind and any(map(_is_outcome, self._asked(element)))):
             yield from _expressions(tuple(self._process.flows.get(flow) for flow in element.outgoing))
+
+
+def _objects(items: object) -> list[Form]:
+    return [one for one in items if isinstance(one, Mapping)] if isinstance(items, list) else []
+
+
+def _agenda_options(form: Form) -> Iterator[Form]:
+    """Yield the outcomes that a form offers for each plan on an agenda, also those written out in an expression."""
+    for part in _objects(form.get("components")):
+        if part.get("type") != "dynamiclist" or "outcomes" not in (part.get("path"), part.get("key")):
+            continue
+        for field in fields_of({"components": part.get("components")}):
+            if field["key"] == _DECISION:
+                yield from _objects(field.get("values"))
+                codes = re.findall(r'\bvalue:\s*"([^"]*)"\s*[,}]', str(field.get("valuesExpression")))
+                yield from ({"value": code} for code in codes)
 
 
 def _reads(text: str, names: set[str]) -> bool:

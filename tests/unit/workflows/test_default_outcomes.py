@@ -54,7 +54,7 @@ def test_the_shipped_processes_pass(engine):
     ],
 )
 def test_a_new_outcome_of_a_shipped_step_gives_one_error(engine, process, form):
-    (found,) = problems(engine, with_outcome(bundle(process), f"{form}.form"))
+    (found,) = problems(engine, with_outcome(bundle(process), f"{form}.form", "disagree"))
 
     assert (found.rule, found.severity, found.facts["name"]) == ("outcome_without_way", "error", UNLAWFUL)
 

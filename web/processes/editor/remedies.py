@@ -245,6 +245,7 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "unknown_office": _field("unit", "role"),
     "role_not_there": _field("unit", "role"),
     "outcomes_alike": _FORM,
+    "outcome_not_recordable": _FORM,
     "outcome_without_way": _OWN_WAY,
     "roles_alike": _field("role-1", "role"),
     "required_step_gone": Remedy(Act.LAW),
