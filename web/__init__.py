@@ -40,6 +40,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
         processes,
         projects,
         public,
+        references,
         refused,
         registration,
         rights,
@@ -112,6 +113,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
     for room in (
         tasks, plans, processes, operations, cycles, holidays, deadlines, clocks, ladders, enclosures, staffing,
         substitutes, audit, rights, privacy, first_steps, healthz, metrics, *of_content, projects, analytics,
+        references,
     ):  # fmt: skip
         app.register_blueprint(room.blueprint)
     app.register_blueprint(imports.blueprint)

@@ -1,10 +1,12 @@
-"""`saanphaen references`: the trees of codes above all plans: take one in, list them."""
+"""`saanphaen references`: imports and lists the trees of national and regional goals."""
 
 from __future__ import annotations
 
 from pathlib import Path
 
 import click
+
+from web.cli.choice_options import choice_options_without
 
 _MOST_NAMED = 20
 
@@ -32,25 +34,59 @@ def command() -> None:
 )
 @click.option("--source", required=True, help="The resolution or URL that the tree comes from.")
 @click.option("--region", metavar="CODE", help="The region it applies to, such as NORTH. Default: the whole nation.")
-def import_(*, file: Path, tree: str, title: str, year: int, source: str, region: str | None) -> None:
+@click.option("--dry-run", is_flag=True, help="Print the goals that were read, without saving anything.")
+@choice_options_without("record_start", "money_unit", "area", "period", "date_order")
+def import_(
+    *,
+    file: Path,
+    tree: str,
+    title: str,
+    year: int,
+    source: str,
+    region: str | None,
+    dry_run: bool,
+    choices: dict[str, str],
+) -> None:
     """Import a version of a reference tree.
 
-    The file is nested JSON. Each node has id and name, and optionally children, kpi and selectable.
+    The file is a spreadsheet with codes and names, or with one column for each level. It can also be nested JSON, in
+    which each node has id and name, and optionally children, kpi and selectable.
 
     Earlier versions are kept. An imported tree overrides the built-in tree with the same code (strategy, master or
     nesd). If a plan links to a goal that the new version lacks, the plan's content checks report it.
     """
     from web.cli.context import opened
+    from web.cli.imports import begin_import, read_rows, refusing
+    from web.cli.language import speaking
     from web.cli.output import say
+    from web.text.lists import tree_notices
+    from workflows.imports.models import ImportKind
+    from workflows.lists.formats.format_detection import load_file, open_file
     from workflows.organization.geography import NATION
-    from workflows.references.importing import LARGEST, Heading, import_tree, read_nodes
+    from workflows.references.importing import Heading, check_heading
+    from workflows.references.stored_imports import TreeReader, apply_tree, load_tree
     from workflows.thai import BUDDHIST_ERA
 
-    with file.open("rb") as given:
-        nodes = read_nodes(given.read(LARGEST + 1))
     heading = Heading(code=tree, title=title, from_year=year - BUDDHIST_ERA, source=source, area=region or NATION)
-    with opened() as engine, engine.unit_of_work() as uow:
-        done = import_tree(uow.session, heading, nodes, now=uow.now)
+    with speaking("en"), refusing(file), opened() as engine:
+        reader, content = TreeReader(heading), load_file(file)
+        with engine.reading() as read:
+            check_heading(read.session, heading)
+            parsed = reader.read_json(file.name, content)
+            parsed = parsed or read_rows(read.session, reader, open_file(content), choices, dry_run=dry_run)
+        listed = load_tree(parsed.content)
+        for notice in tree_notices(listed.findings):
+            click.echo(notice, err=True)
+        if dry_run:
+            for node in listed.nodes:
+                say(" · ".join(filter(None, (node.code, node.name, node.parent and f"below {node.parent}", node.kpi))))
+            say("Nothing has been changed.")
+            return
+        with engine.unit_of_work() as uow:
+            stored = begin_import(uow, ImportKind.REFERENCES, "", file, parsed)
+            done = apply_tree(uow, stored)
+            if done.is_new:
+                uow.session.add(stored)
     say(f"Imported {done.nodes} nodes." if done.is_new else "This version is there already.")
     if done.dropped:
         say(f"Dropped {len(done.dropped)}: {', '.join(done.dropped[:_MOST_NAMED])}")
@@ -58,15 +94,16 @@ def import_(*, file: Path, tree: str, title: str, year: int, source: str, region
 
 @command.command("list")
 def list_() -> None:
-    """List the imported versions of reference trees."""
+    """List the built-in and the imported versions of reference trees."""
     from web.cli.context import opened
     from web.cli.output import say
+    from workflows.references.shipped import shipped_trees
     from workflows.references.trees import all_versions
     from workflows.thai import BUDDHIST_ERA
 
     with opened() as engine, engine.reading() as read:
-        versions = all_versions(read.session)
-        lines = [
-            f"{one.code} · {one.area} · {one.from_year + BUDDHIST_ERA} · {one.title} · {one.source}" for one in versions
+        built_in = [
+            (one.version, f" · built in, until {one.last_year + BUDDHIST_ERA}") for one in shipped_trees().values()
         ]
-    say("\n".join(lines) or "No tree was imported yet.")
+        for one, note in (*built_in, *((one, "") for one in all_versions(read.session))):
+            say(f"{one.code} · {one.area} · {one.from_year + BUDDHIST_ERA} · {one.title} · {one.source}{note}")

@@ -79,6 +79,14 @@ PLACES: Final = (
         PLANNING,
     ),
     Place(
+        "references.tree_form",
+        _l("National and regional goals"),
+        "diagram-3",
+        "KeyK",
+        _l("Import the goals that plans link to"),
+        PLANNING,
+    ),
+    Place(
         "first_steps.index",
         _l("Getting started"),
         "list-check",

@@ -36,6 +36,7 @@ from web.privacy import access as privacy
 from web.processes import access as processes
 from web.projects import access as projects
 from web.public import access as public
+from web.references import access as references
 from web.registration import access as registration
 from web.rights import access as rights
 from web.rights.words import HEADINGS
@@ -55,8 +56,8 @@ _ROOMS: Final = (
     projects,
     public,
     registration,
-    enclosures, first_steps, holidays, imports, ladders, notifications, operations, privacy, rights, staffing,
-    substitutes, analytics,
+    enclosures, first_steps, holidays, imports, ladders, notifications, operations, privacy, references, rights,
+    staffing, substitutes, analytics,
 )  # fmt: skip
 ROUTES: Final = tuple(
     route for heading in HEADINGS for room in _ROOMS for route in room.ROUTES if route.heading == heading

@@ -150,6 +150,16 @@ COLUMNS_BY_KIND: Final[Mapping[str, Labels]] = {
         "source": _l("Data source"),
         "month": _l("Month or quarter"),
     },
+    "references": {
+        "tree_code": _l("Code"),
+        "name": _l("Name of the goal"),
+        "parent": _l("Parent code"),
+        "depth": _l("Level number"),
+        "tree_level": _l("Goals of one level"),
+        "kpi": _l("Indicator"),
+        "selectable": _l("Can be selected"),
+        "detail": _l("Note"),
+    },
     "holidays": {
         "area": _l("Area"),
         "source": _l("Source"),

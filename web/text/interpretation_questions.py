@@ -26,6 +26,24 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
     "sheet_office": _l("The sheet “%(value)s” has no column for the office. Which office do its people work in?"),
     "short_years": _l("The date at %(cell)s is in %(text)s. Was it typed with a two-digit Buddhist year?"),
     "swapped_dates": _l("Excel may have swapped day and month in dates such as the one at %(cell)s. Swap them back?"),
+    "tree_cycle": _l(
+        "The goal %(text)s would be below itself. Enter its parent code for %(cell)s, or 0 if it has none."
+    ),
+    "tree_depth": _l("Cell %(cell)s has no level number. Enter one, such as 2."),
+    "tree_duplicate": _l(
+        "The code %(text)s is in both %(other)s and %(cell)s. Excel can turn 1.10 into 1.1. What should %(cell)s say?"
+    ),
+    "tree_incomplete": _l(
+        "Row %(subject)s lacks a code or a name: “%(text)s”. Leave it out, or complete the file and upload it again."
+    ),
+    "tree_no_parent": _l(
+        "The parent %(text)s in %(cell)s is not in the file. Enter the right code, or 0 if there is none."
+    ),
+    "tree_unusable": _l(
+        "“%(text)s” in %(cell)s is too long or looks like a date, a phone number or an error. What should it say?"
+    ),
+    "tree_which_parent": _l("Excel stores %(text)s and %(other)s as the same number. Which is the parent in %(cell)s?"),
+    "tree_yes_no": _l("Cell %(cell)s says “%(text)s”. Can plans link to this goal? Enter yes or no."),
     "masked_column": _l(
         "Column %(column)s may identify people and was not stored. "
         "Ignore it, or use the template's heading and upload again."

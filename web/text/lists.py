@@ -60,6 +60,10 @@ _NONE_FOUND: Final[Mapping[object, tuple[LazyString, LazyString]]] = {
         _l("No opinions were found in “%(file)s”."),
         _l("Check that they appear below headings such as date, sector and opinion, and send it again."),
     ),
+    "references": (
+        _l("No goals were found in “%(file)s”."),
+        _l("Check that it has headings such as code and name, or one heading for each level, and send it again."),
+    ),
     "projects or indicators": (
         _l("Neither projects nor indicators were found in “%(file)s”."),
         _l("Check that it has headings such as name of the project or indicator and years, and send it again."),
@@ -124,6 +128,11 @@ _FINDINGS: Final[Mapping[Code, LazyString]] = {
         "“%(text)s” in column %(column)s was left out, and the values were read as ordinary ones of their year; "
         "please check them."
     ),
+    Code.CODE_RESTORED: _l("Excel dropped the last zero of this code. It was read as %(text)s."),
+    Code.CODES_NUMBERED: _l(
+        "Goals without a unique code were numbered, beginning with %(text)s. Keep their order in later files."
+    ),
+    Code.PARENT_MISSING: _l("The file has no goal %(text)s, so this goal is at the top level."),
     Code.COLUMN_UNUSED: _l("Nothing was imported from column %(column)s (%(text)s)."),
     Code.DUPLICATE: _l("The same person appears here and in %(other)s."),
     Code.HEADING_GUESSED: _l(
@@ -244,6 +253,13 @@ def notices_of(findings: Iterable[Finding]) -> list[str]:
         Code.VACANT,
     )
     return [_with_place(one) for one in findings if one.code in of_file]
+
+
+def tree_notices(findings: Iterable[Finding], most: int = 20) -> list[str]:
+    """Return the first notices about a reference tree, and how many more there are."""
+    notices = [_with_place(one) for one in findings if one.code is not Code.QUESTION]
+    more = len(notices) - most
+    return [*notices[:most], _("Items not listed here: %(count)s.", count=f"{more:,}")] if more > 0 else notices
 
 
 def _with_place(cause: Finding) -> str:

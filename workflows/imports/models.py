@@ -18,6 +18,7 @@ class ImportKind(StrEnum):
     TEXT = "text"  # The id of the plan's document.
     STAFF = "staff"  # The code of the province.
     OPINIONS = "opinions"  # The id of the consultation.
+    REFERENCES = "references"  # Empty.
     HOLIDAYS = "holidays"  # Empty.
 
 

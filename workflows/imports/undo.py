@@ -44,6 +44,13 @@ class HolidayRecord:
 
 
 @dataclass(frozen=True, slots=True)
+class TreeRecord:
+    """The version of a reference tree that the import added, if any."""
+
+    version: int | None
+
+
+@dataclass(frozen=True, slots=True)
 class WrittenRow:
     """An office, person, term, acting order or absence that an import added or changed."""
 

@@ -17,7 +17,7 @@ Said = Mapping[str, str]
 
 IGNORE: Final = "ignore"
 NOT_READ: Final = "remark"
-_REPEATABLE: Final = (NOT_READ, "dimension", "value", "text", "rating", "contact", "other")
+_REPEATABLE: Final = (NOT_READ, "dimension", "value", "text", "rating", "contact", "other", "tree_code", "tree_level")
 _LONGEST_KEY: Final = 200
 
 

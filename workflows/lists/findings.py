@@ -13,6 +13,8 @@ class Code(StrEnum):
     ASSUMED = "assumed"  # the file does not state the aspect `kind`, so the value `text` was used
     BESIDE_YEAR = "beside_year"  # words, `text`, beside a year were left out; of the `kind` `measure`: named one
     CHOICE_UNUSED = "choice_unused"  # the user's choice, `text`, had no effect
+    CODE_RESTORED = "code_restored"  # Excel dropped the last zero of the code `text`
+    CODES_NUMBERED = "codes_numbered"  # goals without a unique code were numbered, the first as `text`
     COLUMN_UNUSED = "column_unused"  # nothing is taken from a column; `text` is its heading
     DUPLICATE = "duplicate"  # the same person or thing twice: `at` the first time, `other` again
     HEADING_GUESSED = "heading_guessed"  # a lone `text` was taken for the heading of the rows below it
@@ -28,6 +30,7 @@ class Code(StrEnum):
     OTHER_AREAS = "other_areas"  # the number, `text`, of areas outside a plan whose values were left out
     NO_YEAR = "no_year"  # an amount, `text`, has no year, so it is missing from the yearly sums
     OTHER_PROVINCE = "other_province"  # most places lie in the province `text`; of the `kind` `title`: that names it
+    PARENT_MISSING = "parent_missing"  # a dotted code implies the parent `text`, which the file lacks
     PERIOD_REVERSED = "period_reversed"  # it ends before it begins
     PERSONAL_DATA = "personal_data"  # phone or ID numbers, which are not taken over; `kind` says which
     QUESTION = "question"  # it blocks the import; `field` is the key that answers it, `kind` its reason

@@ -1,4 +1,4 @@
-"""A tree of codes comes in as nested JSON: `id`, `name`, and where there are any `children`, `kpi`, `selectable`."""
+"""Stores and withdraws the versions of a tree, and reads its JSON format."""
 
 from __future__ import annotations
 
@@ -17,11 +17,13 @@ from workflows.errors import DomainError
 from workflows.organization.geography import NATION
 from workflows.organization.roles import UnitKind
 from workflows.organization.units import get_unit
-from workflows.references.models import TreeNode, TreeVersion
+from workflows.references.models import WITHDRAWS, TreeNode, TreeVersion
+from workflows.references.shipped import shipped_trees
+from workflows.references.trees import all_versions
 
 LARGEST: Final = 20_000_000
 MOST_NODES: Final = 20_000
-_CODE: Final = re.compile(r"[a-z][a-z0-9_-]{0,39}")
+TREE_CODE: Final = re.compile(r"[a-z][a-z0-9_-]{0,39}")
 _LONGEST_ID: Final = 100
 
 
@@ -60,6 +62,7 @@ class Imported:
     is_new: bool
     nodes: int
     dropped: Sequence[str]
+    version_id: int | None = None  # of a new version
 
 
 def read_nodes(file: bytes) -> list[Node]:
@@ -83,8 +86,7 @@ def read_nodes(file: bytes) -> list[Node]:
             raise TreeRefused(f"Expected each id once, but {node.code!r} stands twice.")
         nodes[node.code] = node
         waiting += [(child, node.code) for child in reversed(children)]
-    if not 0 < len(nodes) <= MOST_NODES:
-        raise TreeRefused(f"Expected from 1 to {MOST_NODES} nodes, but got {len(nodes)}.")
+    _ensure_size(len(nodes))
     return list(nodes.values())
 
 
@@ -95,24 +97,61 @@ def import_tree(session: Session, heading: Heading, nodes: Sequence[Node], *, no
         TreeRefused: Its code, title or source cannot stand, or its area is no region.
         UnknownUnit: There is no such area.
     """
-    _ensure_heading(session, heading)
-    earlier = select(TreeVersion).where(TreeVersion.code == heading.code, TreeVersion.area == heading.area)
-    earlier = earlier.where(TreeVersion.from_year <= heading.from_year)
-    last = session.scalar(earlier.order_by(TreeVersion.from_year.desc(), TreeVersion.id.desc()).limit(1))
-    said = {**asdict(heading), "sha256": hashlib.sha256(orjson.dumps(nodes)).hexdigest()}
-    if last is not None and all(getattr(last, name) == value for name, value in said.items()):
+    check_heading(session, heading)
+    _ensure_size(len(nodes))
+    last = current_version(session, heading)
+    if is_stored_as(last, heading, nodes):
         return Imported(is_new=False, nodes=len(nodes), dropped=())
-    before = set(session.scalars(select(TreeNode.code).where(TreeNode.tree_id == last.id))) if last else set()
-    version = TreeVersion(**said, imported_at=now)
+    dropped = sorted(nodes_of(session, last).keys() - {node.code for node in nodes})
+    version = TreeVersion(**_columns(heading, nodes), imported_at=now)
     session.add(version)
     session.flush()
     rows = [{**asdict(node), "tree_id": version.id, "position": place} for place, node in enumerate(nodes)]
     session.connection().execute(insert(TreeNode), rows)
-    return Imported(is_new=True, nodes=len(nodes), dropped=sorted(before - {node.code for node in nodes}))
+    return Imported(is_new=True, nodes=len(nodes), dropped=dropped, version_id=version.id)
 
 
-def _ensure_heading(session: Session, heading: Heading) -> None:
-    if not _CODE.fullmatch(heading.code):
+def withdraw_version(session: Session, version: TreeVersion, *, now: dt.datetime) -> None:
+    """Record that a version no longer applies. The record's own year is one that no plan reaches."""
+    same = {name: getattr(version, name) for name in ("code", "title", "area", "source")}
+    session.add(TreeVersion(**same, from_year=dt.MAXYEAR, sha256=f"{WITHDRAWS}{version.id}", imported_at=now))
+
+
+def current_version(session: Session, heading: Heading, *, without: int | None = None) -> TreeVersion | None:
+    """Return the imported or built-in version that an import with this heading replaces."""
+    built_in = [one.version for one in shipped_trees().values() if heading.from_year <= one.last_year]
+    versions = [*built_in, *(one for one in all_versions(session) if one.id != without)]
+    same = (one for one in reversed(versions) if (one.code, one.area) == (heading.code, heading.area))
+    return next((one for one in same if one.from_year <= heading.from_year), None)
+
+
+def nodes_of(session: Session, version: TreeVersion | None) -> dict[str, Node]:
+    """Return the nodes of an imported or built-in version by their codes."""
+    if version is None:
+        return {}
+    shipped = shipped_trees().get(version.code)
+    stored = select(TreeNode).filter_by(tree_id=version.id).order_by(TreeNode.position)
+    rows = shipped.nodes.values() if shipped and shipped.version is version else session.scalars(stored)
+    return {one.code: Node(one.code, one.parent, one.name, one.kpi, one.selectable) for one in rows}
+
+
+def is_stored_as(version: TreeVersion | None, heading: Heading, nodes: Sequence[Node]) -> bool:
+    """Tell whether a version has exactly this heading and these nodes."""
+    return version is not None and all(getattr(version, key) == one for key, one in _columns(heading, nodes).items())
+
+
+def _columns(heading: Heading, nodes: Sequence[Node]) -> dict[str, object]:
+    return {**asdict(heading), "sha256": hashlib.sha256(orjson.dumps(nodes)).hexdigest()}
+
+
+def _ensure_size(count: int) -> None:
+    if not 0 < count <= MOST_NODES:
+        raise TreeRefused(f"Expected from 1 to {MOST_NODES} nodes, but got {count}.")
+
+
+def check_heading(session: Session, heading: Heading) -> None:
+    """Raise `TreeRefused` or `UnknownUnit` if a tree cannot have this heading."""
+    if not TREE_CODE.fullmatch(heading.code):
         raise TreeRefused(f"Expected a code of small letters, digits, - and _, but got {heading.code!a}.")
     if not all(text.strip() and text.isprintable() for text in (heading.title, heading.source, heading.area)):
         raise TreeRefused("Expected a title, a source and an area of one line each, but one of them is none.")

@@ -2,11 +2,16 @@
 
 from __future__ import annotations
 
+from typing import Final
+
 from sqlalchemy import ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
 from engine import Base
 from workflows.columns import Key, Moment, Ref, Txt
+
+WITHDRAWS: Final = "withdraws:"
+"""Rows cannot be deleted, so an undo adds a row whose `sha256` is this prefix and the id of the withdrawn version."""
 
 
 class TreeVersion(Base):

@@ -11,7 +11,7 @@ from sqlalchemy import func, or_, select
 from sqlalchemy.orm import Session
 
 from workflows.organization.geography import NATION, areas_or_nation
-from workflows.references.models import TreeNode, TreeVersion
+from workflows.references.models import WITHDRAWS, TreeNode, TreeVersion
 from workflows.references.shipped import shipped_trees
 
 MOST_VERSIONS: Final = 1_000
@@ -40,10 +40,12 @@ class Trees:
         return {code for code, one in self.versions.items() if (one.area == NATION) is national}
 
 
-def all_versions(session: Session) -> Sequence[TreeVersion]:
-    """Return what was imported, the older first."""
+def all_versions(session: Session, *, known_at: dt.datetime | None = None) -> Sequence[TreeVersion]:
+    """Return the versions that were imported and not withdrawn, now or by `known_at`, the older first."""
     newest = select(TreeVersion).order_by(TreeVersion.from_year.desc(), TreeVersion.id.desc()).limit(MOST_VERSIONS)
-    return session.scalars(newest).all()[::-1]
+    rows = [one for one in session.scalars(newest) if known_at is None or one.imported_at <= known_at]
+    withdrawals = {one.sha256 for one in rows if one.sha256.startswith(WITHDRAWS)}
+    return [one for one in reversed(rows) if withdrawals.isdisjoint((one.sha256, f"{WITHDRAWS}{one.id}"))]
 
 
 def trees_for(
@@ -51,8 +53,8 @@ def trees_for(
 ) -> Trees:
     """Return the trees that hold for a unit in a fiscal year; with `known_at` only what was imported by then."""
     areas = {NATION, *areas_or_nation(unit)}
-    held = [one for one in all_versions(session) if one.area in areas and one.from_year <= year]
-    by_id = {one.id: one for one in held if known_at is None or one.imported_at <= known_at}
+    known = all_versions(session, known_at=known_at)
+    by_id = {one.id: one for one in known if one.area in areas and one.from_year <= year}
     imported = {one.code: one for one in by_id.values()}
     shipped = {code: one for code, one in shipped_trees().items() if one.version.from_year <= year}
     versions = {code: one.version for code, one in shipped.items() if year <= one.last_year} | imported

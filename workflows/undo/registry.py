@@ -9,10 +9,11 @@ from workflows.undo.command import UndoImport
 from workflows.undo.content import UndoContentImport
 from workflows.undo.holidays import UndoHolidayImport
 from workflows.undo.opinions import UndoOpinionImport
+from workflows.undo.references import UndoTreeImport
 from workflows.undo.staff import UndoStaffImport
 
 UNDO_COMMANDS: Final[tuple[type[UndoImport], ...]] = (
-    UndoContentImport, UndoHolidayImport, UndoOpinionImport, UndoStaffImport,
+    UndoContentImport, UndoHolidayImport, UndoOpinionImport, UndoStaffImport, UndoTreeImport,
 )  # fmt: skip
 
 
