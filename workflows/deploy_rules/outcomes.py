@@ -187,8 +187,12 @@ class Outcomes:
     def _recorded(self, task: Element, field: Form, value: object) -> Values:
         """Return the variables after an outcome. A handler that records it next repeats it in its own result."""
         known = _brought(task, {field["key"]: value})
-        for flow in task.outgoing:
-            step = self._process.elements[self._process.flows[flow].target]
+        elements = self._process.elements
+        steps = [elements[self._process.flows[flow].target] for flow in task.outgoing]
+        if any(step.user_task for step in steps):  # An inserted review can stand between the task and its handler.
+            after_handlers = {flow for step in elements.values() if step.work for flow in step.outgoing}
+            steps = list(self._following(task, set(known), after_handlers))
+        for step in steps:
             if step.work is not None and any(one.source.text.strip() in known for one in step.inputs):
                 known = {one.target: {_OUTCOME: value} for one in step.outputs} | known
         return known
