@@ -19,7 +19,7 @@ from web.core.access_terms import Answer, Route, Thing
 from web.rights.table import ROUTES
 from workflows.plans.models import FileRead
 
-MOST_ABLE: Final = ("province_strategy", "system_admin", "nesdc", "cluster_office", "auditor")
+MOST_ABLE: Final = ("province_strategy", "system_admin", "nesdc", "cluster_office", "auditor", "governor")
 SIGNED_OTHERWISE: Final = {"own_addresses.line_events", "public.send", "public.open_receipt", "public.change"}
 """Without a session: machines sign each request (tests/web/test_own_addresses.py), and the public has tickets and
 receipts (tests/web/test_sending_opinions.py)."""
@@ -70,8 +70,8 @@ NOT_IN_THE_WALLS: Final = {
     "projects.show_offer",
 }
 """The fixture has no object for these routes, so they answer 404. A test below reads a project, a list and an offer."""
-NOTHING_TO_SHOW: Final = {"findings.pins"}
-"""Refused with 409, as the access table says: no task of the walls is a national body's decision on content."""
+NOTHING_TO_SHOW: Final = {"findings.pins": 409, "processes.step_dialog": 422}
+"""Refused, as the access table says: the fixture has no national decision on content, and the URL names no step."""
 
 
 def name_of(route: Route) -> str:
@@ -170,7 +170,8 @@ def test_reading_leaves_the_database_as_it_was(walls: Walls, route: Route, metho
 
     is_there = {line.thing for line in route.lines} != {Thing.UNKNOWN}  # of what this installation has not set up
     is_there = is_there and route.endpoint not in NOT_IN_THE_WALLS
-    expected = {409} if route.endpoint in NOTHING_TO_SHOW else {200, 204, 303} if is_there else {404}
+    refusal = NOTHING_TO_SHOW.get(route.endpoint)
+    expected = {refusal} if refusal else {200, 204, 303} if is_there else {404}
     assert answer.status_code in expected
     assert method == "GET" or answer.text == ""
     assert set(differences(walls, before)) <= allowed
