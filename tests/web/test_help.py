@@ -1,6 +1,7 @@
 """The user guide is open to everybody, complete in both languages and consistent with the interface."""
 
 import re
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from urllib.parse import urljoin
 
@@ -161,3 +162,14 @@ def test_a_malformed_file_is_named_with_what_it_lacks(tmp_path, text, missing):
 
     with pytest.raises(ValueError, match=f"new.md: .*{missing}"):
         guide.read_page(tmp_path / "new.md")
+
+
+def test_simultaneous_first_requests_parse_each_page_once(monkeypatch):
+    parsed, read_page = [], guide.read_page
+    monkeypatch.setattr(guide, "read_page", lambda path: parsed.append(path) or read_page(path))
+    guide._read_pages.cache_clear()
+
+    with ThreadPoolExecutor(4) as pool:
+        list(pool.map(guide.pages, ["th", "en", "th", "en"]))
+
+    assert sorted(parsed) == sorted(guide.PAGES.glob("*/*.md"))

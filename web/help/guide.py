@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from email.parser import HeaderParser
 from functools import cache
 from pathlib import Path
+from threading import Lock
 from typing import Final
 
 from flask_babel import lazy_gettext as _l
@@ -22,6 +23,7 @@ SECTIONS: Final = {
     "administration": _l("Administration and audit"),
 }
 DEFAULT_ORDER: Final = 1_000
+_READING: Final = Lock()
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,9 +41,14 @@ class Page:
     search_text: str
 
 
-@cache
 def pages(language: str) -> Mapping[str, Page]:
     """Return the pages of a language by slug, in the order of the index. Each process reads them once."""
+    with _READING:  # The Markdown library fills its URL tables on first use, which fails if two threads do it at once.
+        return _read_pages(language)
+
+
+@cache
+def _read_pages(language: str) -> Mapping[str, Page]:
     found = map(read_page, (PAGES / language).glob("*.md"))
     return {page.slug: page for page in sorted(found, key=lambda page: (page.order, page.slug))}
 
