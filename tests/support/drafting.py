@@ -18,14 +18,19 @@ def prepare_drafting(empty: Path, folder: Path) -> Path:
     path = folder / "prepared.db"
     shutil.copyfile(empty, path)
     product = Product(f"sqlite:///{path}", folder)
+    bring_to_draft(product)
+    product.close()
+    return path
+
+
+def bring_to_draft(product: Product) -> None:
+    """Open the cycle and complete Lampang's steps before the draft."""
     assert product.open_cycle(["NU1", "TH-51", "TH-52"]) == CYCLE
     product.act(LAMPANG, "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})
     product.clock.advance(days=2)
     product.act(LAMPANG, "close_collection", {"comment": "ปิดรับตามกำหนด"})
     product.act(LAMPANG, "analysis", {"summary": "วิเคราะห์"})
     product.act(LAMPANG, "survey", {"respondents": 10, "summary": "สำรวจ"})
-    product.close()
-    return path
 
 
 def open_drafting(prepared: Path, folder: Path, **settings: Any) -> Product:

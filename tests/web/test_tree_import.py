@@ -9,20 +9,33 @@ from lxml import html
 from engine import NotAuthorized
 from tests.support.command import Command
 from tests.support.drafting import LAMPANG as PLAN
+from tests.support.drafting import bring_to_draft
 from tests.support.import_cases import ADMIN
 from tests.support.list_files import workbook
+from tests.support.product import Product
 from tests.web.test_findings import FINDINGS, WRITER, at
 from tests.web.test_plan_pages import PLANNER
 from web.core.composition import EXTENSION
-from workflows.content import commands
+from workflows.content import commands, queries
+from workflows.content.checks.blocking_rules import open_findings
 from workflows.content.kinds import Issue
+from workflows.content.values import Alignment
 from workflows.references.importing import withdraw_version
+from workflows.references.shipped import shipped_trees
 from workflows.references.stored_imports import lock_trees
 from workflows.references.trees import all_versions, trees_for
 
 URL = "/references/import"
 FORM = {"tree": "nesd", "title": "แผนสมมติ", "source": "ตัวอย่าง", "year": "๒๕๗๑", "area": "TH"}
 ROWS = ("รหัส", "ชื่อ"), (1, "เกษตร"), (1.1, "ข้าวอินทรีย์")
+
+
+@pytest.fixture
+def drafting(database_url, tmp_path):
+    product = Product(database_url, tmp_path / "data")
+    bring_to_draft(product)
+    yield product
+    product.close()
 
 
 def upload(admin, rows=ROWS, **fields):
@@ -65,6 +78,26 @@ def test_a_plan_keeps_its_link_through_imports_and_undos(drafting):
     assert planner.post(above, {"node": "nesd:1.1"}).status_code == 422
     imported(admin)
     assert versions(drafting) == 1
+
+
+def test_a_link_keeps_its_name_when_a_later_plan_reuses_the_code(drafting):
+    admin, planner, code = drafting.browser(ADMIN), drafting.browser(PLANNER), "หมุดหมายที่ 1"
+    with drafting.engine.unit_of_work(drafting.holder(WRITER).actor) as uow:
+        uid = commands.add(uow, PLAN, Issue(name="เกษตร", alignments=(Alignment(tree="nesd", node=code),))).item.uid
+    above, old = f"{FINDINGS}/above?uid={uid}", shipped_trees()["nesd"].nodes[code].name
+
+    def seen():
+        with drafting.engine.reading() as read:
+            found = open_findings(read, queries.edition_content(read, PLAN))
+        reported = [one.text for one in found if one.code == "node_dropped"]
+        return at(planner, above, "//*[@data-chain]//*[@class='file-what']/span[1]"), reported
+
+    for new in ("พลังงานสะอาด", "เมืองน่าอยู่"):
+        imported(admin, (ROWS[0], (code, new)))
+        assert seen() == ([f"{code} {old}"], [f"{code} {old}"])
+        planner.post(above, {"node": f"nesd:{code}"})
+        assert seen() == ([f"{code} {new}"], [])
+        old = new
 
 
 def test_an_edition_keeps_a_tree_that_is_withdrawn_after_its_seal(drafting):

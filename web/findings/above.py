@@ -56,7 +56,9 @@ def _page(cycle: str, unit: str, *, problem: str = "", reason: str = "") -> str:
         served = defaultdict(list)
         for item in [one] if one else content.items.values():
             for its in item.body.alignments:
-                served[its.tree, its.node].append(name_of(item))
+                node = trees.nodes.get((its.tree, its.node))
+                if node and not node.is_reused(its.name):
+                    served[its.tree, its.node].append(name_of(item))
         versions = sorted(trees.versions.values(), key=lambda its: its.code in trees.of_level(national=True))
         offered = [(version, choices(read.session, version, words)) for version in versions]
         return render_template(

@@ -188,7 +188,9 @@ def _of_any(content: Content, item: Item[Body]) -> Iterator[_Fact]:
     for one in body.alignments:
         its = shipped_trees().get(one.tree)
         node = its.nodes.get(one.node) if its else None
-        named = (its.version.title, f"{node.code} {node.name}") if its and node else (one.tree, one.node)
+        named = one.tree, f"{one.node} {one.name}".strip()
+        if its and node and one.name in {"", node.name}:
+            named = its.version.title, f"{node.code} {node.name}"
         yield _("Alignment with higher-level plans"), _joined(*named, one.judgement, one.reason)
     for code in body.codes:
         since = _("since %(date)s", date=short_date(code.since)) if code.since else ""

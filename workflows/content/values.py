@@ -177,6 +177,7 @@ class Alignment:
     node: str
     reason: str = ""
     judgement: str = ""  # how well it does so, in the words of `judgements.csv`
+    name: str = ""  # of the node when it was chosen, because a later version may reuse its code
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

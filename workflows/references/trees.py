@@ -26,6 +26,15 @@ class Known:
     name: str
     selectable: bool
     dropped: bool
+    first_name: str = ""  # in the oldest version that has the code
+
+    def linked_name(self, chosen: str) -> str:
+        """Return the name that a link means. A link that stored no name means the code's first name."""
+        return chosen or self.first_name or self.name
+
+    def is_reused(self, chosen: str) -> bool:
+        """Tell whether the code now has another name than the link means, ignoring spaces."""
+        return self.linked_name(chosen).replace(" ", "") != self.name.replace(" ", "")
 
 
 @dataclass(frozen=True, slots=True)
@@ -73,7 +82,9 @@ def trees_for(
     }
     for row in sorted(rows, key=lambda one: (by_id[one.tree_id].from_year, one.tree_id)):
         tree = by_id[row.tree_id].code
-        nodes[tree, row.code] = Known(row.name, row.selectable, dropped=row.tree_id != versions[tree].id)
+        earlier = nodes.get((tree, row.code))
+        first = earlier.linked_name("") if earlier else ""
+        nodes[tree, row.code] = Known(row.name, row.selectable, row.tree_id != versions[tree].id, first)
     return Trees(versions, nodes)
 
 

@@ -96,7 +96,8 @@ def align(uow: UnitOfWork, plan_key: str, uid: str, *wanted: Alignment, serves: 
             raise ReasonRequired("Expected a reason for the judgement, but got none.", field="reason")
         body = _body(copy, uid)
         others = tuple(one for one in body.alignments if (one.tree, one.node) not in named)
-        copy.change(uid, replace(body, alignments=(*others, *named.values()) if serves else others))
+        added = [replace(one, name=known[key].name) for key, one in named.items()] if serves else []
+        copy.change(uid, replace(body, alignments=(*others, *added)))
 
 
 def _finding(uow: UnitOfWork, copy: WorkingCopy, key: str) -> Finding:

@@ -243,8 +243,8 @@ def _above(item: Item[Body], trees: Trees) -> Iterator[Finding]:
     """Yield what is wrong with the way up; only trees that hold are asked for."""
     for one in item.body.alignments:
         known = trees.nodes.get((one.tree, one.node))
-        if known is not None and known.dropped:
-            yield Finding(Gap.NODE_DROPPED, item.uid, "alignments", f"{one.node} {known.name}")
+        if known is not None and (known.dropped or known.is_reused(one.name)):
+            yield Finding(Gap.NODE_DROPPED, item.uid, "alignments", f"{one.node} {known.linked_name(one.name)}")
         elif one.tree in trees.versions and (known is None or not known.selectable):
             yield Finding(Gap.NODE_UNKNOWN, item.uid, "alignments", one.node)
     if isinstance(item.body, Issue) and (named := {one.tree for one in item.body.alignments}):
