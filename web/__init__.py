@@ -52,6 +52,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
     from web.core import changes, confirm_effects, kept_pages
     from web.core.application import configured_application
     from web.core.assets import install_assets
+    from web.core.charts import install_charts
     from web.core.composition import compose
     from web.core.display import signers
     from web.core.error_pages.error_handlers import install_errors
@@ -68,6 +69,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
     from web.core.people_picker import blueprint as picking
     from web.core.preferences import babel_locale, install_preferences, select_locale
     from web.core.route_guards import enforce_access, opens
+    from web.data.blueprints import BLUEPRINTS as DATA_BLUEPRINTS
     from web.imports import views as imports
     from web.operations import healthz, metrics
     from web.text.formatting import install_formatting
@@ -81,6 +83,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
     install_intake(app)
     csrf.init_app(app)
     install_assets(app)
+    install_charts(app)
     install_formatting(app)
     parts = compose(app, settings, engine, people)
     app.jinja_env.globals.update(
@@ -104,6 +107,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
         public.blueprint,
         projects.sealed,
         opinions.blueprint,
+        *DATA_BLUEPRINTS,
     ):
         app.register_blueprint(shared)
     accounts.install_accounts(app)

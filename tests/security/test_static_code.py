@@ -37,6 +37,7 @@ ALLOWED = {
     ("web/cli/doctor/report_mail.py", "connects out"): "asks for the name of this machine",
     ("web/cli/doctor/website.py", "connects out"): "the pages of this machine, at the address where they listen",
     ("web/core/assets.py", "raw markup"): "icons: every value goes through Markup.format, which escapes",
+    ("web/core/charts.py", "raw markup"): "charts: workflows/charts/svg.py escapes every text and attribute",
     ("web/backups/", "starts programs"): "PostgreSQL's own programs, without a shell, with arguments of ours",
     ("web/backups/", "SQL from strings"): "names of tables are quoted by the dialect",
     ("web/cli/bench/", "SQL from strings"): OUR_CONSTANTS,

@@ -1,0 +1,74 @@
+"""Formats numbers, and chooses the ticks of an axis and the classes of a map."""
+
+from __future__ import annotations
+
+import math
+from bisect import bisect_left
+from collections.abc import Collection, Sequence
+from decimal import Decimal
+from typing import Final
+
+from workflows.charts.words import Words
+
+CLASSES: Final = 5
+_STEPS: Final = 5
+_LONGEST_TICK: Final = 9
+_LONGEST_LABEL: Final = 15
+_LABEL_DECIMALS: Final = 4
+
+
+def number_text(value: Decimal) -> str:
+    """Return a number exactly, with thousands separators and without trailing zeros."""
+    written = f"{Decimal(value or 0):,f}"
+    return written.rstrip("0").rstrip(".") if "." in written else written
+
+
+def label_text(value: Decimal) -> str:
+    """Return a number for a drawing. A long fraction is rounded and marked with a tilde; the table has it in full."""
+    exact = number_text(value)
+    if len(exact.partition(".")[2]) > _LABEL_DECIMALS:
+        shown = Decimal(f"{value:.{max(2, 2 - value.adjusted())}f}")
+    else:
+        shown = value
+    written = number_text(shown)
+    if len(written) > _LONGEST_LABEL:
+        shown = Decimal(f"{value:.3E}").normalize()
+        written = f"{shown:E}"
+    return written if shown == value else f"~{written}"
+
+
+def axis_ticks(values: Collection[Decimal]) -> list[Decimal]:
+    """Return at least two evenly spaced round numbers that enclose the values."""
+    low, high = Decimal(min(values)), Decimal(max(values))
+    if high - low <= abs(high) / 10_000:  # ticks could not tell such values apart
+        low, high = min(low, Decimal(0)), max(high, Decimal(0))
+    rough = (high - low) / _STEPS
+    if all(value == int(value) for value in values):
+        rough = max(rough, Decimal(1))
+    step = next(step for factor in (1, 2, 5, 10) if (step := Decimal(factor).scaleb(rough.adjusted())) >= rough)
+    first = math.floor(low / step)
+    return [step * index for index in range(first, max(first + 1, math.ceil(high / step)) + 1)]
+
+
+def tick_texts(ticks: Sequence[Decimal], words: Words) -> list[str]:
+    """Return short, exact labels for ticks, all on the same scale."""
+    magnitude = max(map(abs, ticks)).adjusted()
+    scales = ((12, words.trillions), (6, words.millions))
+    power, pattern = next((scale for scale in scales if magnitude >= scale[0]), (0, "{}"))
+    scaled = [number_text(tick.scaleb(-power)) for tick in ticks]
+    if max(map(len, scaled)) > _LONGEST_TICK:
+        return [f"{tick.normalize():E}" if tick else "0" for tick in ticks]
+    return [number if number == "0" else pattern.format(number) for number in scaled]
+
+
+def class_ranges(values: Collection[Decimal]) -> list[tuple[Decimal, Decimal]]:
+    """Return the lowest and highest value of up to five classes of similar size. Equal values share a class."""
+    rest = sorted(values)
+    ranges = []
+    for left in range(min(CLASSES, len(set(rest))), 0, -1):
+        distinct = sorted(set(rest))
+        wanted = bisect_left(distinct, rest[math.ceil(len(rest) / left) - 1])
+        highest = distinct[min(wanted, len(distinct) - left)]  # every later class needs a value
+        ranges.append((rest[0], highest))
+        rest = [value for value in rest if value > highest]
+    return ranges

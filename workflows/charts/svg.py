@@ -1,0 +1,75 @@
+"""Writes SVG elements. Every text and attribute of a chart is escaped here."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from html import escape
+from typing import Final, Literal
+
+Colour = Literal["surface", "ink", "muted", "line", "edge", "brand", "due", "late", "done", "partly", "declined"]
+
+FONT_SIZE: Final = 14
+PRINT_COLOURS: Final[Mapping[str, str]] = {
+    "surface": "#ffffff",
+    "ink": "#1c2829",
+    "muted": "#526164",
+    "line": "#d9dfdc",
+    "edge": "#7d8a8b",
+    "brand": "#0f5c62",
+    "due": "#7a4a00",
+    "late": "#a1211b",
+    "done": "#1c6236",
+    "partly": "#1f4b99",
+    "declined": "#86245f",
+}
+"""The light theme of tokens.css, for drawings outside a page."""
+
+_NOT_XML: Final = re.compile(r"[\x00-\x1f\ud800-\udfff\ufffe\uffff]")
+
+
+def paint(colour: Colour) -> str:
+    """Return a colour that follows the theme of the page."""
+    return f"var(--sp-{colour})"
+
+
+def with_print_colours(markup: str) -> str:
+    """Replace the theme's colours with fixed ones."""
+    return re.sub(r'(fill|stroke)="var\(--sp-(\w+)\)"', lambda found: f'{found[1]}="{PRINT_COLOURS[found[2]]}"', markup)
+
+
+def element(name: str, *children: str, **attributes: str | float | None) -> str:
+    """Return an element around finished markup. `stroke_width` becomes `stroke-width`, and None is left out."""
+    written = "".join(
+        f' {key.rstrip("_").replace("_", "-")}="{_escaped(value)}"'
+        for key, value in attributes.items()
+        if value is not None
+    )
+    return f"<{name}{written}>{''.join(children)}</{name}>" if children else f"<{name}{written}/>"
+
+
+def text(content: str, x: float, y: float, colour: Colour = "ink", **attributes: str | float | None) -> str:
+    """Return a line of text whose baseline is at `y`."""
+    return element("text", _escaped(content), x=x, y=y, fill=paint(colour), **attributes)
+
+
+def tooltip(content: str) -> str:
+    """Return the text that a browser shows over the enclosing element."""
+    return element("title", _escaped(content))
+
+
+def canvas(width: float, height: float, *children: str, **attributes: str | float | None) -> str:
+    """Return a drawing that scales with its box."""
+    box = f"0 0 {width:g} {height:g}"
+    return element("svg", *children, viewBox=box, width=width, height=height, font_size=FONT_SIZE, **attributes)
+
+
+def swatch(*children: str) -> str:
+    """Return the symbol of a legend entry, 28 by 16 units."""
+    return canvas(28, 16, *children, aria_hidden="true")
+
+
+def _escaped(value: object) -> str:
+    if isinstance(value, float):
+        return f"{round(value, 2):g}"
+    return escape(_NOT_XML.sub(" ", str(value)))
