@@ -29,6 +29,8 @@ TABLE_WORDS: Final[dict[str, LazyString]] = {
     "plan_paper_record": _l("Paper records"),
     "plan_wet_signature_consent": _l("A signature on paper"),
     "org_scope": _l("Installation scope"),
+    "data_batch": _l("Entries in the data catalogue"),
+    "data_measure_change": _l("Changes to measures"),
     "repair_request": _l("Repair requests"),
     "web_account": _l("Account for signing in"),
     "web_session": _l("Signed-in devices"),
@@ -161,6 +163,8 @@ _PROOF: Final = (
     "web_draft_comment",
     "org_substitute_rule",
     "org_correction",
+    "data_batch",
+    "data_measure_change",
 )
 _PERSON: Final = (
     "org_person", "org_words", "web_account", "web_identity", "web_second_factor", "web_recovery_code",

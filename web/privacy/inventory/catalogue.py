@@ -1,0 +1,38 @@
+"""The personal data in the tables of the data catalogue."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from web.privacy.inventory.terms import NOTHING, OFFICE, table
+from web.privacy.kept import Way
+
+_PROVENANCE: Final = (
+    "who recorded statistics, and from which source",
+    OFFICE,
+    "the public offices of the unit; administrators; auditors",
+    "for good, as proof",
+)
+TABLES: Final = (
+    table(
+        "data_measure",
+        Way.NONE,
+        "plain:catalogue,name,unit,meaning,direction,method,owner,period_kind,latest_period,next_period",
+        NOTHING,
+    ),
+    table("data_measure_name", Way.NONE, "plain:catalogue,key", NOTHING),
+    table("data_measure_change", Way.BY_LAW, "plain:field,capacity text:before,after person:recorded_by", _PROVENANCE),
+    table(
+        "data_series",
+        Way.NONE,
+        "plain:area,level,place,within,dimensions,dimension_key,period_kind,label,latest_period",
+        NOTHING,
+    ),
+    table(
+        "data_batch",
+        Way.BY_LAW,
+        "plain:catalogue,channel,url,reference,capacity text:source,file_name,note person:recorded_by",
+        _PROVENANCE,
+    ),
+    table("data_value", Way.NONE, "plain:period,kind,number,missing,status", NOTHING),
+)

@@ -1,0 +1,1 @@
+"""The data catalogue: measures, their series, and values with a source."""

@@ -1,0 +1,166 @@
+"""Decides whether each observation is new, a revision, a disagreement between sources, or nothing new."""
+
+from __future__ import annotations
+
+import datetime as dt
+from bisect import bisect_right
+from collections import defaultdict
+from collections.abc import Sequence
+from decimal import Decimal
+from operator import itemgetter
+from typing import Final
+
+from workflows.data.areas import ESTABLISHED
+from workflows.data.errors import InvalidField, InvalidNumber
+from workflows.data.matching import Target
+from workflows.data.models import number_text
+from workflows.data.observations import Change, Changes, Observation, Origin, Outcome
+from workflows.data.periods import first_day
+from workflows.data.states import Channel, Missing, Status, VersionKind
+from workflows.data.versions import BatchFacts, History, Version, current_of, text_key
+
+JUMP_FACTOR: Final = 10
+_MAX_DIGITS: Final = 20
+_MAX_DECIMALS: Final = 30
+_LAST_DAY: Final = dt.date(2199, 12, 31)
+_STATUSES: Final = {one.value: one.value for one in Status}
+_REASONS: Final = {one.value: one.value for one in Missing}
+_REPORTED: Final = VersionKind.REPORTED.value
+_WRITTEN: Final = frozenset({Outcome.NEW, Outcome.REVISED, Outcome.DISAGREES})
+
+
+class Comparison:
+    """Compares observations with the stored versions and with each other.
+
+    The versions in `pending` have negative batch ids, one for each source, until they are stored.
+    """
+
+    def __init__(self, history: History, origin: Origin) -> None:
+        self.history = history
+        self.changes = Changes()
+        self.pending: list[tuple[Target, Version]] = []
+        self._origin = origin
+        self._batch_ids: dict[str, int] = {}
+        self._seen: dict[Target, dict[str, tuple[Version, ...]]] = defaultdict(dict)
+        self._cells: dict[Target, dict[str, Sequence[Version]]] = {}
+        self._numbers: dict[int, list[tuple[str, str]]] = {}
+
+    def add(self, one: Observation, target: Target) -> None:
+        """Compare one more observation."""
+        established = ESTABLISHED.get(target.area)
+        if established and one.number == 0 and first_day(one.period, target.kind) < established:
+            one = one._replace(number=None, missing=Missing.NO_DATA)
+            self.changes.zeros_before_area += 1
+        if (cells := self._cells.get(target)) is None:
+            cells = self._cells[target] = dict(self.history.series[target.id])
+        versions, seen = cells.get(one.period, ()), self._seen[target]
+        new = self._version(one, target, len(versions) + 1)
+        earlier = seen.get(one.period, ())
+        seen[one.period] = reported = (new,)
+        current = current_of(versions) if versions else None
+        outcome, before, source = Outcome.NEW, None, ""
+        if current is not None:
+            repeated = self._repeated(new, earlier) if earlier else None
+            seen[one.period] = earlier if repeated else earlier + reported
+            outcome = repeated or self._outcome(new, current, versions)
+            before = None if current.number is None else Decimal(current.number)
+            source = self.history.batches[current.batch_id].source
+            if outcome is Outcome.DISAGREES:
+                new = new._replace(kind=VersionKind.ALTERNATIVE.value)
+        jump = None
+        if outcome in _WRITTEN:
+            cells[one.period] = (*versions, new) if versions else reported
+            self.pending.append((target, new))
+            jump = self._jump(one, target.id) if target.id else None
+        self.changes.items.append(Change(one, outcome, before, source, jump))
+
+    def _version(self, one: Observation, target: Target, version: int) -> Version:
+        source = one.source or self._origin.source
+        if (batch_id := self._batch_ids.get(source)) is None:
+            batch_id = self._batch_ids[source] = -1 - len(self._batch_ids)
+            self.history.batches[batch_id] = BatchFacts(source, text_key(source), self._origin.channel)
+        if (status := _STATUSES.get(one.status)) is None:
+            raise InvalidField(f"The status must be one of {', '.join(Status)}.", field="status")
+        number, missing, day = _reason(one) if one.number is None else (_checked_text(one.number), None, None)
+        late = False
+        return Version(target.id, one.period, version, _REPORTED, number, missing, day, status, late, batch_id)
+
+    def _repeated(self, new: Version, earlier: Sequence[Version]) -> Outcome | None:
+        """Handle a period that one source states twice. The first number counts, so a second import adds nothing."""
+        for one in earlier:
+            if new.number is None:
+                return Outcome.UNCHANGED if one.number is None else Outcome.KEPT
+            if one.number == new.number:
+                return Outcome.UNCHANGED
+            if one.number is not None and not self._other_source(one, new):
+                return Outcome.DUPLICATE
+        return None
+
+    def _outcome(self, new: Version, current: Version, versions: Sequence[Version]) -> Outcome:
+        batches = self.history.batches
+        source, current_source = batches[new.batch_id].key, batches[current.batch_id].key
+        same = _content(new) == _content(current)
+        if same and source in {"", current_source}:
+            return Outcome.UNCHANGED
+        if self._origin.channel == Channel.MANUAL:
+            return Outcome.REVISED
+        if new.number is None:
+            if current.number is not None:
+                return Outcome.KEPT
+            return Outcome.UNCHANGED if same or new.missing == Missing.NO_DATA else Outcome.REVISED
+        own = [
+            one
+            for one in self.history.reports(versions)
+            if batches[one.batch_id].key == source and batches[one.batch_id].channel != Channel.MANUAL
+        ]
+        return self._number_outcome(new, current, own[-1] if own else None)
+
+    def _number_outcome(self, new: Version, current: Version, last_report: Version | None) -> Outcome:
+        # A source that repeats itself does not overturn a correction or reopen a choice.
+        if last_report is not None and _content(last_report) == _content(new):
+            return Outcome.UNCHANGED
+        if current.number is None:
+            return Outcome.NEW
+        if not self._other_source(current, new):
+            return Outcome.REVISED
+        if new.number != current.number:
+            return Outcome.DISAGREES
+        return Outcome.UNCHANGED if last_report is None else Outcome.REVISED
+
+    def _other_source(self, one: Version, other: Version) -> bool:
+        keys = {self.history.batches[version.batch_id].key for version in (one, other)}
+        return len(keys - {""}) > 1
+
+    def _jump(self, one: Observation, series_id: int) -> Decimal | None:
+        """Return the stored number of this or the closest earlier period, if it is more than tenfold apart."""
+        if (numbers := self._numbers.get(series_id)) is None:
+            current = filter(None, map(current_of, self.history.series[series_id].values()))
+            numbers = sorted((row.period, row.number) for row in current if row.number and row.number != "0")
+            self._numbers[series_id] = numbers
+        if not numbers or not one.number:
+            return None
+        last = Decimal(numbers[max(bisect_right(numbers, one.period, key=itemgetter(0)) - 1, 0)][1])
+        small, large = sorted((abs(last), abs(one.number)))
+        return last if large > small * JUMP_FACTOR else None
+
+
+def _content(version: Version) -> tuple[str | None, ...]:
+    return version.number, version.missing, version.expected_on, version.status
+
+
+def _checked_text(number: Decimal) -> str:
+    if number.is_finite() and (not number or -_MAX_DECIMALS <= number.adjusted() < _MAX_DIGITS):
+        text = number_text(number)
+        if len(text) <= _MAX_DECIMALS or len(text.partition(".")[2]) <= _MAX_DECIMALS:
+            return text
+    raise InvalidNumber(field="number")
+
+
+def _reason(one: Observation) -> tuple[None, str, str | None]:
+    if (reason := _REASONS.get(one.missing)) is None:
+        raise InvalidField(f"The reason for no number must be one of {', '.join(Missing)}.", field="missing")
+    if reason != Missing.EXPECTED:
+        return None, reason, None
+    if one.expected_on is None or one.expected_on > _LAST_DAY:
+        raise InvalidField("An expected value needs a date in the Common Era.", field="expected_on")
+    return None, reason, one.expected_on.isoformat()

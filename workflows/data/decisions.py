@@ -1,0 +1,148 @@
+"""Choosing between sources that disagree, and undoing batches. Both append versions and delete nothing."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Collection, Sequence
+from typing import NamedTuple
+
+from sqlalchemy import literal_column, select
+from sqlalchemy.orm import Session
+
+from engine import Actor
+from workflows.data import expiry
+from workflows.data.errors import DataChanged, MeasureNotFound
+from workflows.data.measures import lock_measure, set_archived
+from workflows.data.models import Batch, Measure, Series, Value, is_current
+from workflows.data.observations import Origin
+from workflows.data.permissions import access_of
+from workflows.data.states import Channel, Missing, VersionKind
+from workflows.data.versions import History, Version, add_batch, append, chunks, current_of, lock_catalogue
+
+
+class Disagreement(NamedTuple):
+    """A period for which sources state different numbers."""
+
+    series_id: int
+    period: str
+    candidates: list[Version]  # the current version, then the last report of each other source
+    last_version: int
+    is_open: bool  # the owner has not chosen since it arose
+
+
+class Choice(NamedTuple):
+    """The version to use for a period. `last_version` is the newest one that the person saw."""
+
+    series_id: int
+    period: str
+    version: int
+    last_version: int | None = None
+
+
+def disagreements(session: Session, measure_id: int) -> list[Disagreement]:
+    """Return the open and the settled disagreements of a measure, latest period first."""
+    alternative = Value.kind == literal_column("'alternative'")  # a parameter would not use the partial index
+    series = select(Series.id).where(Series.measure_id == measure_id)
+    query = select(Value.period, Value.series_id).where(alternative, Value.series_id.in_(series))
+    cells = {(period, series_id) for period, series_id in session.execute(query)}
+    if not cells:
+        return []
+    history = History(session, {series_id for _, series_id in cells})
+    found = (_disagreement(history, history.series[one][period]) for period, one in sorted(cells, reverse=True))
+    return [one for one in found if one is not None]
+
+
+def open_disagreements(session: Session, measure_id: int) -> list[tuple[int, str]]:
+    """Return the series and periods for which the owner has yet to choose a source."""
+    return [(one.series_id, one.period) for one in disagreements(session, measure_id) if one.is_open]
+
+
+def choose(
+    session: Session, measure_id: int, choices: Sequence[Choice], *, actor: Actor, now: dt.datetime, note: str = ""
+) -> None:
+    """Record which source counts for each period, and why. Raise `DataChanged` if a choice is out of date."""
+    measure = lock_measure(session, measure_id, actor=actor, now=now)
+    cells = {(one.series_id, one.period): one for one in disagreements(session, measure_id)}
+    chosen = []
+    for choice in choices:
+        cell = cells.pop((choice.series_id, choice.period), None)
+        if cell is None or choice.last_version not in {None, cell.last_version}:
+            raise DataChanged
+        row = next((one for one in cell.candidates if one.version == choice.version), None)
+        if row is None:
+            raise DataChanged
+        if cell.is_open or row is not cell.candidates[0]:
+            chosen.append(row._replace(version=cell.last_version + 1, kind=VersionKind.CHOSEN.value))
+    if chosen:
+        decision_id = add_batch(session, measure.catalogue, Origin(Channel.CHOICE, note=note), actor=actor, now=now)
+        append(session, [row._replace(decision_id=decision_id) for row in chosen])
+        expiry.refresh(session, [measure], now)
+
+
+def undo(session: Session, batch_ids: Collection[int], *, actor: Actor, now: dt.datetime, note: str = "") -> int:
+    """Restore what was current without some batches, and return how many values change. Later revisions stay."""
+    access = access_of(session, actor, now)
+    catalogues = set(session.scalars(select(Batch.catalogue).where(Batch.id.in_(batch_ids))))
+    if not catalogues:
+        return 0
+    catalogue = catalogues.pop()
+    if catalogues or not access.may_read(catalogue):
+        raise MeasureNotFound
+    lock_catalogue(session, catalogue)
+    ids = set(batch_ids) - set(session.scalars(select(Batch.undoes_id).where(Batch.undoes_id.in_(batch_ids))))
+    series = select(Value.series_id).where(Value.batch_id.in_(ids)).distinct()
+    touched = select(Series.measure_id).where(Series.id.in_(series))
+    measures = list(session.scalars(select(Measure).where(Measure.id.in_(touched))))
+    for measure in measures:
+        access.require_edit(measure)
+    origin = Origin(Channel.UNDO, note=note)
+    undone = {one: add_batch(session, catalogue, origin, actor=actor, now=now, undoes_id=one) for one in sorted(ids)}
+    history = History(session, session.scalars(series).all())
+    rows = [
+        _restored(history, versions, current)._replace(version=len(versions) + 1, decision_id=undone[current.batch_id])
+        for cells in history.series.values()
+        for versions in cells.values()
+        if (current := current_of(versions)) is not None and current.batch_id in undone
+    ]
+    append(session, rows)
+    _archive_emptied(session, measures, actor, now)
+    expiry.refresh(session, measures, now)
+    return len(rows)
+
+
+def _disagreement(history: History, versions: Sequence[Version]) -> Disagreement | None:
+    current = current_of(versions)
+    if current is None:
+        return None
+    by_source = {history.batches[one.batch_id].key: one for one in history.reports(versions)}
+    own = history.batches[current.batch_id].key
+    others = [
+        one for key, one in by_source.items() if key not in {"", own} and one.number not in {None, current.number}
+    ]
+    if not others:
+        return None
+    choices = [one for one in versions if one.kind == VersionKind.CHOSEN and not history.batches[one.batch_id].undone]
+    settled = choices[-1].version if choices else 0
+    is_open = any(one.kind == VersionKind.ALTERNATIVE and one.version > settled for one in others)
+    return Disagreement(current.series_id, current.period, [current, *others], len(versions), is_open)
+
+
+def _restored(history: History, versions: Sequence[Version], current: Version) -> Version:
+    left = [one for one in versions if not history.batches[one.batch_id].undone]
+    if not left:
+        kind = VersionKind.WITHDRAWN.value
+        return current._replace(kind=kind, number=None, missing=Missing.NO_DATA.value, expected_on=None)
+    earlier = current_of(left)
+    if earlier is None or earlier.number is None:  # then another source's number has nothing left to disagree with
+        earlier = left[-1]
+    return earlier._replace(kind=VersionKind.RESTORED.value)
+
+
+def _archive_emptied(session: Session, measures: Sequence[Measure], actor: Actor, now: dt.datetime) -> None:
+    has_value = select(Value.period).where(Value.series_id == Series.id, is_current()).exists()
+    for part in chunks(measures):
+        query = select(Series.measure_id).where(Series.measure_id.in_([one.id for one in part]), has_value)
+        filled = set(session.scalars(query.distinct()))
+        for measure in part:
+            if measure.id not in filled:
+                set_archived(session, measure, archived=True, actor=actor, now=now)

@@ -1,0 +1,108 @@
+"""Calculates when the next value of a measure is expected, and when its latest value expires."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections import defaultdict
+from collections.abc import Sequence
+from functools import cache
+from itertools import pairwise
+from statistics import median_low
+from typing import Final, NamedTuple
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.data.models import Measure, Series, Value, is_current
+from workflows.data.periods import PeriodKind, last_day, ordinal, shifted
+from workflows.data.states import Missing
+from workflows.data.versions import chunks
+from workflows.organization.geography import provinces_around
+
+DEFAULT_DELAY_DAYS: Final[dict[str, int]] = {
+    PeriodKind.YEAR: 180,
+    PeriodKind.FISCAL_YEAR: 180,
+    PeriodKind.QUARTER: 60,
+    PeriodKind.FISCAL_QUARTER: 60,
+    PeriodKind.MONTH: 45,
+    PeriodKind.DAY: 7,
+}
+_RECENT_GAPS: Final = 3
+_KINDS: Final[list[str]] = list(PeriodKind)
+_Answer = tuple[str, str | None, dt.date | None]  # period, reason for no number, expected day
+_members = cache(provinces_around)
+
+
+class _Filled(NamedTuple):
+    id: int
+    measure_id: int
+    area: str
+    within: str
+    period_kind: str
+    latest_period: str
+
+
+def is_expired(measure: Measure, today: dt.date) -> bool:
+    """Tell whether the next value is overdue by more than the grace period."""
+    return measure.expires_on is not None and measure.expires_on < today
+
+
+def usual_gap(periods: Sequence[str], kind: str) -> int:
+    """Return the median of the last gaps between sorted periods: 2 for a survey in every second year."""
+    numbers = [ordinal(period, kind) for period in periods[-_RECENT_GAPS - 1 :]]
+    return median_low([later - earlier for earlier, later in pairwise(numbers)] or [1])
+
+
+def refresh(session: Session, measures: Sequence[Measure], now: dt.datetime) -> None:
+    """Recalculate the periods and dates of measures after their values or descriptions have changed."""
+    session.flush()
+    connection = session.connection()
+    filled: dict[int, list[_Filled]] = defaultdict(list)
+    series = select(*(getattr(Series, name) for name in _Filled._fields)).where(Series.latest_period.is_not(None))
+    for ids in chunks([measure.id for measure in measures]):
+        for one in map(_Filled._make, connection.execute(series.where(Series.measure_id.in_(ids)))):
+            filled[one.measure_id].append(one)
+    leading = {measure.id: _leading(filled[measure.id], measure.catalogue) for measure in measures}
+    measure_of = {one.id: one.measure_id for some in leading.values() for one in some}
+    answers: dict[int, set[_Answer]] = defaultdict(set)
+    values = select(Value.series_id, Value.period, Value.missing, Value.expected_on).where(is_current())
+    for ids in chunks(list(measure_of)):
+        for series_id, period, missing, day in connection.execute(values.where(Value.series_id.in_(ids))).all():
+            answers[measure_of[series_id]].add((period, missing, day))
+    for measure in measures:
+        measure.updated_at = now
+        measure.latest_period = max((one.latest_period for one in leading[measure.id]), default=None)
+        measure.next_period = measure.expected_on = measure.expires_on = None
+        if leading[measure.id]:
+            measure.period_kind = leading[measure.id][0].period_kind
+            if not measure.discontinued and measure.archived_at is None:
+                _schedule(measure, answers[measure.id])
+    session.flush()
+
+
+def _schedule(measure: Measure, answers: set[_Answer]) -> None:
+    numbered = sorted({period for period, missing, _ in answers if missing is None})
+    skipped = {period for period, missing, _ in answers if missing == Missing.NOT_COLLECTED}
+    promised = [(period, day) for period, _, day in answers if day is not None]
+    kind = measure.period_kind
+    answered = max({numbered[-1], *skipped} - {period for period, _ in promised if period > numbered[-1]})
+    delay = DEFAULT_DELAY_DAYS[kind] if measure.delay_days is None else measure.delay_days
+    gap = measure.every or usual_gap(numbered, kind)
+    # "Not collected" for a year between two surveys does not move the next survey.
+    steps = (ordinal(answered, kind) - ordinal(numbered[-1], kind)) // gap + 1
+    period = shifted(numbered[-1], kind, steps * gap)
+    usual = (period, last_day(period, kind) + dt.timedelta(days=delay))
+    measure.next_period, expected_on = min((one for one in promised if one[0] > answered), default=usual)
+    measure.expected_on = expected_on
+    measure.expires_on = expected_on + dt.timedelta(days=measure.grace_days)
+
+
+def _leading(series: list[_Filled], catalogue: str) -> list[_Filled]:
+    """Return the series that decide expiry: nearest the own area, in the kind of period that reaches furthest."""
+    nearest = [one for one in series if one.area == catalogue]
+    if not nearest:
+        members = _members(catalogue)
+        nearest = [one for one in series if one.area in members or one.within in members] or series
+    ends = {(one.latest_period, one.period_kind) for one in nearest}
+    _, kind = max(ends, key=lambda end: (last_day(*end), -_KINDS.index(end[1])), default=("", ""))
+    return [one for one in nearest if one.period_kind == kind]

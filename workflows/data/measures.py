@@ -1,0 +1,239 @@
+"""Adds, edits and archives measures, and logs each change."""
+
+from __future__ import annotations
+
+import datetime as dt
+import hashlib
+from dataclasses import asdict, dataclass, fields, replace
+from typing import Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from engine import Actor
+from workflows.data import expiry
+from workflows.data.errors import DataChanged, InvalidField, MeasureExists
+from workflows.data.models import Measure, MeasureChange, MeasureName
+from workflows.data.periods import PeriodKind
+from workflows.data.permissions import access_of, readable_measure
+from workflows.data.states import Direction
+from workflows.data.versions import lock_catalogue, storable, text_key
+from workflows.organization.geography import provinces, provinces_around
+from workflows.organization.models import Unit
+from workflows.organization.office_names import same_name
+from workflows.organization.roles import UnitKind, group
+from workflows.organization.scope import planner_of
+from workflows.organization.units import units_below
+from workflows.thai import tidy
+
+MAX_LENGTHS: Final = {"name": 1000, "unit": 200, "meaning": 4000, "method": 4000}
+RANGES: Final = {"every": (1, 120), "delay_days": (0, 1825), "grace_days": (0, 365)}
+_OWNER_ROLES: Final[dict[str, str]] = {
+    UnitKind.AGENCY: "agency",
+    UnitKind.DISTRICT: "district_office",
+    UnitKind.LOCAL: "local_government",
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Description:
+    """The fields of `Measure` that people edit. An empty owner means the planning office."""
+
+    name: str
+    unit: str = ""
+    meaning: str = ""
+    direction: str = Direction.NONE
+    method: str = ""
+    method_since: dt.date | None = None
+    owner: str = ""
+    period_kind: str = PeriodKind.YEAR
+    every: int | None = None
+    delay_days: int | None = None
+    grace_days: int = 30
+    discontinued: bool = False
+
+
+def description_of(measure: Measure) -> Description:
+    """Return the current description of a measure."""
+    return Description(**{one.name: getattr(measure, one.name) for one in fields(Description)})
+
+
+def name_key(name: str, unit: str) -> str:
+    """Return the identity of a name and unit. It is a hash, because PostgreSQL cannot index long texts."""
+    return hashlib.sha256(f"{text_key(name)}\n{text_key(unit)}".encode()).hexdigest()[:32]
+
+
+def find_measure(session: Session, catalogue: str, name: str, unit: str) -> Measure | None:
+    """Return the measure that has or had this name and unit."""
+    named = (MeasureName.catalogue == catalogue) & (MeasureName.key == name_key(name, unit))
+    return session.scalar(select(Measure).join(MeasureName).where(named))
+
+
+def possible_owners(session: Session, catalogue: str) -> list[Unit]:
+    """Return the open public offices in the provinces of a catalogue, by name."""
+    offices = units_below(session, provinces_around(catalogue))
+    return sorted((one for one in offices if one.kind in _OWNER_ROLES), key=lambda one: one.name_order)
+
+
+def owner_for_source(session: Session, catalogue: str, source: str) -> str:
+    """Return the one office that a source names, and otherwise the catalogue's own code."""
+    offices, found = possible_owners(session, catalogue) if source else [], []
+    for code in {office.parent or "" for office in offices}:
+        home = provinces()[code].name_th
+        key = same_name(source, province=home)
+        found += [one.code for one in offices if one.parent == code and same_name(one.name_th, province=home) == key]
+    return found[0] if len(found) == 1 else catalogue
+
+
+def owner_position(session: Session, measure: Measure) -> str:
+    """Return the position that maintains a measure. The planning office takes over from a closed office."""
+    office = session.get_one(Unit, measure.owner)
+    if office.kind in _OWNER_ROLES and office.closed_at is None:
+        return group(_OWNER_ROLES[office.kind], office.code)
+    return planner_of(measure.catalogue)
+
+
+def add_measure(
+    session: Session,
+    catalogue: str,
+    description: Description,
+    *,
+    actor: Actor,
+    now: dt.datetime,
+    invented: bool = False,
+) -> Measure:
+    """Add a measure without values. Only the planning office may."""
+    access_of(session, actor, now).require_manage(catalogue)
+    lock_catalogue(session, catalogue)
+    description = checked(description, catalogue)
+    _require_owner(session, catalogue, description.owner)
+    if other := find_measure(session, catalogue, description.name, description.unit):
+        raise MeasureExists(field="name", name=other.name)
+    return insert_measures(session, catalogue, [description], actor=actor, now=now, invented=invented)[0]
+
+
+def insert_measures(
+    session: Session, catalogue: str, descriptions: list[Description], *, actor: Actor, now: dt.datetime, invented: bool
+) -> list[Measure]:
+    """Store measures that the caller has checked and authorised, and return them in the same order."""
+    shared = {"catalogue": catalogue, "invented": invented, "created_at": now, "updated_at": now}
+    measures = [Measure(**shared, **asdict(one)) for one in descriptions]
+    session.add_all(measures)
+    session.flush()
+    for measure in measures:
+        session.add(MeasureName(catalogue=catalogue, key=name_key(measure.name, measure.unit), measure_id=measure.id))
+        session.add(_change(measure, "created", (None, measure.name), actor, now))
+    session.flush()
+    return measures
+
+
+def edit_measure(
+    session: Session,
+    measure_id: int,
+    description: Description,
+    *,
+    actor: Actor,
+    now: dt.datetime,
+    revision: int | None = None,
+) -> Measure:
+    """Change a description. `revision` is the one that the editor saw. A new unit label converts no values."""
+    measure = lock_measure(session, measure_id, actor=actor, now=now)
+    description = checked(description, measure.catalogue)
+    if measure.latest_period is not None:  # from then on, the values decide it
+        description = replace(description, period_kind=measure.period_kind)
+    changed = {name: value for name, value in asdict(description).items() if value != getattr(measure, name)}
+    if not changed:
+        return measure
+    if revision not in {None, measure.revision}:
+        raise DataChanged
+    if "owner" in changed:
+        access_of(session, actor, now).require_manage(measure.catalogue)
+        _require_owner(session, measure.catalogue, description.owner)
+    named = find_measure(session, measure.catalogue, description.name, description.unit)
+    if named is None:
+        key = name_key(description.name, description.unit)
+        session.add(MeasureName(catalogue=measure.catalogue, key=key, measure_id=measure.id))
+    elif named.id != measure.id:
+        raise MeasureExists(field="name", name=named.name)
+    for name, value in changed.items():
+        session.add(_change(measure, name, (getattr(measure, name), value), actor, now))
+        setattr(measure, name, value)
+    measure.revision += 1
+    expiry.refresh(session, [measure], now)
+    return measure
+
+
+def archive_measure(
+    session: Session, measure_id: int, *, actor: Actor, now: dt.datetime, archived: bool = True
+) -> Measure:
+    """Hide a measure from lists and stop its expiry, or restore it. Its values and links keep working."""
+    measure = lock_measure(session, measure_id, actor=actor, now=now)
+    set_archived(session, measure, archived=archived, actor=actor, now=now)
+    expiry.refresh(session, [measure], now)
+    return measure
+
+
+def set_archived(session: Session, measure: Measure, *, archived: bool, actor: Actor, now: dt.datetime) -> None:
+    """Archive or restore a measure as part of a command that is already authorised."""
+    if archived != (measure.archived_at is not None):
+        measure.archived_at = now if archived else None
+        session.add(_change(measure, "archived", (not archived, archived), actor, now))
+
+
+def lock_measure(session: Session, measure_id: int, *, actor: Actor, now: dt.datetime) -> Measure:
+    """Return a measure that the actor may change, after locking its catalogue."""
+    access = access_of(session, actor, now)
+    measure = readable_measure(session, measure_id, access)
+    lock_catalogue(session, measure.catalogue)
+    access.require_edit(measure)
+    return measure
+
+
+def recent_changes(session: Session, measure_id: int, limit: int = 50) -> list[MeasureChange]:
+    """Return the last changes to a measure's description, newest first."""
+    changes = select(MeasureChange).where(MeasureChange.measure_id == measure_id)
+    return list(session.scalars(changes.order_by(MeasureChange.id.desc()).limit(limit)))
+
+
+def checked(description: Description, catalogue: str) -> Description:
+    """Return a description with tidy texts, or raise `InvalidField`."""
+    clean = replace(
+        description,
+        name=tidy(storable(description.name)),
+        unit=tidy(storable(description.unit)),
+        meaning=storable(description.meaning).replace("\r\n", "\n"),
+        method=storable(description.method).replace("\r\n", "\n"),
+        owner=description.owner or catalogue,
+    )
+    if not text_key(clean.name):
+        raise InvalidField("A measure needs a name.", field="name")
+    for name, limit in MAX_LENGTHS.items():
+        if len(getattr(clean, name)) > limit:
+            raise InvalidField(f"The {name} of a measure can have at most {limit} characters.", field=name)
+    for name, (low, high) in RANGES.items():
+        if (value := getattr(clean, name)) is not None and not low <= value <= high:
+            raise InvalidField(f"{name} must be between {low} and {high}.", field=name)
+    for name, codes in (("direction", tuple(Direction)), ("period_kind", tuple(PeriodKind))):
+        if getattr(clean, name) not in codes:
+            raise InvalidField(f"{name} must be one of {', '.join(codes)}.", field=name)
+    return clean
+
+
+def _require_owner(session: Session, catalogue: str, owner: str) -> None:
+    if owner != catalogue and owner not in {office.code for office in possible_owners(session, catalogue)}:
+        raise InvalidField("The owner must be an open public office in the catalogue's area.", field="owner")
+
+
+def _change(
+    measure: Measure, field: str, values: tuple[object, object], actor: Actor, now: dt.datetime
+) -> MeasureChange:
+    before, after = ("" if value is None else str(value) for value in values)
+    return MeasureChange(
+        measure_id=measure.id,
+        field=field,
+        before=before,
+        after=after,
+        recorded_by=actor.id,
+        capacity=actor.capacity,
+        recorded_at=now,
+    )

@@ -1,0 +1,193 @@
+"""The tables of the data catalogue: measures, their series, and append-only values with their sources."""
+
+from __future__ import annotations
+
+from decimal import Decimal
+
+from sqlalchemy import (
+    JSON,
+    ColumnElement,
+    Dialect,
+    ForeignKey,
+    Index,
+    Text,
+    TypeDecorator,
+    UniqueConstraint,
+    exists,
+    text,
+)
+from sqlalchemy.orm import Mapped, mapped_column
+
+from engine import Base
+from workflows.columns import Day, Key, Moment, Ref, Txt
+from workflows.data.states import Direction, VersionKind
+from workflows.organization.models import Unit
+
+_ALTERNATIVE = text("kind = 'alternative'")
+
+
+def number_text(number: Decimal) -> str:
+    """Return every digit of a number, without an exponent or trailing zeros."""
+    digits = format(number, "f") if number else "0"
+    return digits.rstrip("0").rstrip(".") if "." in digits else digits
+
+
+class ExactDecimal(TypeDecorator[Decimal]):
+    """A decimal stored as text, because SQLite would round it to a float. Compare and sort these in Python."""
+
+    impl = Text
+    cache_ok = True
+
+    def process_bind_param(self, value: Decimal | None, _dialect: Dialect) -> str | None:
+        """Return the stored text."""
+        return None if value is None else number_text(value)
+
+    def process_result_value(self, value: str | None, _dialect: Dialect) -> Decimal | None:
+        """Return the number."""
+        return None if value is None else Decimal(value)
+
+
+class Measure(Base):
+    """Something that is counted or measured, in the catalogue of one province or cluster."""
+
+    __tablename__ = "data_measure"
+    __table_args__ = (Index("ix_data_measure_catalogue", "catalogue", "id"),)
+
+    id: Mapped[Key]
+    catalogue: Mapped[Txt] = mapped_column(ForeignKey(Unit.code))
+    name: Mapped[Txt]
+    unit: Mapped[Txt]  # the unit of measure
+    meaning: Mapped[Txt] = mapped_column(default="")
+    direction: Mapped[Txt] = mapped_column(default=Direction.NONE)
+    method: Mapped[Txt] = mapped_column(default="")
+    method_since: Mapped[Day | None]  # the first day of the current method, if it replaced another
+    owner: Mapped[Txt] = mapped_column(ForeignKey(Unit.code))  # an office, or `catalogue` for its planning office
+    period_kind: Mapped[Txt]  # the kind of period in which the next value is expected
+    every: Mapped[int | None]  # periods between two values; None follows the gaps in the data
+    delay_days: Mapped[int | None]  # from the end of a period to its publication; None uses the default
+    grace_days: Mapped[int] = mapped_column(default=30)
+    discontinued: Mapped[bool] = mapped_column(default=False)
+    invented: Mapped[bool] = mapped_column(default=False)
+    created_at: Mapped[Moment]
+    updated_at: Mapped[Moment]  # of the description or any value
+    archived_at: Mapped[Moment | None]
+    revision: Mapped[int] = mapped_column(default=1)  # of the description, to detect simultaneous edits
+    # `expiry.refresh` derives the rest.
+    latest_period: Mapped[Txt | None]
+    next_period: Mapped[Txt | None]
+    expected_on: Mapped[Day | None]
+    expires_on: Mapped[Day | None] = mapped_column(index=True)  # the last day on which the latest value is current
+
+
+class MeasureName(Base):
+    """A name and unit that a measure has or had. Imports find a renamed measure by it."""
+
+    __tablename__ = "data_measure_name"
+
+    catalogue: Mapped[Txt] = mapped_column(primary_key=True)
+    key: Mapped[Txt] = mapped_column(primary_key=True)
+    measure_id: Mapped[Ref] = mapped_column(ForeignKey(Measure.id))
+
+
+class MeasureChange(Base):
+    """One change to a field of a measure. Append-only by trigger."""
+
+    __tablename__ = "data_measure_change"
+
+    id: Mapped[Key]
+    measure_id: Mapped[Ref] = mapped_column(ForeignKey(Measure.id), index=True)
+    field: Mapped[Txt]
+    before: Mapped[Txt]
+    after: Mapped[Txt]
+    recorded_by: Mapped[Txt]
+    capacity: Mapped[Txt]
+    recorded_at: Mapped[Moment]
+
+
+class Series(Base):
+    """The values of a measure for one area, one value of each dimension, and one kind of period."""
+
+    __tablename__ = "data_series"
+    __table_args__ = (
+        UniqueConstraint(
+            "measure_id", "area", "place", "within", "dimension_key", "period_kind", name="uq_data_series_identity"
+        ),
+        Index("ix_data_series_area", "area", "measure_id"),  # the profile of an area
+        Index("ix_data_series_peers", "measure_id", "dimension_key", "period_kind", "level"),  # maps and comparisons
+    )
+
+    id: Mapped[Key]
+    measure_id: Mapped[Ref] = mapped_column(ForeignKey(Measure.id))
+    area: Mapped[Txt]  # TH, NORTH, NU1, TH-52, 5205 or 520902; empty for a place without a code
+    level: Mapped[Txt]
+    place: Mapped[Txt]
+    within: Mapped[Txt]  # the code of the area around a district, tambon or place
+    dimensions: Mapped[dict[str, str]] = mapped_column(JSON)
+    dimension_key: Mapped[Txt]  # equal for the same dimensions in every area; empty without dimensions
+    period_kind: Mapped[Txt]
+    is_total: Mapped[bool]
+    label: Mapped[Txt]  # the full name in the source, including the dimensions
+    latest_period: Mapped[Txt | None]  # the last period that currently has a number
+
+
+class Batch(Base):
+    """Values that one person recorded at once from one source, or a choice or undo. Append-only by trigger."""
+
+    __tablename__ = "data_batch"
+    __table_args__ = (Index("ix_data_batch_catalogue", "catalogue", "id"),)
+
+    id: Mapped[Key]
+    catalogue: Mapped[Txt] = mapped_column(ForeignKey(Unit.code))
+    channel: Mapped[Txt]
+    source: Mapped[Txt]
+    url: Mapped[Txt]
+    file_name: Mapped[Txt]
+    published_on: Mapped[Day | None]
+    reference: Mapped[Txt]  # the id of the import, request or subscription
+    note: Mapped[Txt]
+    undoes_id: Mapped[Ref | None] = mapped_column(ForeignKey("data_batch.id"), unique=True)
+    recorded_by: Mapped[Txt]
+    capacity: Mapped[Txt]
+    recorded_at: Mapped[Moment]
+
+
+class Value(Base):
+    """One version of a number, or of the reason why there is none. Append-only by trigger.
+
+    It has no foreign keys, which PostgreSQL would check row by row. Triggers keep series and batches from deletion.
+    """
+
+    __tablename__ = "data_value"
+    __table_args__ = (
+        Index("ix_data_value_alternative", "series_id", sqlite_where=_ALTERNATIVE, postgresql_where=_ALTERNATIVE),
+    )
+
+    series_id: Mapped[Ref] = mapped_column(primary_key=True)
+    period: Mapped[Txt] = mapped_column(primary_key=True)
+    version: Mapped[int] = mapped_column(primary_key=True)
+    kind: Mapped[Txt]
+    number: Mapped[Decimal | None] = mapped_column(ExactDecimal)
+    missing: Mapped[Txt | None]
+    expected_on: Mapped[Day | None]
+    status: Mapped[Txt]
+    late: Mapped[bool]
+    batch_id: Mapped[Ref] = mapped_column(index=True)  # always the source of the number, also in a copy
+    decision_id: Mapped[Ref | None]  # the batch of the choice or undo that made this copy
+
+
+def is_current() -> ColumnElement[bool]:
+    """Return the condition that a `Value` is the version in use for its series and period."""
+    return _CURRENT
+
+
+_LATER = Value.__table__.alias("later").c
+_CURRENT = (
+    (Value.kind != VersionKind.ALTERNATIVE.value)
+    & (Value.kind != VersionKind.WITHDRAWN.value)
+    & ~exists().where(
+        _LATER.series_id == Value.series_id,
+        _LATER.period == Value.period,
+        _LATER.version > Value.version,
+        _LATER.kind != VersionKind.ALTERNATIVE.value,
+    )
+)

@@ -1,0 +1,104 @@
+"""What goes into `recording.preview` and `recording.record`, and what they report."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections import Counter
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from decimal import Decimal
+from enum import StrEnum
+from types import MappingProxyType
+from typing import NamedTuple
+
+from workflows.data.states import Channel, Missing, Status
+
+
+class Observation(NamedTuple):
+    """One reported number, or the reason why there is none.
+
+    Its series is `series_id` if given. Otherwise the measure (`measure_id`, or `name` and `unit`), area, dimensions and
+    kind of period identify the series, and a missing measure or series is created.
+    """
+
+    period: str
+    number: Decimal | None = None
+    name: str = ""
+    unit: str = ""
+    area: str = ""
+    dimensions: Mapping[str, str] = MappingProxyType({})
+    fiscal: bool = False
+    status: str = Status.FINAL
+    source: str = ""  # replaces the source of the `Origin`
+    missing: str = Missing.NO_DATA  # applies only without a number
+    expected_on: dt.date | None = None
+    place: str = ""
+    within: str = ""
+    is_total: bool = False
+    label: str = ""
+    measure_id: int | None = None
+    series_id: int | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Origin:
+    """Where some observations come from."""
+
+    channel: Channel
+    source: str = ""  # the publisher; empty if unknown
+    url: str = ""
+    file_name: str = ""
+    published_on: dt.date | None = None
+    reference: str = ""
+    note: str = ""
+    due_on: dt.date | None = None  # values recorded after this day are marked as late
+    invented: bool = False
+
+
+class Outcome(StrEnum):
+    """What recording does with an observation."""
+
+    NEW = "new"
+    REVISED = "revised"
+    DISAGREES = "disagrees"  # stored beside the current number until the owner chooses
+    UNCHANGED = "unchanged"
+    KEPT = "kept"  # it has no number, so the stored number stays
+    DUPLICATE = "duplicate"  # an earlier observation from this source has another number for the period, and counts
+
+
+class Change(NamedTuple):
+    """An observation compared with the catalogue."""
+
+    observation: Observation
+    outcome: Outcome
+    before: Decimal | None = None
+    before_source: str = ""
+    jump_from: Decimal | None = None  # the stored number from which it differs more than tenfold
+
+
+@dataclass(slots=True)
+class Changes:
+    """The effect of some observations. `items` has one entry for each, in the same order."""
+
+    items: list[Change] = field(default_factory=list)
+    new_measures: list[tuple[str, str]] = field(default_factory=list)  # name and unit
+    new_series: int = 0
+    zeros_before_area: int = 0  # zeros that count as no data because the area did not exist yet
+    measure_ids: list[int] = field(default_factory=list)  # a preview lists only those that exist
+    batch_ids: list[int] = field(default_factory=list)  # one for each source; empty if nothing was written
+
+    @property
+    def counts(self) -> Counter[Outcome]:
+        """The number of observations with each outcome."""
+        return Counter(item.outcome for item in self.items)
+
+    @property
+    def written(self) -> int:
+        """The number of versions that recording adds."""
+        counts = self.counts
+        return counts[Outcome.NEW] + counts[Outcome.REVISED] + counts[Outcome.DISAGREES]
+
+    @property
+    def jumps(self) -> list[Change]:
+        """The changes that a person must confirm."""
+        return [item for item in self.items if item.jump_from is not None]

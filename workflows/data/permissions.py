@@ -1,0 +1,87 @@
+"""Who may read and change a data catalogue."""
+
+from __future__ import annotations
+
+import datetime as dt
+from dataclasses import dataclass
+from typing import Final
+
+from sqlalchemy.orm import Session
+
+from engine import SYSTEM, Actor, NotAuthorized
+from workflows.data.errors import MeasureNotFound
+from workflows.data.models import Measure
+from workflows.organization.authority import administers, is_auditor
+from workflows.organization.capacities import Directory
+from workflows.organization.geography import cluster_of, clusters, province_of, provinces
+from workflows.organization.roles import split_group
+from workflows.organization.scope import planner_of
+
+_PUBLIC_OFFICES: Final = frozenset({"agency", "district_office", "local_government"})
+
+
+@dataclass(frozen=True, slots=True)
+class Access:
+    """What a person's positions allow. Commands and the worker act as the system, which may do everything."""
+
+    groups: frozenset[str]
+    system: bool = False
+
+    @property
+    def offices(self) -> frozenset[str]:
+        """The agencies, district offices and local governments in which the person works."""
+        return frozenset(unit for role, unit in map(split_group, self.groups) if role in _PUBLIC_OFFICES)
+
+    @property
+    def catalogues(self) -> list[str]:
+        """The person's own provinces and clusters, followed by the clusters of those provinces."""
+        units = {split_group(group)[1] for group in self.groups} | {province_of(one) or "" for one in self.offices}
+        own = sorted(filter(is_catalogue, units))
+        return list(dict.fromkeys([*own, *filter(None, map(cluster_of, own))]))
+
+    @property
+    def reads_all(self) -> bool:
+        """Whether the person reads every catalogue, as administrators and auditors do."""
+        return self.system or administers(self.groups) or is_auditor(self.groups)
+
+    def may_read(self, catalogue: str) -> bool:
+        """Tell whether the person sees the unreleased data of a catalogue."""
+        return is_catalogue(catalogue) and (self.reads_all or catalogue in self.catalogues)
+
+    def may_manage(self, catalogue: str) -> bool:
+        """Tell whether the person adds measures, assigns owners and changes any measure of a catalogue."""
+        return is_catalogue(catalogue) and (self.system or planner_of(catalogue) in self.groups)
+
+    def may_edit(self, measure: Measure) -> bool:
+        """Tell whether the person changes the values and description of a measure."""
+        return self.may_manage(measure.catalogue) or measure.owner in self.offices
+
+    def require_manage(self, catalogue: str) -> None:
+        """Raise `NotAuthorized` unless the person manages the catalogue."""
+        if not self.may_manage(catalogue):
+            message = f"Only the planning office of {catalogue} may do this."
+            raise NotAuthorized(message, act="manage_data", unit=catalogue)
+
+    def require_edit(self, measure: Measure) -> None:
+        """Raise `NotAuthorized` unless the person may change the measure."""
+        if not self.may_edit(measure):
+            message = "Only the measure's owner and the planning office may change it."
+            raise NotAuthorized(message, act="edit_data", unit=measure.catalogue)
+
+
+def is_catalogue(unit: str) -> bool:
+    """Tell whether a unit has a catalogue, which provinces and clusters do."""
+    return unit in provinces() or unit in clusters()
+
+
+def access_of(session: Session, actor: Actor, now: dt.datetime) -> Access:
+    """Return what a person may do in the capacity in which they act."""
+    return Access(Directory().groups_of(session, actor, now), system=actor.id == SYSTEM.id)
+
+
+def readable_measure(session: Session, measure_id: int, access: Access) -> Measure:
+    """Return a measure. Raise `MeasureNotFound` alike for an unknown one and for one of another province."""
+    measure = session.get(Measure, measure_id) if 0 < measure_id < 2**63 else None
+    if measure is None or not access.may_read(measure.catalogue):
+        raise MeasureNotFound(measure_id=measure_id)
+    return measure

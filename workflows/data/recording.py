@@ -1,0 +1,131 @@
+"""The one way in which values enter a catalogue: imports, requests, subscriptions and manual entry all use it."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Callable, Collection, Iterable
+from dataclasses import replace
+
+from sqlalchemy.orm import Session
+
+from engine import Actor
+from workflows.calendar import day_of
+from workflows.data import expiry
+from workflows.data.comparison import Comparison
+from workflows.data.errors import InvalidField, UnconfirmedJump
+from workflows.data.matching import Matching, Target
+from workflows.data.measures import set_archived
+from workflows.data.models import Measure
+from workflows.data.observations import Changes, Observation, Origin
+from workflows.data.permissions import Access, access_of
+from workflows.data.versions import History, Version, add_batch, append, lock_catalogue
+
+
+def preview(
+    session: Session,
+    catalogue: str,
+    observations: Iterable[Observation],
+    origin: Origin,
+    *,
+    actor: Actor,
+    now: dt.datetime,
+    requested: Collection[int] = (),
+) -> Changes:
+    """Return what `record` would do, without writing. It makes the same checks, but only reports jumps."""
+    access = access_of(session, actor, now)
+    return _compare(session, catalogue, list(observations), origin, access=access, requested=requested)[1].changes
+
+
+def record(
+    session: Session,
+    catalogue: str,
+    observations: Iterable[Observation],
+    origin: Origin,
+    *,
+    actor: Actor,
+    now: dt.datetime,
+    confirmed: bool = False,
+    requested: Collection[int] = (),
+    progress: Callable[[int, int], object] | None = None,
+) -> Changes:
+    """Append a version for each observation that says something new.
+
+    `requested` lists the measures for which a task lets the actor answer without owning them. `progress` receives the
+    number of versions written and their total.
+
+    Raises:
+        NotAuthorized: The actor may not change one of the measures, or may not add one.
+        UnconfirmedJump: A number differs more than tenfold from a stored one, and `confirmed` is false.
+    """
+    lock_catalogue(session, catalogue)
+    access = access_of(session, actor, now)
+    matching, comparison = _compare(session, catalogue, list(observations), origin, access=access, requested=requested)
+    changes = comparison.changes
+    if not confirmed and (jumps := changes.jumps):
+        first = jumps[0]
+        raise UnconfirmedJump(count=len(jumps), number=str(first.observation.number), before=str(first.jump_from))
+    if not comparison.pending:
+        return changes
+    matching.create_missing(origin, actor=actor, now=now)
+    batch_ids = {}
+    for key in dict.fromkeys(row.batch_id for _, row in comparison.pending):
+        source = comparison.history.batches[key].source
+        batch_ids[key] = add_batch(session, catalogue, replace(origin, source=source), actor=actor, now=now)
+    append(session, _rows(matching, comparison, batch_ids, origin, day_of(now)), progress)
+    changed = [matching.measures[key] for key in dict.fromkeys(target.measure for target, _ in comparison.pending)]
+    for measure in changed:
+        measure.invented |= origin.invented
+        if measure.latest_period is None:  # an undo archives the measures that it empties
+            set_archived(session, measure, archived=False, actor=actor, now=now)
+    expiry.refresh(session, changed, now)
+    changes.batch_ids = list(batch_ids.values())
+    changes.measure_ids = [measure.id for measure in matching.measures.values()]
+    return changes
+
+
+def _compare(
+    session: Session,
+    catalogue: str,
+    observations: list[Observation],
+    origin: Origin,
+    *,
+    access: Access,
+    requested: Collection[int],
+) -> tuple[Matching, Comparison]:
+    if not requested and not access.may_read(catalogue):
+        access.require_manage(catalogue)
+    if origin.url and not origin.url.lower().startswith(("http://", "https://")):
+        raise InvalidField("A link to a source must begin with http:// or https://.", field="url")
+    matching = Matching(session, catalogue, observations)
+    if matching.new_measures:
+        access.require_manage(catalogue)
+    for measure in matching.measures.values():
+        if measure.id not in requested:
+            access.require_edit(measure)
+    stored = [target.id for target in matching.series.values() if target.id]
+    comparison = Comparison(History(session, stored), origin)
+    for one, target in zip(observations, matching.targets, strict=True):
+        comparison.add(one, target)
+    changes = comparison.changes
+    changes.new_measures = [(one.name, one.unit) for one, _ in matching.new_measures.values()]
+    changes.new_series = len(matching.series) - len(stored)
+    changes.measure_ids = [measure.id for measure in matching.measures.values()]
+    return matching, comparison
+
+
+def _rows(
+    matching: Matching, comparison: Comparison, batch_ids: dict[int, int], origin: Origin, today: dt.date
+) -> list[Version]:
+    all_late = origin.due_on is not None and origin.due_on < today
+    overdue = {one: _overdue_period(matching.measures[one.measure], one, today) for one in matching.series.values()}
+    return [
+        Version(target.id, *row[1:8], all_late or row.period == overdue[target], batch_ids[row.batch_id])
+        for target, row in comparison.pending
+    ]
+
+
+def _overdue_period(measure: Measure, target: Target, today: dt.date) -> str | None:
+    """Return the period that is late. Nothing is late that was due before the catalogue had the measure."""
+    if measure.expires_on is None or target.kind != measure.period_kind:
+        return None
+    return measure.next_period if day_of(measure.created_at) <= measure.expires_on < today else None

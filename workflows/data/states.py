@@ -1,0 +1,63 @@
+"""The codes that the data catalogue stores."""
+
+from __future__ import annotations
+
+from enum import StrEnum
+
+
+class Level(StrEnum):
+    """The kind of area that a series describes."""
+
+    NATION = "nation"
+    REGION = "region"
+    CLUSTER = "cluster"
+    PROVINCE = "province"
+    DISTRICT = "district"
+    TAMBON = "tambon"
+    PLACE = "place"  # has no code, such as a local government
+
+
+class Direction(StrEnum):
+    """Which way a measure moves when things improve."""
+
+    NONE = "none"
+    UP = "up"
+    DOWN = "down"
+
+
+class Status(StrEnum):
+    """How settled a number is."""
+
+    FINAL = "final"
+    PROVISIONAL = "provisional"
+    ESTIMATE = "estimate"
+
+
+class Missing(StrEnum):
+    """Why a period has no number."""
+
+    NO_DATA = "no_data"
+    NOT_COLLECTED = "not_collected"
+    PENDING = "pending"
+    EXPECTED = "expected"
+
+
+class Channel(StrEnum):
+    """How a batch reached the catalogue."""
+
+    IMPORT = "import"
+    REQUEST = "request"
+    SUBSCRIPTION = "subscription"
+    MANUAL = "manual"
+    CHOICE = "choice"
+    UNDO = "undo"
+
+
+class VersionKind(StrEnum):
+    """Why a version of a value exists."""
+
+    REPORTED = "reported"
+    ALTERNATIVE = "alternative"  # another source disagrees; never the current version
+    CHOSEN = "chosen"  # a copy of the version that the owner chose
+    RESTORED = "restored"  # a copy of the version that an undo brought back
+    WITHDRAWN = "withdrawn"  # an undo left the period without a value

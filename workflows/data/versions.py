@@ -1,0 +1,153 @@
+"""Reads and appends the versions of many values at once, and serialises the writers of a catalogue."""
+
+from __future__ import annotations
+
+import datetime as dt
+import zlib
+from collections import defaultdict
+from collections.abc import Callable, Collection, Iterator, Sequence
+from typing import Final, NamedTuple, TypeVar
+
+from sqlalchemy import Text, func, select, update
+from sqlalchemy.orm import Session
+
+from engine import Actor, fold
+from workflows.data.models import Batch, Measure, Series, Value, is_current
+from workflows.data.observations import Origin
+from workflows.data.states import VersionKind
+
+T = TypeVar("T")
+_CHUNK: Final = 5_000
+_LOCK: Final = 5170045
+_ARRAY_TYPES: Final = ("bigint", "text", "int", "text", "text", "text", "date", "text", "boolean", "bigint", "bigint")
+
+
+class Version(NamedTuple):
+    """A row of `Value` as plain data. The number and the date are text."""
+
+    series_id: int
+    period: str
+    version: int
+    kind: str
+    number: str | None
+    missing: str | None
+    expected_on: str | None
+    status: str
+    late: bool
+    batch_id: int
+    decision_id: int | None = None
+
+
+class BatchFacts(NamedTuple):
+    """What comparisons need to know about a batch."""
+
+    source: str
+    key: str
+    channel: str
+    undone: bool = False
+
+
+_COLUMNS: Final = ", ".join(Version._fields)
+
+
+class History:
+    """All versions in some series, by series and period, oldest first."""
+
+    def __init__(self, session: Session, series_ids: Collection[int]) -> None:
+        self.series: dict[int, dict[str, list[Version]]] = defaultdict(dict)
+        self.batches: dict[int, BatchFacts] = {}
+        batch_ids = set()
+        columns = [Value.__table__.c[name] for name in Version._fields]
+        plain = select(*(one.cast(Text) if one.name in {"number", "expected_on"} else one for one in columns))
+        for ids in chunks(sorted(series_ids)):
+            query = plain.where(Value.series_id.in_(ids)).order_by(Value.series_id, Value.period, Value.version)
+            for row in map(Version._make, session.connection().execute(query).all()):
+                self.series[row.series_id].setdefault(row.period, []).append(row)
+                batch_ids.add(row.batch_id)
+        for ids in chunks(sorted(batch_ids)):
+            undone = set(session.scalars(select(Batch.undoes_id).where(Batch.undoes_id.in_(ids))))
+            for one in session.execute(select(Batch.id, Batch.source, Batch.channel).where(Batch.id.in_(ids))):
+                self.batches[one.id] = BatchFacts(one.source, text_key(one.source), one.channel, one.id in undone)
+
+    def reports(self, versions: Sequence[Version]) -> list[Version]:
+        """Return the versions that a source reported and nobody has undone."""
+        return [one for one in versions if one.decision_id is None and not self.batches[one.batch_id].undone]
+
+
+def current_of(versions: Sequence[Version]) -> Version | None:
+    """Return the version in use, as `models.is_current` does in SQL."""
+    for one in reversed(versions):
+        if one.kind != VersionKind.ALTERNATIVE:
+            return None if one.kind == VersionKind.WITHDRAWN else one
+    return None
+
+
+def text_key(text: str) -> str:
+    """Return a name without differences in case, spacing, digits or the order of Thai marks."""
+    return fold(text).replace(" ", "")
+
+
+def chunks(items: Sequence[T]) -> Iterator[Sequence[T]]:
+    """Yield parts that are small enough for one statement."""
+    return (items[start : start + _CHUNK] for start in range(0, len(items), _CHUNK))
+
+
+def lock_catalogue(session: Session, catalogue: str) -> None:
+    """Wait for other transactions that write to a catalogue. SQLite already has one writer at a time."""
+    session.flush()
+    if session.connection().dialect.name == "postgresql":
+        session.execute(select(func.pg_advisory_xact_lock(_LOCK, zlib.crc32(catalogue.encode()) >> 1)))
+        _expire(session, Measure, Series)
+
+
+def add_batch(
+    session: Session, catalogue: str, origin: Origin, *, actor: Actor, now: dt.datetime, undoes_id: int | None = None
+) -> int:
+    """Store who records something and where it comes from, and return the id of the batch."""
+    texts = {name: storable(getattr(origin, name)) for name in ("source", "url", "file_name", "reference", "note")}
+    batch = Batch(
+        catalogue=catalogue,
+        channel=origin.channel,
+        published_on=origin.published_on,
+        undoes_id=undoes_id,
+        recorded_by=actor.id,
+        capacity=actor.capacity,
+        recorded_at=now,
+        **texts,
+    )
+    session.add(batch)
+    session.flush()
+    return batch.id
+
+
+def storable(text: str) -> str:
+    """Return a text without surrounding space and without NUL characters, which PostgreSQL rejects."""
+    return text.replace("\0", "").strip()
+
+
+def append(session: Session, rows: Sequence[Version], progress: Callable[[int, int], object] | None = None) -> None:
+    """Insert versions, and update the latest period of their series."""
+    connection, done = session.connection(), 0
+    insert = f"INSERT INTO data_value ({_COLUMNS})"
+    for part in chunks(rows):
+        if connection.dialect.name == "postgresql":
+            # One text per column is far quicker than a parameter per cell. All cells are codes, numbers or dates.
+            arrays = ", ".join(f"string_to_array(%s, ',', 'None')::{kind}[]" for kind in _ARRAY_TYPES)
+            columns = tuple(",".join(map(str, column)) for column in zip(*part, strict=True))
+            connection.exec_driver_sql(f"{insert} SELECT * FROM unnest({arrays})", columns)  # noqa: S608 (constants)
+        else:
+            connection.exec_driver_sql(f"{insert} VALUES ({', '.join('?' * len(Version._fields))})", list(part))
+        done += len(part)
+        if progress is not None:
+            progress(done, len(rows))
+    numbers = select(Value.period).where(Value.series_id == Series.id, Value.number.is_not(None), is_current())
+    latest = numbers.order_by(Value.period.desc()).limit(1).scalar_subquery()
+    for ids in chunks(sorted({row.series_id for row in rows})):
+        connection.execute(update(Series).where(Series.id.in_(ids)).values(latest_period=latest))
+    _expire(session, Series)
+
+
+def _expire(session: Session, *models: type) -> None:
+    for loaded in list(session):
+        if isinstance(loaded, models):
+            session.expire(loaded)
