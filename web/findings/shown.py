@@ -19,6 +19,7 @@ from web.text.content import KINDS, LIKENESSES, gap_words
 from web.text.finding_kinds import OfKind, by_cause
 from workflows.calendar import BANGKOK
 from workflows.content.alignment import trees_of
+from workflows.content.baselines.findings import baseline_findings
 from workflows.content.checks.blocking_rules import blocking, rules_at, rules_on_the_way
 from workflows.content.checks.findings import OF_THE_PLAN, Finding, Gap, all_findings, by_weight
 from workflows.content.offers.merged import strays_in
@@ -124,7 +125,8 @@ def of_working_copy(
     rules = rules_on_the_way(read.session, get_document(read.session, content.frame.plan))
     wanted = {gap for gap in Gap if with_projects or rules[gap].demand is not Demand.FREE}
     strays = strays_in(read.session, content) if Gap.LEFT_OF_OFFER in wanted else ()
-    found = all_findings(content, trees_of(read.session, content), of_projects=wanted, among=among, strays=strays)
+    trees, baselines = trees_of(read.session, content), baseline_findings(read.session, content)
+    found = all_findings(content, trees, of_projects=wanted, among=among, strays=strays, baselines=baselines)
     return [one for one in shown(read, content, found, rules) if one.blocks or not one.finding.is_consequence]
 
 

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from flask import Blueprint, make_response, render_template, request
+from flask import Blueprint, make_response, redirect, render_template, request
 from werkzeug.wrappers import Response as AnyResponse
 
 from web.core.composition import reading, reading_at_hand
 from web.core.route_guards import signed_in
-from web.plans.content_page import page_of
+from web.plans.baselines import baseline_update, baseline_url, value_url
+from web.plans.content_page import address_in, page_of
 from web.plans.content_words import origin_words, province_words
 from web.plans.files import damaged, write_down
 from web.plans.readable import readable_content
@@ -25,6 +26,9 @@ contents.add_app_template_filter(year_words)
 contents.add_app_template_filter(origin_words)
 contents.add_app_template_filter(province_words)
 contents.add_app_template_global(unread_amounts)
+contents.add_app_template_global(baseline_url)
+contents.add_app_template_global(baseline_update)
+contents.add_app_template_global(value_url)
 
 
 @contents.get("/<cycle>/<unit>/files/<int:file_id>/content")
@@ -39,6 +43,8 @@ def show(cycle: str, unit: str, file_id: int) -> AnyResponse:
         except SealBroken:
             return damaged(file)
     write_down(file, ReadingWay.SHOWN, goes_on=bool(request.args))
+    if (uid := request.args.get("to", "")) in content.items:
+        return redirect(address_in(content, file_id, uid))
     about = {"document": document, "edition": edition, "file": file, "cycle": cycle, "unit": unit}
     if request.args.get("part") == "chapters":
         return make_response(render_template("plans/chapters.html", chapters=list(numbered(content)), **about))

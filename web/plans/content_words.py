@@ -18,6 +18,7 @@ from web.text.areas import area_name
 from web.text.content import KINDS, SCHEMES, field_title
 from web.text.formatting import number, short_date
 from web.text.lists import baht, year_words
+from web.text.periods import period_label
 from workflows.content.kinds import Activity, Body, Indicator, Issue, Need, Project, ProjectSet, Section, Target
 from workflows.content.projects.budget_totals import unread_amounts
 from workflows.content.projects.served_provinces import provinces_in, provinces_served
@@ -62,6 +63,8 @@ class Told:
     figures: Sequence[tuple[str, Sequence[tuple[str, str]]]]  # under a heading, year by year
     blocks: Sequence[Block]
     parts: Sequence[Told]  # of a project
+    unit: str = ""  # of the plan
+    indicator: Indicator | None = None
 
 
 def only_typed(name: str) -> str:
@@ -117,6 +120,8 @@ def told(content: Content, item: Item[Body], *, with_parts: bool = True) -> Told
         ],
         blocks=body.blocks if isinstance(body, Section) else (),
         parts=[told(content, one) for one in parts],
+        unit=content.frame.unit,
+        indicator=body if isinstance(body, Indicator) else None,
     )
 
 
@@ -161,7 +166,13 @@ def _of_indicator(body: Indicator) -> Iterator[_Fact]:
     yield _("Office in charge"), _offices([body.owner] if body.owner else [])
     if (base := body.baseline) is not None:
         year = f" ({year_words(base.year)})" if base.year else ""
+        if cited := base.citation:
+            year = f" ({period_label(cited.period, cited.period_kind)})"
         yield _("Baseline"), _figure(base.value, provisional=base.provisional) + year
+        yield _("Source of the baseline"), cited.source if cited and cited.source != body.source else ""
+    if body.measure:
+        version = _("value version %(number)s", number=body.citation.version) if body.citation else ""
+        yield _("Measure in the data catalogue"), _joined(body.measure.name, version)
 
 
 def _of_project(body: Project) -> Iterator[_Fact]:

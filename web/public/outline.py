@@ -17,6 +17,7 @@ from flask_babel import gettext as _
 from engine import fold, sought_words
 from web.public.plain_words import money_words
 from web.text.formatting import number
+from web.text.periods import period_label
 from workflows.content.diff.word_diff import words_of
 from workflows.content.kinds import Activity, Body, Indicator, Issue, Need, Project, ProjectSet, Section
 from workflows.content.projects.project_issues import issue_ids_of
@@ -175,6 +176,8 @@ def _brief(body: Body) -> Iterator[tuple[str, str]]:
     elif isinstance(body, Indicator):
         yield _("Measured in"), body.unit
         yield _("Starting value"), number(body.baseline.value) if body.baseline else ""
+        if (cited := body.citation) and cited.source:
+            yield _("Source of the data"), f"{cited.source} ({period_label(cited.period, cited.period_kind)})"
         aims = (f"{number(one.target)} ({_year(one.year)})" for one in body.values if one.target is not None)
         yield _("Target to reach"), " · ".join(one.replace(" ", "\u00a0") for one in aims)
 

@@ -12,6 +12,7 @@ from flask_babel import lazy_gettext as _l
 
 from web.text.formatting import number, with_and
 from web.text.lists import baht, field_words
+from workflows.content.checks.finding_types import OF_CITATIONS
 from workflows.content.checks.findings import Finding, Gap
 from workflows.content.imports.lines import REMOVE, TARGETS, Doubt, Guess, ListKind, State, Value
 from workflows.content.imports.proposal import Cell
@@ -103,6 +104,10 @@ GAPS: Final[Mapping[Gap, LazyString]] = {
     Gap.GUIDELINE_WITHOUT_PROJECT: _l("No project serves this guideline."),
     Gap.INDICATOR_WITHOUT_PROJECT: _l("No project serves this indicator."),
     Gap.NO_BASELINE: _l("The indicator has no baseline."),
+    Gap.BASELINE_NEWER: _l("The data catalogue has a newer value than the baseline."),
+    Gap.BASELINE_REVISED: _l("The baseline's value has been revised in the data catalogue."),
+    Gap.BASELINE_WITHDRAWN: _l("The baseline's value has been withdrawn from the data catalogue."),
+    Gap.BASELINE_EXPIRED: _l("The baseline has expired. Update it, or give a reason for keeping it."),
     Gap.NO_SOURCE: _l("The indicator names no source of its data."),
     Gap.NO_TARGET: _l("The indicator has no target for a year of the plan."),
     Gap.TARGET_GOES_BACK: _l("The target is worse than that of the year before."),
@@ -189,7 +194,7 @@ def gap_words(finding: Finding) -> str:
         about.append(_("difference: %(baht)s baht", baht=baht(abs(finding.difference))))
     if finding.code is Gap.BRIEF_INCOMPLETE:
         about.append(", ".join(map(field_title, finding.text.split())))
-    elif finding.text:
+    elif finding.text and finding.code not in OF_CITATIONS:
         about.append(f"“{finding.text}”")
     if finding.code is Gap.ALIKE and finding.likely is not None and finding.answer is None:
         about.append(_("likely %(kind)s", kind=LIKENESSES[finding.likely]))

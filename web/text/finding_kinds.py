@@ -10,7 +10,7 @@ from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
 from web.text.content import COUNTED_GAPS
-from workflows.content.checks.finding_types import NO_YEARS
+from workflows.content.checks.finding_types import NO_YEARS, OF_CITATIONS
 from workflows.content.checks.findings import Finding, Gap
 
 T = TypeVar("T")
@@ -63,6 +63,7 @@ _REMEDIES: Final[Mapping[Gap, LazyString]] = {
         (Gap.BRIEF_INCOMPLETE, Gap.NO_PLACE, Gap.NO_OFFICE, Gap.NO_MONEY),
         _l("Fill it in on each project's page, or for many at once in the exported workbook."),
     ),
+    **dict.fromkeys(OF_CITATIONS, _l("Update each baseline, or give a reason for keeping it.")),
     Gap.SUM_MISMATCH: _l("Correct the total or the years of each."),
     **dict.fromkeys(
         (

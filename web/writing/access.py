@@ -54,6 +54,8 @@ ROUTES: Final = under(
     Route("POST", "writing.save", _l("Save a part of a plan"), _written(Answer.CONFLICT)),
     Route("POST", "writing.begin", _l("Start a plan with chapters, or with last year's"), _written()),
     Route("POST", "writing.add", _l("Add a part to a plan"), _written()),
+    Route("GET", "writing.baseline_form", _l("Choose from the data catalogue"), WORKING_COPY_LINES),
+    Route("POST", "writing.baseline", _l("Update the baseline"), _written(Answer.UNKNOWN)),
     Route("POST", "writing.arrange", _l("Move a part of a plan"), _written(Answer.UNKNOWN)),
     Route("POST", "writing.remove", _l("Remove a part of a plan"), _written(Answer.UNKNOWN)),
     Route("POST", "writing.seen", _l("Mark a part of a plan as reviewed"), _written()),

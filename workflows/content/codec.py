@@ -14,6 +14,7 @@ from typing import Annotated, Any, Final, TypeVar, Union, cast, get_args, get_or
 
 import orjson
 
+from workflows.content.citations import reconciled
 from workflows.content.errors import ContentRefused
 from workflows.content.kinds import Body, Indicator, Section
 
@@ -76,7 +77,7 @@ def read(kind: type[T], value: object) -> T:
 
 
 def checked(body: B) -> B:
-    """Return what an object says as it is kept: without control characters, its years in order.
+    """Return what an object says as it is kept: without control characters or false citations, its years in order.
 
     Raises:
         ContentRefused: A field is of another type, a year or a paragraph's id stands twice, or it is too large.
@@ -92,7 +93,7 @@ def checked(body: B) -> B:
         raise _refused("blocks", "each id once", "one twice")
     if len(encoded(plain(kept))) > _LARGEST:
         raise _refused("", f"at most {_LARGEST} bytes", "more")
-    return kept
+    return cast("B", reconciled(kept)) if isinstance(kept, Indicator) else kept
 
 
 def is_figure(number: Decimal) -> bool:

@@ -13,11 +13,13 @@ from workflows.content.values import (
     Answer,
     Baseline,
     Block,
+    Citation,
     Code,
     Direction,
     Horizon,
     Kind,
     Link,
+    MeasureLink,
     Money,
     NeedSource,
     Party,
@@ -133,6 +135,17 @@ class Indicator(Body):
     owner: Party | None = None
     baseline: Baseline | None = None
     values: tuple[YearValue, ...] = ()
+    measure: MeasureLink | None = None
+
+    @property
+    def citation(self) -> Citation | None:
+        """The catalogue value from which its baseline was taken."""
+        return self.baseline.citation if self.baseline else None
+
+    @property
+    def area(self) -> str:
+        """The code of its area, or else the typed name. It is empty for the plan's whole area."""
+        return (self.place.area or self.place.text) if self.place else ""
 
     @property
     @override

@@ -111,12 +111,38 @@ class Block:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
+class MeasureLink:
+    """The series in a data catalogue that an indicator follows."""
+
+    catalogue: str
+    id: int  # of the measure
+    series: int
+    name: str  # with the dimensions, and the area unless the indicator states it
+    unit: str = ""
+    area: str = ""  # the indicator's area when it was linked
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Citation:
+    """A copy of one version of a catalogue value, so that an edition can be read without the catalogue."""
+
+    series: int
+    period: str
+    period_kind: str
+    version: int
+    value: Decimal
+    provisional: bool = False
+    source: str = ""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
 class Baseline:
     """The value from which an indicator starts."""
 
     value: Decimal
     year: Year | None = None
     provisional: bool = False
+    citation: Citation | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

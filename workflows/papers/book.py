@@ -176,6 +176,12 @@ def _measured(words: Wording, layout: Layout, items: Sequence[Item[Body]]) -> It
         if some:
             yield from (heading(worded(title, Subject(words))) for (title,) in layout[name][keys.TITLE])
             yield from _by_years(layout[name], subjects(words, some), its_years)
+    yield from _plain(_baseline_source(one.body) for one in items)
+
+
+def _baseline_source(body: Body) -> str:
+    cited = body.citation if isinstance(body, Indicator) else None
+    return f"ที่มาของค่าฐาน “{body.called}”: {cited.source}" if cited and cited.source else ""
 
 
 def _has_measured_baseline(body: Indicator) -> bool:

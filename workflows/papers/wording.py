@@ -14,11 +14,13 @@ from workflows.content.kinds import Activity, Body, Indicator, Programme, Projec
 from workflows.content.projects.project_issues import issues_of
 from workflows.content.projects.served_provinces import offered_by
 from workflows.content.tree import Content, Item
-from workflows.content.values import Alignment, Horizon, Kind, Part, Place, Stage, Typed
+from workflows.content.values import Alignment, Baseline, Horizon, Kind, Part, Place, Stage, Typed
+from workflows.data.periods import is_fiscal
 from workflows.lists.values.areas import PROVINCE, full_name
 from workflows.papers.sheets import NOTHING
 from workflows.papers.style import Style
 from workflows.plans.states import Level
+from workflows.thai import MONTHS
 
 _SPELT_OUT: Final = {"ต": "ตำบล", "อ": "อำเภอ", "จ": "จังหวัด"}
 _TREES: Final = ("nesd", "region")
@@ -183,8 +185,19 @@ class Wording:
         """Return its baseline: a number, or a text where it has a year or is provisional."""
         if (base := indicator.baseline) is None:
             return _unread(indicator, "baseline")
-        note = joined((f"ปี {self.style.year(base.year)}" if base.year else "", "เบื้องต้น" * base.provisional), " ")
+        note = joined((self.baseline_period(base), "เบื้องต้น" * base.provisional), " ")
         return f"{self.style.number(base.value)}\n({note})" if note else base.value
+
+    def baseline_period(self, base: Baseline) -> str:
+        """Return the year of a baseline, or the exact period of one from the data catalogue."""
+        if base.year is None:
+            return ""
+        cited, year = base.citation, self.style.year(base.year)
+        part, day = (cited.period[5:7], cited.period[8:].lstrip("0")) if cited else ("", "")
+        if part.isdecimal():
+            return joined((self.style.number(day), MONTHS[int(part) - 1], year), " ")
+        quarter = f"ไตรมาส {self.style.number(part[1])} " if part else ""
+        return f"{quarter}{'ปีงบประมาณ' if cited and is_fiscal(cited.period_kind) else 'ปี'} {year}"
 
     def _node(self, one: Alignment) -> str:
         """Return a node with its tree; one that is counted gets the digits of the form, a code stays."""

@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 import engine
 from workflows.content.alignment import trees_of
 from workflows.content.at_hand import content_of
+from workflows.content.baselines.findings import baseline_findings
 from workflows.content.checks.blocking_rules import MISPRINTS, FindingsBlock, blocking, comments_block, rules_on_the_way
 from workflows.content.checks.findings import OF_THE_PLAN, Finding, Gap, all_findings
 from workflows.content.editing.comments import CommentsOpen, open_comments
@@ -52,7 +53,8 @@ def part_of_run(session: Session, run: str) -> Part | None:
     document = session.get_one(Document, row.document_id)
     whole = content_of(session, document)
     share = Share.of(session, whole, {row.uid: Assigned(row.uid, row.position, run, None)})
-    own = [one for one in all_findings(whole, trees_of(session, whole)) if one.is_open and share.has(whole, one.uid)]
+    found = all_findings(whole, trees_of(session, whole), baselines=baseline_findings(session, whole))
+    own = [one for one in found if one.is_open and share.has(whole, one.uid)]
     own = list(filter(is_for_an_office, own))
     rules = rules_on_the_way(session, document)
     blocks = [one for one in blocking(own, rules) if one.code in MISPRINTS]

@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 
 from engine import Actor, Prepared, UnitOfWork
 from workflows.content.alignment import trees_of
+from workflows.content.baselines.findings import baseline_findings
 from workflows.content.checks.findings import Finding, Gap, all_findings
 from workflows.content.editing.comments import CommentsOpen, open_comments
 from workflows.content.errors import SealBroken
@@ -41,7 +42,9 @@ MISPRINTS: Final = (
 """What would print wrongly. Gaps of the chain only warn, until an administrator says otherwise."""
 _STRICTEST_FIRST: Final = (Demand.REQUIRED, Demand.REASON, Demand.FREE)
 _FREE: Final = Rule(Demand.FREE)
-_SHIPPED: Final = dict.fromkeys(MISPRINTS, Rule(Demand.REASON)) | {Gap.OPEN_COMMENT: Rule(Demand.REQUIRED)}
+_SHIPPED: Final = dict.fromkeys((*MISPRINTS, Gap.BASELINE_EXPIRED), Rule(Demand.REASON)) | {
+    Gap.OPEN_COMMENT: Rule(Demand.REQUIRED)
+}
 _LATEST: Final = select(func.max(FindingRule.id)).group_by(
     FindingRule.process_id, FindingRule.element_id, FindingRule.code
 )
@@ -136,7 +139,9 @@ def examined(session: Session, file: PlanFile, written: bytes | None = None) -> 
     content = from_file(written or bytes_of(session, file))
     sealed_at = session.get_one(Edition, file.edition_id).sealed_at
     strays = strays_in(session, content, sealed_at=sealed_at)
-    return content, all_findings(content, trees_of(session, content, sealed_at=sealed_at), strays=strays)
+    baselines = baseline_findings(session, content, sealed=sealed_at is not None)
+    trees = trees_of(session, content, sealed_at=sealed_at)
+    return content, all_findings(content, trees, strays=strays, baselines=baselines)
 
 
 def open_findings(read: UnitOfWork, found: EditionContent) -> list[Finding]:

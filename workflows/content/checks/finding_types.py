@@ -36,6 +36,10 @@ class Gap(StrEnum):
     GUIDELINE_WITHOUT_PROJECT = "guideline_without_project"
     INDICATOR_WITHOUT_PROJECT = "indicator_without_project"
     NO_BASELINE = "no_baseline"
+    BASELINE_NEWER = "baseline_newer"
+    BASELINE_REVISED = "baseline_revised"
+    BASELINE_WITHDRAWN = "baseline_withdrawn"
+    BASELINE_EXPIRED = "baseline_expired"
     NO_SOURCE = "no_source"
     NO_TARGET = "no_target"  # in the year of `field`
     TARGET_GOES_BACK = "target_goes_back"  # that of the year of `field` is worse than the one before
@@ -68,11 +72,13 @@ OF_THE_PLAN: Final = {
     Gap.PLAN_ONLY_PROJECTS: Kind.TARGET,
 }
 """What the plan's writers mend, not in the object at which it stands: by adding one of this kind."""
+OF_CITATIONS: Final = (Gap.BASELINE_NEWER, Gap.BASELINE_REVISED, Gap.BASELINE_WITHDRAWN, Gap.BASELINE_EXPIRED)
+"""Their `text` is a period and version. It never holds a number, because a dismissal is sealed with it."""
 ON_THE_TOTAL: Final = (Gap.DUPLICATE, Gap.ALIKE, Gap.LEFT_OF_OFFER, Gap.SUM_MISMATCH, Gap.SMALL_AMOUNT, Gap.NO_MONEY)
 _ON_THE_DECISION: Final = frozenset({
     *OF_THE_PLAN, Gap.TARGET_GOES_BACK, Gap.NEED_WITHOUT_ISSUE, Gap.ISSUE_WITHOUT_INDICATOR, Gap.ISSUE_NOT_ALIGNED,
     Gap.ISSUE_NOT_REGIONAL, Gap.ISSUE_NOT_NATIONAL, Gap.PROJECT_WITHOUT_ISSUE, Gap.ONE_PROVINCE, Gap.TARGET_SURPASSED,
-    Gap.GUIDELINE_OF_OTHER_ISSUE,
+    Gap.GUIDELINE_OF_OTHER_ISSUE, *OF_CITATIONS,
 })  # fmt: skip
 
 

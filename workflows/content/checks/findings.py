@@ -66,12 +66,13 @@ def findings_of(content: Content, trees: Trees | None = None) -> list[Finding]:
 
 def all_findings(
     content: Content, trees: Trees, *, of_projects: Collection[Gap] = frozenset(Gap),
-    among: Collection[str] | None = None, strays: Collection[str] = (),
+    among: Collection[str] | None = None, strays: Collection[str] = (), baselines: Collection[Finding] = (),
 ) -> list[Finding]:  # fmt: skip
     """Return all findings with their answers, object by object; doubles come last.
 
     Of sets, projects and their parts, only the kinds `of_projects` are returned; with `among`, they are complete
-    only for these projects. `strays` are what `offers.merged.strays_in` has found.
+    only for these projects. `strays` are what `offers.merged.strays_in` has found, and `baselines` come from
+    `baselines.findings.baseline_findings`.
     """
     served = set[str]().union(*content.of_projects(served_by).values())
     sets, beside = content.every(ProjectSet), {one.uid for one in content.beside_projects}
@@ -85,6 +86,7 @@ def all_findings(
         for guideline in guidelines
     ]
     found += [Finding(Gap.LEFT_OF_OFFER, uid, "name") for uid in strays]
+    found += baselines
     found += [one for item in content.aligned for one in _above(item, trees)]
     for indicator in content.every(Indicator):
         found += _of_indicator(content, indicator, is_served=indicator.uid in served)

@@ -154,5 +154,5 @@ def _counts(compared: Compared, change: Change) -> bool:
 def _gist(body: Body) -> Body:
     if isinstance(body, Indicator):
         aims = tuple(YearValue(year=one.year, target=one.target) for one in body.values if one.target is not None)
-        body = replace(body, source="", owner=None, baseline=None, values=aims)
+        body = replace(body, source="", owner=None, baseline=None, measure=None, values=aims)
     return replace(body, name="".join(fold(body.name).split()), links=(), alignments=(), codes=(), typed=(), answers=())

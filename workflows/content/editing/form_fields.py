@@ -10,6 +10,7 @@ from decimal import Decimal
 from typing import Any, Final
 
 from engine import mended
+from workflows.content.citations import without_source
 from workflows.content.codec import clean, is_figure, plain, read
 from workflows.content.imports.lines import TARGETS, VALUES
 from workflows.content.kinds import Body, Indicator, Need
@@ -131,6 +132,8 @@ def figure_text(figure: Decimal | None) -> str:
 def _with_baseline(body: Indicator, said: Mapping[str, str]) -> Indicator:
     value, year, provisional = (said[one] for one in BASELINE)
     figure = _figure(value)
+    if body.citation:
+        body = without_source(body, body.citation)
     base = None if figure is None else Baseline(value=figure, year=_year(year), provisional=bool(provisional))
     body = replace(body, baseline=base).keeping("baseline", "" if base else value)
     return body.keeping("baseline_year", "" if base and base.year else year)

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any, Final, TypeVar
 
 import orjson
 
+from workflows.content.citations import reconciled
 from workflows.content.editing import chapter_text, form_fields
 from workflows.content.editing.form_fields import BLOCKS
 from workflows.content.errors import ContentRefused
@@ -102,6 +103,8 @@ def _with_fields(uow: UnitOfWork, copy: WorkingCopy, body: Body, sent: Sent, out
     for key, text in merged.kept.items():
         if text != theirs[key]:
             body = form_fields.taken(body, key, text, around)
+    if isinstance(body, Indicator) and "source" in keys:  # the form must show that a cited source was removed
+        merged.kept["source"] = form_fields.normal("source", reconciled(body).source)
     outcome.values |= but(merged.kept, yours, merged.clashes)
     outcome.base |= but(merged.kept, base, merged.clashes)
     outcome.behind |= but(yours, base, merged.clashes)

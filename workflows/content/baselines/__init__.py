@@ -1,0 +1,1 @@
+"""Baselines that a plan takes from the data catalogue."""

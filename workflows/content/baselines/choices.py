@@ -1,0 +1,83 @@
+"""Finds the measure, series and value that fit an indicator."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from typing import Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from engine import fold
+from workflows.content.baselines.catalogue import CatalogueValue, current_values, latest_values
+from workflows.content.kinds import Indicator
+from workflows.data.models import Measure, MeasureName, Series, Value
+from workflows.data.periods import PeriodKind
+
+_SIMILAR: Final = 0.6
+_YEARLY: Final = (PeriodKind.YEAR, PeriodKind.FISCAL_YEAR)
+
+
+def ranked_measures(session: Session, catalogues: Collection[str], body: Indicator, search: str = "") -> list[int]:
+    """Return the ids of the measures whose names contain the search words, those most like the indicator first."""
+    words = fold(search).split()
+    return [one for _score, name, one in _scored(session, catalogues, body) if all(w in fold(name) for w in words)]
+
+
+def suggestion(session: Session, catalogues: Collection[str], body: Indicator, area: str) -> CatalogueValue | None:
+    """Return the latest value for an area of the measure that most resembles an indicator, if one is close."""
+    best = [one for score, _name, one in _scored(session, catalogues, body)[:1] if score >= _SIMILAR]
+    return next((one for one in first_choices(session, best, area) if one.series.area == area), None) if best else None
+
+
+def ranked_series(session: Session, measure_id: int, area: str, *, limit: int | None = None) -> Sequence[int]:
+    """Return the ids of a measure's series with numbers. Those of the area, totals and years come first."""
+    query = select(Series.id).where(Series.measure_id == measure_id, Series.latest_period.is_not(None))
+    order = (
+        *(Series.area != area, Series.within != area, Series.area, Series.place),
+        *(Series.dimension_key != "", Series.is_total.desc(), Series.period_kind.not_in(_YEARLY), Series.id),
+    )
+    return session.scalars(query.order_by(*order).limit(limit)).all()
+
+
+def first_choices(session: Session, measure_ids: Sequence[int], area: str) -> list[CatalogueValue]:
+    """Return the latest value of the first series of each measure."""
+    return latest_of(session, [one for each in measure_ids for one in ranked_series(session, each, area, limit=1)])
+
+
+def latest_of(session: Session, series_ids: Sequence[int]) -> list[CatalogueValue]:
+    """Return the latest values of some series, in their order."""
+    found = latest_values(session, series_ids)
+    return [found[one] for one in series_ids if one in found]
+
+
+def measures_by_key(session: Session, catalogue: str) -> dict[str, int]:
+    """Return the ids of a catalogue's measures by the keys of their present and former names."""
+    query = select(MeasureName.key, MeasureName.measure_id).where(MeasureName.catalogue == catalogue)
+    return {row.key: row.measure_id for row in session.execute(query)}
+
+
+def equal_value(session: Session, measure_id: int, body: Indicator, area: str) -> CatalogueValue | None:
+    """Return the total of a measure that has the area, year and number of a typed baseline."""
+    if (base := body.baseline) is None or base.year is None:
+        return None
+    is_whole = Series.is_total | (Series.dimension_key == "")
+    where = (Series.measure_id == measure_id, Series.area == area, is_whole, Value.period == str(base.year))
+    return next((one for one in current_values(session, *where) if one.citation.value == base.value), None)
+
+
+def _scored(session: Session, catalogues: Collection[str], body: Indicator) -> list[tuple[float, str, int]]:
+    query = select(Measure.id, Measure.name, Measure.unit).where(
+        Measure.catalogue.in_(catalogues), Measure.archived_at.is_(None), Measure.latest_period.is_not(None)
+    )
+    wanted, found = _trigrams(body.name), []
+    for measure_id, name, unit in session.execute(query):
+        own = _trigrams(name)
+        score = 2 * len(wanted & own) / (len(wanted) + len(own))
+        found.append((score * (0.8 if body.unit and fold(body.unit) != fold(unit) else 1), name, measure_id))
+    return sorted(found, key=lambda one: (-one[0], one[1]))
+
+
+def _trigrams(name: str) -> set[str]:
+    text = "".join(fold(name).split())
+    return {text[at : at + 3] for at in range(max(len(text) - 2, 1))}
