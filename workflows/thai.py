@@ -41,7 +41,7 @@ def trimmed(text: str) -> str:
 
 def tidy(text: str) -> str:
     """Return a mended text in one line, without spaces around and with one between."""
-    return " ".join(mended(text).split())
+    return " ".join((text if text.isascii() and text.isprintable() else mended(text)).split())
 
 
 def canonical(text: str) -> str:

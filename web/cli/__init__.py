@@ -28,6 +28,7 @@ NOUNS: Final = {
     "calendar": "web.cli.calendar",
     "clocks": "web.cli.clocks",
     "content": "web.cli.content",
+    "data": "web.cli.data",
     "db": "web.cli.db",
     "decide": "web.cli.decide",
     "demo": "web.cli.demo",

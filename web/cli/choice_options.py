@@ -56,6 +56,8 @@ def choice_options_without(*names: str) -> Callable[[Callable[..., None]], Calla
 def answer_option(choice: Choice, value: str) -> str:
     """Return the option of the running command that gives a choice this value."""
     context = click.get_current_context(silent=True)
+    if context is not None and choice.subject == "measure" and "measure" in context.params:
+        return f"--measure {shlex.quote(value)}"
     has_own = context is not None and f"{_PREFIX}{choice.aspect}" in context.params
     if not has_own or choice.aspect == "sheet":
         return f"--choose {shlex.quote(f'{choice.key}={value}')}"

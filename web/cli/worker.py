@@ -99,7 +99,10 @@ def command(*, with_parent: bool) -> None:
 def _runners(engine: ProcessEngine, settings: Settings) -> list[Runner]:
     from web.audit.anchors.delivery import Deliveries
     from web.audit.verification import Verifier
+    from web.data.subscriptions.transport import CheckedTransport
     from workflows.content.similarity.duplicate_search import Seeker
+    from workflows.data.imports.jobs import ImportRunner
+    from workflows.data.subscriptions.job import SubscriptionRefresher
     from workflows.opinions.comparing import Comparer
     from workflows.papers.books import presses_of
 
@@ -108,6 +111,8 @@ def _runners(engine: ProcessEngine, settings: Settings) -> list[Runner]:
         *presses_of(engine, site=settings.site_on_paper),
         Seeker(engine),
         Comparer(engine),
+        ImportRunner(engine),
+        SubscriptionRefresher(engine, CheckedTransport(settings.ckan_hosts)),
         Verifier(engine, settings),
     ]
 

@@ -58,8 +58,12 @@ def open_import(read: Reading, import_id: int) -> tuple[Importer, StoredImport]:
 
 def uploaded_file() -> tuple[str, IO[bytes]] | None:
     """Return the name and the stream of the request's file."""
-    file = request.files.get("file")
-    return (file.filename, file.stream) if file is not None and file.filename else None
+    return next(iter(uploaded_files()), None)
+
+
+def uploaded_files() -> list[tuple[str, IO[bytes]]]:
+    """Return all files of a form that accepts several."""
+    return [(file.filename, file.stream) for file in request.files.getlist("file") if file.filename]
 
 
 def upload(importer: Importer, file: tuple[str, IO[bytes]] | None = None) -> Response | tuple[str, int]:
@@ -132,14 +136,14 @@ def apply(importer: Importer, import_id: int, back: str = "") -> Response:
     return redirect(back or importer.url(import_id), code=303)
 
 
-def apply_once(importer: Importer, import_id: int) -> None:
+def apply_once(importer: Importer, import_id: int, revision: int | None = None) -> None:
     """Apply an import, unless that has been done. Raises `PreviewOutdated` or `QuestionsOpen`."""
 
     def act(uow: UnitOfWork) -> ChangeCommand[Any] | None:
         stored = importer.find(uow, import_id, lock=True)
         if not stored.is_preview:
             return None
-        require_ready(stored, request.form.get("revision", type=int))
+        require_ready(stored, request.form.get("revision", type=int) if revision is None else revision)
         source, interpretation = source_of(stored) if choices_of(stored) else None, interpretation_of(stored)
         command = importer.apply(uow, stored)
         if source is not None and (command is not None or stored.applied_at is not None):

@@ -168,6 +168,13 @@ _FINDINGS: Final[Mapping[Code, LazyString]] = {
     ),
     Code.STRUCK_OUT: _l("Struck-out text in %(text)s was skipped."),
     Code.SUM_MISMATCH: _l("The total differs from the sum of the years by %(difference)s baht."),
+    Code.OTHER_REGION: _l(
+        "In this table, “%(text)s” covers other provinces than the planning region, so it is stored as a separate area."
+    ),
+    Code.REPEATED_LABEL: _l(
+        "The labels of %(other)s recur with another number. Such rows are stored separately as “%(text)s”. "
+        "Check the labels with the source."
+    ),
     Code.SUSPECT_ZERO: _l("The 0 in “%(field)s” may mean no data (such years: %(text)s). If so, clear these cells."),
     Code.TOTAL_MISMATCH: _l("This total differs from the sum of its rows by %(difference)s baht."),
     Code.UNCOMPUTED: _l(

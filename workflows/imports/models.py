@@ -20,6 +20,7 @@ class ImportKind(StrEnum):
     OPINIONS = "opinions"  # The id of the consultation.
     REFERENCES = "references"  # Empty.
     HOLIDAYS = "holidays"  # Empty.
+    DATA = "data"  # The code of the catalogue's province or cluster.
 
 
 class ImportState(StrEnum):

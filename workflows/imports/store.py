@@ -91,6 +91,12 @@ def recent_imports(
     return session.scalars(query.offset(offset).limit(RECENT)).all()
 
 
+def waiting_imports(session: Session, kind: ImportKind, scope: str, *, by: str, limit: int) -> list[int]:
+    """Return the ids of a person's newest previews."""
+    query = _imports(kind, scope, by).filter_by(state=ImportState.PREVIEW.value).order_by(StoredImport.id.desc())
+    return list(session.scalars(query.with_only_columns(StoredImport.id).limit(limit)))
+
+
 def count_imports(session: Session, kind: ImportKind, scope: str, *, by: str | None = None) -> int:
     """Count the imports on all pages of `recent_imports`."""
     return session.scalar(_imports(kind, scope, by).with_only_columns(func.count(StoredImport.id))) or 0

@@ -51,6 +51,14 @@ class TreeRecord:
 
 
 @dataclass(frozen=True, slots=True)
+class DataRecord:
+    """The batches that the import added to a data catalogue, and the number of their values by measure."""
+
+    batches: Sequence[int]
+    measures: Sequence[tuple[str, int]]
+
+
+@dataclass(frozen=True, slots=True)
 class WrittenRow:
     """An office, person, term, acting order or absence that an import added or changed."""
 

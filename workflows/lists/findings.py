@@ -30,11 +30,13 @@ class Code(StrEnum):
     OTHER_AREAS = "other_areas"  # the number, `text`, of areas outside a plan whose values were left out
     NO_YEAR = "no_year"  # an amount, `text`, has no year, so it is missing from the yearly sums
     OTHER_PROVINCE = "other_province"  # most places lie in the province `text`; of the `kind` `title`: that names it
+    OTHER_REGION = "other_region"  # the region `text` has other provinces than the planning region of that name
     PARENT_MISSING = "parent_missing"  # a dotted code implies the parent `text`, which the file lacks
     PERIOD_REVERSED = "period_reversed"  # it ends before it begins
     PERSONAL_DATA = "personal_data"  # phone or ID numbers, which are not taken over; `kind` says which
     QUESTION = "question"  # it blocks the import; `field` is the key that answers it, `kind` its reason
     RATINGS_ONLY = "ratings_only"  # the rows `text` answer only closed questions, so they are not opinions
+    REPEATED_LABEL = "repeated_label"  # the labels of `other` recur with another number, in the series `text`
     REPEATED_SHEET = "repeated_sheet"  # all its lines stand on other sheets, too: it was left out
     ROWS_EXCLUDED = "rows_excluded"  # the user's choices exclude the rows `text`
     ROW_UNUSED = "row_unused"  # nothing is taken from a row, which says `text`

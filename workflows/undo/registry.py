@@ -7,13 +7,14 @@ from typing import Final
 from workflows.imports.models import StoredImport
 from workflows.undo.command import UndoImport
 from workflows.undo.content import UndoContentImport
+from workflows.undo.data import UndoDataImport
 from workflows.undo.holidays import UndoHolidayImport
 from workflows.undo.opinions import UndoOpinionImport
 from workflows.undo.references import UndoTreeImport
 from workflows.undo.staff import UndoStaffImport
 
 UNDO_COMMANDS: Final[tuple[type[UndoImport], ...]] = (
-    UndoContentImport, UndoHolidayImport, UndoOpinionImport, UndoStaffImport, UndoTreeImport,
+    UndoContentImport, UndoDataImport, UndoHolidayImport, UndoOpinionImport, UndoStaffImport, UndoTreeImport,
 )  # fmt: skip
 
 

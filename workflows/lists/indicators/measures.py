@@ -61,6 +61,8 @@ _LONGEST: Final = 500
 PERCENT: Final = "ร้อยละ"
 ALWAYS: Final = "p"
 """The mark that needs no note to mean provisional."""
+ESTIMATE: Final = "e"
+_ESTIMATED: Final = frozenset({ESTIMATE, "estimate", "ประมาณการ", "คาดการณ์"})
 
 
 @dataclass(frozen=True, slots=True)
@@ -131,12 +133,14 @@ def split_mark(text: str) -> tuple[str, str | None]:
     found = _MARK.search(text) if len(text) <= _LONGEST else None
     if found is None:
         return text, None
+    if (found["word"] or found["sign"]).lower() in _ESTIMATED:
+        return text[: found.start()], ESTIMATE
     return text[: found.start()], ALWAYS if found["word"] or found["sign"].isalpha() else found["sign"]
 
 
 def provisional(notes: Iterable[str]) -> set[str | int]:
     """Return the marks and the years that notes call provisional."""
-    found: set[str | int] = {ALWAYS}
+    found: set[str | int] = {ALWAYS, ESTIMATE}
     for note in notes:
         first, *marked = _IN_NOTE.split(canonical(note))
         if re.search(_PROVISIONAL, first, re.IGNORECASE):

@@ -29,6 +29,7 @@ from workflows.lists.indicators.layout import Layout
 from workflows.lists.indicators.locations import Level, Location, in_title, locate
 from workflows.lists.indicators.measures import (
     CONTINUED,
+    ESTIMATE,
     Title,
     multiplier,
     own_unit,
@@ -56,6 +57,7 @@ _WHOLE_YEAR: Final = re.compile(r"(?:ทั้ง|ตลอด|ราย)ปี|
 _BARE_MARK: Final = re.compile(r"\d/|\**")
 _OF_COLUMN, _OF_AREA, _OF_YEAR = "column", "area_part", "year_part"
 """The names of dimensions that have no heading."""
+_Dated = tuple[Sequence[int], Figures, Period, str, object]  # columns, heading, period, span and the key of their run
 
 
 class _Row(NamedTuple):
@@ -86,6 +88,7 @@ class SheetReader:
         self._row_area: Location | None = None  # named in the column of the measures
         self._period: Period | None = None
         self._season, self._span = NO_PERIOD, ""
+        self._dated: dict[object, list[_Dated]] = {}  # of the last row, which most rows repeat
         self._marks: set[str | int] = set()
 
     def runs(self, tables: Sequence[Table]) -> Iterator[Run]:
@@ -134,7 +137,7 @@ class SheetReader:
         elif self._group.measure == known.measure or any(title.period):
             self._group = Title()
         title = self._context.with_sheet_period(title.over(known), self._of_sheet.period, is_fiscal=layout.is_fiscal)
-        self._title, self._period = title, None
+        self._title, self._period, self._dated = title, None, {}
         self._season, self._span = _season(title.period, layout), _span(title, layout)
         stated = self._context.stated_area(table, continues=continues)
         self._file.last_table = (title, stated)
@@ -231,15 +234,10 @@ class SheetReader:
         typed = (cells.texts[at] for at in layout.figures if at in cells.texts)
         typed_unit = None if row.unit or self._title.unit else shared_unit(typed)
         runs: dict[object, Run] = {}
-        for group in layout.groups:
-            column = layout.figures[group[0]]
-            own = (column.period, of_row) if group[0] in layout.year_columns else (of_row, column.period)
-            period = combined(*own, self._group.period, self._season, is_fiscal=layout.is_fiscal)
-            if not period.year:
-                self._period = self._period or self._context.period(table, self._title.period)
-                period = combined(period, self._period, is_fiscal=layout.is_fiscal)
-            span = "" if period.month or period.quarter else column.span or row.span or self._span
-            key = (column.measure, column.unit, column.location, column.is_total, span)
+        when_key = (of_row, self._group.period, row.span)
+        if when_key not in self._dated:
+            self._dated = {when_key: list(self._dated_columns(table, layout, of_row, row.span))}
+        for group, column, period, span, key in self._dated[when_key]:
             if key not in runs:
                 subject = self._subject(row, column, layout, span)
                 runs[key] = Run(subject._replace(unit=subject.unit or typed_unit) if typed_unit else subject, [])
@@ -247,9 +245,22 @@ class SheetReader:
             filled = [at for at in group if not _BARE_MARK.fullmatch(cells.texts.get(at, ""))] if group[1:] else group
             for at in filled or group[:1]:
                 value, mark = self._value(cells, at, period, subject.unit)
-                is_provisional = not self._marks.isdisjoint((period.year, mark, row_mark, column.mark))
-                figures.append(Figure(cells.at, at, period, value, is_provisional))
+                marks = (period.year, mark, row_mark, column.mark)
+                is_provisional = not self._marks.isdisjoint(marks)
+                text = cells.texts.get(at, "") if value is None else ""
+                figures.append(Figure(cells.at, at, period, value, is_provisional, ESTIMATE in marks, row.source, text))
         yield from runs.values()
+
+    def _dated_columns(self, table: Table, layout: Layout, of_row: Period, row_span: str) -> Iterator[_Dated]:
+        for group in layout.groups:
+            column = layout.figures[group[0]]
+            own = (column.period, of_row) if group[0] in layout.year_columns else (of_row, column.period)
+            period = combined(*own, self._group.period, self._season, is_fiscal=layout.is_fiscal)
+            if not period.year:
+                self._period = self._period or self._context.period(table, self._title.period)
+                period = combined(period, self._period, is_fiscal=layout.is_fiscal)
+            span = "" if period.month or period.quarter else column.span or row_span or self._span
+            yield group, column, period, span, (column.measure, column.unit, column.location, column.is_total, span)
 
     def _row_period(
         self, cells: Cells, labels: Mapping[int, str], layout: Layout

@@ -42,6 +42,10 @@ class Figure(NamedTuple):
     period: Period
     value: Decimal | None
     is_provisional: bool
+    is_estimate: bool = False
+    source: str | None = None
+    text: str = ""
+    """What a cell without a number says."""
 
 
 class Run(NamedTuple):

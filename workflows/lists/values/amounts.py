@@ -22,6 +22,7 @@ CLOSING_MARK: Final = r"(?:[.,] ?[-–—]{1,2}\.?|[-–—]\.|/-|\.=|(?:(?<=,\d
 _NUMBER: Final = re.compile(
     rf"(?P<minus>[-\u2212(])?\s*(?P<digits>\d[\d, ]*(?:\.\d+)?|\.\d+)\s*(?:{CLOSING_MARK}|%|\))?"
 )
+_PLAIN: Final = re.compile(r"(?:\d{1,20}|\d{1,3}(?:,\d{3}){1,5})(\.\d{1,20})?", re.ASCII)  # Most cells need no more.
 _SCIENTIFIC: Final = re.compile(r"-?\d(?:\.\d{1,17})?[eE][+-][01]?\d")  # Statistics programs export 1e+05.
 _GROUPS: Final = re.compile(r"\d+|\d{1,3}(?:(?:, ?| )\d{3})+")
 GROUPED_BY_POINT: Final = re.compile(r"[1-9]\d{0,2}\.\d{3}")
@@ -59,6 +60,8 @@ _LONGEST_TITLE: Final = 500
 
 def read_number(value: Value) -> Decimal | None:
     """Return the number of a cell; None of an empty one, of `-` and of what is no number."""
+    if isinstance(value, str) and (plain := _PLAIN.fullmatch(value)):
+        return Decimal(value.replace(",", "") + ("" if plain[1] else ".0"))
     if isinstance(value, int | float):
         found = Decimal(repr(value))
         return found if found.is_finite() else None

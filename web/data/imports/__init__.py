@@ -1,0 +1,7 @@
+"""The pages that import statistical tables."""
+
+from __future__ import annotations
+
+from web.data.imports.views import blueprint
+
+__all__ = ["blueprint"]

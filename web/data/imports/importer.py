@@ -1,0 +1,119 @@
+"""Connects a data catalogue to the shared import flow."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any, Final, Self
+
+from flask import abort, request, url_for
+from flask_babel import lazy_gettext as _l
+from sqlalchemy import select
+from typing_extensions import override
+
+from engine import UnitOfWork
+from web.core.composition import Reading, present_user
+from web.core.pagination import offset_page
+from web.data.catalogues import current_access
+from web.data.imports.review import review_of
+from web.imports import pages
+from web.imports.importer import Page, TableImporter, own_office
+from web.text.data_imports import COUNT_LABELS, import_notices
+from web.text.lists import finding_words
+from workflows.data.imports.applying import may_import
+from workflows.data.imports.jobs import ImportRunner, job_key, start_import
+from workflows.data.imports.reading import DataReader
+from workflows.data.imports.table import DataOptions, DataTable
+from workflows.data.models import Measure
+from workflows.data.periods import kind_of
+from workflows.data.versions import lock_catalogue
+from workflows.imports.models import ImportKind, StoredImport
+from workflows.imports.reading import read_table
+from workflows.imports.store import Parsed, options_of, outcome_of, waiting_imports
+from workflows.lists.formats.format_detection import open_file
+from workflows.lists.sheets import MOST_ROWS
+
+MOST_FILES: Final = 30
+
+
+class DataImporter(TableImporter):
+    """Imports statistical tables into one catalogue."""
+
+    kind = ImportKind.DATA
+    title = _l("Import data")
+    outdated = _l("Somebody has changed some of this in the meantime. Review it again, then save.")
+    most_rows = MOST_ROWS
+
+    def __init__(self, catalogue: str) -> None:
+        access = current_access()
+        if not may_import(access, catalogue):
+            abort(403 if access.may_read(catalogue) else 404)
+        self.scope = self.province = catalogue
+        self.only_own = not access.may_manage(catalogue)
+
+    @classmethod
+    @override
+    def for_scope(cls, _read: Reading, scope: str, /) -> Self:
+        return cls(scope)
+
+    @override
+    def url(self, import_id: int | None = None, /) -> str:
+        return (
+            url_for("imports.show", import_id=import_id) if import_id else url_for("data_imports.form", unit=self.scope)
+        )
+
+    def files_url(self, ids: list[int]) -> str:
+        """Return the URL of the overview of several imports."""
+        return url_for("data_imports.files", unit=self.scope, id=ids)
+
+    @override
+    def form(self, _read: Reading, /) -> Page:
+        return Page("data/imports/upload.html", {"most_files": MOST_FILES})
+
+    @override
+    def reader(self, _name: str, options: Mapping[str, Any], /) -> DataReader:
+        return DataReader(self.scope, DataOptions.of(options))
+
+    @override
+    def read(self, read: Reading, name: str, file: bytes, /) -> Parsed:
+        """Ignore the form's fields, so that an upload cannot pose as a subscription."""
+        return read_table(read.session, self.reader(name, {}), open_file(file), {}, office=own_office())
+
+    @override
+    def preview(self, read: Reading, stored: StoredImport, /) -> Page:
+        job = ImportRunner.find(read.session, job_key(stored))
+        if job and job.due_at:
+            return Page("data/imports/running.html", {"job": job})
+        review = review_of(read, stored)
+        values = review.values()
+        page = offset_page("page", len(values))
+        context = {
+            "review": review, "count_labels": COUNT_LABELS, "page": page, "values": page.slice(values), "job": job,
+            "options": DataOptions.of(options_of(stored)), "kind_of": kind_of,
+        }  # fmt: skip
+        return Page("data/imports/preview.html", context)
+
+    @override
+    def lock(self, uow: UnitOfWork, /) -> None:
+        lock_catalogue(uow.session, self.scope)
+
+    @override
+    def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        form = request.form
+        start_import(uow, stored, seen=form.get("seen", ""), confirmed="confirmed" in form, office=own_office())
+
+    @override
+    def result(self, read: Reading, stored: StoredImport, /) -> Page:
+        outcome = outcome_of(stored)
+        page = offset_page("page", len(outcome["measures"]))
+        measures = select(Measure).where(Measure.id.in_(page.slice(outcome["measures"]))).order_by(Measure.id)
+        waiting = waiting_imports(read.session, self.kind, self.scope, by=present_user().actor.id, limit=MOST_FILES)
+        context = {
+            "counts": outcome["counts"], "count_labels": COUNT_LABELS, "page": page, "waiting": waiting,
+            "measures": read.session.scalars(measures).all(), "notices": import_notices(DataTable.load(stored.content)),
+        }  # fmt: skip
+        return Page("data/imports/result.html", context)
+
+    @override
+    def rejected(self, _read: Reading, stored: StoredImport, /) -> bytes:
+        findings = DataTable.load(stored.content).findings
+        return pages.reasons_workbook((one.at, one.text, finding_words(one)) for one in findings if one.at)

@@ -1,0 +1,76 @@
+"""What the preview shows of a file: its measures, and its values with the changes first."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+
+from flask_babel import gettext as _
+
+from engine import NotAuthorized
+from web.core.composition import Reading, present_user
+from web.core.error_pages.field_errors import own_words
+from web.text.data_imports import COUNT_LABELS, import_notices
+from workflows.data.imports.applying import Comparison, compare
+from workflows.data.observations import Change
+from workflows.errors import DomainError
+from workflows.imports.models import StoredImport
+
+
+@dataclass(slots=True)
+class MeasureSummary:
+    """The extent of one measure in a file."""
+
+    name: str
+    unit: str
+    is_new: bool
+    areas: set[tuple[str, str]] = field(default_factory=set)
+    periods: set[str] = field(default_factory=set)
+    sources: set[str] = field(default_factory=set)
+
+
+@dataclass(frozen=True, slots=True)
+class Review:
+    """A file compared with the catalogue, or the reason why the catalogue would refuse it."""
+
+    comparison: Comparison | None = None
+    refusal: str = ""
+    measures: Sequence[MeasureSummary] = ()
+    notices: Sequence[str] = ()
+
+    @property
+    def only_adds(self) -> bool:
+        """Whether the file can be imported without a look at its single values."""
+        return bool(self.comparison and self.comparison.has_changes and not self.comparison.to_review)
+
+    def values(self) -> list[Change]:
+        """Return all values, with those that need attention first."""
+        rank = {key: index for index, key in enumerate(COUNT_LABELS)}
+        items = self.comparison.changes.items if self.comparison else ()
+        return sorted(items, key=lambda one: rank[one.outcome if one.jump_from is None else "jumps"])
+
+
+def review_of(read: Reading, stored: StoredImport) -> Review:
+    """Compare a preview with its catalogue for the signed-in user."""
+    try:
+        found = compare(
+            read.session, stored.scope, stored.name, stored.content, now=read.now, actor=present_user().actor
+        )
+    except NotAuthorized:
+        return Review(
+            refusal=_(
+                "This file has indicators that your office does not own. Check their names and units, "
+                "or send the file to the planning office."
+            )
+        )
+    except DomainError as error:
+        return Review(refusal=own_words(error))
+    new = set(found.changes.new_measures)
+    measures: dict[tuple[str, str], MeasureSummary] = {}
+    for series in found.table.series:
+        key = series.name, series.unit
+        summary = measures.setdefault(key, MeasureSummary(*key, is_new=key in new))
+        summary.areas.add((series.area, series.place))
+        summary.periods.update(cell[0] for cell in series.cells)
+        summary.sources.add(series.source)
+    return Review(found, "", list(measures.values()), import_notices(found.table, found.changes))

@@ -1,0 +1,164 @@
+"""The routes that upload and apply statistical tables, singly or several at once."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask import Blueprint, flash, redirect, render_template, request
+from flask_babel import gettext as _
+from werkzeug.wrappers import Response
+
+from web.core.composition import Reading, reading, transact
+from web.core.error_pages.field_errors import own_words
+from web.core.http.request_limits import takes_files
+from web.core.route_guards import background, requires_role
+from web.data.catalogues import current_catalogue
+from web.data.imports.access import IMPORTING_ROLES
+from web.data.imports.importer import MOST_FILES, DataImporter
+from web.data.imports.review import Review, review_of
+from web.imports import flow, pages
+from web.text.data_imports import COUNT_LABELS
+from web.text.interpretation import question_text
+from workflows.data.imports.jobs import ImportRunner, is_large, job_key
+from workflows.errors import DomainError
+from workflows.imports.models import StoredImport
+from workflows.imports.store import choices_of, interpretation_of, options_of, require_preview
+from workflows.thai import tidy
+
+blueprint = Blueprint("data_imports", __name__, url_prefix="/data/import")
+
+_FIELDS: Final = {"source": "source", "measure": "measure", "value_unit": "unit"}
+"""The preview's fields with their options. The parameter `unit` names the catalogue."""
+
+
+@blueprint.get("")
+@requires_role(*IMPORTING_ROLES)
+def form() -> str:
+    """Ask for files."""
+    return pages.upload_page(_importer())
+
+
+@blueprint.post("")
+@requires_role(*IMPORTING_ROLES)
+@takes_files
+def upload() -> Response | tuple[str, int]:
+    """Preview one file, or list several. An unreadable file does not stop the others."""
+    importer, uploaded = _importer(), flow.uploaded_files()
+    if len(uploaded) <= 1:
+        return flow.upload(importer)
+    if len(uploaded) > MOST_FILES:
+        return pages.upload_page(importer, [_("Choose up to %(count)s files at once.", count=MOST_FILES)]), 422
+    ids, errors = [], []
+    for file in uploaded:
+        try:
+            ids.append(flow.store_file(importer, file))
+        except flow.ReadingRefused as refused:
+            errors.append(" ".join(refused.args))
+    if errors:
+        return _files_page(importer, ids, errors) if ids else pages.upload_page(importer, errors), 422
+    return redirect(importer.files_url(ids), code=303)
+
+
+@blueprint.get("/files")
+@requires_role(*IMPORTING_ROLES)
+def files() -> str | Response:
+    """Summarise several files."""
+    importer = _importer()
+    return _files_page(importer, ids, []) if (ids := _ids()) else redirect(importer.url(), code=303)
+
+
+@blueprint.post("/files")
+@requires_role(*IMPORTING_ROLES)
+def apply_files() -> Response:
+    """Import the selected files. One that would now change a stored value stays a preview."""
+    importer, done, left = _importer(), 0, 0
+    for import_id in _ids():
+        if (revision := request.form.get(f"file-{import_id}", type=int)) is not None:
+            try:
+                flow.apply_once(importer, import_id, revision)
+                done += 1
+            except DomainError:
+                left += 1
+    flash(_("Files imported: %(count)s", count=done), "done" if done else "due")
+    if left:
+        flash(_("Some files now differ from the stored values. Review each of them."), "due")
+    return redirect(importer.files_url(_ids()), code=303)
+
+
+@blueprint.post("/<int:import_id>")
+@requires_role(*IMPORTING_ROLES)
+def apply(import_id: int) -> Response | tuple[str, int]:
+    """Import a file. If the user has changed its source, name or unit, preview it again instead."""
+    importer = _importer()
+    try:
+        if _describe(importer, import_id) or "refresh" in request.form:
+            return redirect(importer.url(import_id), code=303)
+        return flow.apply(importer, import_id)
+    except flow.ReadingRefused as refused:
+        return pages.import_page(importer, import_id, errors=refused.args), 422
+    except DomainError as error:
+        return pages.import_page(importer, import_id, errors=[own_words(error)]), 422
+
+
+@blueprint.get("/<int:import_id>/progress")
+@requires_role(*IMPORTING_ROLES)
+@background
+def progress(import_id: int) -> str | Response:
+    """Show how far a large import is, or reload the page when it has ended."""
+    importer = _importer()
+    with reading() as read:
+        stored = importer.find(read, import_id)
+        job = ImportRunner.find(read.session, job_key(stored))
+        if job and job.due_at:
+            return render_template("data/imports/_progress.html", job=job, stored=stored)
+    return Response(status=204, headers={"HX-Refresh": "true"})
+
+
+def _importer() -> DataImporter:
+    with reading() as read:
+        return DataImporter(current_catalogue(read))
+
+
+def _ids() -> list[int]:
+    return list(dict.fromkeys(request.args.getlist("id", type=int)))[:MOST_FILES]
+
+
+def _describe(importer: DataImporter, import_id: int) -> bool:
+    """Read a preview again if the form changes its options, and return whether it does."""
+    typed = {option: tidy(request.form[name]) for name, option in _FIELDS.items() if name in request.form}
+    with reading() as read:
+        stored = importer.find(read, import_id)
+        options, revision = options_of(stored), stored.revision
+        changed = {name: text for name, text in typed.items() if text != options.get(name, "")}
+        if not changed or not stored.is_preview:
+            return False
+        require_preview(stored, request.form.get("revision", type=int))
+        choices = choices_of(stored)
+        if "measure" in changed:
+            choices = {key: value for key, value in choices.items() if not key.startswith("context:measure")}
+        parsed = flow.read_again(read, importer, stored, choices, **changed)
+    transact(lambda uow: flow.save_reading(uow, importer, import_id, parsed, revision))
+    flash(_("The preview is updated. Check it, then import the values."), "done")
+    return True
+
+
+def _files_page(importer: DataImporter, ids: list[int], errors: list[str]) -> str:
+    with reading() as read:
+        found = [(stored, _summary(read, stored)) for stored in (importer.find(read, one) for one in ids)]
+        found.sort(key=lambda one: (not one[0].is_preview, one[1].only_adds))
+        context = {"files": found, "errors": errors, "action": importer.files_url(ids), "count_labels": COUNT_LABELS}
+        return render_template("data/imports/files.html", importer=importer, **context)
+
+
+def _summary(read: Reading, stored: StoredImport) -> Review:
+    if not stored.is_preview:
+        return Review()
+    if not stored.content:
+        return Review(refusal=_("No indicators were found in “%(file)s”.", file=stored.name))
+    if questions := interpretation_of(stored).questions:
+        return Review(refusal=question_text(questions[0], stored.table_kind))
+    return (
+        Review(refusal=_("This file is large. Import it on its own page."))
+        if is_large(stored)
+        else review_of(read, stored)
+    )

@@ -1,0 +1,1 @@
+"""Imports statistical tables into a data catalogue."""

@@ -1,0 +1,112 @@
+"""Compares an import with its catalogue, and records its values."""
+
+from __future__ import annotations
+
+import datetime as dt
+import hashlib
+from collections import Counter
+from collections.abc import Callable
+from dataclasses import dataclass, replace
+from functools import cached_property
+from typing import Final
+
+from sqlalchemy.orm import Session
+
+from engine import SYSTEM, Actor, UnitOfWork
+from workflows.data import recording
+from workflows.data.imports.table import DataOptions, DataTable
+from workflows.data.observations import Change, Changes, Origin, Outcome
+from workflows.data.permissions import Access
+from workflows.data.states import Channel
+from workflows.imports.codec import dump
+from workflows.imports.errors import PreviewOutdated
+from workflows.imports.models import StoredImport
+from workflows.imports.store import mark_applied, require_ready
+from workflows.imports.undo import DataRecord
+from workflows.organization.geography import province_of
+
+WRITTEN: Final = frozenset({Outcome.NEW, Outcome.REVISED, Outcome.DISAGREES})
+_CHANGING: Final = WRITTEN - {Outcome.NEW}
+
+
+@dataclass(frozen=True)
+class Comparison:
+    """A file's values and their effect on the catalogue."""
+
+    table: DataTable
+    changes: Changes
+
+    @cached_property
+    def counts(self) -> dict[str, int]:
+        """The number of values with each `Outcome`, of tenfold jumps and of rejected cells."""
+        counts = self.changes.counts
+        others = {"jumps": len(self.changes.jumps), "rejected": len(self.table.rejected)}
+        return {one.value: counts[one] for one in Outcome} | others
+
+    @property
+    def has_changes(self) -> bool:
+        """Whether importing writes anything."""
+        return any(self.counts[one] for one in WRITTEN)
+
+    @cached_property
+    def to_review(self) -> list[Change]:
+        """The values that replace, contradict or jump from a stored one."""
+        return [one for one in self.changes.items if one.outcome in _CHANGING or one.jump_from is not None]
+
+    @property
+    def fingerprint(self) -> str:
+        """A hash of `to_review`, or an empty string if the file only adds values."""
+        parts = [(*one.observation[:6], *one[1:]) for one in self.to_review]
+        return hashlib.sha256(repr(parts).encode()).hexdigest() if parts else ""
+
+
+def may_import(access: Access, catalogue: str) -> bool:
+    """Tell whether a person may upload files. `recording` limits an office to the measures that it owns."""
+    return access.may_manage(catalogue) or catalogue in map(province_of, access.offices)
+
+
+def compare(
+    session: Session, catalogue: str, file_name: str, content: str, *, now: dt.datetime, actor: Actor = SYSTEM
+) -> Comparison:
+    """Return what importing the content of a preview would do."""
+    table = DataTable.load(content)
+    observations, origin = list(table.observations()), _origin(table.options, file_name)
+    return Comparison(table, recording.preview(session, catalogue, observations, origin, actor=actor, now=now))
+
+
+def apply_import(
+    uow: UnitOfWork,
+    stored: StoredImport,
+    *,
+    seen: str | None = None,
+    confirmed: bool = False,
+    progress: Callable[[int, int], None] | None = None,
+) -> Comparison:
+    """Record the values of an import. `seen` is the fingerprint of its preview, and `confirmed` accepts its jumps."""
+    require_ready(stored)
+    table = DataTable.load(stored.content)
+    origin = replace(_origin(table.options, stored.name), reference=str(stored.id or ""))
+    changes = recording.record(
+        uow.session, stored.scope, list(table.observations()), origin,
+        actor=uow.actor, now=uow.now, confirmed=confirmed, progress=progress,
+    )  # fmt: skip
+    done = Comparison(table, changes)
+    if seen is not None and seen != done.fingerprint:
+        raise PreviewOutdated(target=True)  # This rolls the values back, which saves comparing them twice.
+    written = Counter(one.observation.name for one in changes.items if one.outcome in WRITTEN)
+    stored.undo = dump(DataRecord(changes.batch_ids, list(written.items())))
+    mark_applied(
+        stored,
+        outcome={"counts": done.counts, "measures": changes.measure_ids},
+        rejected=replace(table, series=()).dump(),
+        now=uow.now,
+        item_keys=(one.observation.name for one in changes.items if one.outcome is Outcome.UNCHANGED),
+    )
+    return done
+
+
+def _origin(options: DataOptions, file_name: str) -> Origin:
+    day = dt.date.fromisoformat(options.published_on[:10]) if options.published_on else None
+    return Origin(
+        Channel(options.how), url=options.url, file_name=file_name, published_on=day, invented=options.invented
+    )

@@ -1,0 +1,153 @@
+"""Converts the series of a statistical table into those of the catalogue."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from functools import lru_cache
+from typing import Final
+
+from workflows.data.areas import ESTABLISHED
+from workflows.data.errors import InvalidPeriod
+from workflows.data.imports.sources import SourceNotes
+from workflows.data.imports.table import Cell, DataOptions, DataTable, TableSeries
+from workflows.data.periods import kind_of
+from workflows.data.states import Missing, Status
+from workflows.lists.findings import Code, Finding, Place
+from workflows.lists.indicators import IndicatorLine, IndicatorList
+from workflows.lists.indicators.locations import Level, Location
+from workflows.lists.indicators.periods import Period
+from workflows.lists.indicators.series import Figure
+from workflows.lists.values.amounts import says_nothing
+from workflows.province_table import NATION
+from workflows.thai import canonical
+
+REPEAT: Final = "แถวซ้ำ"
+"""The dimension that separates rows with the same labels and different numbers."""
+_REASONS: Final = {
+    Missing.PENDING: r"(?:รอ(?![บง])|อยู่(?:ใน)?ระหว่าง|กำลัง|ยังไม่(?:ได้)?(?:ประกาศ|เผยแพร่|ประมวล|ออก|สรุป))\D*|pending",
+    Missing.NOT_COLLECTED: r"(?:ยัง)?ไม่(?:ได้|มี)?(?:ทำ)?(?:การ)?(?:จัดเก็บ|เก็บ|สำรวจ)\D*|not (?:collected|surveyed)",
+    Missing.NO_DATA: r"no data|not available|nan|#n/a|x|\*+|ไม่(?:มี(?:การ)?รายงาน|เปิดเผย)\D*",
+}
+_FEWEST_REGIONS: Final = 3  # that show how a table divides the country
+
+
+def missing_reason(text: str) -> Missing | None:
+    """Return why a cell has no number, or None if its text is unreadable."""
+    if says_nothing(text):
+        return Missing.NO_DATA
+    plain = canonical(text).lower().strip("()")
+    return next((reason for reason, pattern in _REASONS.items() if re.fullmatch(pattern, plain)), None)
+
+
+def convert(listed: IndicatorList, notes: SourceNotes, options: DataOptions) -> DataTable:
+    """Return the table of named series."""
+    zeros = {figure.at for line in listed.lines if line.area in ESTABLISHED for figure in _early_zeros(line)}
+    findings = [one for one in listed.findings if not _is_resolved(one, zeros)]
+    series: list[TableSeries] = []
+    for line in _separate_repeats(_separate_regions(listed.lines, findings), findings):
+        by_source: defaultdict[str, list[Cell]] = defaultdict(list)
+        at, source = None, ""
+        for figure in line.figures.values():
+            if figure.at is not at:
+                at = figure.at
+                stated = "" if says_nothing(figure.source) else figure.source
+                source = options.source or stated or notes.of(at) or options.default_source
+            if cell := _cell(figure, findings):
+                by_source[source].append(cell)
+        area, _level, place, within, _guessed = line.location
+        series += (
+            TableSeries(
+                line.name or "", line.unit or options.unit, line.measure or "", area or "",
+                "" if area else place or "รวม", within or "", dict(line.dimensions), line.is_fiscal, line.is_total,
+                source, cells,
+            )
+            for source, cells in by_source.items()
+        )  # fmt: skip
+    return DataTable(series, findings, options)
+
+
+def _early_zeros(line: IndicatorLine) -> Iterator[Figure]:
+    """Yield the zeros from before an area existed, which the catalogue stores as no data."""
+    year = ESTABLISHED[line.area or ""].year
+    return (one for one in line.figures.values() if one.value == 0 and one.period.year <= year)
+
+
+def _is_resolved(finding: Finding, early_zeros: set[Place]) -> bool:
+    if finding.code is Code.SUSPECT_ZERO:
+        return finding.at in early_zeros
+    return finding.code is Code.DUPLICATE or (finding.code is Code.UNREADABLE and bool(missing_reason(finding.text)))
+
+
+def _cell(figure: Figure, findings: list[Finding]) -> Cell | None:
+    period = _period_text(figure.period)
+    if not period:
+        if figure.period.year:  # The reader asks for a missing year.
+            findings.append(Finding(code=Code.UNREADABLE, at=figure.at, field="year", text=figure.period.text))
+        return None
+    if figure.value is None:
+        reason = missing_reason(figure.text)
+        return (period, None, reason) if reason else None
+    status = Status.ESTIMATE if figure.is_estimate else Status.PROVISIONAL if figure.is_provisional else Status.FINAL
+    return period, str(figure.value), status
+
+
+@lru_cache(maxsize=4_096)
+def _period_text(period: Period) -> str:
+    try:
+        kind_of(period.text)
+    except InvalidPeriod:
+        return ""
+    return period.text
+
+
+def _separate_regions(lines: Sequence[IndicatorLine], findings: list[Finding]) -> Sequence[IndicatorLine]:
+    """Remove the code from regions that only share their name with a planning region.
+
+    The statistical office counts the East as Central and the southern border provinces as South. The national
+    accounts separate the West from the Central region.
+    """
+    regions = {
+        line.area or line.place or "": line.at for line in reversed(lines) if line.location.level is Level.REGION
+    }
+    if len(regions) < _FEWEST_REGIONS or "SOUTHERN_BORDER" in regions:
+        return lines
+    others = {"SOUTH": "ภาคใต้"}
+    if "EAST" not in regions or any(re.search("ตะวันตก|west|ปริมณฑล", name.lower()) for name in regions):
+        others["CENTRAL"] = "ภาคกลาง"
+    findings += (Finding(code=Code.OTHER_REGION, at=regions[one], text=others[one]) for one in others if one in regions)
+    return [
+        replace(line, location=Location(None, Level.REGION, others[line.area], NATION)) if line.area in others else line
+        for line in lines
+    ]
+
+
+def _separate_repeats(lines: Sequence[IndicatorLine], findings: list[Finding]) -> Iterator[IndicatorLine]:
+    """Keep a second number with the same labels and source in its own series, because either may be mislabelled."""
+    known: dict[object, dict[Period, Figure]] = {}
+    repeats: defaultdict[object, int] = defaultdict(lambda: 1)
+    for line in lines:
+        where = (line.area, line.place, line.location.within)
+        key = (line.name, line.unit, *where, line.frequency, line.is_fiscal, *line.dimensions.items())
+        if key not in known:
+            known[key] = dict(line.figures)
+            yield line
+            continue
+        earlier, others, conflicts = known[key], {}, {}
+        for period, figure in line.figures.items():
+            first = earlier.get(period)
+            if first is None or first.value is None:
+                earlier[period] = others[period] = figure
+            elif figure.value not in (None, first.value):
+                (conflicts if figure.source == first.source else others)[period] = figure
+        yield replace(line, figures=others)
+        if conflicts:
+            repeats[key] += 1
+            mark, figure = f"({REPEAT} {repeats[key]})", next(iter(conflicts.values()))
+            label, dimensions = f"{line.measure} {mark}", {**line.dimensions, REPEAT: mark}
+            findings.append(
+                Finding(code=Code.REPEATED_LABEL, at=figure.at, other=earlier[figure.period].at, text=label)
+            )
+            yield replace(line, measure=label, dimensions=dimensions, is_total=False, figures=conflicts)

@@ -1,0 +1,109 @@
+"""Reads a file that `exporting` has written, also after it was edited and saved in a spreadsheet program."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Final
+
+from workflows.data.errors import InvalidPeriod
+from workflows.data.imports.conversion import missing_reason
+from workflows.data.imports.table import Cell, DataOptions, DataTable, TableSeries
+from workflows.data.periods import kind_of
+from workflows.data.states import Missing, Status
+from workflows.lists.cells.preparation import prepare
+from workflows.lists.findings import Code, Finding, Place
+from workflows.lists.indicators.locations import of_code
+from workflows.lists.indicators.periods import split_period
+from workflows.lists.interpretation.interpreter import Interpreter
+from workflows.lists.left_out import file_findings
+from workflows.lists.sheets import Opened, Row, shown
+from workflows.lists.values.amounts import read_number
+from workflows.lists.values.dates import read_date
+from workflows.spreadsheets import unescape
+
+_HEADINGS: Final = frozenset({"measure", "area", "period", "value", "unit", "name", "dimensions", "frequency"})
+_TITLE_ROWS: Final = 10
+
+
+class _UnreadableError(Exception):
+    """The cell below the heading in the first argument is invalid."""
+
+
+def read_export(opened: Opened, options: DataOptions) -> DataTable | None:
+    """Return the values of an export, or None for any other file."""
+    if not any(_headings(row) for sheet in opened.sheets for row in sheet.rows[:_TITLE_ROWS]):
+        return None
+    prepared, skipped = prepare(opened, Interpreter(), keeps_status=True)
+    series, findings = [], [*file_findings(opened), *skipped]
+    for sheet in prepared.sheets:
+        headings: list[str] = []
+        for row in sheet.rows:
+            if found := _headings(row):
+                headings = found
+            elif headings:
+                texts = (unescape(shown(value).strip()) for value in row.values)
+                cells = dict.fromkeys(headings, "") | dict(zip(headings, texts, strict=False))
+                if _is_true(cells, "invented"):
+                    options = replace(options, invented=True)
+                try:
+                    series.append(_series(cells, options))
+                except _UnreadableError as error:
+                    at, field = Place(sheet.name, row.number), error.args[0]
+                    findings.append(Finding(code=Code.UNREADABLE, at=at, field=field, text=cells.get(field, "")))
+        if sheet.rows and not headings:
+            findings.append(Finding(code=Code.SHEET_UNUSED, sheet=sheet.name))
+    return DataTable(series, findings, options)
+
+
+def _headings(row: Row) -> list[str]:
+    headings = [shown(value).strip().lower() for value in row.values]
+    return headings if _HEADINGS.issubset(headings) else []
+
+
+def _is_true(cells: Mapping[str, str], field: str) -> bool:
+    return cells.get(field, "").lower() in ("true", "1")
+
+
+def _series(cells: Mapping[str, str], options: DataOptions) -> TableSeries:
+    name, place, area = cells["name"] or cells["measure"], cells.get("place", ""), of_code(cells["area"]).area
+    if not name:
+        raise _UnreadableError("measure")
+    if not area and (cells["area"] or not place):
+        raise _UnreadableError("area")
+    source = "" if cells.get("source") == cells.get("file") else cells.get("source")  # A file's name is no publisher.
+    return TableSeries(
+        name, cells["unit"] or options.unit, cells["measure"], area or "", place, cells.get("within", ""),
+        _dimensions(cells["dimensions"]), _is_true(cells, "fiscal"), _is_true(cells, "is_total"),
+        options.source or source or options.default_source, [_cell(cells)],
+    )  # fmt: skip
+
+
+def _dimensions(text: str) -> dict[str, str]:
+    try:
+        return {key: str(value) for key, value in json.loads(text or "{}").items()}
+    except (ValueError, AttributeError, RecursionError):
+        raise _UnreadableError("dimensions") from None
+
+
+def _cell(cells: Mapping[str, str]) -> Cell:
+    stated = split_period(cells["period"])[0]
+    period = (stated._replace(day=0) if cells["frequency"] == "month" else stated).text  # Excel makes dates of months.
+    try:
+        kind_of(period)
+    except InvalidPeriod:
+        raise _UnreadableError("period") from None
+    if (number := read_number(cells["value"])) is not None:
+        if (status := cells.get("status", "").lower() or Status.FINAL) not in list(Status):
+            raise _UnreadableError("status")
+        return period, str(number), status
+    if (reason := missing_reason(cells["value"])) is None:
+        raise _UnreadableError("value")
+    if day := read_date(cells.get("expected_on", "")):
+        return period, None, day.isoformat()
+    return (
+        period,
+        None,
+        cells["missing"] if cells.get("missing") in (Missing.PENDING, Missing.NOT_COLLECTED) else reason,
+    )

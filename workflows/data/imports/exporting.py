@@ -1,0 +1,80 @@
+"""Exports current values with every field that is needed to import them again."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from decimal import Decimal
+from typing import NamedTuple
+
+from sqlalchemy import ColumnElement, or_, select
+from sqlalchemy.orm import Session
+
+from workflows.data.models import Batch, Measure, Series, Value, is_current
+from workflows.data.periods import is_fiscal
+
+
+class ExportedRow(NamedTuple):
+    """A current value. The field names are the headings of the CSV file and the keys of the JSON rows."""
+
+    measure: str
+    area: str | None
+    period: str
+    value: Decimal | None
+    unit: str
+    source: str
+    name: str
+    dimensions: dict[str, str]
+    status: str
+    version: int
+    frequency: str
+    fiscal: bool
+    missing: str | None
+    expected_on: str | None
+    place: str | None
+    within: str | None
+    is_total: bool
+    invented: bool
+    catalogue: str
+    file: str
+
+    def cells(self) -> list[str | int | Decimal | None]:
+        """Return the row for a CSV file."""
+        return [json.dumps(one, ensure_ascii=False) if isinstance(one, dict | bool) else one for one in self]
+
+
+def exported_rows(
+    session: Session, *, area: str = "", catalogue: str = "", exact: bool = False, measure_id: int | None = None
+) -> Iterator[ExportedRow]:
+    """Yield the current values for an operator. A province or district includes its parts, unless `exact` is set."""
+    query = (
+        select(
+            *(Measure.name, Measure.unit, Measure.invented, Measure.catalogue, Batch.source, Batch.file_name),
+            *(Series.label, Series.area, Series.place, Series.within, Series.dimensions, Series.period_kind),
+            *(Series.is_total, Value.period, Value.number, Value.status, Value.version, Value.missing),
+            Value.expected_on,
+        )
+        .join_from(Measure, Series)
+        .join(Value, Value.series_id == Series.id)
+        .join(Batch, Batch.id == Value.batch_id)
+        .where(is_current(), Measure.id == measure_id if measure_id else Measure.archived_at.is_(None))
+        .order_by(Measure.id, Series.area != area, Series.id, Value.period)
+    )
+    if area:
+        query = query.where(Series.area == area if exact else _lies_in(area))
+    if catalogue:
+        query = query.where(Measure.catalogue == catalogue)
+    for row in session.execute(query.execution_options(yield_per=5_000)):
+        yield ExportedRow(
+            row.label or row.name, row.area or None, row.period, row.number, row.unit, row.source or row.file_name,
+            row.name, row.dimensions, row.status, row.version, row.period_kind.removeprefix("fiscal_"),
+            is_fiscal(row.period_kind), row.missing, row.expected_on and row.expected_on.isoformat(),
+            row.place or None, row.within or None, row.is_total, row.invented, row.catalogue, row.file_name,
+        )  # fmt: skip
+
+
+def _lies_in(area: str) -> ColumnElement[bool]:
+    digits = area.removeprefix("TH-")
+    if not digits.isdecimal():
+        return Series.area == area
+    return or_(Series.area == area, Series.within == area, Series.within.startswith(digits))

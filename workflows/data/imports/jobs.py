@@ -1,0 +1,73 @@
+"""Applies a large import in the background."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Final
+
+from typing_extensions import override
+
+from engine import Actor, UnitOfWork
+from workflows.data.imports.applying import apply_import
+from workflows.data.imports.table import DataTable
+from workflows.data.versions import lock_catalogue
+from workflows.imports.models import ImportKind, StoredImport
+from workflows.imports.remembered import remember
+from workflows.imports.store import choices_of, find_import, interpretation_of, require_preview, source_of
+from workflows.jobs.queue import Progress, QueueRunner
+
+MOST_IN_REQUEST: Final = 20_000  # values
+
+
+@dataclass(frozen=True, slots=True)
+class ApplyImport:
+    """A preview as a person has confirmed it."""
+
+    catalogue: str
+    import_id: int
+    revision: int
+    person_id: str
+    capacity: str
+    office: str
+    seen: str
+    confirmed: bool
+
+
+class ImportRunner(QueueRunner[ApplyImport]):
+    """Records all values in one transaction, with the permissions that the person has at that time."""
+
+    kind = "data_import"
+    payload_type = ApplyImport
+
+    @override
+    def run(self, job: ApplyImport, progress: Progress, /) -> None:
+        with self._engine.unit_of_work(Actor(job.person_id, job.capacity)) as uow:
+            lock_catalogue(uow.session, job.catalogue)
+            stored = find_import(uow.session, ImportKind.DATA, job.catalogue, job.import_id, lock=True)
+            if stored is None or not stored.is_preview:
+                return
+            require_preview(stored, job.revision)
+            if choices_of(stored) and (source := source_of(stored)):
+                reading = interpretation_of(stored)
+                remember(uow.session, job.office, stored.table_kind, source, reading, now=uow.now, import_id=stored.id)
+            apply_import(uow, stored, seen=job.seen, confirmed=job.confirmed, progress=progress.report)
+
+
+def job_key(stored: StoredImport) -> str:
+    """Return the key of the job for a preview in its present revision."""
+    return f"{stored.id}:{stored.revision}"
+
+
+def is_large(stored: StoredImport) -> bool:
+    """Tell whether a preview has too many values to record them during a request."""
+    return DataTable.load(stored.content).size > MOST_IN_REQUEST
+
+
+def start_import(uow: UnitOfWork, stored: StoredImport, *, seen: str, confirmed: bool, office: str = "") -> None:
+    """Apply a small import now, or queue a large one. `office` remembers how the file was read."""
+    if is_large(stored):
+        actor = uow.actor
+        job = ApplyImport(stored.scope, stored.id, stored.revision, actor.id, actor.capacity, office, seen, confirmed)
+        ImportRunner.enqueue(uow, job, key=job_key(stored))
+    else:
+        apply_import(uow, stored, seen=seen, confirmed=confirmed)

@@ -1,0 +1,51 @@
+"""Reads a file for a data catalogue. The page, the command and subscriptions share this module."""
+
+from __future__ import annotations
+
+from dataclasses import asdict
+
+from sqlalchemy.orm import Session
+from typing_extensions import override
+
+from workflows.data.imports.table import DataOptions
+from workflows.imports.reading import TableReader, read_table
+from workflows.imports.store import Parsed
+from workflows.lists.formats.format_detection import open_file
+from workflows.lists.interpretation.choices import Choices
+from workflows.lists.sheets import Opened
+
+__all__ = ["DataOptions", "DataReader", "read_file"]
+
+
+class DataReader(TableReader):
+    """Reads a statistical table or an export. It loads the readers on first use, because their patterns take memory."""
+
+    kinds = ("indicators",)
+
+    def __init__(self, catalogue: str, options: DataOptions) -> None:
+        self.catalogue, self._options, self.options = catalogue, options, asdict(options)
+
+    @override
+    def read(self, opened: Opened, _kind: str, choices: Choices, /) -> Parsed:
+        from workflows.data.imports.conversion import convert
+        from workflows.data.imports.exported_file import read_export
+        from workflows.data.imports.naming import with_names
+        from workflows.data.imports.sources import SourceNotes
+        from workflows.lists.indicators import read_indicators
+        from workflows.lists.indicators.locations import members_of
+
+        if table := read_export(opened, self._options):
+            return Parsed(table.dump(), rows=len(table.series))
+        source = self.mask(opened, choices)
+        others = {key: value for key, value in choices.items() if key.partition("@")[0] != "context:measure"}
+        listed = read_indicators(source, province=self.catalogue, members=members_of(self.catalogue), choices=others)
+        listed = with_names(listed, self._options, choices)
+        table = convert(listed, SourceNotes(source, listed.interpretation), self._options)
+        return Parsed(table.dump(), listed.interpretation, source, rows=len({line.at for line in listed.lines}))
+
+
+def read_file(
+    session: Session, catalogue: str, content: bytes, options: DataOptions, choices: Choices | None = None
+) -> Parsed:
+    """Read the bytes of a file, or raise `FileUnreadable`."""
+    return read_table(session, DataReader(catalogue, options), open_file(content), choices or {})

@@ -1,0 +1,51 @@
+"""Finds the source that a note above or below a table names."""
+
+from __future__ import annotations
+
+import re
+from bisect import bisect_left
+from typing import Final
+
+from workflows.lists.findings import Place
+from workflows.lists.interpretation.model import Interpretation, RowRole
+from workflows.lists.sheets import Opened, shown
+from workflows.thai import tidy
+
+_NOTE: Final = re.compile(
+    r"(?:^[*( ]*|(?<= )(?=\S+ ?:))(?:(?:แหล่ง)?ที่มา(?:ของ)?(?:ข้อมูล)?|แหล่งข้อมูล|(?P<english>(?:data )?sources?))"
+    r"(?:จาก[ :]*|[ :]+)(?P<name>[^ :].*?)(?: หมายเหตุ.*| source ?:.*)?$",
+    re.IGNORECASE,
+)
+_LONGEST: Final = 300
+
+
+class SourceNotes:
+    """The source notes of a file. Thai notes take precedence over their English translations."""
+
+    def __init__(self, opened: Opened, interpretation: Interpretation) -> None:
+        headers = {Place(table.sheet, row) for table in interpretation.tables for row in table.header_rows}
+        self._notes: dict[str | None, list[tuple[int, str]]] = {}
+        self._stand_above: set[str | None] = set()
+        for sheet in opened.sheets:
+            found, has_data = [], False
+            for row in sheet.rows:
+                at = Place(sheet.name, row.number)
+                if interpretation.roles.get(at) in (RowRole.DATA, RowRole.TOTAL):
+                    has_data = True
+                elif at not in headers:
+                    text = tidy(" ".join(dict.fromkeys(map(shown, row.values))))
+                    if note := _NOTE.search(text[:_LONGEST]):
+                        found.append((row.number, note))
+                        self._stand_above.update(() if has_data else [sheet.name])
+            thai = [(number, note) for number, note in found if not note["english"]]
+            self._notes[sheet.name] = [(number, _name(note)) for number, note in thai or found]
+
+    def of(self, at: Place) -> str:
+        """Return the source of a row, or an empty string."""
+        notes = self._notes[at.sheet]
+        index = bisect_left(notes, (at.row, "")) - (at.sheet in self._stand_above)
+        return notes[max(0, min(index, len(notes) - 1))][1] if notes else ""
+
+
+def _name(note: re.Match[str]) -> str:
+    return note["name"].removesuffix(")" if note[0].startswith("(") else "").strip()

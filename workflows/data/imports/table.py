@@ -1,0 +1,102 @@
+"""The values of a file as an import stores them between its preview and its application."""
+
+from __future__ import annotations
+
+import datetime as dt
+import json
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import asdict, dataclass, fields
+from decimal import Decimal
+from typing import Any, NamedTuple, Self, TypeAlias
+
+from workflows.data.observations import Observation
+from workflows.data.states import Channel, Missing
+from workflows.imports.codec import build, dump, parse
+from workflows.lists.findings import Code, Finding
+
+Cell: TypeAlias = tuple[str, str | None, str]
+"""A period with its number and `Status`, or with None and either a `Missing` or the day on which it is expected."""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class DataOptions:
+    """What a user or a subscription says about a file."""
+
+    source: str = ""  # replaces the file's sources
+    measure: str = ""  # names unnamed values, or replaces the file's only name
+    unit: str = ""  # This and the two defaults apply only where the file states none.
+    default_source: str = ""
+    default_measure: str = ""
+    url: str = ""
+    published_on: str = ""
+    how: str = Channel.IMPORT.value
+    invented: bool = False
+
+    @classmethod
+    def of(cls, stored: Mapping[str, Any]) -> Self:
+        """Return the options that were stored with an import."""
+        return cls(**{one.name: stored[one.name] for one in fields(cls) if one.name in stored})
+
+
+class TableSeries(NamedTuple):
+    """The cells of one series that have the same source."""
+
+    name: str
+    unit: str
+    label: str
+    area: str
+    place: str
+    within: str
+    dimensions: dict[str, str]
+    fiscal: bool
+    is_total: bool
+    source: str
+    cells: list[Cell]
+
+
+@dataclass(frozen=True, slots=True)
+class DataTable:
+    """The content of an import."""
+
+    series: Sequence[TableSeries]
+    findings: Sequence[Finding]
+    options: DataOptions
+
+    @property
+    def size(self) -> int:
+        """The number of values."""
+        return sum(len(one.cells) for one in self.series)
+
+    @property
+    def rejected(self) -> list[Finding]:
+        """The cells that could not be read, and are not imported."""
+        return [one for one in self.findings if one.code is Code.UNREADABLE]
+
+    def observations(self) -> Iterator[Observation]:
+        """Yield the values in the form that the catalogue records."""
+        no_data = Missing.NO_DATA
+        for name, unit, label, area, place, within, dimensions, fiscal, is_total, source, cells in self.series:
+            for period, number, state in cells:
+                one = Observation(
+                    period, None if number is None else Decimal(number), name, unit, area, dimensions, fiscal,
+                    "final" if number is None else state, source, no_data, None, place, within, is_total, label,
+                )  # fmt: skip
+                yield one if number is not None else _without_number(one, state)
+
+    def dump(self) -> str:
+        """Return the table as JSON. The series bypass the import codec, which takes seconds for a large table."""
+        parts = {"series": self.series, "findings": dump(self.findings), "options": asdict(self.options)}
+        return json.dumps(parts, ensure_ascii=False, separators=(",", ":"))
+
+    @classmethod
+    def load(cls, content: str) -> Self:
+        """Return the table that `dump` has written."""
+        parts = json.loads(content)
+        findings = build(parse(parts["findings"]), list[Finding])
+        return cls([TableSeries(*one) for one in parts["series"]], findings, DataOptions.of(parts["options"]))
+
+
+def _without_number(observation: Observation, reason: str) -> Observation:
+    if reason[0].isdigit():
+        return observation._replace(missing=Missing.EXPECTED, expected_on=dt.date.fromisoformat(reason))
+    return observation._replace(missing=reason)
