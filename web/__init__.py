@@ -70,6 +70,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
     from web.core.preferences import babel_locale, install_preferences, select_locale
     from web.core.route_guards import enforce_access, opens
     from web.data.blueprints import BLUEPRINTS as DATA_BLUEPRINTS
+    from web.data.requests import task_page as data_requests
     from web.imports import views as imports
     from web.operations import healthz, metrics
     from web.text.formatting import install_formatting
@@ -112,7 +113,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
         app.register_blueprint(shared)
     accounts.install_accounts(app)
     of_content = (findings, paper_records, papers, writing)
-    for room in (*of_content, projects, plans, processes, opinions):
+    for room in (*of_content, projects, plans, processes, opinions, data_requests):
         room.install_panels(parts.panels)
     for room in (
         tasks, plans, processes, operations, cycles, holidays, deadlines, clocks, ladders, enclosures, staffing,

@@ -21,7 +21,7 @@ def office(sqlite_url: str) -> Iterator[Office]:
     office.close()
 
 
-RESERVED = ("data", "budget", "monitoring")
+RESERVED = ("budget", "monitoring")
 ENTRIES = "//nav[@class='rail']//a"
 
 
@@ -35,17 +35,19 @@ def test_every_role_and_combination_leaves_room_for_the_reserved_entries(office)
             assert rail.entries[0].url == ("/audit" if acting.role == "auditor" else "/tasks")
 
 
-@pytest.mark.parametrize(("person", "count"), [("somchai", 9), ("admin", len(PLACES) - 1)])
-def test_every_page_is_listed_once_opens_and_has_a_shortcut(office, person, count):
+@pytest.mark.parametrize(("person", "count"), [("somchai", 10), ("admin", len(PLACES) - 1)])
+def test_every_page_is_listed_once_and_opens_and_no_shortcut_is_shared(office, person, count):
     browser = office.browser(person)
     page = html.fromstring(browser.get("/places").text)
 
     *entries, more = page.xpath(f"{ENTRIES}/@href")
     listed = [*entries, *page.xpath("//a[@data-row-link]/@href")]
 
-    assert (entries, more) == (["/tasks", "/plans", "/cycles"], "/places")
-    assert len(listed) == len(set(page.xpath("//@data-goto"))) == count
-    assert sorted(listed) == sorted(page.xpath("//a[@data-goto]/@href"))
+    assert (entries, more) == (["/tasks", "/plans", "/cycles", "/data"], "/places")
+    with_shortcut = [url for url in listed if not url.startswith("/references")]
+    assert len(listed) == count
+    assert len(with_shortcut) == len(set(page.xpath("//@data-goto")))
+    assert sorted(with_shortcut) == sorted(page.xpath("//a[@data-goto]/@href"))
     assert {browser.get(url, follow_redirects=True).status_code for url in listed} == {200}
 
 

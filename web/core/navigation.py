@@ -30,7 +30,7 @@ PEOPLE: Final = _l("People and rights")
 
 @dataclass(frozen=True, slots=True, eq=False)
 class Place:
-    """One entry; `key` is the second key of the shortcut "g …", `about` says what one does there."""
+    """One entry; `key` is the second key of the shortcut "g …" if it has one, `about` says what one does there."""
 
     endpoint: str
     label: LazyString
@@ -45,6 +45,7 @@ PLACES: Final = (
     Place("tasks.inbox", _l("My work"), "inbox", "KeyI", _l("Tasks for you and your office")),
     Place("plans.index", _l("Plans"), "journal-text", "KeyP", _l("Every plan that you may see, with its documents")),
     Place("cycles.index", _l("Planning cycles"), "kanban", "KeyB", _l("Each cycle's progress and schedule")),
+    Place("data.index", _l("Data"), "graph-up", "KeyK", _l("Statistics with their sources")),
     Place(
         "deadlines.index",
         _l("Deadlines"),
@@ -82,7 +83,7 @@ PLACES: Final = (
         "references.tree_form",
         _l("National and regional goals"),
         "diagram-3",
-        "KeyK",
+        "",
         _l("Import the goals that plans link to"),
         PLANNING,
     ),
@@ -216,6 +217,6 @@ def index() -> str:
 def _here() -> Place | None:
     """Return the place of the present page: that of its address, else the first of its room."""
     endpoint = request.endpoint or ""
-    room = endpoint.partition(".")[0]
+    room = "data" if endpoint.startswith("data_") else endpoint.partition(".")[0]
     exact = next((place for place in PLACES if place.endpoint == endpoint), None)
     return exact or next((place for place in PLACES if place.endpoint.partition(".")[0] == room), None)

@@ -18,6 +18,7 @@ from web.clocks import access as clocks
 from web.core import access as core
 from web.core.access_terms import Route
 from web.cycles import access as cycles
+from web.data import access as data
 from web.deadlines import access as deadlines
 from web.enclosures import access as enclosures
 from web.findings import access as findings
@@ -48,6 +49,7 @@ from web.writing import access as writing
 _ROOMS: Final = (
     core, accounts, tasks, plans, writing, cycles, processes, audit, clocks, deadlines,
     approvals,
+    data,
     findings,
     guide,
     paper_records,

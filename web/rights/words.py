@@ -66,6 +66,7 @@ HEADINGS: Final[dict[str, LazyString]] = {
     "tasks": _l("Tasks"),
     "plans": _l("Plans"),
     "cycles": _l("Planning cycles"),
+    "data": _l("Data"),
     "deadlines": _l("Deadlines"),
     "administration": _l("Administration"),
 }

@@ -1,0 +1,7 @@
+"""The pages that show data: the catalogue, the indicator page, its map and the province profile."""
+
+from __future__ import annotations
+
+from web.data.pages.views import blueprint
+
+__all__ = ["blueprint"]

@@ -1,0 +1,22 @@
+"""Who may read a catalogue. Another province's measure gets the same answer as one that does not exist."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from web.core.access_terms import ELSEWHERE, NOBODY, Answer, Route, Thing, line, page_lines, under
+from web.data.catalogues import PROVINCE_READERS, READER_ROLES
+
+_OWN_CATALOGUE: Final = page_lines(READER_ROLES | {ELSEWHERE})
+_MEASURE: Final = (line(Thing.KNOWN, PROVINCE_READERS, Answer.UNKNOWN), line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN))
+
+ROUTES: Final = under(
+    "data",
+    Route("GET", "data.index", _l("Data catalogue"), _OWN_CATALOGUE),
+    Route("GET", "data.profile", _l("Province profile"), _OWN_CATALOGUE),
+    Route("GET", "data.measure", _l("A measure's values and sources"), _MEASURE),
+    Route("GET", "data.map", _l("A measure's map"), _MEASURE),
+    Route("GET", "data.export", _l("Download a measure's values"), _MEASURE),
+)

@@ -1,0 +1,46 @@
+"""A measure's current values as a table with one value per row."""
+
+from __future__ import annotations
+
+from flask_babel import gettext as _
+from sqlalchemy.orm import Session
+
+from web.data import words
+from web.data.pages.sentences import figure_note
+from workflows.data.imports.exporting import ExportedRow, exported_rows
+from workflows.data.models import Measure, Series
+from workflows.data.queries.values import batches_of, history
+from workflows.spreadsheets import Sheet
+
+
+def measure_sheet(session: Session, measure: Measure) -> Sheet:
+    """Return all series of a measure in the format of `saanphaen data export`, which can be imported again."""
+    rows = (row.cells() for row in exported_rows(session, measure_id=measure.id))
+    return Sheet(f"measure-{measure.id}", ExportedRow._fields, rows)
+
+
+def series_sheet(session: Session, measure: Measure, series: Series) -> Sheet:
+    """Return one series for reading. A missing number is an empty cell with its reason in the note."""
+    figures = history(session, series, limit=None)
+    batches = batches_of(session, figures)
+    headings = (
+        _("Measure"), _("Area code"), _("Area"), _("Breakdown"), _("Data period"), _("Value"), _("Unit of measure"),
+        _("Note"), _("Source"), "URL",
+    )  # fmt: skip
+    mark = _("Invented data") if measure.invented else ""
+    rows = (
+        (
+            measure.name,
+            series.area,
+            words.area_label(series.area, series.place),
+            words.dimensions_label(series.dimensions),
+            words.period_label(figure.period, series.period_kind),
+            figure.number,
+            measure.unit,
+            " · ".join(filter(None, (figure_note(figure), mark))),
+            words.source_label(batches[figure.batch_id]),
+            batches[figure.batch_id].url,
+        )
+        for figure in figures
+    )
+    return Sheet(f"measure-{measure.id}-series-{series.id}", headings, rows)

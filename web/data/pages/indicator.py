@@ -1,0 +1,149 @@
+"""Prepares the indicator page: one value with its source, history, targets and comparisons."""
+
+from __future__ import annotations
+
+from bisect import bisect_left
+from collections.abc import Sequence
+from typing import Final, NamedTuple
+
+from flask_babel import gettext as _
+from sqlalchemy.orm import Session
+
+from engine import SYSTEM
+from web.core.composition import directory
+from web.core.pagination import int_cursor
+from web.data import words
+from web.data.pages import sentences
+from web.data.pages.selection import area_options, selected_period, series_options
+from web.plans.measure_uses import MeasureUse
+from workflows.charts import BarChart
+from workflows.data.errors import MeasureNotFound
+from workflows.data.models import Batch, Measure, Series
+from workflows.data.queries import values
+from workflows.data.queries.charts import SeriesCharts, is_yearly
+from workflows.data.queries.comparisons import AreaFigure, Comparison, breakdown, compare
+from workflows.data.queries.series import province_around, series_in_area
+from workflows.data.queries.values import Figure
+
+_CHART_PERIODS: Final = 120
+_MAX_BARS: Final = 35  # No province has more districts.
+_SAME_SCALE: Final = 2  # A national total that is many times larger would flatten the other bars.
+_MAX_VERSION: Final = 2**31 - 1
+
+
+class BarPanel(NamedTuple):
+    """One comparison on the page."""
+
+    code: str
+    chart: BarChart
+    omitted: int  # rows beyond `_MAX_BARS`
+    totals: Sequence[AreaFigure] = ()  # wider areas that are listed without a bar
+
+
+def series_context(session: Session, measure: Measure, series: Series, uses: Sequence[MeasureUse]) -> dict[str, object]:
+    """Return what the page shows about a series."""
+    figures, asked = values.history(session, series), selected_period(series)
+    period = asked or series.latest_period or (figures[-1].period if figures else "")
+    current = next((one for one in figures if one.period == period), None) or values.figure_at(session, series, period)
+    cited = _cited(session, series, asked)
+    shown = cited or current
+    versions = values.versions(session, series, period)
+    batches = values.batches_of(session, [*versions, *filter(None, [shown])])
+    plan = next((use for use in uses if use.series_id == series.id and use.targets and is_yearly(series)), None)
+    charts, siblings = sentences.charts_of(measure, series), series_in_area(session, series)
+    comparison = compare(session, series, period)
+    drawn = _around(figures, period)
+    has_line = sum(one.number is not None for one in drawn) > (0 if plan else 1)
+    return {
+        "period": period,
+        "asked_period": asked,
+        "shown": shown,
+        "current": current,
+        "is_cited": cited is not None,
+        "latest": next((one for one in figures if one.period == series.latest_period), None),
+        "awaited": next((one for one in figures if one.period > max(period, series.latest_period or "")), None),
+        "change": values.change_of(measure, series, shown, figures) if shown else None,
+        "target_sentence": _target_sentence(shown, plan, measure.unit),
+        "plan": plan,
+        "history": charts.history(drawn, plan.targets if plan else {}) if has_line else None,
+        "is_history_cut": len(drawn) < len(figures),
+        "versions": versions,
+        "batches": batches,
+        "authors": _authors(session, list(batches.values())),
+        "comparison": comparison,
+        "province": province_around(series),
+        "panels": [*_area_panels(charts, comparison), *_breakdown_panels(session, charts, siblings, period)],
+        "area_options": area_options(session, measure, series),
+        "series_options": series_options(siblings, _("Total")),
+        "periods": sorted({one.period for one in figures} | ({asked} - {""}), reverse=True),
+    }
+
+
+def _cited(session: Session, series: Series, period: str) -> Figure | None:
+    """Return the version that the URL cites. A citation never falls back to another number."""
+    version = int_cursor("version", strict=True)
+    if version is None:
+        return None
+    figure = values.figure_at(session, series, period, min(version, _MAX_VERSION))
+    if figure is None:
+        raise MeasureNotFound(measure_id=series.measure_id)
+    return figure
+
+
+def _around(figures: list[Figure], period: str) -> list[Figure]:
+    position = bisect_left(figures, period, key=lambda one: one.period)
+    return figures[: max(position + _CHART_PERIODS // 2, _CHART_PERIODS)][-_CHART_PERIODS:]
+
+
+def _target_sentence(figure: Figure | None, plan: MeasureUse | None, unit: str) -> str:
+    if plan is None or figure is None or figure.number is None:
+        return ""
+    year = min((year for year in plan.targets if year >= int(figure.period)), default=max(plan.targets))
+    return sentences.against_target(figure.number, plan.targets[year], year, unit)
+
+
+def _authors(session: Session, batches: list[Batch]) -> dict[int, str]:
+    people = directory()
+    names = people.names_then(session, {one.recorded_by for one in batches})
+    titles = {code: people.capacity_title(session, code) for code in {one.capacity for one in batches} if code}
+
+    def author(batch: Batch) -> str:
+        name = _("System") if batch.recorded_by == SYSTEM.id else names.shown(batch.recorded_by, batch.recorded_at)
+        return " · ".join(filter(None, (name, titles.get(batch.capacity))))
+
+    return {one.id: author(one) for one in batches}
+
+
+def _area_panels(charts: SeriesCharts, comparison: Comparison) -> list[BarPanel]:
+    panels = []
+    neighbours, wider = comparison.neighbours, comparison.wider
+    if neighbours and (len(neighbours) > 1 or wider):
+        limit = _SAME_SCALE * max(abs(row.figure.number or 0) for row in neighbours)
+        fits = all(abs(row.figure.number or 0) <= limit for row in wider)
+        rows = _labelled([*_highest(neighbours, charts.series), *(wider if fits else ())])
+        chart = charts.bars(_("Compared with other areas"), _("Area"), rows)
+        panels.append(BarPanel("neighbours", chart, max(len(neighbours) - _MAX_BARS, 0), () if fits else wider))
+    if any(row.figure.number is not None for row in comparison.parts):
+        chart = charts.bars(_("By area"), _("Area"), _labelled(_highest(comparison.parts, charts.series)))
+        panels.append(BarPanel("parts", chart, max(len(comparison.parts) - _MAX_BARS, 0)))
+    return panels
+
+
+def _breakdown_panels(session: Session, charts: SeriesCharts, siblings: list[Series], period: str) -> list[BarPanel]:
+    figures = breakdown(session, charts.series, period) if len(siblings) > 1 else []
+    names = {one.id: words.dimensions_label(one.dimensions) or _("Total") for one in siblings}
+    rows = [(names[one.series_id], one) for one in figures if one.series_id in names]
+    if len(rows) <= 1:
+        return []
+    chart = charts.bars(_("By category"), _("Breakdown"), rows[:_MAX_BARS])
+    return [BarPanel("breakdown", chart, max(len(rows) - _MAX_BARS, 0))]
+
+
+def _highest(rows: list[AreaFigure], own: Series) -> list[AreaFigure]:
+    ranked = sorted(rows, key=lambda row: (row.figure.number is None, -(row.figure.number or 0)))
+    below = [row for row in ranked[_MAX_BARS:] if row.figure.series_id == own.id]
+    return ranked[: _MAX_BARS - len(below)] + below
+
+
+def _labelled(rows: list[AreaFigure]) -> list[tuple[str, Figure]]:
+    return [(words.area_label(row.area, row.place), row.figure) for row in rows]

@@ -1,0 +1,61 @@
+"""Reads the series and period that a URL asks for, and lists the alternatives."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from functools import lru_cache
+
+from flask import request
+from sqlalchemy.orm import Session
+
+from web.core.pagination import int_cursor
+from web.data import words
+from web.data.pages.sentences import LEVELS
+from workflows.data.errors import InvalidPeriod, PeriodMismatch
+from workflows.data.models import Measure, Series
+from workflows.data.periods import require_fit
+from workflows.data.queries.series import area_choices, counterpart, default_series, get_series
+from workflows.organization.name_order import name_order
+
+Options = list[tuple[int, str]]
+_name_order = lru_cache(maxsize=4096)(name_order)
+
+
+def selected_series(session: Session, measure: Measure) -> Series | None:
+    """Return the requested series, or the default. The parameter `area` names any series of the area to switch to."""
+    series_id, area_id = int_cursor("series", strict=True), int_cursor("area", strict=True)
+    series = default_series(session, measure) if series_id is None else get_series(session, measure, series_id)
+    if series is None or area_id is None:
+        return series
+    return counterpart(session, series, get_series(session, measure, area_id))
+
+
+def selected_period(series: Series) -> str:
+    """Return the requested period. It is ignored if it does not fit, as after a switch from months to years."""
+    period = request.args.get("period", "")
+    try:
+        require_fit(period, series.period_kind)
+    except (InvalidPeriod, PeriodMismatch):
+        return ""
+    return period
+
+
+def area_options(session: Session, measure: Measure, series: Series) -> dict[str, Options]:
+    """Return the areas to choose from, grouped by level; empty if there is only one."""
+    choices = area_choices(session, measure, series)
+    groups = {}
+    for level, heading in LEVELS.items():
+        if options := [(one.series_id, words.area_label(one.area, one.place)) for one in choices if one.level == level]:
+            groups[str(heading)] = sorted(options, key=lambda option: _name_order(option[1]))
+    return groups if len(choices) > 1 else {}
+
+
+def series_options(siblings: Sequence[Series], whole: str) -> Options:
+    """Name the series of one area by their dimensions, and by their kind of period where that differs."""
+    has_kinds = len({one.period_kind for one in siblings}) > 1
+
+    def name(series: Series) -> str:
+        parts = (words.dimensions_label(series.dimensions), words.kind_label(series.period_kind) if has_kinds else "")
+        return " · ".join(filter(None, parts)) or whole
+
+    return [(one.id, name(one)) for one in siblings]

@@ -1,0 +1,114 @@
+"""Describes a value in words: its age, its change and its distance from a target. Also words the charts."""
+
+from __future__ import annotations
+
+import datetime as dt
+from decimal import Decimal
+from functools import partial
+from typing import Final
+
+from flask import url_for
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from flask_babel import ngettext
+
+from web.data import words
+from web.text.template_texts import language
+from workflows.data.models import Measure, Series
+from workflows.data.periods import PeriodKind, last_day
+from workflows.data.queries.charts import SeriesCharts, Wording
+from workflows.data.queries.values import Difference, Figure, exact_difference
+from workflows.data.states import Level, Status
+from workflows.organization.models import Unit
+
+LEVELS: Final = {
+    Level.NATION: _l("Whole country"),
+    Level.REGION: _l("Region"),
+    Level.CLUSTER: _l("Cluster"),
+    Level.PROVINCE: _l("Province"),
+    Level.DISTRICT: _l("District"),
+    Level.TAMBON: _l("Tambon"),
+    Level.PLACE: _l("Other places"),
+}
+_PERCENT: Final = frozenset({"ร้อยละ", "%", "เปอร์เซ็นต์", "percent", "per cent"})
+_MONTHS_AS_YEARS: Final = 24
+
+
+def figure_text(figure: Figure, unit: str = "") -> str:
+    """Return a number with its unit, or the reason why there is none."""
+    if figure.number is None:
+        return words.value_text(None, figure.missing, figure.expected_on)
+    return words.with_unit(figure.number, unit)
+
+
+def figure_note(figure: Figure) -> str:
+    """Return why a value has no number, or that its number is not final."""
+    if figure.number is None:
+        return figure_text(figure)
+    return "" if figure.status == Status.FINAL else words.status_label(figure.status)
+
+
+def age(period: str, kind: str, today: dt.date) -> str:
+    """Return how long ago a period ended."""
+    after = last_day(period, kind) + dt.timedelta(days=1)
+    if today < after:
+        return str(_("The period has not ended yet"))
+    months = (today.year - after.year) * 12 + today.month - after.month - (today.day < after.day)
+    if months >= _MONTHS_AS_YEARS:
+        return str(ngettext("%(num)d year old", "%(num)d years old", months // 12))
+    return str(ngettext("%(num)d month old", "%(num)d months old", months) if months else _("Less than a month old"))
+
+
+def change(difference: Difference, unit: str, kind: str) -> str:
+    """Return how a number differs from the previous one."""
+    amount, period = _amount(difference.amount, unit), words.period_label(difference.since, kind)
+    if difference.amount > 0:
+        return str(_("Up %(amount)s from %(period)s.", amount=amount, period=period))
+    if difference.amount < 0:
+        return str(_("Down %(amount)s from %(period)s.", amount=amount, period=period))
+    return str(_("Unchanged from %(period)s.", period=period))
+
+
+def against_target(number: Decimal, target: Decimal, year: int, unit: str) -> str:
+    """Return how far a number is from the target of a fiscal year."""
+    gap = exact_difference(number, target)
+    facts = {
+        "amount": _amount(gap, unit),
+        "target": words.with_unit(target, unit),
+        "period": words.period_label(str(year), PeriodKind.FISCAL_YEAR),
+    }
+    if gap > 0:
+        return str(_("It is %(amount)s above the target for %(period)s (%(target)s).", **facts))
+    if gap < 0:
+        return str(_("It is %(amount)s below the target for %(period)s (%(target)s).", **facts))
+    return str(_("It equals the target for %(period)s.", **facts))
+
+
+def owner_name(office: Unit, catalogue: str) -> str:
+    """Return the name of the office that owns a measure."""
+    if office.code == catalogue:
+        return str(_("Planning office"))
+    return (office.name_en if language() == "en" else "") or office.name_th
+
+
+def scope(series: Series, catalogue: str) -> str:
+    """Return what a list must say about a series: its dimensions, and its area unless that is the catalogue's own."""
+    return words.dimensions_label(series.dimensions) if series.area == catalogue else words.series_label(series)
+
+
+def charts_of(measure: Measure, series: Series) -> SeriesCharts:
+    """Return the charts of a series. Each of their numbers links to its source."""
+    page = url_for("data.measure", measure_id=measure.id)
+    wording = Wording(
+        period=partial(words.period_label, short=True),
+        area=words.area_label,
+        note=figure_note,
+        url=lambda figure: f"{page}?series={figure.series_id}&period={figure.period}",
+        break_label=lambda cause: _("New method") if cause == "method" else _("Boundary changed"),
+        target=_("Target"),
+    )
+    return SeriesCharts(measure, series, wording)
+
+
+def _amount(difference: Decimal, unit: str) -> str:
+    return words.with_unit(difference.copy_abs(), _("percentage points") if unit.casefold() in _PERCENT else unit)

@@ -1,0 +1,157 @@
+"""The routes of the catalogue, the province profile, the indicator page, its map and its downloads."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask import Blueprint, render_template, request
+from flask_babel import gettext as _
+from werkzeug.wrappers import Response
+
+from web.core.composition import Reading, reading, reading_at_hand
+from web.core.http.downloads import download_sheet
+from web.core.pagination import offset_page
+from web.core.route_guards import requires_role, signed_in
+from web.data import words
+from web.data.catalogues import READER_ROLES, current_access, current_catalogue, visible_measure
+from web.data.pages import sentences
+from web.data.pages.exports import measure_sheet, series_sheet
+from web.data.pages.indicator import series_context
+from web.data.pages.selection import selected_period, selected_series, series_options
+from web.plans.measure_uses import measure_uses
+from workflows.calendar import day_of
+from workflows.data.decisions import open_disagreements
+from workflows.data.expiry import is_expired
+from workflows.data.queries.catalogue import MeasureFilter, find_measures, owners_in, readable_catalogues
+from workflows.data.queries.comparisons import map_figures, map_periods
+from workflows.data.queries.series import province_around, series_in_area
+from workflows.data.queries.summaries import summarise
+from workflows.data.queries.values import batches_of
+from workflows.organization.models import Unit
+
+blueprint = Blueprint("data", __name__, url_prefix="/data")
+blueprint.record_once(lambda state: state.app.jinja_env.globals.update(data_words=words))
+blueprint.context_processor(lambda: {"sentences": sentences, "is_expired": is_expired})
+
+_PROFILE_MEASURES: Final = 200  # on one page
+_PROFILE_LINES: Final = 4  # for a measure without a total
+_MAX_SEARCH: Final = 100
+
+
+@blueprint.get("")
+@requires_role(*READER_ROLES)
+def index() -> str:
+    """List the measures of a catalogue with their latest values."""
+    with reading() as read:
+        unit, today, state = current_catalogue(read), day_of(read.now), request.args.get("state", "")
+        owners, owner = _owners(read, unit), request.args.get("owner", "")
+        wanted = MeasureFilter(
+            text=request.args.get("q", "")[:_MAX_SEARCH].strip(),
+            owner=owner if owner in owners else "",
+            expired_on=today if state == "expired" else None,
+            archived=state == "archived",
+        )
+        found = find_measures(read.session, unit, wanted)
+        page, access = offset_page("page", len(found)), current_access()
+        return render_template(
+            "data/index.html",
+            unit=unit,
+            catalogues=list(dict.fromkeys([*readable_catalogues(read.session, access), unit])),
+            may_manage=access.may_manage(unit),
+            owns_measures=not access.offices.isdisjoint(owners),
+            today=today,
+            owners=owners,
+            wanted=wanted,
+            is_filtered=wanted != MeasureFilter(),
+            page=page,
+            summaries=summarise(read.session, page.slice(found)),
+        )
+
+
+@blueprint.get("/profile")
+@requires_role(*READER_ROLES)
+def profile() -> str:
+    """Show the latest value of every measure on a printable page, grouped by owner."""
+    with reading() as read:
+        unit = current_catalogue(read)
+        found = find_measures(read.session, unit, MeasureFilter(), by_owner=True)
+        page = offset_page("page", len(found), size=_PROFILE_MEASURES)
+        return render_template(
+            "data/profile.html",
+            unit=unit,
+            today=day_of(read.now),
+            owners=_owners(read, unit),
+            page=page,
+            summaries=summarise(read.session, page.slice(found), lines=_PROFILE_LINES, compared=True),
+        )
+
+
+@blueprint.get("/measures/<int:measure_id>", endpoint="measure")
+@signed_in
+def show_measure(measure_id: int) -> str:
+    """Show one value of a measure, by default the latest total."""
+    with reading() as read:
+        measure = visible_measure(read, measure_id)
+        series, uses = selected_series(read.session, measure), measure_uses(read, measure)
+        return render_template(
+            "data/measure.html",
+            measure=measure,
+            series=series,
+            uses=uses,
+            today=day_of(read.now),
+            owner=sentences.owner_name(read.session.get_one(Unit, measure.owner), measure.catalogue),
+            may_edit=current_access().may_edit(measure),
+            disagreements=open_disagreements(read.session, measure.id),
+            **(series_context(read.session, measure, series, uses) if series else {"period": ""}),
+        )
+
+
+@blueprint.get("/measures/<int:measure_id>/map", endpoint="map")
+@signed_in
+def show_map(measure_id: int) -> str:
+    """Map one period by province, or with `by=district` by the districts of the series' province."""
+    with reading() as read:
+        session, measure = read.session, visible_measure(read, measure_id)
+        series = selected_series(session, measure)
+        province = province_around(series) if series and request.args.get("by") == "district" else ""
+        context = {"measure": measure, "series": series, "province": province, "today": day_of(read.now)}
+        if series is None or not (periods := map_periods(session, series, province)):
+            return render_template("data/map.html", **context)
+        asked = selected_period(series)
+        period = asked if asked in periods else periods[0]
+        rows = map_figures(session, series, period, province)
+        batches = batches_of(session, (row.figure for row in rows))
+        title = f"{measure.name} {words.period_label(period, series.period_kind)}"
+        return render_template(
+            "data/map.html",
+            **context,
+            period=period,
+            asked_period=period,
+            periods=periods,
+            series_options=series_options(series_in_area(session, series), _("Total")),
+            area_map=sentences.charts_of(measure, series).map(title, rows, province),
+            sources=sorted({words.source_label(batches[row.figure.batch_id]) for row in rows}),
+        )
+
+
+@blueprint.get("/measures/<int:measure_id>/export")
+@signed_in
+def export(measure_id: int) -> Response:
+    """Download the values of one series, or without `series` of the whole measure."""
+    with reading() as read:
+        measure = visible_measure(read, measure_id)
+        if request.args.get("series") and (series := selected_series(read.session, measure)):
+            return download_sheet(series_sheet(read.session, measure, series), request.args.get("format", "csv"))
+        return download_sheet(measure_sheet(read.session, measure), "csv")
+
+
+@blueprint.app_template_global()
+def count_matching_measures(text: str) -> int:
+    """Count the measures that a search finds in the user's default catalogue."""
+    with reading_at_hand() as read:
+        units = readable_catalogues(read.session, current_access())
+        return len(find_measures(read.session, units[0], MeasureFilter(text[:_MAX_SEARCH]))) if units else 0
+
+
+def _owners(read: Reading, catalogue: str) -> dict[str, str]:
+    return {office.code: sentences.owner_name(office, catalogue) for office in owners_in(read.session, catalogue)}

@@ -1,0 +1,68 @@
+"""Lists catalogues and searches their measures."""
+
+from __future__ import annotations
+
+import datetime as dt
+from dataclasses import dataclass
+
+from sqlalchemy import exists, select
+from sqlalchemy.orm import Session
+
+from engine import fold
+from workflows.data.models import Measure
+from workflows.data.permissions import Access
+from workflows.organization.geography import clusters, provinces
+from workflows.organization.models import Unit
+from workflows.organization.name_order import name_order
+from workflows.organization.scope import served, staffed_units
+from workflows.thai import canonical
+
+
+@dataclass(frozen=True, slots=True)
+class MeasureFilter:
+    """Which measures of a catalogue to list."""
+
+    text: str = ""  # every word occurs in the name, unit, meaning or owner's name
+    owner: str = ""
+    expired_on: dt.date | None = None
+    archived: bool = False
+
+
+def readable_catalogues(session: Session, access: Access) -> list[str]:
+    """Return the catalogues that a person can choose, with their default first."""
+    filled = select(Unit.code).where(exists().where(Measure.catalogue == Unit.code))
+    if not access.reads_all:
+        own = access.catalogues
+        return [*own[:1], *session.scalars(filled.where(Unit.code.in_(own[1:])))]
+    home, with_data = served(session), set(session.scalars(filled))
+    units = with_data.union(staffed_units(session) or (*provinces(), *clusters()))
+    return sorted(units, key=lambda unit: (unit != home, unit not in with_data, unit in clusters(), unit))
+
+
+def find_measures(session: Session, catalogue: str, wanted: MeasureFilter, *, by_owner: bool = False) -> list[int]:
+    """Return the IDs of the matching measures in dictionary order.
+
+    Python matches and sorts the names, because the two databases treat Thai differently.
+    """
+    query = (
+        select(Measure.id, Measure.name, Measure.unit, Measure.meaning, Unit.name_th, Unit.name_order, Unit.code)
+        .join(Unit, Unit.code == Measure.owner)
+        .where(Measure.catalogue == catalogue)
+        .where(Measure.archived_at.is_not(None) if wanted.archived else Measure.archived_at.is_(None))
+    )
+    if wanted.owner:
+        query = query.where(Measure.owner == wanted.owner)
+    if wanted.expired_on:
+        query = query.where(Measure.expires_on < wanted.expired_on)
+    rows = list(session.execute(query))
+    if words := fold(canonical(wanted.text)).split():
+        texts = (fold(canonical(f"{row.name}|{row.unit}|{row.meaning}|{row.name_th}")).replace(" ", "") for row in rows)
+        rows = [row for row, text in zip(rows, texts, strict=True) if all(word in text for word in words)]
+    rows.sort(key=lambda row: ((row.name_order, row.code) if by_owner else (), name_order(row.name), row.id))
+    return [row.id for row in rows]
+
+
+def owners_in(session: Session, catalogue: str) -> list[Unit]:
+    """Return the offices that own measures of a catalogue."""
+    owners = select(Measure.owner).where(Measure.catalogue == catalogue)
+    return list(session.scalars(select(Unit).where(Unit.code.in_(owners)).order_by(Unit.name_order)))

@@ -1,0 +1,140 @@
+"""Finds the values that a number can be compared with. All are published figures: nothing is summed or averaged."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from dataclasses import dataclass
+from typing import Final, NamedTuple
+
+from sqlalchemy import ColumnElement, select
+from sqlalchemy.orm import Session
+
+from workflows.data.models import Series, Value, is_current
+from workflows.data.queries.series import MAX_CHOICES, inside, province_around, same_area, wider_areas
+from workflows.data.queries.values import FIGURE_COLUMNS, MAX_PERIODS, Figure
+from workflows.data.states import Level
+from workflows.organization.geography import NATION, cluster_of, provinces_around
+
+_LARGE: Final = (Level.NATION, Level.REGION, Level.CLUSTER, Level.PROVINCE)
+_SMALL: Final = (Level.DISTRICT, Level.TAMBON, Level.PLACE)
+STATISTICAL_REGIONS: Final = {"CENTRAL": "ภาคกลาง", "EAST": "ภาคกลาง", "SOUTH": "ภาคใต้", "SOUTHERN_BORDER": "ภาคใต้"}
+"""The place under which an import stores a planning region that the source draws differently."""
+
+
+class AreaFigure(NamedTuple):
+    """The current value of one area."""
+
+    area: str
+    place: str
+    level: str
+    within: str
+    figure: Figure
+
+
+@dataclass(frozen=True, slots=True)
+class Comparison:
+    """The values of other areas for the same period and dimensions."""
+
+    neighbours: list[AreaFigure]  # the area itself and its equals, such as the provinces of its cluster
+    wider: list[AreaFigure]  # the areas that contain it, smallest first
+    parts: list[AreaFigure]  # the largest areas that it contains
+    rank: tuple[int, int] | None  # a province's position from the top, and the number of provinces with a number
+    has_provinces: bool
+    has_districts: bool
+
+
+def compare(session: Session, series: Series, period: str) -> Comparison:
+    """Return what other areas reported for a period."""
+    province = province_around(series)
+    near = inside([province]) if province else Series.within == series.within
+    rows = _area_figures(session, series, period, Series.level.in_(_LARGE))
+    below = _area_figures(session, series, period, Series.level.in_(_SMALL) & (near | (Series.within == NATION)))
+    rows += [row._replace(level=_level(row)) for row in below]
+    by_area = {row.area or row.place: row for row in rows if row.figure.number is not None}
+    equals = [row for row in rows if row.level == _level(series)]
+    if series.level == Level.PROVINCE and (cluster := cluster_of(series.area)):
+        equals = [row for row in equals if cluster_of(row.area) == cluster]
+    elif series.level == Level.TAMBON:
+        equals = [row for row in equals if row.within == series.within]
+    wider = dict.fromkeys([series.within, province, *published_wider(province or series.area, by_area)])
+    provinces = [row for row in by_area.values() if row.level == Level.PROVINCE]
+    return Comparison(
+        neighbours=equals if len(equals) > 1 else [row for row in equals if row.figure.series_id == series.id],
+        wider=[by_area[code] for code in wider if code in by_area and code != series.area],
+        parts=_parts(series, rows),
+        rank=_rank(series, provinces),
+        has_provinces=len(provinces) > 1,
+        has_districts=any(row.level == Level.DISTRICT for row in by_area.values()),
+    )
+
+
+def published_wider(area: str, published: Collection[str]) -> list[str]:
+    """Return the cluster, region and nation of an area, as far as they are among the published ones."""
+    codes = (code if code in published else STATISTICAL_REGIONS.get(code, code) for code in wider_areas(area))
+    return [code for code in codes if code in published]
+
+
+def breakdown(session: Session, series: Series, period: str) -> list[Figure]:
+    """Return the values of all dimensions in the same area and period."""
+    query = (
+        select(*FIGURE_COLUMNS)
+        .join(Series, Series.id == Value.series_id)
+        .where(same_area(series), Series.period_kind == series.period_kind, Value.period == period, is_current())
+    )
+    return list(map(Figure._make, session.execute(query.order_by(Series.id).limit(MAX_CHOICES))))
+
+
+def map_figures(session: Session, series: Series, period: str, province: str = "") -> list[AreaFigure]:
+    """Return the values of all provinces, or of one province's districts."""
+    return _area_figures(session, series, period, _on_map(province))
+
+
+def map_periods(session: Session, series: Series, province: str = "") -> list[str]:
+    """Return the periods for which a map has at least one number, newest first."""
+    mapped = select(Series.id).where(_peers(series), _on_map(province))
+    query = select(Value.period).where(Value.series_id.in_(mapped), Value.number.is_not(None), is_current())
+    return list(session.scalars(query.distinct().order_by(Value.period.desc()).limit(MAX_PERIODS)))
+
+
+def _level(row: Series | AreaFigure) -> str:
+    """Treat the regions of a source, which have no code, like planning regions."""
+    return Level.REGION if row.within == NATION else row.level
+
+
+def _peers(series: Series) -> ColumnElement[bool]:
+    same_kind = (Series.dimension_key == series.dimension_key) & (Series.period_kind == series.period_kind)
+    return (Series.measure_id == series.measure_id) & same_kind
+
+
+def _on_map(province: str) -> ColumnElement[bool]:
+    return (Series.level == Level.DISTRICT) & inside([province]) if province else Series.level == Level.PROVINCE
+
+
+def _area_figures(session: Session, series: Series, period: str, areas: ColumnElement[bool]) -> list[AreaFigure]:
+    query = (
+        select(Series.area, Series.place, Series.level, Series.within, *FIGURE_COLUMNS)
+        .join(Value, Value.series_id == Series.id)
+        .where(_peers(series), areas, Value.period == period, is_current())
+        .order_by(Series.level, Series.id)
+        .limit(MAX_CHOICES)
+    )
+    return [AreaFigure._make((*row[:4], Figure._make(row[4:]))) for row in session.execute(query)]
+
+
+def _parts(series: Series, rows: list[AreaFigure]) -> list[AreaFigure]:
+    if series.level == Level.NATION:
+        return [row for row in rows if row.level == Level.REGION]
+    if not series.area:
+        return []
+    if series.level in {Level.REGION, Level.CLUSTER}:
+        members = provinces_around(series.area)
+        return [row for row in rows if row.area in members]
+    within = [row for row in rows if series.level == Level.PROVINCE or row.within == series.area]
+    return next(filter(None, ([row for row in within if row.level == level] for level in _SMALL)), [])
+
+
+def _rank(series: Series, provinces: list[AreaFigure]) -> tuple[int, int] | None:
+    numbers = {row.area: row.figure.number for row in provinces if row.figure.number is not None}
+    if series.area not in numbers or len(numbers) == 1:
+        return None
+    return 1 + sum(number > numbers[series.area] for number in numbers.values()), len(numbers)

@@ -1,0 +1,154 @@
+"""Chooses the series that represent a measure, and lists the others that a reader can switch to."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Sequence
+from typing import Final, NamedTuple
+
+from sqlalchemy import ColumnElement, case, false, func, or_, select, true
+from sqlalchemy.orm import Session
+
+from workflows.data.errors import MeasureNotFound
+from workflows.data.models import Measure, Series
+from workflows.data.periods import PeriodKind
+from workflows.data.states import Level
+from workflows.organization.geography import NATION, cluster_of, clusters, provinces_around
+
+MAX_CHOICES: Final = 1_000
+LEVEL_ORDER: Final = {level.value: position for position, level in enumerate(Level)}
+_CANDIDATES: Final = 50  # series per measure that are ranked in Python
+_BELOW_PROVINCE: Final = (Level.DISTRICT, Level.TAMBON, Level.PLACE)
+_KIND_ORDER: Final = {kind.value: position for position, kind in enumerate(PeriodKind)}
+_TOTAL: Final = re.compile(r"(?:ยอด|ภาพ|ผล)?รวม.*|ทั้งหมด|ทั้งสิ้น|(?:grand )?total|all|", re.IGNORECASE)
+
+
+class AreaChoice(NamedTuple):
+    """An area for which a measure has a series, with one such series."""
+
+    series_id: int
+    area: str
+    place: str
+    level: str
+
+
+def province_around(series: Series) -> str:
+    """Return the province that is or contains the area of a series; empty for larger areas."""
+    digits = (series.area or series.within).removeprefix("TH-")[:2]
+    return f"TH-{digits}" if digits.isdecimal() else ""
+
+
+def wider_areas(area: str) -> list[str]:
+    """Return the cluster, region and nation that contain a province or a larger area."""
+    cluster = cluster_of(area)
+    found = [cluster, clusters()[cluster].region, NATION] if cluster else [NATION]
+    return [code for code in found if code != area]
+
+
+def inside(provinces: Sequence[str]) -> ColumnElement[bool]:
+    """Return the condition that a series describes a district, tambon or place in one of these provinces."""
+    if not provinces:
+        return false()
+    digits = [code.removeprefix("TH-") for code in provinces]
+    return or_(Series.within.in_(provinces), func.substr(Series.within, 1, 2).in_(digits))
+
+
+def parts_named(series: Series) -> int:
+    """Count the dimensions in which a series is a part, such as "women", and not the total."""
+    return sum(not _TOTAL.fullmatch(value) for value in series.dimensions.values())
+
+
+def default_series(session: Session, measure: Measure) -> Series | None:
+    """Return the series that best represents a measure: the total of the catalogue's own area, if there is one."""
+    return next(iter(leading_series(session, [measure]).get(measure.id, ())), None)
+
+
+def leading_series(session: Session, measures: Sequence[Measure]) -> dict[int, list[Series]]:
+    """Return the series that represent some measures of one catalogue, the default first.
+
+    A measure with a total has one. Without a total it has several of equal standing, such as one for each district.
+    """
+    found: dict[int, list[Series]] = {}
+    if not measures:
+        return found
+    home, kinds = measures[0].catalogue, {measure.id: measure.period_kind for measure in measures}
+    members, has_number = provinces_around(home), Series.latest_period.is_not(None)
+    for condition in (
+        has_number & (Series.area == home),
+        has_number & (Series.area.in_(members) | inside(members)),
+        *(has_number & (Series.area == area) for area in wider_areas(home)),
+        has_number,
+        Series.area == home,
+        true(),
+    ):
+        if missing := sorted(kinds.keys() - found.keys()):
+            for measure_id, candidates in _candidates(session, missing, condition).items():
+                found[measure_id] = _best(candidates, kinds[measure_id])
+    return found
+
+
+def get_series(session: Session, measure: Measure, series_id: int) -> Series:
+    """Return a series of this measure, or raise `MeasureNotFound`."""
+    series = session.get(Series, series_id)
+    if series is None or series.measure_id != measure.id:
+        raise MeasureNotFound(measure_id=measure.id)
+    return series
+
+
+def series_in_area(session: Session, series: Series) -> list[Series]:
+    """Return the series of the same measure and area, in the order of their source."""
+    query = select(Series).where(same_area(series)).order_by(Series.id).limit(MAX_CHOICES)
+    found = list(session.scalars(query))
+    return found if series in found else [*found, series]
+
+
+def counterpart(session: Session, series: Series, elsewhere: Series) -> Series:
+    """Return the series with the same dimensions in the area of `elsewhere`, or else that area's total."""
+    if (series.area, series.place) == (elsewhere.area, elsewhere.place):
+        return series
+    candidates = series_in_area(session, elsewhere)
+    alike = [one for one in candidates if one.dimension_key == series.dimension_key]
+    return _best(alike or candidates, series.period_kind)[0]
+
+
+def area_choices(session: Session, measure: Measure, shown: Series) -> list[AreaChoice]:
+    """Return the areas of a measure. Below provinces, only those in the own and the shown province are listed."""
+    near = list(filter(None, [*provinces_around(measure.catalogue), province_around(shown)]))
+    query = (
+        select(func.min(Series.id), Series.area, Series.place, Series.level)
+        .where(Series.measure_id == measure.id, ~same_area(shown))
+        .where(Series.level.not_in(_BELOW_PROVINCE) | Series.within.in_(["", NATION, shown.within]) | inside(near))
+        .group_by(Series.area, Series.place, Series.level)
+        .order_by(func.min(Series.id))
+        .limit(MAX_CHOICES)
+    )
+    return [AreaChoice(shown.id, shown.area, shown.place, shown.level), *map(AreaChoice._make, session.execute(query))]
+
+
+def same_area(series: Series) -> ColumnElement[bool]:
+    """Return the condition that a series has the measure and area of this one."""
+    return (Series.measure_id == series.measure_id) & (Series.area == series.area) & (Series.place == series.place)
+
+
+def _candidates(session: Session, measure_ids: list[int], condition: ColumnElement[bool]) -> dict[int, list[Series]]:
+    order = (case(LEVEL_ORDER, value=Series.level), Series.dimension_key != "", Series.is_total.desc(), Series.id)
+    position = func.row_number().over(partition_by=Series.measure_id, order_by=order).label("position")
+    ranked = select(Series.id, position).where(Series.measure_id.in_(measure_ids), condition).subquery()
+    # Totals are never cut off, because the grand total often comes after all subtotals.
+    query = select(Series).join(ranked, ranked.c.id == Series.id)
+    found = defaultdict(list)
+    for series in session.scalars(query.where((ranked.c.position <= _CANDIDATES) | Series.is_total)):
+        found[series.measure_id].append(series)
+    return found
+
+
+def _best(candidates: Sequence[Series], kind: str) -> list[Series]:
+    def rank(series: Series) -> tuple[int, ...]:
+        is_part_of_places = series.level == Level.PLACE and not series.is_total
+        kinds = (series.period_kind != kind, _KIND_ORDER[series.period_kind])
+        return LEVEL_ORDER[series.level], is_part_of_places, parts_named(series), *kinds
+
+    best = min(map(rank, candidates))
+    equals = (series for series in candidates if rank(series) == best)
+    return sorted(equals, key=lambda series: (series.latest_period or "", -series.id), reverse=True)

@@ -1,0 +1,102 @@
+"""Summarises many measures in a fixed number of queries, for the catalogue and the province profile."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from sqlalchemy import func, select
+from sqlalchemy.orm import Session, aliased
+
+from workflows.data.models import Batch, Measure, Series, Value, is_current
+from workflows.data.queries.comparisons import STATISTICAL_REGIONS, published_wider
+from workflows.data.queries.series import leading_series, wider_areas
+from workflows.data.queries.values import FIGURE_COLUMNS, Difference, Figure, batches_of, change_of
+
+RECENT_PERIODS: Final = 12
+
+
+@dataclass(frozen=True, slots=True)
+class SeriesSummary:
+    """The latest number of a series, with its context."""
+
+    series: Series
+    recent: list[Figure]  # ends with the latest number, or with the latest reason if there has never been a number
+    source: Batch
+    change: Difference | None
+    wider: dict[str, Figure]  # the same period in the cluster, region and nation, by code or name
+
+    @property
+    def latest(self) -> Figure:
+        """The value that the summary is about."""
+        return self.recent[-1]
+
+
+@dataclass(frozen=True, slots=True)
+class Summary:
+    """A measure with the series that represent it."""
+
+    measure: Measure
+    lines: list[SeriesSummary]
+    has_more: bool  # further series of equal standing were left out
+
+
+def summarise(session: Session, measure_ids: Sequence[int], *, lines: int = 1, compared: bool = False) -> list[Summary]:
+    """Summarise one page of a catalogue's measures in the given order, each with up to `lines` series."""
+    by_id = {one.id: one for one in session.scalars(select(Measure).where(Measure.id.in_(measure_ids)))}
+    measures = [by_id[one] for one in measure_ids]
+    leading = leading_series(session, measures)
+    ids = [series.id for equals in leading.values() for series in equals[:lines]]
+    recent = _recent(session, ids)
+    sources = batches_of(session, (figures[-1] for figures in recent.values()))
+    wider = _wider(session, measures, ids) if compared and ids else {}
+
+    def line(measure: Measure, series: Series) -> SeriesSummary:
+        figures, around = recent[series.id], wider.get(series.id, {})
+        change = change_of(measure, series, figures[-1], figures)
+        ordered = {area: around[area] for area in published_wider(measure.catalogue, around)}
+        return SeriesSummary(series, figures, sources[figures[-1].batch_id], change, ordered)
+
+    return [
+        Summary(
+            measure,
+            [line(measure, series) for series in leading.get(measure.id, [])[:lines] if series.id in recent],
+            len(leading.get(measure.id, ())) > lines,
+        )
+        for measure in measures
+    ]
+
+
+def _recent(session: Session, series_ids: list[int]) -> dict[int, list[Figure]]:
+    position = func.row_number().over(partition_by=Value.series_id, order_by=Value.period.desc()).label("position")
+    ranked = (
+        select(*FIGURE_COLUMNS, position)
+        .join(Series, Series.id == Value.series_id)
+        .where(Series.id.in_(series_ids), is_current())
+        .where(Series.latest_period.is_(None) | (Value.period <= Series.latest_period))
+        .subquery()
+    )
+    found = defaultdict(list)
+    for row in session.execute(select(ranked).where(ranked.c.position <= RECENT_PERIODS).order_by(ranked.c.period)):
+        found[row[0]].append(Figure._make(row[:-1]))
+    return found
+
+
+def _wider(session: Session, measures: list[Measure], series_ids: list[int]) -> dict[int, dict[str, Figure]]:
+    own, areas = aliased(Series), wider_areas(measures[0].catalogue)
+    places = [STATISTICAL_REGIONS[area] for area in areas if area in STATISTICAL_REGIONS]
+    query = (
+        select(own.id, Series.area, Series.place, *FIGURE_COLUMNS)
+        .select_from(own)
+        .join(Series, (Series.measure_id == own.measure_id) & Series.area.in_([*areas, ""]))
+        .join(Value, (Value.series_id == Series.id) & (Value.period == own.latest_period))
+        .where(own.id.in_(series_ids), Series.id != own.id, Value.number.is_not(None), is_current())
+        .where((Series.area != "") | Series.place.in_(places))
+        .where(Series.dimension_key == own.dimension_key, Series.period_kind == own.period_kind)
+    )
+    found: dict[int, dict[str, Figure]] = defaultdict(dict)
+    for series_id, area, place, *columns in session.execute(query):
+        found[series_id][area or place] = Figure._make(columns)
+    return found

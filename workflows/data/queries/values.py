@@ -1,0 +1,84 @@
+"""Reads current values, their earlier versions and their sources."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Iterable, Sequence
+from decimal import Decimal, localcontext
+from typing import Final, NamedTuple
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.data.breaks import comparable
+from workflows.data.models import Batch, Measure, Series, Value, is_current
+
+MAX_PERIODS: Final = 1_000
+MAX_VERSIONS: Final = 50
+
+
+class Figure(NamedTuple):
+    """One version of a value. It is much cheaper to load than a `Value`."""
+
+    series_id: int
+    period: str
+    version: int
+    number: Decimal | None
+    missing: str | None
+    expected_on: dt.date | None
+    status: str
+    batch_id: int
+    kind: str
+    late: bool
+    decision_id: int | None
+
+
+FIGURE_COLUMNS: Final = tuple(getattr(Value, name) for name in Figure._fields)
+
+
+class Difference(NamedTuple):
+    """How much a number differs from the previous one."""
+
+    amount: Decimal
+    since: str
+
+
+def history(session: Session, series: Series, limit: int | None = MAX_PERIODS) -> list[Figure]:
+    """Return the current values of the last periods, oldest first."""
+    query = select(*FIGURE_COLUMNS).where(Value.series_id == series.id, is_current())
+    return list(map(Figure._make, session.execute(query.order_by(Value.period.desc()).limit(limit))))[::-1]
+
+
+def figure_at(session: Session, series: Series, period: str, version: int | None = None) -> Figure | None:
+    """Return one version of a value, by default the current one."""
+    query = select(*FIGURE_COLUMNS).where(Value.series_id == series.id, Value.period == period)
+    row = session.execute(query.where(is_current() if version is None else Value.version == version)).first()
+    return Figure._make(row) if row else None
+
+
+def versions(session: Session, series: Series, period: str) -> list[Figure]:
+    """Return the last `MAX_VERSIONS` versions of a value, newest first."""
+    query = select(*FIGURE_COLUMNS).where(Value.series_id == series.id, Value.period == period)
+    return list(map(Figure._make, session.execute(query.order_by(Value.version.desc()).limit(MAX_VERSIONS))))
+
+
+def batches_of(session: Session, figures: Iterable[Figure]) -> dict[int, Batch]:
+    """Return the sources of some values, and the choices and undos behind them, by ID."""
+    ids = {one for figure in figures for one in (figure.batch_id, figure.decision_id) if one is not None}
+    return {batch.id: batch for batch in session.scalars(select(Batch).where(Batch.id.in_(ids)))}
+
+
+def exact_difference(first: Decimal, second: Decimal) -> Decimal:
+    """Subtract without rounding: stored numbers can have more digits than the default precision."""
+    with localcontext(prec=60):
+        return first - second
+
+
+def change_of(measure: Measure, series: Series, figure: Figure, figures: Sequence[Figure]) -> Difference | None:
+    """Return the change since the previous number, unless the method or the area changed in between."""
+    for earlier in reversed(figures):
+        if earlier.period < figure.period and earlier.number is not None:
+            if figure.number is None or not comparable(measure, series, earlier.period, figure.period):
+                return None
+            return Difference(exact_difference(figure.number, earlier.number), earlier.period)
+    return None
