@@ -62,6 +62,7 @@ class Product:
         self.engine = install.open_engine(database_url, clock=self.clock)
         self.files = data_dir / "files"
         know_engine(self.engine, database_url, Product)
+        given.setdefault("ckan_hosts", frozenset())  # Generated form input must never reach a real host.
         settings = Settings(database_url=database_url, data_dir=data_dir, secret_key="k" * 40, demo=True, **given)
         self.app: Flask = create_app(settings, engine=self.engine, people=OrganizationDirectory())
 

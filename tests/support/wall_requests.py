@@ -156,10 +156,13 @@ def _parts(world: Walls, who: Identity, address: str, thing: str) -> Iterator[tu
     yield "<int:clock_id>", world.deadlines.get(PLANS.get(thing, ""), UNKNOWN_ID)
     yield "<int:sent_id>", UNKNOWN_ID
     yield "<int:import_id>", UNKNOWN_ID
+    yield "/data/requests/<int:request_id>", f"/data/requests/{1 if known else UNKNOWN_ID}"
+    yield "<int:measure_id>", 1 if known else UNKNOWN_ID
     yield "/projects/<uid>", "/projects/none"
     yield "/p/receipt/<code>", f"/p/receipt/{world.receipt if known else UNKNOWN_ID}"
     yield "<any(correct, withdraw, tell, forget):act>", "withdraw"
     yield "<code>", CYCLES.get(thing, "")
+    yield "<int:subscription_id>", world.subscription if known else UNKNOWN_ID
     yield "<int:account_id>", world.account if known else UNKNOWN_ID
     yield "<int:incident_id>", world.case if known else UNKNOWN_ID
     yield "<int:definition_id>", world.definition if known else UNKNOWN_ID

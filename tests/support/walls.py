@@ -17,6 +17,7 @@ from werkzeug.test import TestResponse
 
 from engine import SYSTEM, Actor, RepairAct, RepairPlan, RepairStep, Task, sqlite3
 from tests.support.bpmn import process
+from tests.support.data import record_values
 from tests.support.identities import FAR, HOME, NO_POSITION, identities, office_of, person_of
 from tests.support.product import Product, leave_to_one
 from tests.support.web import token_of
@@ -32,6 +33,10 @@ from workflows.clocks.models import Clock
 from workflows.configuration.step_rules import ChangeRequiredFiles, RuleChange
 from workflows.content import sealing
 from workflows.content.rows import as_file, frame_of
+from workflows.data.releases.commands import release
+from workflows.data.releases.description import Terms
+from workflows.data.subscriptions.commands import subscribe
+from workflows.data_requests import selection
 from workflows.imports.models import ImportKind
 from workflows.imports.store import Parsed, add_import
 from workflows.lists.findings import Place
@@ -48,6 +53,7 @@ from workflows.organization.second_person import save_rule
 from workflows.organization.units import add_unit
 from workflows.paper_records.before_adoption import DoneStage, RecordEarlierWork
 from workflows.plans.editions import documents, files
+from workflows.plans.editions.documents import get_document
 from workflows.plans.editions.required_files import STEPS, Demand
 from workflows.plans.handover import file_copies
 from workflows.plans.models import Consultation, DataReturn, Document, Observation, Opinion, OpinionGroup, ReturnFile
@@ -89,6 +95,7 @@ class Walls:
     case: int = 0
     absence: int = 0  # somebody's
     staff_list: int = 0  # of Lampang
+    subscription: int = 0  # of Lampang
     run: str = ""
     definition: int = 0
     dues: dict[str, str] = field(default_factory=dict)  # a step with a due date, by plan
@@ -211,8 +218,11 @@ def build_walls(path: Path, folder: Path) -> Walls:
     _deadlines(world)
     _tasks(world)
     _messages(world)
+    with product.engine.unit_of_work() as uow:
+        (world.subscription,) = subscribe(uow, "TH-52", "https://data.invalid", {"population": "ประชากร"})
     _absences(world)
     _staff_list(world)
+    _measure(world)
     product.clock.advance(seconds=40)  # the orders of some expire
     _sign_in(world)
     return world
@@ -370,6 +380,16 @@ def _absences(world: Walls) -> None:
         uow.session.add(gone)
         uow.session.flush()
         world.absence = gone.id
+
+
+def _measure(world: Walls) -> None:
+    """Give Lampang measure 1, for whose latest year two sources disagree."""
+    with world.product.engine.unit_of_work() as uow:
+        record_values(uow.session, {"2024": 100, "2025": 110}, now=uow.now)
+        record_values(uow.session, {"2025": 120}, source="กรมการปกครอง", now=uow.now)
+        office = min(selection.asked_offices(uow.session, "TH-52", uow.now))
+        selection.request_for_plan(uow.session, get_document(uow.session, LAMPANG), {"1": office}, uow.now)
+        release(uow, 1, Terms(notes="สถิติ", keywords="สถิติ", contact_email="data@example.org"))
 
 
 def _staff_list(world: Walls) -> None:

@@ -194,6 +194,7 @@ class Office:
         self.clock = ManualClock(MORNING)
         self.directory = OfficeDirectory()
         self.engine = ProcessEngine.open(database_url, clock=self.clock, ports=Ports(duties=(BatchedMigrations(),)))
+        settings.setdefault("ckan_hosts", frozenset())  # Generated form input must never reach a real host.
         given = Settings(database_url=database_url, secret_key="k" * 40, demo=demo, **settings)
         self.app: Flask = create_app(given, engine=self.engine, people=self.directory)
         with self.engine.unit_of_work(SYSTEM) as uow:

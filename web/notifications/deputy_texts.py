@@ -49,7 +49,7 @@ _WAYS: Final[Mapping[str, LazyString]] = {
 _NAME_FACTS: Final = ("step", "word", "check", "signed", "basis", "title", "office")
 _TYPED_NAMES: Final = frozenset({
     *IN_ONES_NAME, *OF_PROCESSES, MessageKind.DRAFT_COMMENT, MessageKind.PLAN_PART, MessageKind.PLAN_OFFER,
-    MessageKind.PLAN_CUT, MessageKind.PLAN_COMMENT,
+    MessageKind.PLAN_CUT, MessageKind.PLAN_COMMENT, MessageKind.DATA_SUBSCRIPTION,
 })  # fmt: skip
 """Kinds of message whose `name` a user typed, such as the name of a project or a draft."""
 

@@ -97,6 +97,13 @@ def say_cut(facts: Mapping[str, object], _unit: str) -> str:
     )
 
 
+def say_subscription(facts: Mapping[str, object], _unit: str) -> str:
+    """Return which subscribed dataset needs the reader's attention."""
+    if facts.get("failed"):
+        return str(_("The dataset “%(name)s” could not be checked. Its page says why.", name=text(facts, "name")))
+    return str(_("The dataset “%(name)s” has changes for you to review.", name=text(facts, "name")))
+
+
 def say_offer(facts: Mapping[str, object], _unit: str) -> str:
     """Return what a province has offered or withdrawn, or what its cluster has made of an offer."""
     said = {"province": area_name(text(facts, "province")), "name": text(facts, "name"), "into": text(facts, "into")}

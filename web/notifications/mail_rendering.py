@@ -219,6 +219,7 @@ def _why(read: Reading, message: Message) -> str:
         MessageKind.OPINIONS_WAIT: _("You are receiving this because your office writes this plan, or a part of it."),
         MessageKind.PLAN_CUT: _("You are receiving this because your office writes this plan, or a part of it."),
         MessageKind.PLAN_COMMENT: _("You are receiving this because you wrote this comment or it is assigned to you."),
+        MessageKind.DATA_SUBSCRIPTION: _("You are receiving this because you review this dataset for your office."),
         MessageKind.OWN_MATTER: _("You are receiving this because you have started this case."),
         MessageKind.TAKEN_BACK: _("You are receiving this because this task was yours."),
         **dict.fromkeys(IN_ONES_NAME, _("You are receiving this because this lets somebody else act in your name.")),

@@ -86,6 +86,7 @@ def _sample_facts(read: Reading, kind: MessageKind) -> dict[str, object]:
         MessageKind.OPINIONS_WAIT: {"count": 3, "read_by": day.isoformat()},
         MessageKind.PLAN_PART: {"name": project},
         MessageKind.PLAN_OFFER: {"name": project, "province": _PROVINCE},
+        MessageKind.DATA_SUBSCRIPTION: {"name": _("Registered population")},
         MessageKind.PLAN_CUT: {"name": project},
         MessageKind.PLAN_COMMENT: {"name": project, "note": _("Please check the budget.")},
         MessageKind.OWN_MATTER: {"how": "returned"},

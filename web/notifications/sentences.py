@@ -21,6 +21,7 @@ from web.notifications.event_texts import (
     say_cut,
     say_offer,
     say_part,
+    say_subscription,
     say_taken_back,
     say_unread,
 )
@@ -377,6 +378,7 @@ _TEXTS: dict[MessageKind, Sentence] = {
     MessageKind.PLAN_PART: say_part,
     MessageKind.PLAN_OFFER: say_offer,
     MessageKind.OPINIONS_WAIT: say_unread,
+    MessageKind.DATA_SUBSCRIPTION: say_subscription,
     MessageKind.PLAN_CUT: say_cut,
     MessageKind.PLAN_COMMENT: say_content_comment,
     MessageKind.OWN_MATTER: _own_matter,

@@ -174,6 +174,8 @@ def _place_in_register(message: Message) -> str:
 
 def _place_of_subject(message: Message) -> str:
     """Return the page of what a message is about; of several results of a meeting, the list of them."""
+    if message.kind is MessageKind.DATA_SUBSCRIPTION and message.facts["group"] in current_user.actor.groups:
+        return url_for("data_subscriptions.show", subscription_id=message.facts["subscription"])
     if "results" in message.facts:
         return url_for("cycles.decisions", code=_key(message), body=message.facts["body"])
     if message.kind is MessageKind.OPINIONS_WAIT and message.facts["group"] in current_user.actor.groups:

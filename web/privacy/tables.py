@@ -16,6 +16,8 @@ from web.tasks import models as tasks
 from workflows.calendar import models as calendar
 from workflows.clocks import models as clocks
 from workflows.content import models as content
+from workflows.data.releases import models as releases
+from workflows.data_requests import models as data_requests
 from workflows.deadlines import models as deadlines
 from workflows.imports import models as imports
 from workflows.notifications import models as notifications
@@ -27,7 +29,7 @@ from workflows.trials import models as trials
 
 ROOMS: Final = (
     accounts, operations, privacy, processes, tasks, calendar, clocks, content, deadlines, notifications,
-    opinions, organization, plans, recounts, trials, core, imports,
+    opinions, organization, plans, recounts, trials, core, imports, data_requests, releases,
 )  # fmt: skip
 """The modules whose import registers the tables."""
 

@@ -29,6 +29,8 @@ TABLE_WORDS: Final[dict[str, LazyString]] = {
     "plan_paper_record": _l("Paper records"),
     "plan_wet_signature_consent": _l("A signature on paper"),
     "org_scope": _l("Installation scope"),
+    "data_release": _l("Open data"),
+    "data_subscription": _l("Subscribed datasets"),
     "data_batch": _l("Entries in the data catalogue"),
     "data_measure_change": _l("Changes to measures"),
     "repair_request": _l("Repair requests"),
@@ -163,6 +165,8 @@ _PROOF: Final = (
     "web_draft_comment",
     "org_substitute_rule",
     "org_correction",
+    "data_release",
+    "data_subscription",
     "data_batch",
     "data_measure_change",
 )

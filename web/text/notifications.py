@@ -26,6 +26,7 @@ MESSAGE_KINDS: dict[MessageKind, LazyString] = {
     MessageKind.PLAN_OFFER: _l("A project is offered to a cluster, or has its answer"),
     MessageKind.PLAN_PART: _l("A part of a plan is handed in, or recalled"),
     MessageKind.OPINIONS_WAIT: _l("Opinions need your attention"),
+    MessageKind.DATA_SUBSCRIPTION: _l("A subscribed dataset has changed or cannot be read"),
     MessageKind.PLAN_CUT: _l("The budget of a project of your office is cut"),
     MessageKind.PLAN_COMMENT: _l("A comment on the content of a plan is for you, or yours is resolved"),
     MessageKind.OWN_MATTER: _l("A case that you have started is sent back, or is over"),

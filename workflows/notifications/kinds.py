@@ -59,6 +59,8 @@ class MessageKind(StrEnum):
     `plan_comment` has `business_key`, `group`, the `name` and the uid (`about`) of its object, and its text as `note`;
     once it is over, the `result` `settled`, or `answered` with the answer as `note`.
 
+    `data_subscription` has `group`, the `subscription`, the `name` of its dataset, and whether the refresh `failed`.
+
     `own_matter` has `business_key`, `how` it stands (`returned`, or the state in which it has ended) and, where they
     are known, the `name` of the step that led to it, the `word` of its outcome and the `reason`.
 
@@ -101,6 +103,7 @@ class MessageKind(StrEnum):
     PLAN_OFFER = "plan_offer"  # a province has offered projects to its cluster or withdrawn one, or has its answer
     PLAN_CUT = "plan_cut"  # somebody else has lowered the money of projects of this person's office
     PLAN_COMMENT = "plan_comment"  # this person is to see to a comment on the content of a plan, or theirs is settled
+    DATA_SUBSCRIPTION = "data_subscription"  # a subscribed dataset has changes to review, or cannot be read
     OWN_MATTER = "own_matter"  # a matter that this person has started was sent back, or is over
     TAKEN_BACK = "taken_back"  # a task is this person's no longer, and not by their own act
     ACTED_FOR = "acted_for"  # an order lets somebody act in a position that this person holds, or this person in one
@@ -158,7 +161,7 @@ OF_OFFICE_HOURS: Final = frozenset(
         MessageKind.DUE_SOON, MessageKind.DUE_TODAY, MessageKind.OVERDUE, MessageKind.OVERDUE_BELOW,
         MessageKind.DUE_MOVED, MessageKind.LEFT_OUT, MessageKind.PLAN_RESULT, MessageKind.OPINION_ANSWERED,
         MessageKind.TAKEN_BACK, MessageKind.OWN_MATTER, MessageKind.PLAN_PART, MessageKind.PLAN_OFFER,
-        MessageKind.PLAN_COMMENT, MessageKind.PLAN_CUT,
+        MessageKind.PLAN_COMMENT, MessageKind.PLAN_CUT, MessageKind.DATA_SUBSCRIPTION,
     }
 )  # fmt: skip
 """Reminders and events of work: what arises at night or on a day off waits for the next working morning."""

@@ -98,6 +98,7 @@ class Settings:
     line_api: str = "https://api.line.me"
     push_key: Path | None = None  # the file of the key (VAPID) that signs web push; needs the extra "push"
     push_hosts: frozenset[str] = frozenset({"*"})  # of push services
+    ckan_hosts: frozenset[str] = frozenset({"*"})  # of subscribed catalogues and their files
     audit_key: Path | None = None  # the file of the key that signs the anchors of the audit trail
     audit_interval: timedelta = timedelta(hours=1)  # between two anchors
     audit_export_dir: Path | None = None  # anchors are also written there, best on another machine

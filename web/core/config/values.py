@@ -239,6 +239,7 @@ READERS: dict[str, Callable[[str], object]] = {
     "smtp_oauth_token_url": _token_url,
     "site_url": _site,
     "webhook_hosts": _hosts,
+    "ckan_hosts": _hosts,
     "line_account": _line_id,
     "line_api": _site,
     "push_key": _optional_path,

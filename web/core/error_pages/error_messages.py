@@ -12,6 +12,15 @@ RULES: Final[Mapping[str, LazyString]] = {
     "already_requested": _l("Another record of this is waiting. Confirm, return or withdraw that one first."),
     "analytics_filter_unknown": _l("This version, cycle, region or unit does not exist. Choose one from the list."),
     "body_works_here": _l("This body works in this system and records its own work. Ask it to do so."),
+    "data_area_unknown": _l("This area code does not exist. Check the province, district or tambon."),
+    "data_changed": _l("Someone else changed this data in the meantime. Review it and save again."),
+    "data_field_invalid": _l("An entry is missing, too long or out of range. Correct it and try again."),
+    "data_jump_unconfirmed": _l("A number differs more than tenfold from the last one. Check its unit and confirm it."),
+    "data_link_invalid": _l("Enter a link that begins with https:// or http://."),
+    "data_measure_exists": _l("Another measure has or had this name and unit. Use that one, or choose another name."),
+    "data_number_invalid": _l("Enter a number with at most 20 digits before and 30 after the decimal point."),
+    "data_period_invalid": _l("Enter a period with its year, such as 2567, Q1/2567 or 12/2567."),
+    "data_period_mismatch": _l("This period does not fit the measure. Enter the nearest one, %(nearest)s."),
     "date_in_future": _l("This date is in the future. Check the day and the year."),
     "date_out_of_order": _l("This date is before the previous event, on %(limit)s. Check both dates."),
     "evidence_missing": _l("This stage needs evidence. Attach the file."),
@@ -32,6 +41,11 @@ RULES: Final[Mapping[str, LazyString]] = {
     "giving_refused": _l(
         "Choose an office from the list and a date from today onwards. No office can be asked once the answers are "
         "closed."
+    ),
+    "data_selection_invalid": _l("A chosen measure or office is no longer available. Check the choice and send again."),
+    "data_answer_invalid": _l("A figure cannot be read or is no longer requested. Check the table and send again."),
+    "data_grid_unknown": _l(
+        "This file lacks the codes or headings of this request. Download the table and copy your figures into it."
     ),
     "groups_unanswered": _l(
         "Some topics of your office have no answer yet. Answer them, or tick that they go back and say why."
@@ -147,6 +161,11 @@ RULES: Final[Mapping[str, LazyString]] = {
     "fix_refused": _l("Some values are invalid. Correct them and save again."),
     "finding_gone": _l("This finding was fixed, changed or answered in the meantime. Check the current list."),
     "node_refused": _l("This target cannot be chosen for the plan. Choose one from the list."),
+    "data_release_empty": _l(
+        "No number would become public. Add values, include provisional figures, or restore an archived measure."
+    ),
+    "data_release_too_large": _l("A release holds at most 200,000 values. Divide the table into several measures."),
+    "data_release_outdated": _l("The data changed after your preview, so nothing was released. Preview it again."),
     "tree_refused": _l("This file is not a valid code hierarchy. Correct it, and import it again."),
     "nothing_to_pin": _l("Remarks are pinned only while a national body decides on a plan with content."),
     "too_many_pins": _l("This edition has too many remarks. Combine some of them."),
@@ -172,6 +191,8 @@ RULES: Final[Mapping[str, LazyString]] = {
         "This import cannot be undone here. It was made with an earlier release, or the record of its changes has "
         "been deleted. Correct the items individually."
     ),
+    "ckan_failed": _l("The catalogue could not be read. Check the address, or try again later."),
+    "subscription_not_found": _l("This subscription does not exist, or it has been ended."),
     "import_preview_outdated": _l("This import has changed since the page was opened. Review it again."),
     "invalid_choice": _l("This choice does not fit the file. Open the preview again and choose one of its options."),
     "list_unreadable": _l("This file cannot be read as a list. Save it as .xlsx or .csv, and choose it again."),

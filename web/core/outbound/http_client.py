@@ -10,7 +10,7 @@ import ssl
 import threading
 from collections.abc import Collection, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from http import HTTPStatus
 from ipaddress import IPv6Address, IPv6Network, ip_address
 from typing import Final
@@ -45,6 +45,10 @@ class NoAnswer(Exception):
     reason = "no_answer"
 
 
+class AnswerTooLarge(NoAnswer):
+    """Expected a download within its size limit, but it is larger."""
+
+
 class NotReached(NoAnswer):
     """Expected to reach a host, but none of its addresses can be: nothing was sent."""
 
@@ -70,11 +74,20 @@ class HostUnchecked(NotReached):
 
 
 @dataclass(frozen=True, slots=True)
+class Download:
+    """The limits of a request that needs the whole response. Other requests read only its beginning."""
+
+    max_bytes: int
+    max_url_length: int
+
+
+@dataclass(frozen=True, slots=True)
 class Answer:
     """What the other side said; redirects are answers, nobody follows them."""
 
     status: int
     body: bytes
+    headers: Mapping[str, str] = field(default_factory=dict, compare=False, repr=False)  # names in lower case
 
     def json_object(self) -> Mapping[str, object]:
         """Return the body as a JSON object, or an empty one if it is anything else."""
@@ -137,6 +150,7 @@ def request(
     whole_patience: float = WHOLE_PATIENCE,
     trusts: ssl.SSLContext | None = None,
     use_proxy: bool = True,
+    download: Download | None = None,
 ) -> Answer:
     """Send a request, through the configured proxy if there is one. `trusts` replaces the system's certificates.
 
@@ -145,7 +159,7 @@ def request(
         NotReached: Nothing was sent.
         NoAnswer: The response is missing, incomplete or late.
     """
-    parts, host = _read(url, allowed)
+    parts, host = _read(url, allowed, download.max_url_length if download else LONGEST_ADDRESS)
     is_secure = parts.scheme == "https"
     port = parts.port or (443 if is_secure else 80)
     proxy = _proxy_for(url) if use_proxy else None
@@ -168,7 +182,8 @@ def request(
         line.connect()
         line.request(method, target, body, headers)
         with line.getresponse() as answer:
-            said = Answer(answer.status, answer.read(_LONGEST_ANSWER))
+            content = _whole_body(answer, download.max_bytes) if download else answer.read(_LONGEST_ANSWER)
+            said = Answer(answer.status, content, {name.lower(): value for name, value in answer.getheaders()})
     except NotReached:
         raise
     except (OSError, http.client.HTTPException, ValueError) as error:
@@ -183,7 +198,15 @@ def request(
     return said
 
 
-def _read(url: str, allowed: Collection[str]) -> tuple[SplitResult, str]:
+def _whole_body(response: http.client.HTTPResponse, max_bytes: int) -> bytes:
+    if (response.length or 0) > max_bytes or len(body := response.read(max_bytes + 1)) > max_bytes:
+        raise AnswerTooLarge
+    if response.length:  # A read with a size does not report a body that ends early.
+        raise NoAnswer("incomplete")
+    return body
+
+
+def _read(url: str, allowed: Collection[str], longest: int = LONGEST_ADDRESS) -> tuple[SplitResult, str]:
     try:
         parts = urlsplit(url)
         host = (parts.hostname or "").encode("idna").decode("ascii").rstrip(".").lower()
@@ -191,7 +214,7 @@ def _read(url: str, allowed: Collection[str]) -> tuple[SplitResult, str]:
     except (ValueError, UnicodeError) as error:
         raise AddressForbidden("Expected an address of the web, but this is none.") from error
     is_plain = url.isascii() and url.isprintable() and " " not in url and "\\" not in url
-    if not host or not has_port or "@" in parts.netloc or not is_plain or len(url) > LONGEST_ADDRESS:
+    if not host or not has_port or "@" in parts.netloc or not is_plain or len(url) > longest:
         raise AddressForbidden("Expected an address of the web without a user's name, but this is none.")
     if host not in allowed and (ANY_PUBLIC not in allowed or parts.scheme != "https"):
         raise AddressForbidden("Expected https:// and a host that the operator allows.")

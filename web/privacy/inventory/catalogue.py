@@ -29,10 +29,31 @@ TABLES: Final = (
         NOTHING,
     ),
     table(
+        "data_subscription",
+        Way.BY_LAW,
+        "plain:catalogue,site,dataset,title,url,publisher,skipped,failure,failure_detail,reported_failure "
+        "person:owner_id",
+        ("notifying the person who reviews a dataset", OFFICE, "the planning office", "until it is ended"),
+    ),
+    table(
+        "data_subscription_table",
+        Way.NONE,
+        "plain:resource,name,state,sha256,fingerprint,answers,failure,failure_detail",
+        NOTHING,
+    ),
+    table(
         "data_batch",
         Way.BY_LAW,
         "plain:catalogue,channel,url,reference,capacity text:source,file_name,note person:recorded_by",
         _PROVENANCE,
     ),
+    table(
+        "data_release",
+        Way.BY_LAW,
+        "plain:catalogue,title,sha256,capacity text:reason data:body person:recorded_by",
+        ("who released or withdrew open data", *_PROVENANCE[1:]),
+    ),
+    table("data_released_series", Way.NONE, "plain:area,area_name,dimensions,label,period_kind,breaks", NOTHING),
+    table("data_released_value", Way.NONE, "plain:period,number,status", NOTHING),
     table("data_value", Way.NONE, "plain:period,kind,number,missing,status", NOTHING),
 )

@@ -1,0 +1,1 @@
+"""The pages and the HTTP transport of subscriptions to CKAN datasets."""

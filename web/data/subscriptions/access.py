@@ -1,0 +1,24 @@
+"""Only a catalogue's planning office manages its subscriptions."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from web.core.access_terms import CLUSTER_PLANNERS, PLANNERS, Answer, Line, Route, Thing, page_lines, under
+
+MANAGERS: Final = PLANNERS | CLUSTER_PLANNERS
+_ONE: Final = (
+    Line(Thing.KNOWN, {Answer.YES: PLANNERS, Answer.UNKNOWN: CLUSTER_PLANNERS}, Answer.FORBIDDEN),
+    Line(Thing.UNKNOWN, {Answer.UNKNOWN: MANAGERS}, Answer.FORBIDDEN),
+)
+
+ROUTES: Final = under(
+    "data",
+    Route("GET", "data_subscriptions.index", _l("Subscriptions"), page_lines(MANAGERS)),
+    Route("GET", "data_subscriptions.progress", _l("The progress of checking subscriptions"), page_lines(MANAGERS)),
+    Route("POST", "data_subscriptions.add", _l("Subscribe to datasets"), page_lines(MANAGERS, answer=Answer.CHECKED)),
+    Route("GET", "data_subscriptions.show", _l("One subscription"), _ONE),
+    Route("POST", "data_subscriptions.change", _l("Check, change or end a subscription"), _ONE),
+)

@@ -1,0 +1,61 @@
+"""Sends the CKAN client's requests through the outbound HTTP client and its address checks."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from contextlib import suppress
+from dataclasses import dataclass
+from typing import Final
+from urllib.parse import urlsplit
+
+from web.core.outbound import http_client
+from workflows.data.subscriptions.addresses import LONGEST_ADDRESS
+from workflows.data.subscriptions.ckan import Reply
+from workflows.data.subscriptions.errors import CatalogueFailed, Failure
+
+_IDLE_SECONDS: Final = 30.0
+_HEADERS: Final = {"User-Agent": "Saanphaen", "Accept": "*/*"}
+
+
+@dataclass(frozen=True, slots=True)
+class CheckedTransport:
+    """Connects only to the hosts that `SAANPHAEN_CKAN_HOSTS` allows."""
+
+    allowed: Collection[str]
+
+    def __call__(self, url: str, max_bytes: int, seconds: float) -> Reply:
+        """Send one GET request, or raise `CatalogueFailed`."""
+        parts = urlsplit(url)
+        host = parts.hostname or ""
+        if parts.scheme == "http" and host not in self.allowed:  # Sites behind a TLS proxy often publish such links.
+            url = parts._replace(scheme="https").geturl()
+        try:
+            answer = http_client.request(
+                "GET",
+                url,
+                headers=_HEADERS,
+                allowed=self.allowed,
+                patience=min(seconds, _IDLE_SECONDS),
+                whole_patience=seconds,
+                download=http_client.Download(max_bytes, LONGEST_ADDRESS),
+            )
+        except (http_client.AddressForbidden, http_client.NoAnswer) as error:
+            raise CatalogueFailed(_failure_of(error), host) from error
+        location, wait = answer.headers.get("location", ""), answer.headers.get("retry-after", "")
+        with suppress(UnicodeError):  # Some servers send a Thai file name as raw UTF-8.
+            location = location.encode("latin-1").decode()
+        return Reply(answer.status, answer.body, location, int(wait[:9]) if wait.isdecimal() else 0)
+
+
+def _failure_of(error: Exception) -> Failure:
+    match error:
+        case http_client.AddressForbidden():
+            return Failure.ADDRESS_FORBIDDEN
+        case http_client.AnswerTooLarge():
+            return Failure.OVER_LIMIT
+        case http_client.ProxyFailed() | http_client.HostUnchecked():
+            return Failure.PROXY
+        case http_client.NotReached():
+            return Failure.CERTIFICATE if str(error) == "SSLCertVerificationError" else Failure.UNREACHABLE
+        case _:
+            return Failure.TIMEOUT

@@ -1,0 +1,173 @@
+"""The pages under /data/subscriptions. Changes are previewed and imported in the shared import flow."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any, Final
+
+from flask import Blueprint, flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from werkzeug.wrappers import Response
+
+from engine import UnitOfWork
+from web.core.composition import Reading, composition, directory, reading, reading_at_hand, transact
+from web.core.kept_pages import keep_page
+from web.core.pagination import PAGE_SIZE, Page, int_cursor, offset_page, page_number
+from web.core.route_guards import background, requires_role
+from web.data.catalogues import current_access, current_catalogue
+from web.data.imports.importer import MOST_FILES
+from web.data.subscriptions import words
+from web.data.subscriptions.access import MANAGERS
+from web.data.subscriptions.transport import CheckedTransport
+from workflows.data.subscriptions import commands, queries
+from workflows.data.subscriptions.addresses import parse_address
+from workflows.data.subscriptions.ckan import Ckan
+from workflows.data.subscriptions.datasets import text_of
+from workflows.data.subscriptions.errors import CatalogueFailed
+from workflows.data.subscriptions.job import SubscriptionRefresher
+from workflows.data.subscriptions.models import Subscription
+
+_SEARCH_SECONDS: Final = 20.0
+_TABLE_ACTIONS: Final = {"decline": commands.decline, "ignore": commands.ignore_table, "again": commands.offer_again}
+
+blueprint = Blueprint("data_subscriptions", __name__, url_prefix="/data/subscriptions")
+
+
+@blueprint.get("")
+@requires_role(*MANAGERS)
+def index() -> str:
+    """List the subscriptions, with the form that finds more datasets."""
+    return _list_page("data/subscriptions/index.html")
+
+
+@blueprint.get("/progress")
+@requires_role(*MANAGERS)
+@background
+def progress() -> str:
+    """Update the list, or the tables of one `subscription`, during a refresh."""
+    if subscription_id := int_cursor("subscription"):
+        return _subscription_page("data/subscriptions/_tables.html", subscription_id)
+    return _list_page("data/subscriptions/_list.html")
+
+
+@blueprint.post("")
+@requires_role(*MANAGERS)
+def add() -> Response | tuple[str, int]:
+    """Show the datasets at an address, or subscribe to the selected ones."""
+    with reading() as read:
+        unit = _managed_catalogue(read)
+    form = request.form
+    selected = {key: form.get(f"title:{key}", "") for key in form.getlist("dataset")}
+    try:
+        if "subscribe" not in form:
+            return _picker(unit, selected), 200
+        if not selected:
+            return _picker(unit, selected, errors=[_("Select at least one dataset.")]), 422
+        transact(lambda uow: commands.subscribe(uow, unit, form.get("address", ""), selected))
+    except CatalogueFailed as error:
+        errors = [words.failure_text(error.failure, error.detail)]
+        if "q" in form:
+            return render_template("data/subscriptions/pick.html", unit=unit, selected=selected, errors=errors), 422
+        return _list_page("data/subscriptions/index.html", errors=errors), 422
+    flash(_("Subscribed. Nothing is imported until you have reviewed it."), "done")
+    return redirect(url_for(".index", unit=unit), code=303)
+
+
+@blueprint.get("/<int:subscription_id>")
+@requires_role(*MANAGERS)
+def show(subscription_id: int) -> str:
+    """Show a subscription with its tables and its schedule."""
+    return _subscription_page("data/subscriptions/show.html", subscription_id)
+
+
+@blueprint.post("/<int:subscription_id>")
+@requires_role(*MANAGERS)
+def change(subscription_id: int) -> Response:
+    """Unsubscribe, save the schedule or decide on a table. Without any of these, check for changes now."""
+    form = request.form
+    if "unsubscribe" in form:
+        unit = transact(lambda uow: commands.unsubscribe(uow, subscription_id))
+        flash(_("Unsubscribed. The imported values are kept."), "done")
+        return redirect(url_for(".index", unit=unit), code=303)
+
+    def act(uow: UnitOfWork) -> None:
+        if "interval_days" in form:
+            days = form.get("interval_days", -1, type=int)
+            commands.configure(uow, subscription_id, interval_days=days, owner_id=form.get("owner", ""))
+        elif name := next((one for one in _TABLE_ACTIONS if one in form), None):
+            _TABLE_ACTIONS[name](uow, subscription_id, int_cursor(name, form) or 0)
+        else:
+            commands.refresh_now(uow, subscription_id)
+
+    transact(act)
+    if "interval_days" in form:
+        flash(_("Saved."), "done")
+    return redirect(url_for(".show", subscription_id=subscription_id), code=303)
+
+
+@blueprint.app_template_global()
+def waiting_subscriptions(unit: str) -> int:
+    """Count the subscriptions with changes to review, for the notice on the catalogue."""
+    with reading_at_hand() as read:
+        return queries.count_subscriptions(read.session, unit, waiting=True)
+
+
+@blueprint.app_template_global()
+def subscription_of_import(import_id: int) -> dict[str, object] | None:
+    """Return the id and title of the subscription behind a preview."""
+    with reading_at_hand() as read:
+        found = queries.subscription_offering(read.session, import_id)
+        return {"id": found.id, "title": found.title} if found else None
+
+
+def _managed_catalogue(read: Reading) -> str:
+    unit = current_catalogue(read)
+    current_access().require_manage(unit)
+    return unit
+
+
+def _picker(unit: str, selected: dict[str, str], errors: Sequence[str] = ()) -> str:
+    address = parse_address(request.form.get("address", ""))
+    ckan = Ckan(address.site, CheckedTransport(composition().settings.ckan_hosts), seconds=_SEARCH_SECONDS)
+    search, number = text_of(request.form.get("q", address.words)), page_number(values=request.form)
+    if address.dataset:
+        datasets, total = [ckan.dataset(address.dataset)], 1
+    else:
+        datasets, total = ckan.search(search, address.filter, start=(number - 1) * PAGE_SIZE, rows=PAGE_SIZE)
+    keep_page()
+    with reading() as read:
+        return render_template(
+            "data/subscriptions/pick.html",
+            unit=unit,
+            is_single=bool(address.dataset),
+            search=search,
+            datasets=datasets,
+            page=Page("page", number, total),
+            selected=selected,
+            subscribed=queries.subscribed_datasets(read.session, unit, address.site, [one.id for one in datasets]),
+            errors=errors,
+        )
+
+
+def _list_page(template: str, errors: Sequence[str] = ()) -> str:
+    with reading() as read:
+        unit = _managed_catalogue(read)
+        page = offset_page("page", queries.count_subscriptions(read.session, unit))
+        rows = queries.list_subscriptions(read.session, unit, offset=page.offset, limit=page.size)
+        return render_template(template, unit=unit, page=page, subscriptions=rows, errors=errors, **_status(read, rows))
+
+
+def _subscription_page(template: str, subscription_id: int) -> str:
+    with reading() as read:
+        subscription = queries.managed_subscription(read.session, subscription_id, current_access())
+        people = queries.possible_owners(read.session, subscription.catalogue, read.now)
+        owners = directory().names_of(read.session, people)
+        return render_template(template, subscription=subscription, owners=owners, **_status(read, [subscription]))
+
+
+def _status(read: Reading, subscriptions: Sequence[Subscription]) -> dict[str, Any]:
+    ids = [one.id for one in subscriptions]
+    jobs = SubscriptionRefresher.running(read.session, *ids)
+    tables = queries.tables_of(read.session, *ids)
+    previews = [one.stored.id for own in tables.values() for one in own if one.stored and one.stored.is_preview]
+    return {"tables": tables, "jobs": jobs, "previews": previews[:MOST_FILES], "words": words}

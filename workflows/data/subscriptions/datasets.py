@@ -1,0 +1,146 @@
+"""Reads the metadata of a CKAN dataset, and selects the resources that hold its tables."""
+
+from __future__ import annotations
+
+import datetime as dt
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Any, Final
+from urllib.parse import quote, unquote
+
+from workflows.calendar import BANGKOK
+from workflows.data.subscriptions.addresses import LONGEST_ADDRESS
+from workflows.data.subscriptions.errors import CatalogueFailed, Failure
+
+FORMATS: Final = ("csv", "xlsx", "xls", "ods", "tsv", "xlsm")
+"""The file formats that are downloaded, in order of preference."""
+_ALIASES: Final = {"excel": "xlsx", "sheet": "xlsx", "spreadsheet": "ods"}  # the last word of a MIME type
+_FORMAT_WORD: Final = re.compile(
+    rf"(รูปแบบ|ไฟล์|[\s.(_-])*(?<![a-z])({'|'.join(FORMATS)}|excel|json|xml|api)\b\)?", re.IGNORECASE
+)
+_DICTIONARY: Final = re.compile(
+    r"data[\s_-]*dic|dictionary|meta[\s_-]*data|codebook|พจนานุกรม|เมทาดาทา|เมทาดาตา|คำอธิบาย(ชุด)?ข้อมูล", re.IGNORECASE
+)
+_YEARS: Final = re.compile(r"(ประจำ)?(ปี(งบประมาณ)?)? ?(พ\.ศ\.)? ?\d{4}( ?[-–] ?\d{2,4})?")
+_UNSTORABLE: Final = re.compile(r"[\x00-\x1f\x7f\ud800-\udfff]")
+_MULTIPLIERS: Final = re.compile(r"(สิบ|ร้อย|พัน|หมื่น|แสน|ล้าน)+")
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Resource:
+    """A file or a DataStore table of a dataset."""
+
+    id: str
+    name: str
+    url: str
+    format: str
+    """One of `FORMATS`, or empty if there is no file to download."""
+    has_datastore: bool
+    modified_on: dt.date | None
+    unit: str
+
+    @property
+    def subject(self) -> str:
+        """The name without words for its format."""
+        return _FORMAT_WORD.sub("", self.name).strip()
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Dataset:
+    """A dataset with the resources that hold tables."""
+
+    id: str
+    title: str
+    url: str
+    publisher: str
+    modified_on: dt.date | None
+    tables: tuple[Resource, ...]
+    skipped: tuple[str, ...]
+    """The names of the other resources."""
+
+    def measure_name(self, table: Resource) -> str:
+        """Name what a table measures, in case it does not say. Files that differ only by year share a name."""
+        subjects = {one.id: _YEARS.sub("", one.subject).strip(" _-()") for one in self.tables}
+        subject = subjects[table.id]
+        if len(set(subjects.values())) == 1 or subject in self.title:
+            return self.title
+        return subject if self.title in subject else f"{self.title}: {subject}"
+
+
+def read_dataset(site: str, package: object) -> Dataset:
+    """Read a result of `package_show` or `package_search`."""
+    if not isinstance(package, dict) or not (key := text_of(package.get("id")) or text_of(package.get("name"))):
+        raise CatalogueFailed(Failure.NOT_CKAN)
+    fields = {text_of(one.get("key")): one.get("value") for one in objects_of(package.get("extras"))} | package
+    name, modified_on = text_of(fields.get("name")) or key, _day(fields.get("metadata_modified"))
+    organisation = "".join(text_of(one.get("title")) for one in objects_of([fields.get("organization")]))
+    active = [one for one in objects_of(fields.get("resources")) if one.get("state") != "deleted"]
+    resources = {one.id: one for one in (_resource(each, modified_on, _unit(fields, "")) for each in active)}
+    tables = _select_tables(list(resources.values()))
+    return Dataset(
+        id=key,
+        title=text_of(fields.get("title")) or name,
+        url=f"{site}/dataset/{quote(name, safe='')}",
+        publisher=text_of(fields.get("data_source")).strip("-") or organisation or site.partition("://")[2],
+        modified_on=modified_on,
+        tables=tuple(one for one in resources.values() if one.id in tables),
+        skipped=tuple(one.name for one in resources.values() if one.id not in tables),
+    )
+
+
+def text_of(value: object, longest: int = 200) -> str:
+    """Return a JSON string as text that both databases can store. Any other value gives an empty string."""
+    return _UNSTORABLE.sub(" ", value[:longest]).strip() if isinstance(value, str) else ""
+
+
+def objects_of(value: object) -> list[dict[str, Any]]:
+    """Return the objects in a JSON array."""
+    return [one for one in value if isinstance(one, dict)] if isinstance(value, list) else []
+
+
+def _resource(fields: Mapping[str, object], modified_on: dt.date | None, unit: str) -> Resource:
+    url = text_of(fields.get("url"), LONGEST_ADDRESS + 1)
+    file_name = text_of(unquote(url.partition("?")[0].rpartition("/")[2]))
+    hints = (file_name, text_of(fields.get("format")), text_of(fields.get("mimetype")))
+    words = (_ALIASES.get(word, word) for word in (re.split(r"\W", hint.lower())[-1] for hint in hints))
+    found = next((word for word in words if word in (*FORMATS, "pdf", "zip")), "")
+    is_datastore = fields.get("url_type") == "datastore"
+    return Resource(
+        id=text_of(fields.get("id")) or url,
+        name=text_of(fields.get("name")) or file_name,
+        url=url,
+        format=found if url and found in FORMATS and not is_datastore else "",
+        has_datastore=is_datastore or str(fields.get("datastore_active")).lower() == "true",
+        modified_on=_day(fields.get("last_modified")) or modified_on,
+        unit=_unit(fields, "resource_") or unit,
+    )
+
+
+def _select_tables(resources: list[Resource]) -> set[str]:
+    """Select the newest format of each table. Files with the same name and format are different tables."""
+    by_subject: dict[str, list[Resource]] = {}
+    for one in resources:
+        if (one.format or one.has_datastore) and not _DICTIONARY.search(one.name):
+            by_subject.setdefault(one.subject.casefold(), []).append(one)
+    selected: set[str] = set()
+    for group in by_subject.values():
+        best = max(group, key=lambda one: (one.modified_on or dt.date.min, -(*FORMATS, "").index(one.format)))
+        selected.update(one.id for one in group if one.format == best.format)
+    return selected
+
+
+def _unit(fields: Mapping[str, object], prefix: str) -> str:
+    """Join the Government Data Catalog's fields for a unit and its multiplier, as in ล้านบาท."""
+    unit = text_of(fields.get(f"{prefix}unit_of_measure")).strip("-")
+    multiplier = text_of(fields.get(f"{prefix}unit_of_multiplier"))
+    return multiplier + unit if unit and _MULTIPLIERS.fullmatch(multiplier) and multiplier not in unit else unit
+
+
+def _day(value: object) -> dt.date | None:
+    """Return the day in Thailand. CKAN's timestamps are in UTC and have no offset."""
+    try:
+        moment = dt.datetime.fromisoformat(text_of(value))
+        return moment.replace(tzinfo=moment.tzinfo or dt.UTC).astimezone(BANGKOK).date()
+    except (ValueError, OverflowError):
+        return None

@@ -1,0 +1,57 @@
+"""The reasons for which a CKAN catalogue cannot be read."""
+
+from __future__ import annotations
+
+from enum import StrEnum
+from typing import Final
+
+from workflows.errors import DomainError
+
+
+class Failure(StrEnum):
+    """The stored code of a failure."""
+
+    INVALID_ADDRESS = "invalid_address"
+    ADDRESS_FORBIDDEN = "address_forbidden"
+    UNREACHABLE = "unreachable"
+    CERTIFICATE = "certificate"
+    PROXY = "proxy"
+    TIMEOUT = "timeout"
+    REDIRECTS = "redirects"
+    NOT_CKAN = "not_ckan"
+    WEB_PAGE = "web_page"
+    NOT_PUBLIC = "not_public"
+    NOT_FOUND = "not_found"
+    REJECTED = "rejected"
+    RATE_LIMITED = "rate_limited"
+    SERVER_ERROR = "server_error"
+    INCOMPLETE = "incomplete"
+    OVER_LIMIT = "over_limit"
+    NO_TABLES = "no_tables"
+    UNREADABLE = "unreadable"
+    INTERNAL = "internal"
+
+
+TEMPORARY: Final = frozenset(
+    {
+        Failure.UNREACHABLE, Failure.PROXY, Failure.TIMEOUT, Failure.NOT_CKAN, Failure.RATE_LIMITED,
+        Failure.SERVER_ERROR, Failure.INCOMPLETE,
+    }
+)  # fmt: skip
+"""These are retried before the owner is notified. A maintenance page gives `NOT_CKAN`."""
+
+
+class CatalogueFailed(DomainError):
+    """Expected data from a CKAN catalogue, but could not get it."""
+
+    code = "ckan_failed"
+
+    def __init__(self, failure: Failure, detail: str = "", *, retry_after: int = 0) -> None:
+        super().__init__(failure=failure.value)
+        self.failure, self.detail, self.retry_after = failure, detail, retry_after
+
+
+class SubscriptionNotFound(DomainError):
+    """The subscription does not exist in a catalogue that this person manages."""
+
+    code = "subscription_not_found"

@@ -1,0 +1,137 @@
+"""Downloads the tables of a dataset and compares them with the catalogue, without writing anything."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
+from typing import Final
+
+from engine import ProcessEngine, UnitOfWork
+from workflows.data.imports.applying import WRITTEN, compare
+from workflows.data.imports.reading import DataOptions, read_file
+from workflows.data.states import Channel
+from workflows.data.subscriptions.answers import Answers, answers_of, headings_of
+from workflows.data.subscriptions.ckan import Ckan, Transport
+from workflows.data.subscriptions.datasets import Dataset, Resource
+from workflows.data.subscriptions.errors import CatalogueFailed, Failure
+from workflows.data.subscriptions.models import Subscription, TableState
+from workflows.data.subscriptions.queries import TableStatus, tables_of
+from workflows.imports.store import Parsed
+from workflows.jobs.queue import Progress
+from workflows.lists.errors import FileUnreadable
+from workflows.lists.reading.validation import InvalidChoice
+
+MAX_SECONDS: Final = 300.0
+MAX_TABLES: Final = 50
+_SAME_TABLE: Final[tuple[Callable[[TableStatus, Resource], bool], ...]] = (
+    lambda known, resource: known.table.resource == resource.id,
+    lambda known, resource: replace(resource, name=known.table.name).subject == resource.subject,
+)
+
+
+@dataclass(slots=True)
+class FetchedTable:
+    """One table during a refresh."""
+
+    resource: Resource
+    table_id: int | None = None
+    is_ignored: bool = False
+    sha256: str = ""
+    answers: Answers = field(default_factory=Answers)
+    parsed: Parsed | None = None
+    """None if the file has not changed or was not read."""
+    fingerprint: str = ""
+    """Identifies what the owner has to review. It is empty if there is nothing."""
+    error: CatalogueFailed | None = None
+
+
+def fetch(
+    engine: ProcessEngine, transport: Transport, subscription_id: int, progress: Progress
+) -> tuple[Dataset, list[FetchedTable]] | None:
+    """Return the dataset and its tables, or None if the subscription is gone. Raises `CatalogueFailed`."""
+    with engine.reading() as read:
+        if (subscription := read.session.get(Subscription, subscription_id)) is None:
+            return None
+        catalogue, site, name = subscription.catalogue, subscription.site, subscription.dataset
+    ckan = Ckan(site, transport, seconds=MAX_SECONDS)
+    dataset = ckan.dataset(name)
+    if not 0 < len(dataset.tables) <= MAX_TABLES:
+        raise CatalogueFailed(Failure.OVER_LIMIT if dataset.tables else Failure.NO_TABLES)
+    with engine.reading() as read:
+        tables = _match(tables_of(read.session, subscription_id)[subscription_id], dataset.tables)
+    wanted = [one for one in tables if not one.is_ignored]
+    for done, table in enumerate(wanted):
+        progress.report(done, len(wanted))
+        try:
+            content = ckan.table(table.resource)
+            if (sha256 := hashlib.sha256(content).hexdigest()) != table.sha256:
+                table.sha256 = sha256
+                with engine.reading() as read:
+                    _read(read, catalogue, dataset, table, content)
+        except FileUnreadable as error:
+            table.error = CatalogueFailed(Failure.UNREADABLE, error.reason.value)
+        except CatalogueFailed as error:
+            if error.failure is Failure.RATE_LIMITED:
+                raise
+            table.error = error
+    return dataset, tables
+
+
+def _match(known: list[TableStatus], resources: Sequence[Resource]) -> list[FetchedTable]:
+    """Recognise each table by its id or its name, or as the replacement of a dataset's only table."""
+    pairs: dict[Resource, TableStatus] = {}
+    if len(known) == len(resources) == 1 and known[0].state is not TableState.IGNORED:
+        pairs[resources[0]] = known.pop()
+    for is_same in _SAME_TABLE:
+        for resource in resources:
+            if resource not in pairs and (found := next((one for one in known if is_same(one, resource)), None)):
+                pairs[resource] = found
+                known.remove(found)
+    tables = [FetchedTable(resource) for resource in resources]
+    for table in tables:
+        if status := pairs.get(table.resource):
+            table.table_id, table.is_ignored = status.table.id, status.state is TableState.IGNORED
+            table.sha256, table.answers = status.table.sha256, answers_of(status)
+            if status.is_expired:
+                table.sha256, table.answers = "", replace(table.answers, rejected=0)
+    return tables
+
+
+def _read(read: UnitOfWork, catalogue: str, dataset: Dataset, table: FetchedTable, content: bytes) -> None:
+    resource, answers = table.resource, table.answers
+    options = DataOptions(
+        source=answers.options.get("source", ""),
+        measure=answers.options.get("measure", ""),
+        unit=answers.options.get("unit", resource.unit),
+        default_source=dataset.publisher,
+        default_measure=answers.default_measure or dataset.measure_name(resource),
+        url=dataset.url,
+        published_on=resource.modified_on.isoformat() if resource.modified_on else "",
+        how=Channel.SUBSCRIPTION.value,
+    )
+    parsed = read_file(read.session, catalogue, content, options)
+    headings = headings_of(parsed)
+    if answers.choices and set(answers.headings) <= set(headings):
+        with suppress(InvalidChoice):  # The preview then asks again.
+            parsed = read_file(read.session, catalogue, content, options, answers.choices)
+    lines, rejected = _to_review(read, catalogue, resource.name, parsed)
+    if not lines and rejected > answers.rejected:  # New figures that cannot be read must not look like no change.
+        lines = [f"{rejected} rejected"]
+    table.parsed = replace(parsed, sha256=table.sha256)
+    table.fingerprint = hashlib.sha256("\n".join(sorted(lines)).encode()).hexdigest() if lines else ""
+    table.answers = Answers(
+        dict(parsed.choices), answers.options, headings, options.default_measure, resource.unit, rejected
+    )
+
+
+def _to_review(read: UnitOfWork, catalogue: str, name: str, parsed: Parsed) -> tuple[list[str], int]:
+    """Return a line for each change, regardless of the file's format, and the number of rejected cells."""
+    if parsed.refusal or parsed.interpretation.questions:
+        sheets = parsed.source.sheets if parsed.source else ()
+        return ["unread", *(ascii(row.values) for sheet in sheets for row in sheet.rows)], 0
+    comparison = compare(read.session, catalogue, name, parsed.content, now=read.now)
+    written = (one.observation for one in comparison.changes.items if one.outcome in WRITTEN)
+    lines = [repr(one._replace(number=None if one.number is None else one.number.normalize())) for one in written]
+    return lines, len(comparison.table.rejected)

@@ -1,0 +1,109 @@
+"""The background job that refreshes a subscription, and the schedule that queues it."""
+
+from __future__ import annotations
+
+import datetime as dt
+from dataclasses import dataclass
+from typing import Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+from typing_extensions import override
+
+from engine import ProcessEngine, UnitOfWork
+from workflows.data.subscriptions.ckan import Transport
+from workflows.data.subscriptions.errors import CatalogueFailed, Failure
+from workflows.data.subscriptions.fetching import fetch
+from workflows.data.subscriptions.models import SubscribedTable, Subscription, TableState
+from workflows.data.subscriptions.results import finish_refresh, next_refresh, save_refresh, sync_decisions
+from workflows.imports.models import ImportState, StoredImport
+from workflows.jobs.leases import Lease, Save
+from workflows.jobs.models import QueuedJob
+from workflows.jobs.queue import Progress, QueueRunner
+
+_PER_POLL: Final = 50
+_IMPORTED: Final = (
+    select(SubscribedTable.subscription_id)
+    .join(StoredImport, StoredImport.id == SubscribedTable.import_id)
+    .where(SubscribedTable.state == TableState.WAITING.value, StoredImport.state != ImportState.PREVIEW.value)
+)
+
+
+@dataclass(frozen=True, slots=True)
+class RefreshSubscription:
+    """The payload of the job."""
+
+    subscription_id: int
+
+
+class SubscriptionRefresher(QueueRunner[RefreshSubscription]):
+    """Refreshes subscriptions, one at a time."""
+
+    kind = "refresh_subscription"
+    payload_type = RefreshSubscription
+
+    def __init__(self, engine: ProcessEngine, transport: Transport) -> None:
+        super().__init__(engine)
+        self._transport = transport
+
+    @classmethod
+    def request(cls, uow: UnitOfWork, subscription_id: int) -> None:
+        """Queue a refresh. Call this before locking the subscription, as a job that ends locks in that order."""
+        cls.enqueue(uow, RefreshSubscription(subscription_id), key=str(subscription_id))
+
+    @classmethod
+    def running(cls, session: Session, *subscription_ids: int) -> dict[int, QueuedJob]:
+        """Return the jobs of these subscriptions that have not ended."""
+        query = select(QueuedJob).filter_by(kind=cls.kind).where(QueuedJob.key.in_(map(str, subscription_ids)))
+        return {int(job.key): job for job in session.scalars(query.where(QueuedJob.due_at.is_not(None)))}
+
+    @override
+    def __call__(self, now: dt.datetime, /) -> None:
+        self.queue_due(now)
+        super().__call__(self._engine.clock.now())
+
+    def queue_due(self, now: dt.datetime) -> None:
+        """Queue the scheduled refreshes, and save the answers of the previews that were imported."""
+        with self._engine.reading() as read:
+            due = set(read.session.scalars(select(Subscription.id).where(Subscription.next_at <= now).limit(_PER_POLL)))
+            imported = set(read.session.scalars(_IMPORTED.limit(_PER_POLL)))
+        for subscription_id in sorted(due | imported):
+            with self._engine.unit_of_work() as uow:
+                if subscription_id in due and not self.running(uow.session, subscription_id):
+                    self.request(uow, subscription_id)
+                if subscription := _locked(uow, subscription_id):
+                    sync_decisions(uow, subscription)
+                    if subscription_id in due:
+                        subscription.next_at = next_refresh(subscription, now)
+
+    @override
+    def run(self, payload: RefreshSubscription, progress: Progress, /) -> Save:
+        try:
+            fetched = fetch(self._engine, self._transport, payload.subscription_id, progress)
+        except CatalogueFailed as error:
+            return _save_failure(payload.subscription_id, error)
+
+        def save(uow: UnitOfWork) -> None:
+            if fetched and (subscription := _locked(uow, payload.subscription_id)):
+                save_refresh(uow, subscription, *fetched)
+
+        return save
+
+    @override
+    def _fail(self, lease: Lease, error: Exception) -> None:
+        with self._engine.reading() as read:
+            subscription_id = int(read.session.get_one(QueuedJob, lease.job_id).key)
+        name = type(error).__name__
+        self._finish(lease, _save_failure(subscription_id, CatalogueFailed(Failure.INTERNAL, name)), error=name)
+
+
+def _locked(uow: UnitOfWork, subscription_id: int) -> Subscription | None:
+    return uow.session.get(Subscription, subscription_id, with_for_update=True)
+
+
+def _save_failure(subscription_id: int, error: CatalogueFailed) -> Save:
+    def save(uow: UnitOfWork) -> None:
+        if subscription := _locked(uow, subscription_id):
+            finish_refresh(uow, subscription, error)
+
+    return save

@@ -1,0 +1,92 @@
+"""Finds subscriptions and the states of their tables."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections import defaultdict
+from collections.abc import Collection, Sequence
+from typing import Final, NamedTuple
+
+from sqlalchemy import func, select
+from sqlalchemy.orm import Session
+
+from workflows.data.permissions import Access
+from workflows.data.subscriptions.errors import SubscriptionNotFound
+from workflows.data.subscriptions.models import SubscribedTable, Subscription, TableState
+from workflows.imports.models import ImportState, StoredImport
+from workflows.organization.capacities import holders_of
+from workflows.organization.scope import planner_of
+
+_WITH_PREVIEW: Final = (
+    select(SubscribedTable.subscription_id)
+    .join(StoredImport, StoredImport.id == SubscribedTable.import_id)
+    .where(SubscribedTable.state == TableState.WAITING.value, StoredImport.state == ImportState.PREVIEW.value)
+)
+
+
+class TableStatus(NamedTuple):
+    """A table with its latest import, unless that has expired."""
+
+    table: SubscribedTable
+    stored: StoredImport | None
+
+    @property
+    def state(self) -> TableState:
+        """The table's state, including what has happened in the import flow. An undone import counts as declined."""
+        if self.stored is None or self.stored.is_preview:
+            return TableState(self.table.state)
+        return TableState.CURRENT if self.stored.state == ImportState.APPLIED else TableState.DECLINED
+
+    @property
+    def is_expired(self) -> bool:
+        """Whether the preview was deleted before anyone decided on it."""
+        return self.stored is None and self.state is TableState.WAITING
+
+
+def managed_subscription(session: Session, subscription_id: int, access: Access, *, lock: bool = False) -> Subscription:
+    """Return a subscription that the person manages, or raise `SubscriptionNotFound`."""
+    query = select(Subscription).filter_by(id=min(subscription_id, 2**63 - 1))
+    found = session.scalar(query.with_for_update().execution_options(populate_existing=True) if lock else query)
+    if found is None or not access.may_manage(found.catalogue):
+        raise SubscriptionNotFound
+    return found
+
+
+def subscription_offering(session: Session, import_id: int) -> Subscription | None:
+    """Return the subscription that has downloaded a preview."""
+    offering = _WITH_PREVIEW.where(StoredImport.id == import_id)
+    return session.scalar(select(Subscription).where(Subscription.id.in_(offering)))
+
+
+def list_subscriptions(session: Session, catalogue: str, *, offset: int, limit: int) -> Sequence[Subscription]:
+    """Return one page of subscriptions, starting with those that need attention."""
+    order = Subscription.id.not_in(_WITH_PREVIEW), Subscription.failure == "", Subscription.title, Subscription.id
+    query = select(Subscription).filter_by(catalogue=catalogue).order_by(*order)
+    return session.scalars(query.offset(offset).limit(limit)).all()
+
+
+def count_subscriptions(session: Session, catalogue: str, *, waiting: bool = False) -> int:
+    """Count a catalogue's subscriptions, or only those with changes to review."""
+    query = select(func.count(Subscription.id)).filter_by(catalogue=catalogue)
+    return session.scalar(query.where(Subscription.id.in_(_WITH_PREVIEW)) if waiting else query) or 0
+
+
+def subscribed_datasets(session: Session, catalogue: str, site: str, datasets: Collection[str]) -> set[str]:
+    """Return those of a site's datasets to which a catalogue subscribes."""
+    query = select(Subscription.dataset).filter_by(catalogue=catalogue, site=site)
+    return set(session.scalars(query.where(Subscription.dataset.in_(datasets))))
+
+
+def tables_of(session: Session, *subscription_ids: int) -> defaultdict[int, list[TableStatus]]:
+    """Return the tables of each subscription."""
+    query = select(SubscribedTable, StoredImport).outerjoin(StoredImport, StoredImport.id == SubscribedTable.import_id)
+    query = query.where(SubscribedTable.subscription_id.in_(subscription_ids)).order_by(SubscribedTable.id)
+    found = defaultdict(list)
+    for table, stored in session.execute(query):
+        found[table.subscription_id].append(TableStatus(table, stored))
+    return found
+
+
+def possible_owners(session: Session, catalogue: str, now: dt.datetime) -> list[str]:
+    """Return the ids of the people who manage a catalogue."""
+    return sorted({one.person for one in holders_of(session, planner_of(catalogue), now)})

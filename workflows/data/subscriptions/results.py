@@ -1,0 +1,129 @@
+"""Stores the result of a refresh, schedules the next one and notifies the owner. Callers lock the subscription."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Sequence
+from typing import Final
+
+from sqlalchemy import delete
+
+from engine import UnitOfWork
+from workflows.data.subscriptions.answers import answers_of
+from workflows.data.subscriptions.datasets import Dataset
+from workflows.data.subscriptions.errors import TEMPORARY, CatalogueFailed
+from workflows.data.subscriptions.fetching import FetchedTable
+from workflows.data.subscriptions.models import SubscribedTable, Subscription, TableState
+from workflows.data.subscriptions.queries import possible_owners, tables_of
+from workflows.imports.models import ImportKind, ImportState, StoredImport
+from workflows.imports.store import add_import
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import Notice, notify, overtake
+from workflows.organization.scope import planner_of
+
+RETRY_DELAYS: Final = (dt.timedelta(hours=1), dt.timedelta(hours=6))
+_LONGEST_RETRY_AFTER: Final = dt.timedelta(days=1)
+_SKIPPED_SHOWN: Final = 50
+
+
+def save_refresh(uow: UnitOfWork, subscription: Subscription, dataset: Dataset, found: Sequence[FetchedTable]) -> None:
+    """Store a preview of each table that has new changes. No value is written."""
+    subscription.title, subscription.url, subscription.publisher = dataset.title, dataset.url, dataset.publisher
+    subscription.skipped = "\n".join(dataset.skipped[:_SKIPPED_SHOWN])
+    known = {one.id: one for one in sync_decisions(uow, subscription)}
+    tables = [known.pop(one.table_id or 0, None) or _new_table(uow, subscription, one) for one in found]
+    for removed in known.values():
+        close_preview(uow, removed, TableState.IGNORED)
+        uow.session.delete(removed)
+    has_news = False
+    for table, fetched in zip(tables, found, strict=True):
+        table.resource, table.name = fetched.resource.id, fetched.resource.name
+        table.failure, table.failure_detail = _columns(fetched.error)
+        if fetched.parsed is None or table.state == TableState.IGNORED:
+            continue
+        table.sha256 = fetched.sha256
+        if fetched.fingerprint and fetched.fingerprint == table.fingerprint:
+            continue
+        offered = {one.fingerprint for one in tables if one.state in {TableState.WAITING, TableState.DECLINED}}
+        is_new = fetched.fingerprint not in {"", *offered}  # A copy of another table needs no second review.
+        close_preview(uow, table, TableState.WAITING if is_new else TableState.CURRENT)
+        table.fingerprint, table.answers = fetched.fingerprint, fetched.answers.to_json()
+        if is_new:
+            stored = add_import(uow, ImportKind.DATA, subscription.catalogue, table.name, fetched.parsed)
+            stored.person_id, table.import_id, has_news = subscription.owner_id, stored.id, True
+    finish_refresh(uow, subscription, next((one.error for one in found if one.error), None))
+    if has_news:
+        _notify(uow, subscription, failed=False)
+
+
+def finish_refresh(uow: UnitOfWork, subscription: Subscription, error: CatalogueFailed | None) -> None:
+    """Schedule the next refresh. Retry a temporary failure, and report a lasting one once."""
+    subscription.checked_at, subscription.next_at = uow.now, next_refresh(subscription, uow.now)
+    subscription.failure, subscription.failure_detail = _columns(error)
+    if error is None:
+        subscription.failures, subscription.reported_failure = 0, ""
+        return
+    subscription.failures += 1
+    cause = "temporary" if error.failure in TEMPORARY else error.failure.value
+    if error.failure in TEMPORARY and subscription.failures <= len(RETRY_DELAYS):
+        asked = min(dt.timedelta(seconds=error.retry_after), _LONGEST_RETRY_AFTER)
+        subscription.next_at = uow.now + max(RETRY_DELAYS[subscription.failures - 1], asked)
+    elif subscription.reported_failure != cause:
+        subscription.reported_failure = cause
+        _notify(uow, subscription, failed=True)
+
+
+def next_refresh(subscription: Subscription, last: dt.datetime) -> dt.datetime | None:
+    """Return when the schedule asks for the next refresh."""
+    return last + dt.timedelta(days=subscription.interval_days) if subscription.interval_days else None
+
+
+def sync_decisions(uow: UnitOfWork, subscription: Subscription) -> list[SubscribedTable]:
+    """Copy the owner's decisions and answers from the imports, which expire, and return the tables."""
+    statuses = tables_of(uow.session, subscription.id)[subscription.id]
+    for status in statuses:
+        status.table.state, status.table.answers = status.state.value, answers_of(status).to_json()
+        if status.is_expired:
+            status.table.fingerprint = ""
+    if not subscription.failure and all(one.state is not TableState.WAITING for one in statuses):
+        dismiss_notice(uow, subscription)
+    return [one.table for one in statuses]
+
+
+def close_preview(uow: UnitOfWork, table: SubscribedTable, state: TableState) -> None:
+    """Change a table's state, and delete its import unless that was applied."""
+    if table.import_id is not None:
+        uow.session.execute(delete(StoredImport).filter_by(id=table.import_id, state=ImportState.PREVIEW.value))
+    table.state, table.import_id = state.value, None
+
+
+def dismiss_notice(uow: UnitOfWork, subscription: Subscription) -> None:
+    """Mark the owner's latest notification as read."""
+    overtake(uow.session, [(subscription.owner_id, _notice_key(subscription))], now=uow.now)
+
+
+def _new_table(uow: UnitOfWork, subscription: Subscription, fetched: FetchedTable) -> SubscribedTable:
+    table = SubscribedTable(subscription_id=subscription.id, resource=fetched.resource.id, name=fetched.resource.name)
+    table.state = TableState.CURRENT.value
+    uow.session.add(table)
+    return table
+
+
+def _columns(error: CatalogueFailed | None) -> tuple[str, str]:
+    return (error.failure.value, error.detail) if error else ("", "")
+
+
+def _notice_key(subscription: Subscription) -> str:
+    return f"subscription:{subscription.id}:{subscription.notices}"
+
+
+def _notify(uow: UnitOfWork, subscription: Subscription, *, failed: bool) -> None:
+    """Notify the owner, or the whole planning office if the owner has left it."""
+    dismiss_notice(uow, subscription)
+    subscription.notices += 1
+    office, key = possible_owners(uow.session, subscription.catalogue, uow.now), _notice_key(subscription)
+    facts = {"subscription": subscription.id, "name": subscription.title, "failed": failed}
+    facts |= {"group": planner_of(subscription.catalogue), "as": "concerned"}
+    people = [subscription.owner_id] if subscription.owner_id in office else office
+    notices = [Notice(person_id=one, kind=MessageKind.DATA_SUBSCRIPTION, key=key, facts=facts) for one in people]
+    notify(uow.session, notices, now=uow.now)
