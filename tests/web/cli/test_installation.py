@@ -58,6 +58,8 @@ SPEAK_OF_ONE = {
     "content import": ("{folder}/staff.csv", "--plan", "FY2571-NEW/TH-52"),
     "content reindex": (),
     "content show": ("FY2571-NEW/TH-52",),
+    "data export": (),
+    "data import": ("{folder}/staff.csv", "--province", "TH-52"),
     "db current": (),
     "db downgrade": ("base", "--yes"),
     "deploy": (),

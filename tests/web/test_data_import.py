@@ -1,0 +1,116 @@
+"""The pages that import statistical tables."""
+
+import io
+
+import pytest
+from lxml import html
+from sqlalchemy import update
+
+from engine import Actor
+from tests.support.product import Product
+from tests.unit.workflows.test_data_reader import HOTELS
+from tests.web.test_plan_pages import PLANNER
+from workflows.data.imports import jobs
+from workflows.data.imports.exporting import exported_rows
+from workflows.data.models import Measure
+from workflows.data.permissions import access_of
+
+URL = "/data/import"
+UNNAMED = "อำเภอ,2565,2566\nเกาะคา,100,110\nเถิน,200,210\n"
+
+
+@pytest.fixture
+def product(database_url, tmp_path):
+    product = Product(database_url, tmp_path / "data")
+    yield product
+    product.close()
+
+
+def upload(user, *tables):
+    return user.post(URL, {"file": [(io.BytesIO(one.encode()), f"{n}.csv") for n, one in enumerate(tables)]})
+
+
+def form_of(page, **fields):
+    form = html.fromstring(page.text).xpath("//form[@data-import]")[0]
+    return form.action, dict(form.form_values()) | fields
+
+
+def imported(user, table):
+    url = upload(user, table).location
+    assert user.post(*form_of(user.get(url))).status_code == 303
+    return url
+
+
+def values(product):
+    with product.engine.reading() as read:
+        return [row.value for row in exported_rows(read.session)]
+
+
+def test_a_jump_is_shown_confirmed_and_undone(product):
+    planner = product.browser(PLANNER)
+    imported(planner, HOTELS)
+    url = upload(planner, HOTELS.replace("130", "13000")).location
+    page = planner.get(url)
+    assert html.fromstring(page.text).xpath("string(//*[@data-value])") == "130 → 13,000"
+    assert planner.post(*form_of(page)).status_code == 422
+    planner.post(*form_of(page, confirmed="on"))
+    assert values(product) == [120, 13000]
+
+    assert "โรงแรม" in planner.get(f"{url}/undo").text
+    planner.post(f"{url}/undo", {})
+    assert values(product) == [120, 130]
+
+
+def test_another_source_is_previewed_again_and_replaces_nothing(product):
+    planner = product.browser(PLANNER)
+    imported(planner, HOTELS + "ที่มา: กรม ก")
+    url = upload(planner, HOTELS.replace("130", "131")).location
+    planner.post(*form_of(planner.get(url), source="กรม ข"))
+    page = planner.get(url)
+    assert 'data-outcome="disagrees"' in page.text
+    planner.post(*form_of(page))
+    assert "data-imported" in planner.get(url).text
+    assert values(product) == [120, 130]
+
+
+def test_files_are_imported_together_unless_they_change_a_value_or_have_a_question(product):
+    planner = product.browser(PLANNER)
+    page = upload(planner, HOTELS, HOTELS.replace("130", "131"), HOTELS.replace("โรงแรม", "วัด"), UNNAMED, "")
+    assert "4.csv" in page.text
+    after = planner.get(planner.post(*form_of(page)).location)
+    assert html.fromstring(after.text).xpath("//@data-file") == ["preview", "preview", "applied", "applied"]
+    assert values(product) == [120, 130, 120, 130]
+
+
+def test_a_large_import_is_a_job_that_changes_only_what_was_shown(product, monkeypatch):
+    monkeypatch.setattr(jobs, "MOST_IN_REQUEST", 1)
+    planner = product.browser(PLANNER)
+    first, second = imported(planner, HOTELS), imported(planner, HOTELS.replace("130", "131"))
+    progress = html.fromstring(planner.get(first).text).xpath("//*[progress]/@hx-get")[0]
+    assert "<progress" in planner.get(progress).text
+    assert values(product) == []
+
+    jobs.ImportRunner(product.engine).run_due()
+    assert planner.get(progress).headers["HX-Refresh"] == "true"
+    assert values(product) == [120, 130]
+    page = planner.get(second)
+    assert "data-error-summary" in page.text
+    planner.post(*form_of(page))
+    jobs.ImportRunner(product.engine).run_due()
+    assert values(product) == [120, 131]
+
+
+def test_an_office_imports_only_its_own_measures(product):
+    planner, agency = product.browser(PLANNER), product.browser("demo-th52-agency")
+    assert agency.get(imported(planner, HOTELS)).status_code == 404
+    assert planner.get(f"{URL}?unit=TH-83").status_code == 404
+    url = upload(agency, HOTELS.replace("130", "131")).location
+    assert agency.post(*form_of(agency.get(url))).status_code == 403
+
+    with product.engine.unit_of_work() as uow:
+        (office,) = access_of(uow.session, Actor("demo-th52-agency"), uow.now).offices
+        uow.session.execute(update(Measure).values(owner=office))
+    agency.post(*form_of(agency.get(url)))
+    assert values(product) == [120, 131]
+    agency.post(f"{url}/undo", {})
+    assert values(product) == [120, 130]
