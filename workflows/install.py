@@ -35,6 +35,8 @@ from workflows.content.assignments.submit_parts import hand_in
 from workflows.content.checks.blocking_rules import objections
 from workflows.content.projects.project_index import seal_and_index
 from workflows.content.queries import changed_by
+from workflows.data_requests.expiry_tasks import ExpiryTasks
+from workflows.data_requests.listener import follow_requests
 from workflows.definitions import ORDER, basis_of, bundle, messages, stage_of
 from workflows.deploy_rules.added_roles import added_roles
 from workflows.deploy_rules.added_steps import steps_on_one_way
@@ -183,6 +185,7 @@ def open_engine(
             BatchedMigrations(),
             PartsOfEndedPlans(),
             TasksOfEndedRounds(),
+            ExpiryTasks(),
             *duties,
         ),
         migrate=migrate,
@@ -256,6 +259,7 @@ def open_with(
             leave_parts_of_stopped,
             hand_in,
             follow_owners,
+            follow_requests,
             Progress(working_days=working_days, stage_of=stage_of),
             tell_of_signing,
             expire_requests,

@@ -37,6 +37,7 @@ class Sheet:
     rows: Iterable[Sequence[Value]]
     locked: Collection[int] = ()  # columns, from 0, that a slip of the hand cannot change; there is no password
     offered: Mapping[int, str] = field(default_factory=dict)  # by column, a list's formula; other texts are taken too
+    wide: Collection[int] = ()  # locked columns that stay as wide as their texts
 
 
 def as_csv(sheet: Sheet) -> bytes:
@@ -122,7 +123,7 @@ def _protect(page: WriteOnlyWorksheet, sheet: Sheet) -> Callable[[list[WriteOnly
         column = page.column_dimensions[get_column_letter(at + 1)]
         if at not in sheet.locked:
             column.protection = is_open
-        elif len(sheet.locked) < len(sheet.headings):
+        elif len(sheet.locked) < len(sheet.headings) and at not in sheet.wide:
             column.width = _LOCKED_WIDTH
 
     def lock(cells: list[WriteOnlyCell]) -> list[WriteOnlyCell]:

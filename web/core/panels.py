@@ -10,6 +10,7 @@ from engine import Task
 from web.core.task_slots import Contribution
 from web.task_forms import Option
 from web.task_forms.checks import QUESTIONS
+from web.task_forms.widgets import Widget
 from workflows.plans.values import rows
 
 
@@ -73,6 +74,7 @@ class Panels:
     _references: dict[str, ReferenceFinder] = field(default_factory=dict)
     _proposals: dict[str, Proposal] = field(default_factory=dict)
     _news: dict[tuple[str, str], list[News]] = field(default_factory=dict)
+    _widgets: dict[str, Callable[[Any, Task], Widget | None]] = field(default_factory=dict)
     _row_notes: list[RowNotes] = field(default_factory=list)
 
     def contribute(self, contributor: Contributor, *, order: int) -> None:
@@ -96,6 +98,14 @@ class Panels:
     def add_reference(self, kind: str, finder: ReferenceFinder) -> None:
         """Offer records to form fields with `saanphaen.reference` of this kind."""
         self._references[kind] = finder
+
+    def add_widget(self, kind: str, maker: Callable[[Any, Task], Widget | None]) -> None:
+        """Supply the inputs of form components with `saanphaen.widget` of this kind."""
+        self._widgets[kind] = maker
+
+    def widget(self, reading: Any, task: Task, kind: str) -> Widget | None:
+        """Return a task's widget of a kind, or None if the task has no use for one."""
+        return maker(reading, task) if (maker := self._widgets.get(kind)) else None
 
     def add_proposal(self, kind: str, finder: Proposal) -> None:
         """Say which record of a kind a field proposes, while nobody has chosen one."""

@@ -84,6 +84,7 @@ def _task_form(read: Reading, task: Task, kind: type[TaskLetter]) -> TaskForm:
         evaluate=evaluate,
         today=bangkok_date(read.now),
         references=lambda reference: composition().panels.references(read, task, reference),
+        widgets=lambda widget: composition().panels.widget(read, task, widget),
         days=days_of_task(read, task),
     )
 

@@ -14,7 +14,7 @@ from engine import Task
 from web.approvals.descriptions import HEADINGS
 from web.approvals.forms import CommandForm
 from web.core.composition import Reading, reading, transact
-from web.core.http.request_limits import takes_files
+from web.core.http.request_limits import takes_files, takes_long_form
 from web.core.route_guards import signed_in
 from web.paper_records import closing_order_form, decisions_form, earlier_work_form, task_letter_form
 from web.paper_records.closing_order_form import round_url
@@ -83,6 +83,7 @@ def allow_signatures(cycle: str, unit: str) -> ResponseReturnValue:
 @blueprint.route("/tasks/<task_id>", methods=["GET", "POST"])
 @signed_in
 @takes_files
+@takes_long_form
 def record(cycle: str, unit: str, task_id: str) -> ResponseReturnValue:
     """Record the letter that completes a task."""
     with reading() as read:

@@ -9,8 +9,6 @@ from dataclasses import dataclass
 from functools import partial
 from urllib.parse import quote
 
-from flask_babel import gettext as _
-
 from web.task_forms.answer_checks import Doubter
 from web.task_forms.bound import BoundForm, Control, FormError
 from web.task_forms.checks import Doubt, confirmed, to_confirm
@@ -19,6 +17,7 @@ from web.task_forms.decisions import asked_by, is_said_beside, needed_for, needs
 from web.task_forms.filled_texts import filled_text
 from web.task_forms.for_all import set_for_all
 from web.task_forms.mark_all import mark_all
+from web.task_forms.messages import missing_message, too_many_rows
 from web.task_forms.pasting import Filled, fill_in
 from web.task_forms.read_by_partners import naming_people
 from web.task_forms.reader import read_option
@@ -29,6 +28,7 @@ from web.task_forms.several import answer_several
 from web.task_forms.translation import translated_option
 from web.task_forms.tree import MAX_ROWS, Evaluate, Node, Tree
 from web.task_forms.values import Raw, Wrong, read_value
+from web.task_forms.widgets import WidgetFinder, Widgets, WidgetState
 from workflows.translations.sources import option_texts
 
 References = Callable[[str], Sequence[Option]]
@@ -50,6 +50,7 @@ class _Reading:
     hidden: frozenset[str] = frozenset()
     lookups: dict[str, Lookup] = dataclasses.field(default_factory=dict)
     filled: Mapping[str, Filled] = dataclasses.field(default_factory=dict)
+    widgets: Mapping[str, WidgetState] = dataclasses.field(default_factory=dict)
     options: dict[int, tuple[Option, ...]] = dataclasses.field(default_factory=dict)
     asked: frozenset[str] = frozenset()  # whose answers may be right
     nearest: Mapping[str, dt.date | None] = dataclasses.field(default_factory=dict)
@@ -67,8 +68,10 @@ class TaskForm:
         references: References | None = None,
         records: Mapping[str, Records] | None = None,
         days: Days | None = None,
+        widgets: WidgetFinder | None = None,
     ) -> None:
-        self.schema = schema
+        self._widgets = Widgets(schema, widgets)
+        self.schema = self._widgets.adapt(schema)
         self._evaluate = evaluate
         self._text = partial(filled_text, evaluate)
         self._doubter = Doubter(schema, evaluate, self._text, today, days or Days())
@@ -79,6 +82,7 @@ class TaskForm:
         """Return only what belongs to fields of this form, as it was typed."""
         known = self.schema.names
         lists = tuple(f"v:{quote(e.key, safe='')}:" for e in self.schema.walk() if e.type is FieldType.LIST)
+        lists += self._widgets.prefixes
         return {
             name: list(values)
             for name, values in typed.items()
@@ -137,13 +141,20 @@ class TaskForm:
             reading = self._read(variables, sent)
             reading.filled = {id_: told for id_, told in filled.items() if told.is_done}
             return self._with_errors(reading, {id_: told.message for id_, told in filled.items()})
+        for id_, state in reading.widgets.items():
+            state.widget.submit(state, typed)
+            reading.shown = {**reading.shown, **state.inputs}
+            if state.notice:
+                return self._with_errors(reading, {id_: state.notice})
+            if state.value is not None and id_ not in reading.hidden:
+                reading.values[state.widget.key] = state.value
         outcome = self._outcome(reading)
         wrong = {id_: message for id_, message in reading.wrong.items() if id_ not in reading.hidden}
         for node in reading.tree.walk():
             if node.id in reading.hidden or node.id in wrong or node.row or not node.field.has_value:
                 continue
             if self._is_missing(node, reading, outcome) and not self._in_empty_row(node, reading):
-                wrong[node.id] = _missing_message(node.field)
+                wrong[node.id] = missing_message(node.field)
         searched = {id_ for id_, lookup in reading.lookups.items() if lookup.searched} - reading.hidden
         if searched:
             found = {id_: message for id_, message in wrong.items() if id_ in searched}
@@ -169,10 +180,12 @@ class TaskForm:
                 control.first_input_id,
                 told,
                 searched,
-                control.filled is not None,
+                control.filled is not None or bool(control.widget and control.widget.notice),
                 control.asked,
                 bound.sure_id,
-                has_remarks=bool(control.filled and control.filled.left),
+                has_remarks=bool(
+                    (control.filled and control.filled.left) or (control.widget and control.widget.remarks)
+                ),
             )
             for control, told in bound.said()
         )
@@ -180,6 +193,7 @@ class TaskForm:
 
     def _doubts(self, reading: _Reading) -> Iterator[tuple[str, Doubt]]:
         """Yield the answers about which the form asks, or which it refuses, by node."""
+        yield from ((id_, one.doubt) for id_, one in reading.widgets.items() if one.doubt and id_ not in reading.hidden)
         yield from naming_people(reading.tree, reading.by_node, reading.variables)
         yield from said_twice(reading.tree, reading.by_node, reading.variables)
         for node, scope in reading.tree.in_scope(reading.by_node, {**reading.variables, **reading.values}):
@@ -192,6 +206,7 @@ class TaskForm:
     def _read(self, variables: Mapping[str, object], typed: Raw | None, *, answered: bool = False) -> _Reading:
         tree = Tree(self.schema, evaluate=self._evaluate, variables=variables, typed=typed, answered=answered)
         reading = _Reading(tree, variables, tree.known() if typed is None else typed)
+        reading.widgets = self._widgets.states(typed, variables if answered else None)
         for node in tree.nodes:
             self._read_node(node, reading, reading.values)
         reading.hidden = self._hidden(reading)
@@ -214,7 +229,7 @@ class TaskForm:
             rows = [reading.by_node[child.id] for child in node.children if not self._is_empty_row(child, reading)]
             into[entry.key] = reading.by_node[node.id] = rows
             if not entry.fixed_rows and len(node.children) > MAX_ROWS:
-                reading.wrong[node.id] = _too_many_rows(entry, len(reading.shown.get(f"{entry.name}:row", ())))
+                reading.wrong[node.id] = too_many_rows(entry, len(reading.shown.get(f"{entry.name}:row", ())))
             return
         if entry.has_value:
             try:
@@ -348,6 +363,7 @@ class TaskForm:
             row=node.row,
             base=node.base,
             needed_for=needed_for(entry, choices, lambda choice: self._options(choice, reading)),
+            widget=reading.widgets.get(node.id),
             filled=reading.filled.get(node.id),
             asked=node.id in reading.asked,
             nearest=reading.nearest.get(node.id),
@@ -370,20 +386,3 @@ class TaskForm:
         """Return a search in which nothing has been typed, as in a row that the browser copies."""
         records = self._records.get(entry.search) if entry.type is FieldType.SEARCH else None
         return Lookup(records) if records else None
-
-
-def _too_many_rows(entry: Field, count: int) -> str:
-    facts = {"label": entry.label, "count": f"{count:,}", "limit": f"{MAX_ROWS:,}"}
-    return str(_("“%(label)s” has %(count)s rows, but the limit is %(limit)s. Remove or combine some.", **facts))
-
-
-def _missing_message(entry: Field) -> str:
-    if entry.outcome:
-        return str(_("Choose a decision."))
-    if entry.is_declaration:
-        return str(_("Answer yes or no: “%(label)s”.", label=entry.label))
-    if entry.type is FieldType.CHECKBOX:
-        return str(_("Tick “%(label)s” to continue.", label=entry.label))
-    if entry.type in {FieldType.RADIO, FieldType.SELECT, FieldType.CHECKLIST, FieldType.REFERENCE, FieldType.SEARCH}:
-        return str(_("Choose %(label)s.", label=entry.label))
-    return str(_("Enter %(label)s.", label=entry.label))

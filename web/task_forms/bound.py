@@ -16,6 +16,7 @@ from web.task_forms.pasting import Filled
 from web.task_forms.records import Lookup
 from web.task_forms.schema import CHOSEN, Field, FieldType, FormSchema, Option
 from web.task_forms.several import TICKED, common_fields
+from web.task_forms.widgets import WidgetState
 from web.text.names import translated
 from workflows.plans.states import ASKS_FOR
 
@@ -57,6 +58,7 @@ class Control:
     children: tuple[Control, ...] = ()
     blank: Control | None = None  # of a list to which rows may be added: a row to copy
     lookup: Lookup | None = None  # of a search
+    widget: WidgetState | None = None
     filled: Filled | None = None  # of a list into which lines were just pasted
     asked: bool = False  # the error is a question: the answer may be right
     about_record: bool = False  # the error is about the record that is chosen in another field

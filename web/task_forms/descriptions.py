@@ -41,6 +41,8 @@ def _lines(bound: BoundForm, *, recorded: bool) -> list[tuple[Control, str, str]
     }
     read_only = {id(child) for control in bound.walk() if _only_shows(control) for child in control.walk()}
     for control in bound.walk():
+        if state := control.widget:
+            lines += [(control, label, said) for label, said in state.widget.lines(state)]
         if control.field.type in _SILENT or id(control) in read_only:
             continue
         row = rows.get(id(control))

@@ -103,6 +103,7 @@ class _Reader:
             options_expression=_text(component, "valuesExpression"),
             reference=_text(own, "reference"),
             search=_text(own, "search"),
+            widget=_text(own, "widget") if kind is FieldType.TEXT else "",
             default=component.get("defaultValue"),
             readonly=component.get("disabled") is True or component.get("readonly") is True,
             prefix=_text(look, "prefixAdorner"),

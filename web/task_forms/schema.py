@@ -92,6 +92,7 @@ class Field:
     options_expression: str = ""
     reference: str = ""  # kind of record to choose from
     search: str = ""  # kind of record to search among
+    widget: str = ""  # of a text: the kind of widget that takes its place, with the text as its label
     default: object = None
     readonly: bool = False
     prefix: str = ""

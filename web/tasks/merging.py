@@ -5,6 +5,7 @@ from __future__ import annotations
 import hashlib
 import json
 from collections import defaultdict
+from collections.abc import Sequence
 from typing import Final
 
 from web.task_forms import BoundForm
@@ -23,7 +24,10 @@ def base_of(typed: Typed) -> str:
 def base_of_form(form: BoundForm | None) -> str:
     """Return what a page carries of the answers that its form shows."""
     asked = (one for one in (form.walk() if form else ()) if not (one.row or one.field.shown))
-    return base_of({name: one.shown.get(name, ()) for one in asked for name in one.field.names()})
+    inputs: dict[str, Sequence[str]] = {}
+    for one in asked:
+        inputs |= one.widget.inputs if one.widget else {name: one.shown.get(name, ()) for name in one.field.names()}
+    return base_of(inputs)
 
 
 def merged(base: str, mine: Typed, theirs: Typed, *, mine_wins: bool) -> Inputs:

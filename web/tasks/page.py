@@ -153,6 +153,7 @@ def read_form(read: Reading, task: Task, *, for_page: bool = True) -> TaskForm |
         evaluate=evaluate,
         today=bangkok_date(read.now),
         references=lambda kind: panels.references(read, task, kind),
+        widgets=lambda kind: panels.widget(read, task, kind),
         days=days_of_task(read, task),
     )
 

@@ -23,6 +23,8 @@ PART_OF_A_PLAN: Final = "plan-part"
 """The process that begins when the writers of a plan give a part of it to an office."""
 ANSWERS_OF_AN_OFFICE: Final = "opinion-answers"
 """That which begins when they give it opinions to answer."""
+DATA_UPDATE: Final = "data-update"
+"""The process that asks an office for new values of its expired measures."""
 REGISTRATION: Final = "plan-registration"
 """The process that holds the audit trail of a registered plan."""
 _AREAS: Final = (UnitKind.PROVINCE, UnitKind.CLUSTER, UnitKind.REGION)
@@ -71,7 +73,7 @@ def fixed_to_a_unit(task: Element) -> bool:
 
 def stands_alone(process: Process) -> bool:
     """Tell whether people start a process: it is none of planning, its work needs no plan, it has a plain start."""
-    needs_plan = process.id in {*PLANNING, PART_OF_A_PLAN, ANSWERS_OF_AN_OFFICE, REGISTRATION} or any(
+    needs_plan = process.id in {*PLANNING, PART_OF_A_PLAN, ANSWERS_OF_AN_OFFICE, DATA_UPDATE, REGISTRATION} or any(
         map(_is_work_on_plans, process.elements.values())
     )
     return not needs_plan and bool(_starts(process))

@@ -70,6 +70,7 @@ def test_the_list_names_every_measure() -> None:
         "decision",
         "lists",
         "opinions",
+        "data-grid",
         "content",
     }
 

@@ -1,0 +1,101 @@
+"""Expired measures become one task for each office, which asks for the periods that they lack."""
+
+import pytest
+
+from engine import SYSTEM
+from tests.support.data_requests import PLANNER, UNIT, Province
+from tests.support.product import Product
+from workflows.data.measures import Description, add_measure
+from workflows.data_requests import grid
+from workflows.data_requests.models import DataRequest
+from workflows.notifications import models as notifications
+from workflows.organization.offices import add_office
+from workflows.organization.roles import UnitKind
+
+
+@pytest.fixture
+def province(database_url, tmp_path):
+    product = Product(database_url, tmp_path / "files")
+    yield Province(product)
+    product.close()
+
+
+def asked(province):
+    return {row["series"]: row["periods"] for row in province.rows(DataRequest.id, DataRequest.rows)[-1][1]}
+
+
+def test_one_task_follows_the_expired_measures_and_closes_itself(province):
+    (task,) = province.fill().expiry_tasks()
+    assert task.candidate_groups == (province.agency,)
+    province.add("ขยะ", {"2020": 7}, owner=province.office)
+    province.add("ผลผลิตข้าว", {"2025": 51})
+    assert [one.id for one in province.expiry_tasks()] == [task.id]
+    assert list(asked(province)) == [1, 3]
+
+    province.add("ผลผลิตลำไย", {"2025": 1100})
+    province.edit(3, discontinued=True)
+    assert province.expiry_tasks() == []
+    assert province.engine.task(task.id).state == "cancelled"
+
+
+def test_an_overdue_task_is_escalated(province):
+    (task,) = province.fill().expiry_tasks()
+    assert (task.due_at - task.created_at).days >= 15
+    assert len(province.expiry_tasks(after_days=60)) == 1
+    assert ("escalation",) in province.rows(notifications.Notification.kind)
+
+
+def test_the_planner_stands_in_for_a_new_owner_without_people(province):
+    province.fill().expiry_tasks()
+    with province.engine.unit_of_work() as uow:
+        office = add_office(uow.session, UNIT, kind=UnitKind.AGENCY, name_th="สำนักงานที่ยังไม่มีผู้ใช้").code
+    province.edit(1, owner=office)
+    province.edit(2, owner=office)
+    (task,) = province.expiry_tasks()
+    assert task.candidate_groups == (PLANNER,)
+    province.answer(task, rest="unchanged")
+    assert province.numbers(2)["2025"] == 50
+    assert province.expiry_tasks(after_days=40) == []
+
+
+@pytest.mark.parametrize(("answer", "quiet_days"), [("expected on {day}", 50 + 30), ("", 30), ("-", 180)])
+def test_an_answer_without_numbers_postpones_the_next_task(province, answer, quiet_days):
+    (task,) = province.fill().expiry_tasks()
+    province.answer(task, rest=answer.format(day=province.product.day(50)))
+    assert province.expiry_tasks(after_days=quiet_days) == []
+    assert len(province.expiry_tasks(after_days=1)) == 1
+
+
+def test_a_plans_request_replaces_the_task_until_the_collection_closes(province):
+    province.start()
+    assert len(province.fill().expiry_tasks()) == 1
+    province.ask()
+    assert province.expiry_tasks() == []
+    province.product.act(province.key, "close_collection", {})
+    assert len(province.expiry_tasks(after_days=8)) == 1
+
+
+def test_the_grid_follows_the_survey_years_and_stays_in_the_province(province):
+    for area in (UNIT, "5101", "TH-52", "5201", "TH"):
+        province.add("รายได้", {"2017": 1, "2019": 2}, area=area)
+    province.add("รายได้", {"2021": None}, missing="not_collected")
+    province.expiry_tasks()
+    assert asked(province) == {1: ["2023", "2025"], 2: ["2021", "2023", "2025"]}
+
+
+def test_a_large_grid_keeps_every_measure_and_the_recent_periods(province, monkeypatch):
+    monkeypatch.setattr(grid, "MAX_ROWS", 2)
+    monkeypatch.setattr(grid, "MAX_CELLS", 3)
+    province.fill().add("ผลผลิตลำไย", {"2023": 1}, area="5101")
+    province.expiry_tasks()
+    assert asked(province) == {1: ["2025"], 2: ["2025"]}
+    assert province.rows(DataRequest.omitted) == [(4,)]
+
+
+def test_a_measure_without_values_gets_its_first_one(province):
+    province.start()
+    with province.engine.unit_of_work() as uow:
+        new = Description("ฝาย", "แห่ง", owner=province.office, period_kind="fiscal_year")
+        add_measure(uow.session, UNIT, new, actor=SYSTEM, now=uow.now)
+    province.answer(province.ask(), rest="12 แห่ง")
+    assert list(province.numbers(1).values()) == [12]

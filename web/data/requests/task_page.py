@@ -1,0 +1,48 @@
+"""What data requests add to the pages of tasks."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from engine import Task
+from web.core.composition import Reading, present_user
+from web.core.panels import Panels
+from web.core.task_slots import Contribution
+from web.data.catalogues import current_access
+from web.data.requests.choice_widget import ChoiceWidget
+from web.data.requests.grid_widget import GridWidget
+from workflows.data_requests.listener import PLANNING
+from workflows.data_requests.queries import request_of_task, requests_of_plan
+from workflows.plans.editions.documents import find_document
+
+_USE_ANSWERS: Final = {("provincial-plan", "close_collection"), ("provincial-plan", "analysis")}
+
+
+def install_panels(panels: Panels) -> None:
+    """Register the two widgets and the summary of the answers."""
+    panels.add_widget("measure_choice", _choice)
+    panels.add_widget("data_grid", _grid)
+    panels.contribute(_summary, order=10)
+
+
+def _choice(read: Reading, task: Task) -> ChoiceWidget | None:
+    is_planning = (task.process_id, task.element_id) == PLANNING
+    document = find_document(read.session, task.business_key or "") if is_planning else None
+    return ChoiceWidget(read, document.unit) if document and current_access().may_read(document.unit) else None
+
+
+def _grid(read: Reading, task: Task) -> GridWidget | None:
+    request, user = request_of_task(read.session, task.id), present_user()
+    if request is None:
+        return None
+    may_see = current_access().may_read(request.catalogue) or task.is_offered_to(user.person_id, user.actor.groups)
+    return GridWidget(read, request) if may_see else None
+
+
+def _summary(read: Reading, task: Task) -> Contribution | None:
+    if (task.process_id, task.element_id) not in _USE_ANSWERS:
+        return None
+    requests = requests_of_plan(read.session, task.business_key or "")
+    if not requests or not current_access().may_read(requests[0][0].catalogue):
+        return None
+    return Contribution("data/requests/slots/answers.html", {"requests": requests})

@@ -1,0 +1,67 @@
+"""The list of data requests, what came back for one of them, and its workbook."""
+
+from __future__ import annotations
+
+from flask import Blueprint, Response, abort, render_template, request
+from flask_babel import gettext as _
+
+from web.core.composition import Reading, present_user, reading
+from web.core.http.downloads import download
+from web.core.route_guards import signed_in
+from web.core.visibility import opens_task
+from web.data import words
+from web.data.catalogues import current_access, current_catalogue
+from web.data.requests.tables import sheets_of, tables_of
+from workflows.data_requests.answers import Answer
+from workflows.data_requests.grid import load_grid
+from workflows.data_requests.models import DataRequest
+from workflows.data_requests.queries import PAGE_SIZE, readable_request, recent_requests
+from workflows.files.kinds import XLSX
+from workflows.organization.units import get_unit
+from workflows.spreadsheets import as_workbook
+
+blueprint = Blueprint("data_requests", __name__, url_prefix="/data/requests")
+
+
+@blueprint.get("")
+@signed_in
+def index() -> str:
+    """List the requests of a catalogue, newest first."""
+    with reading() as read:
+        unit = current_catalogue(read)
+        found = recent_requests(read.session, unit, request.args.get("before", 0, type=int))
+        before = found[PAGE_SIZE - 1][0].id if len(found) > PAGE_SIZE else None
+        return render_template("data/requests/index.html", unit=unit, requests=found[:PAGE_SIZE], before=before)
+
+
+@blueprint.get("/<int:request_id>")
+@signed_in
+def show(request_id: int) -> str:
+    """Show what came back and what is missing."""
+    with reading() as read:
+        asked = _visible(read, request_id)
+        is_open = asked.closed_at is None and asked.task_id is not None
+        return render_template(
+            "data/requests/show.html",
+            asked=asked,
+            office=get_unit(read.session, asked.office).name_th,
+            tables=tables_of(load_grid(read.session, asked)),
+            answers={key: words.value_text(*Answer.stored(text)) for key, text in asked.answers.items()},
+            may_record=is_open and asked.plan_key and current_access().may_manage(asked.catalogue),
+            opens_task=is_open and opens_task(read, present_user(), asked.task_id or ""),
+        )
+
+
+@blueprint.get("/<int:request_id>/grid.xlsx")
+@signed_in
+def workbook(request_id: int) -> Response:
+    """Download the empty grid, to be filled in and loaded into the task."""
+    with reading() as read:
+        asked = _visible(read, request_id)
+        content = as_workbook(sheets_of(tables_of(load_grid(read.session, asked))))
+        name = f"{_('Requested figures')} {get_unit(read.session, asked.office).name_th}.xlsx"
+    return download(content, name, XLSX, ascii_name=f"data-request-{request_id}.xlsx")
+
+
+def _visible(read: Reading, request_id: int) -> DataRequest:
+    return readable_request(read.session, request_id, current_access()) or abort(404)

@@ -1,0 +1,72 @@
+// The grid of a data request: Enter and the arrow keys move between cells, and copied cells are pasted as a block.
+
+const CELL = ".figure-grid input";
+const FIRST_ANSWER = { page: 2, workbook: 5 }; // the column of the first period
+const NOT_ASKED = "·";
+
+export function startFigureGrids() {
+  document.addEventListener("keydown", (event) => {
+    if (event.key === "Enter" && event.target.matches?.("form:has([data-figures]) input:not([type=file])")) {
+      event.preventDefault(); // it would press "Load the file"
+    }
+    if (!event.target.matches?.(CELL) || event.isComposing || event.altKey || event.ctrlKey || event.metaKey) return;
+    const next = neighbour(event);
+    if (!next) return;
+    event.preventDefault();
+    next.focus();
+    next.select();
+  });
+
+  document.addEventListener("paste", (event) => {
+    if (!event.target.matches?.(CELL)) return;
+    const text = event.clipboardData.getData("text/plain").replace(/\r?\n$/, "");
+    if (!/[\t\n]/.test(text)) return;
+    event.preventDefault();
+    const placed = place(linesOf(text), event.target.closest("td")).filter(([, value]) => value && value !== NOT_ASKED);
+    const notice = event.target.closest("[data-figures]").querySelector("[data-paste-refused]");
+    notice.hidden = placed.every(([input]) => input);
+    if (!notice.hidden) return notice.scrollIntoView({ block: "center" });
+    for (const [input, value] of placed) input.value = value;
+    event.target.dispatchEvent(new Event("input", { bubbles: true }));
+  });
+
+  document.addEventListener("change", ({ target }) => {
+    if (target.name === "figures_file" && target.files.length > 0) target.form.requestSubmit(target.form.elements.figures_load);
+  });
+}
+
+function neighbour({ key, shiftKey, target }) {
+  const cell = target.closest("td");
+  const down = key === "Enter" ? (shiftKey ? -1 : 1) : { ArrowDown: 1, ArrowUp: -1 }[key];
+  if (down) {
+    const column = [...cell.closest("tbody").rows].map((row) => inputAt(row, cell.cellIndex)).filter(Boolean);
+    return column[column.indexOf(target) + down];
+  }
+  const right = key === "ArrowRight" && target.selectionEnd === target.value.length;
+  const left = key === "ArrowLeft" && target.selectionStart === 0;
+  if (shiftKey || !(right || left)) return null;
+  const row = [...cell.parentElement.querySelectorAll("input")];
+  return row[row.indexOf(target) + (right ? 1 : -1)];
+}
+
+// Excel quotes a cell that contains a line break.
+function linesOf(text) {
+  const flat = text.replace(/(^|[\t\n])"((?:[^"\t]|"")*)"(?=[\t\r\n]|$)/g, (_all, before, cell) => before + cell.replace(/\s+/g, " "));
+  return flat.split(/\r?\n/).map((line) => line.split("\t").map((cell) => cell.trim()));
+}
+
+// Returns pairs of input and text. Whole rows of the workbook go to the row with their code.
+function place(lines, cell) {
+  const rows = [...cell.closest("tbody").rows];
+  const byCode = new Map(rows.map((row) => [row.dataset.code, row]));
+  const fill = (row, column, texts) => texts.map((text, at) => [inputAt(row, column + at), text]);
+  if (!lines.some(([code]) => byCode.has(code))) {
+    return lines.flatMap((texts, at) => fill(rows[cell.parentElement.sectionRowIndex + at], cell.cellIndex, texts));
+  }
+  const withoutHeadings = lines.filter((texts) => !texts[FIRST_ANSWER.workbook]?.endsWith("]"));
+  return withoutHeadings.flatMap((texts) => fill(byCode.get(texts[0]), FIRST_ANSWER.page, texts.slice(FIRST_ANSWER.workbook)));
+}
+
+function inputAt(row, column) {
+  return row?.cells[column]?.querySelector("input");
+}

@@ -1,0 +1,1 @@
+"""Asks offices for values, in a plan's data request or when a value expires."""

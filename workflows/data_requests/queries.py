@@ -1,0 +1,42 @@
+"""Finds data requests, and decides who may read them."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.data.permissions import Access
+from workflows.data_requests.models import DataRequest
+from workflows.organization.models import Unit
+
+PAGE_SIZE: Final = 50
+_MAX_OFFICES: Final = 2_000
+_WITH_NAME: Final = select(DataRequest, Unit.name_th).join(Unit, Unit.code == DataRequest.office)
+
+
+def request_of_task(session: Session, task_id: str) -> DataRequest | None:
+    """Return the request that a task answers."""
+    return session.scalar(select(DataRequest).filter_by(task_id=task_id))
+
+
+def readable_request(session: Session, request_id: int, access: Access) -> DataRequest | None:
+    """Return a request to someone who reads its catalogue, where its answers are stored too."""
+    request = session.get(DataRequest, request_id) if 0 < request_id < 2**63 else None
+    return request if request is not None and access.may_read(request.catalogue) else None
+
+
+def requests_of_plan(session: Session, plan_key: str) -> Sequence[tuple[DataRequest, str]]:
+    """Return the requests of a plan with the names of their offices."""
+    query = _WITH_NAME.where(DataRequest.plan_key == plan_key, DataRequest.task_id.is_not(None))
+    return [(one, name) for one, name in session.execute(query.order_by(Unit.name_order).limit(_MAX_OFFICES))]
+
+
+def recent_requests(session: Session, catalogue: str, before: int = 0) -> Sequence[tuple[DataRequest, str]]:
+    """Return a page of requests with the names of their offices, newest first, and one more if a page follows."""
+    query = _WITH_NAME.where(DataRequest.catalogue == catalogue, DataRequest.task_id.is_not(None))
+    if 0 < before < 2**63:
+        query = query.where(DataRequest.id < before)
+    return [(one, name) for one, name in session.execute(query.order_by(DataRequest.id.desc()).limit(PAGE_SIZE + 1))]
