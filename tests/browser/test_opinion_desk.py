@@ -125,7 +125,7 @@ def test_outcomes_differ_in_colour_icon_and_words_in_both_themes(product, addres
                 assert differ(".disposition{}", f"one => {read}"), (theme, path, read)
             assert violations(desk) == []
             assert desk.evaluate(CONTRAST) == desk.locator(".disposition").count()
-        assert differ("{} .bar", "one => getComputedStyle(one).fill")
+        assert differ("{} .chart-bar", "one => getComputedStyle(one).fill")
     look(desk, "public-outcomes")
 
 

@@ -132,6 +132,10 @@ def test_nothing_is_lost_of_what_two_write(prepared: Path, tmp_path: Path, desk:
         desk.click(f"#part-{days} a")  # it is saved before the page is left
         expect(desk.locator("[id='targets.2028']")).to_have_value("62")
         phone.goto(desk.url)
-        assert [one.get_attribute("x") for one in phone.locator(".is-year").all()][1:3] == ["21.4%", "64.3%"]
+        years = {
+            one.text_content(): float(one.get_attribute("x"))
+            for one in phone.locator("svg:first-child > .chart-period").all()
+        }
+        assert years["2571"] - years["2568"] == pytest.approx(1.5 * (years["2573"] - years["2571"]), abs=1)
         look(phone, "writing-indicator")
     product.close()

@@ -12,6 +12,7 @@ from lxml.html import fromstring
 from sqlalchemy import select
 
 from tests.support.bpmn import process
+from tests.support.charts import map_classes
 from tests.support.product import Product
 from tests.support.web import Browser
 from workflows.clocks.models import Clock
@@ -167,8 +168,8 @@ def test_the_map_and_the_rates_say_in_a_table_what_they_draw(product: Product) -
 
     country, rates = desk.get("/deadlines/map").text, words(desk.get("/deadlines/rates").text)
 
-    assert len(re.findall(r"provinces-\w+.svg#", country)) == 77
-    assert re.search(r'#lampang" class="map-month"', country)
+    assert country.count("data-area=") == 77
+    assert map_classes(country)["TH-52"] == "ไม่เกินหนึ่งเดือน"
     assert re.search("ลำปาง 1[01] 1 \\d", words(country))
     assert "ลำปาง" in rates
 

@@ -223,7 +223,7 @@ def test_projects_are_found_and_mapped_in_the_sealed_editions_that_one_reads(dra
         edition = last_edition(uow.session, get_document(uow.session, key))
         seal(uow.session, edition, EditionState.DECIDED, now=uow.now)
     mapped = drafting.browser(drafting.holder("cluster_office@NU1").actor.id).get("/projects/map")
-    shades = sorted(html.fromstring(mapped.text).xpath("//figure//use/@class"))
+    shades = sorted(html.fromstring(mapped.text).xpath("//figure//path/@class"))
     assert shades == ["shade-0", "shade-0", "shade-1", "shade-4"]
     assert said(mapped, "//*[@data-areas]/tbody/tr") == ["ลำปาง 4 11,550,000", "เชียงใหม่ 1 0"]
 

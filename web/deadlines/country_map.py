@@ -2,34 +2,23 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Mapping
-from dataclasses import dataclass
 
 from flask import render_template, request, url_for
+from flask_babel import gettext as _
 
 from web.core.composition import reading
-from web.core.preferences import select_locale
 from web.core.route_guards import signed_in
 from web.deadlines.filters import Asked, days_off_of, own_extent
 from web.deadlines.views import blueprint, choices, place_name, place_title
 from web.text.areas import cluster_name, region_name
-from workflows.deadlines import Extent, Place, Row, deadline_board
-from workflows.organization.geography import provinces
+from web.text.formatting import came_late_words
+from workflows.charts import Area, AreaMap, Category
+from workflows.deadlines import Extent, Row, deadline_board
 from workflows.organization.roles import UnitKind
 
 WEEK, MONTH = 5, 22
 """Working days from which a province is late by more than a week, and by more than a month."""
-
-
-@dataclass(frozen=True, slots=True)
-class Shape:
-    """One province on the map; the outline is named in the drawing."""
-
-    outline: str
-    kind: str
-    title: str
-    url: str
 
 
 @blueprint.get("/map")
@@ -48,11 +37,10 @@ def country() -> str:
             "deadlines/country.html",
             asked=asked,
             choices=choices(whole, asked),
-            shapes=[_shape(code, extent, rows) for code in provinces()],
+            lateness=_map(extent, rows),
             rows=listed,
             late=[row for row in listed if row.own_late],
             came_late=sum(1 for row in listed if row.came_late and not row.own_late),
-            kind_of=kind_of,
             place_name=place_name,
             place_title=place_title,
             cluster_name=cluster_name,
@@ -71,19 +59,24 @@ def kind_of(row: Row | None) -> str:
     return "month" if row.worst <= MONTH else "longer"
 
 
-def outline_of(code: str) -> str:
-    """Return what the drawing calls a province."""
-    return re.sub(r"[^a-z]", "", provinces()[code].name_en.lower())
-
-
-def _shape(code: str, extent: Extent, rows: Mapping[str, Row]) -> Shape:
-    province = provinces()[code]
-    outline = outline_of(code)
-    name = province.name_en if select_locale() == "en" else province.name_th
-    if not _is_inside(code, extent.places):
-        return Shape(outline, "outside", name, "")
-    return Shape(outline, kind_of(rows.get(code)), name, url_for("deadlines.index", unit=code, _anchor="work"))
-
-
-def _is_inside(code: str, places: tuple[Place, ...]) -> bool:
-    return any(place.code == code for place in places)
+def _map(extent: Extent, rows: Mapping[str, Row]) -> AreaMap:
+    categories = (
+        Category("on-time", _("nothing late"), 1, "brand"),
+        Category("came-late", came_late_words(0), 1, "due"),
+        Category("week", _("up to a week"), 2, "late"),
+        Category("month", _("up to a month"), 3, "late"),
+        Category("longer", _("more than a month"), 4, "late"),
+        Category("none", _("no active deadlines"), 0, "edge"),
+    )
+    areas = tuple(
+        Area(
+            place.code,
+            place_name(place),
+            None,
+            url=url_for("deadlines.index", unit=place.code, _anchor="work"),
+            category=kind_of(rows.get(place.code)),
+        )
+        for place in extent.places
+        if place.kind is UnitKind.PROVINCE
+    )
+    return AreaMap(_("Map of Thailand's provinces; the table has the same data"), areas, categories=categories)

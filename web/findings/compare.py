@@ -126,7 +126,7 @@ def _all(read: Reading, document: Document, file: PlanFile, earlier: Earlier, wr
         "part": part,
         "counts": Counter(one.act for one in compared.changes),
         "proposed": proposal(compared, composition().settings),
-        "by_project": money_moved.drawn(money_moved.by_project(compared, Opened(compared.new, file.id))),
-        "by_year": money_moved.drawn(money_moved.by_year(compared)),
+        "by_project": money_moved.by_project(compared, Opened(compared.new, file.id)),
+        "by_year": money_moved.by_year(compared),
         "texts": partial(redlines, compared.old, compared.new) if "whole" in request.args else None,
     }

@@ -1,8 +1,7 @@
-"""The money of two contents as old, new and difference, with the bar that draws each difference."""
+"""The money of two contents as old, new and difference."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from typing import Final, NamedTuple
 
 from flask_babel import gettext as _
@@ -17,7 +16,6 @@ from workflows.content.kinds import Project
 from workflows.content.working_copy import Act
 
 _MOST_PROJECTS: Final = 10
-_THINNEST: Final = 0.01
 
 
 class Row(NamedTuple):
@@ -64,15 +62,3 @@ def by_year(compared: Compared) -> list[Row]:
     old, new = compared.years
     rows = [Row(year_words(year), old.get(year), new.get(year)) for year in sorted({*old, *new})]
     return rows if any(one.more for one in rows) else []
-
-
-def drawn(rows: Sequence[Row]) -> tuple[float, list[tuple[Row, float, float]]]:
-    """Return where nought stands, and each row with where its bar begins and how wide it is, in per cent."""
-    least, most = min([0, *(one.more for one in rows)]), max([0, *(one.more for one in rows)])
-    span = most - least or 1
-    nought = 1 + 98 * -least / span
-    widths = [98 * max(abs(one.more) / span, _THINNEST) if one.more else 0 for one in rows]
-    return round(nought, 1), [
-        (one, round(nought - width * (one.more < 0), 1), round(width, 1))
-        for one, width in zip(rows, widths, strict=True)
-    ]

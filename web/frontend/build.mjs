@@ -109,33 +109,8 @@ const symbols = readFileSync(join(here, "src/icons.txt"), "utf8").split(/\s+/).f
 });
 writeHashed("icons.svg", `<svg xmlns="http://www.w3.org/2000/svg" fill="currentColor">${symbols.join("")}</svg>\n`);
 
-// The provinces for the map, each by its English name in small letters, on a grid of a fifth of a unit: finer than any
-// screen shows it. Steps are taken between rounded places, so that neighbours keep their common border.
-const GRID = 5;
-function onGrid(path) {
-  const place = (value) => Math.round(value * GRID);
-  let [x, y] = [0, 0];
-  return path.split("z").map((ring) => ring.trim()).filter(Boolean).map((ring) => {
-    const steps = ring.replace(/^m\s*/, "").split(/\s+/).map((step) => step.split(",").map(Number));
-    [x, y] = [x + steps[0][0], y + steps[0][1]];
-    let [atX, atY, toX, toY] = [place(x), place(y), x, y];
-    const drawn = [`M${atX} ${atY}l`];
-    for (const [dx, dy] of steps.slice(1)) {
-      [toX, toY] = [toX + dx, toY + dy];
-      const [nextX, nextY] = [place(toX), place(toY)];
-      if (nextX === atX && nextY === atY) continue;
-      drawn.push(`${nextX - atX} ${nextY - atY}`);
-      [atX, atY] = [nextX, nextY];
-    }
-    return drawn.length > 3 ? `${drawn[0]}${drawn.slice(1).join(" ").replaceAll(" -", "-")}z` : "";
-  }).join("");
-}
-const country = JSON.parse(readFileSync(join(modules, "@svg-maps/thailand/index.js"), "utf8").replace(/^export default|;?\s*$/g, ""));
-const outlines = country.locations.map(({ name, path }) => `<path id="${name.toLowerCase().replace(/[^a-z]/g, "")}" d="${onGrid(path)}"/>`);
-writeHashed("provinces.svg", `<svg xmlns="http://www.w3.org/2000/svg"><defs>${outlines.join("")}</defs></svg>\n`);
-
 // What is shipped in the bundles, with the licence text of each package.
-const shipped = new Set(["@fontsource/sarabun", "@svg-maps/thailand", "bootstrap", "bootstrap-icons"]);
+const shipped = new Set(["@fontsource/sarabun", "bootstrap", "bootstrap-icons"]);
 for (const input of Object.keys(result.metafile.inputs)) {
   const match = input.match(/node_modules\/((?:@[^/]+\/)?[^/]+)\//g)?.at(-1);
   if (match) shipped.add(match.slice("node_modules/".length, -1));

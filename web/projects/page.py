@@ -12,10 +12,11 @@ from flask_babel import lazy_gettext as _l
 
 from web.plans.content_words import name_of
 from web.projects.fields import AS_TYPED, CODES, LINKED, SERVED, SET, place_line
-from web.projects.maps import Drawing, Mark, drawing, lies_in, point_of, seat_of
+from web.projects.maps import Drawing, Mark, drawing, lies_in, seat_of
 from web.text.areas import area_name
 from web.text.content import KINDS, SCHEMES, field_title, value_words
 from web.text.lists import baht
+from workflows.charts.geometry import point_of
 from workflows.content.kinds import BODIES, Activity, Indicator, Project
 from workflows.content.merging import Clash
 from workflows.content.tree import Content, Item

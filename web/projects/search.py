@@ -19,8 +19,9 @@ from web.core.visibility import sight
 from web.plans.workspace import place_of
 from web.projects.blueprint import sealed
 from web.projects.choices import districts_of, read_amount
-from web.projects.maps import Drawing, Mark, drawing, middle_of, point_of, seat_of
+from web.projects.maps import Drawing, Mark, drawing, middle_of, seat_of
 from web.text.areas import area_name
+from workflows.charts.geometry import point_of
 from workflows.content.models import SealedProject
 from workflows.content.projects.project_search import MOST_POINTS, Search, Source, Tally, Wish, not_indexed, searched_by
 from workflows.lists.values.amounts import says_nothing

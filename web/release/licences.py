@@ -66,7 +66,11 @@ READ_IN_THE_TEXT: Final[Mapping[str, str]] = {
     "waitress": "ZPL-2.1",
 }
 COPIED: Final[Mapping[str, str]] = {
-    "CC-BY-4.0": "Rounded coordinates of district seats, from [GeoNames](https://www.geonames.org).",
+    "CC-BY-4.0": (
+        "Rounded coordinates of district seats, from [GeoNames](https://www.geonames.org). "
+        "Simplified province outlines, from `@svg-maps/thailand` 2.0.0 by Tae Noppakun Wongsrinoppakun, based on "
+        "[MapSVG](https://mapsvg.com)."
+    ),
     "CC0-1.0": "A Thai word list, from `words_th.txt` in PyThaiNLP 5.4.1, with long compound words removed.",
     "OFL-1.1": "The Sarabun font, used in printed forms.",
 }

@@ -73,7 +73,9 @@ def progress_figure(chart: Progress, words: Words) -> Figure:
     if chart.value is not None:
         parts.append(_bar(chart.value, low, high, y=6, height=12, fill=paint("brand")))
         gap = chart.value - chart.target if chart.lower_is_better else chart.target - chart.value
-        notes.append(words.remaining.format(f"{label_text(gap)} {chart.unit}".strip()) if gap > 0 else words.reached)
+        notes.append(
+            words.remaining.format(f"{label_text(gap, words)} {chart.unit}".strip()) if gap > 0 else words.reached
+        )
     for name, value, dashes in ((words.target, chart.target, None), (words.baseline, chart.baseline, "3 2")):
         if value is not None:
             at = min(99.6, max(0.4, _share(value, low, high)))

@@ -15,7 +15,7 @@ Box = tuple[float, float, float, float]
 """Left, top, right and bottom."""
 
 LINE_HEIGHT: Final = 22
-_BREAKS: Final = re.compile(r"(?<= )|(?=[เแโใไ])|(?<=[ะำ์])")  # after a space, or at a Thai syllable boundary
+_BREAKS: Final = re.compile(r"(?<= )|(?=[เแโใไ])|(?<=์)")  # after a space, or at a Thai syllable boundary
 _WIDTHS: Final = {
     **dict.fromkeys(" .,:;iljเ", 0.32),
     **dict.fromkeys("0123456789", 0.6),

@@ -20,6 +20,7 @@ from workflows.charts.words import Words
 _HEIGHT, _TOP, _BOTTOM, _AXIS = 270, 44, 218, 244
 _INSET: Final = 20
 _MARKER_SPACE: Final = 9
+_MANY_YEARS: Final = 4
 _MOST_LABELS: Final = 20
 _STYLES: Final[Sequence[tuple[Colour, str | None]]] = (
     ("brand", None),
@@ -196,12 +197,15 @@ def _drawing(
     for one in reversed(series):
         marks = _markers(one, scale, labels)
         parts.append(element("g", one.stroke(scale.path(one)), *marks, data_line=one.line.name))
-    parts.append(label_layer(_value_labels(series, scale, labels)))
+    parts.append(label_layer(_value_labels(series, scale, labels, words)))
     return Drawing(canvas(width, _HEIGHT, *parts, role="img", aria_label=chart.title), width, _HEIGHT)
 
 
 def _time_axis(periods: Sequence[tuple[dt.date, str]], scale: _Scale, width: int) -> Iterator[str]:
     """Label the latest period, and earlier ones at even distances."""
+    same_month = [period for period in periods if period[0].month == periods[-1][0].month]
+    if len({day.year for day, _label in same_month}) >= _MANY_YEARS and len(periods) > 2 * len(same_month):
+        periods = same_month
     names = [(scale.x(day), clipped(label, width / 3)) for day, label in periods]
     space, last = max(text_width(name) for _x, name in names) + 6, float("inf")
     for x, name in reversed(names):
@@ -225,7 +229,7 @@ def _markers(series: _Series, scale: _Scale, labels: Labels) -> Iterator[str]:
                 yield series.marker(x, y, *tips, provisional=point.provisional)
 
 
-def _value_labels(series: Sequence[_Series], scale: _Scale, labels: Labels) -> Iterator[str]:
+def _value_labels(series: Sequence[_Series], scale: _Scale, labels: Labels, words: Words) -> Iterator[str]:
     """Label the last value of the main line and of its targets, and the others if there is space between them."""
 
     def label(known: Sequence[_Known], index: int, *, bold: bool = False) -> str:
@@ -233,7 +237,7 @@ def _value_labels(series: Sequence[_Series], scale: _Scale, labels: Labels) -> I
         around = [other for _point, other in known[max(0, index - 1) : index + 2]]
         offset = 14.5 if value == min(around) < max(around) else -14.5
         x, y = scale.x(point.at), scale.y(value)
-        return labels.place(label_text(value), [(x, y + offset), (x, y - offset)], bold=bold)
+        return labels.place(label_text(value, words), [(x, y + offset), (x, y - offset)], bold=bold)
 
     main = [one for one in series if not one.rank]
     for one in main:
@@ -242,7 +246,7 @@ def _value_labels(series: Sequence[_Series], scale: _Scale, labels: Labels) -> I
         known = one.known
         if len(known) > _MOST_LABELS or (len(main) < len(series) and not one.line.target):
             continue  # between several lines, a label could belong to any of them
-        space = max(text_width(label_text(value)) for _point, value in known) + 4
+        space = max(text_width(label_text(value, words)) for _point, value in known) + 4
         if all(scale.x(b.at) - scale.x(a.at) >= space for (a, _), (b, _) in pairwise(known)):
             yield from (label(known, index) for index in range(len(known) - 1))
         else:

@@ -6,21 +6,28 @@ import re
 import zlib
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from typing import Final
+from typing import Final, NamedTuple
 
 from workflows.charts.figure import Cell, Drawing, Figure, Row, link, value_cell
 from workflows.charts.geometry import coarse_outline, outlines, rings, seats, spread
 from workflows.charts.labels import Labels, label_layer, text_width
 from workflows.charts.numbers import CLASSES, class_ranges, label_text
 from workflows.charts.specs import Area, AreaMap, Category
-from workflows.charts.svg import canvas, element, paint, swatch, tooltip
+from workflows.charts.svg import canvas, element, paint, swatch, text, tooltip
 from workflows.charts.words import Words
 
 _WIDTH, _COUNTRY_HEIGHT, _PROVINCE_HEIGHT, _MARGIN = 360, 652, 520, 30
 _CELL, _COUNTRY_SCALE = 4, 0.5
 _FEW_DISTRICTS: Final = 10
-_TINTS: Final = (0.16, 0.32, 0.52, 0.76, 1.0)
+_TINTS: Final = (0.2, 0.35, 0.52, 0.76, 1.0)
 _TEXTURES: Final = ("", "M2.5 3h1.2", "M0 6L6 0M-1 1L1-1M5 7L7 5", "M0 3H6M3 0V6", "")
+
+
+class _Layout(NamedTuple):
+    shapes: Mapping[str, str]  # by code; a district map includes its province
+    labels: str
+    height: float
+    notes: Sequence[str] = ()
 
 
 def map_figure(chart: AreaMap, words: Words) -> Figure:
@@ -42,9 +49,13 @@ def map_figure(chart: AreaMap, words: Words) -> Figure:
 
     prefix = f"map-{zlib.crc32(repr(chart).encode()):x}"  # several maps on a page need different pattern IDs
     ids = {category.key: f"{prefix}-{index}" for index, category in enumerate(categories)}
-    shapes, overlay, height = _districts(chart.province, areas) if chart.province else _provinces(areas)
+    shapes, overlay, height, numbered = _districts(chart.province, areas) if chart.province else _provinces(areas)
     scale = 1 if chart.province else _COUNTRY_SCALE
-    shaded = [_shaded(area, shapes[code], ids, _cell(area, named, words)) for code, area in areas.items()]
+    shaded = []
+    for code, area in sorted(areas.items(), key=lambda pair: (pair[1].highlighted, pair[1].category not in ids)):
+        if area.highlighted:  # the frame lies under the area, so that a small one keeps its colour
+            shaded.append(_frame(shapes[code], 5 / scale))
+        shaded.append(_shaded(area, shapes[code], ids, _cell(area, named, words)))
     svg = canvas(
         _WIDTH,
         height,
@@ -55,6 +66,7 @@ def map_figure(chart: AreaMap, words: Words) -> Figure:
             *shaded,
             overlay,
             stroke=paint("edge"),
+            stroke_width=0.8 / scale,
             stroke_linejoin="round",
             transform=None if chart.province else f"translate(5 5) scale({scale})",
             aria_hidden="true",
@@ -69,7 +81,7 @@ def map_figure(chart: AreaMap, words: Words) -> Figure:
     legend += [(frame, area.label) for area in areas.values() if area.highlighted]
     unit = [words.unit.format(chart.unit)] if chart.unit and not named else []
     sources = [words.seats, words.outlines] if chart.province else [words.outlines]
-    return Figure("map", headings, rows, [Drawing(svg, _WIDTH, height)], legend, [*unit, *notes, *sources])
+    return Figure("map", headings, rows, [Drawing(svg, _WIDTH, height)], legend, [*unit, *numbered, *notes, *sources])
 
 
 def _cell(area: Area, named: Mapping[str, str], words: Words) -> Cell:
@@ -80,7 +92,11 @@ def _classified(areas: Mapping[str, Area], words: Words) -> tuple[Sequence[Categ
     ranges = class_ranges([area.value for area in areas.values() if area.value is not None])
     categories, classified = [], dict(areas)
     for index, (low, high) in enumerate(ranges):
-        label = label_text(low) if low == high else words.range.format(label_text(low), label_text(high))
+        label = (
+            label_text(low, words)
+            if low == high
+            else words.range.format(label_text(low, words), label_text(high, words))
+        )
         level = round(index * (CLASSES - 1) / (len(ranges) - 1)) if len(ranges) > 1 else CLASSES // 2
         categories.append(Category(str(index), label, level))
         for code, area in areas.items():
@@ -89,8 +105,7 @@ def _classified(areas: Mapping[str, Area], words: Words) -> tuple[Sequence[Categ
     return categories, classified
 
 
-def _provinces(areas: Mapping[str, Area]) -> tuple[dict[str, str], str, float]:
-    """Return the shapes by code, the markup that lies over them, and the height."""
+def _provinces(areas: Mapping[str, Area]) -> _Layout:
     shapes = {code: element("path", d=coarse_outline(code, _CELL)) for code in areas}
     chosen = [code for code, area in areas.items() if area.highlighted]
     labels, names = Labels((0, 0, _WIDTH - 10, _COUNTRY_HEIGHT - 10)), []
@@ -99,11 +114,11 @@ def _provinces(areas: Mapping[str, Area]) -> tuple[dict[str, str], str, float]:
         x = (min(xs) + max(xs)) / 2
         names.append(labels.place(areas[code].label, [(x, max(ys) + 13), (x, min(ys) - 13)], bold=True))
     named = element("g", label_layer(names), transform=f"scale({1 / _COUNTRY_SCALE:g})")
-    return shapes, _frames([shapes[code] for code in chosen], 2 / _COUNTRY_SCALE) + named, _COUNTRY_HEIGHT
+    return _Layout(shapes, named, _COUNTRY_HEIGHT)
 
 
-def _districts(province: str, areas: Mapping[str, Area]) -> tuple[dict[str, str], str, float]:
-    """Return the shapes by code, including the province's, the markup that lies over them, and the height."""
+def _districts(province: str, areas: Mapping[str, Area]) -> _Layout:
+    """Place a circle for each district. Where its name has no space, it gets a number that a note explains."""
     positions = [seats()[code] for code in areas]
     xs, ys = zip(*positions, *(corner for ring in rings(province) for corner in ring), strict=True)
     across, down = max(xs) - min(xs), max(ys) - min(ys)
@@ -126,14 +141,17 @@ def _districts(province: str, areas: Mapping[str, Area]) -> tuple[dict[str, str]
     for code, (x, y) in zip(areas, centres, strict=True):
         shapes[code] = element("circle", cx=x, cy=y, r=radius)
         labels.avoid(x, y, radius)
+    numbered: list[str] = []
     for area, (x, y) in sorted(zip(areas.values(), centres, strict=True), key=lambda pair: not pair[0].highlighted):
         if name := re.sub(r"^อำเภอ\s*| District$", "", str(area.label)):
             dx, dy = radius + text_width(name) / 2 + 2.5, radius + 10
             names.append(
                 labels.place(name, [(x, y + dy), (x, y - dy), (x + dx, y), (x - dx, y)], bold=area.highlighted)
             )
-    frames = _frames([shapes[code] for code, area in areas.items() if area.highlighted], 2.5)
-    return shapes, frames + label_layer(names), height
+            if not names[-1]:
+                numbered.append(f"({len(numbered) + 1})\u00a0{name}")
+                names.append(text(str(len(numbered)), x, y + 5))
+    return _Layout(shapes, label_layer(names), height, [" ".join(numbered)] if numbered else [])
 
 
 def _shaded(area: Area, shape: str, ids: Mapping[str, str], cell: Cell) -> str:
@@ -147,13 +165,14 @@ def _shaded(area: Area, shape: str, ids: Mapping[str, str], cell: Cell) -> str:
         href=url or None,
         tabindex=-1 if url else None,
         fill=f"url(#{pattern})" if pattern else paint("surface"),
+        stroke=paint("surface") if pattern and area.code in outlines() else None,
         stroke_dasharray=None if pattern else "3 2",
     )
 
 
-def _frames(shapes: Sequence[str], width: float) -> str:
-    halo = element("g", *shapes, stroke=paint("surface"), stroke_width=2 * width)
-    return element("g", halo, *shapes, fill="none", stroke=paint("ink"), stroke_width=width, pointer_events="none")
+def _frame(shape: str, width: float) -> str:
+    halo = element("g", shape, stroke=paint("surface"), stroke_width=1.5 * width)
+    return element("g", halo, shape, fill="none", stroke=paint("ink"), stroke_width=width)
 
 
 def _pattern(category: Category, name: str, scale: float = 1) -> str:

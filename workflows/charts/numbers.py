@@ -13,7 +13,7 @@ from workflows.charts.words import Words
 CLASSES: Final = 5
 _STEPS: Final = 5
 _LONGEST_TICK: Final = 9
-_LONGEST_LABEL: Final = 15
+_LONGEST_LABEL: Final = 12
 _LABEL_DECIMALS: Final = 4
 
 
@@ -23,18 +23,24 @@ def number_text(value: Decimal) -> str:
     return written.rstrip("0").rstrip(".") if "." in written else written
 
 
-def label_text(value: Decimal) -> str:
-    """Return a number for a drawing. A long fraction is rounded and marked with a tilde; the table has it in full."""
+def label_text(value: Decimal, words: Words) -> str:
+    """Return a number for a drawing. A long one is shortened, with a tilde if that rounds it."""
     exact = number_text(value)
-    if len(exact.partition(".")[2]) > _LABEL_DECIMALS:
-        shown = Decimal(f"{value:.{max(2, 2 - value.adjusted())}f}")
-    else:
-        shown = value
-    written = number_text(shown)
-    if len(written) > _LONGEST_LABEL:
+    if len(exact) <= _LONGEST_LABEL and len(exact.partition(".")[2]) <= _LABEL_DECIMALS:
+        return exact
+    power, pattern = _scale(Decimal(value), words)
+    scaled = Decimal(value).scaleb(-power)
+    shown = Decimal(f"{scaled:.{max(2, 2 - scaled.adjusted())}f}")
+    written, rounded = pattern.format(number_text(shown)), shown != scaled
+    if len(number_text(shown)) > _LONGEST_LABEL:
         shown = Decimal(f"{value:.3E}").normalize()
-        written = f"{shown:E}"
-    return written if shown == value else f"~{written}"
+        written, rounded = f"{shown:E}", shown != value
+    return f"~{written}" if rounded else written
+
+
+def _scale(value: Decimal, words: Words) -> tuple[int, str]:
+    scales = ((12, words.trillions), (6, words.millions))
+    return next((scale for scale in scales if value.adjusted() >= scale[0]), (0, "{}"))
 
 
 def axis_ticks(values: Collection[Decimal]) -> list[Decimal]:
@@ -52,9 +58,7 @@ def axis_ticks(values: Collection[Decimal]) -> list[Decimal]:
 
 def tick_texts(ticks: Sequence[Decimal], words: Words) -> list[str]:
     """Return short, exact labels for ticks, all on the same scale."""
-    magnitude = max(map(abs, ticks)).adjusted()
-    scales = ((12, words.trillions), (6, words.millions))
-    power, pattern = next((scale for scale in scales if magnitude >= scale[0]), (0, "{}"))
+    power, pattern = _scale(max(abs(tick) for tick in ticks), words)
     scaled = [number_text(tick.scaleb(-power)) for tick in ticks]
     if max(map(len, scaled)) > _LONGEST_TICK:
         return [f"{tick.normalize():E}" if tick else "0" for tick in ticks]

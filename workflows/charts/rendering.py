@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 from workflows.charts.bars import bar_drawing, bar_figure, progress_figure
 from workflows.charts.figure import WIDE, Drawing, Figure
 from workflows.charts.labels import LINE_HEIGHT, text_width, wrapped
@@ -46,4 +48,6 @@ def standalone_svg(chart: Chart, language: str = "th") -> str:
         for line in wrapped(note, width):
             parts.append(text(line, 0, bottom + 17, "muted", font_size=12))
             bottom += LINE_HEIGHT
-    return with_print_colours(canvas(width, bottom, *parts, xmlns="http://www.w3.org/2000/svg", font_family="Sarabun"))
+    svg = canvas(width, bottom, *parts, xmlns="http://www.w3.org/2000/svg", font_family="Sarabun")
+    # In an SVG file, Typst draws the next letter on top of SARA AM. It sets the vowel's two parts correctly.
+    return re.sub("([\u0e48-\u0e4b]?)\u0e33", "\u0e4d\\1\u0e32", with_print_colours(svg))
