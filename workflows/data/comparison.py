@@ -100,10 +100,13 @@ class Comparison:
         batches = self.history.batches
         source, current_source = batches[new.batch_id].key, batches[current.batch_id].key
         same = _content(new) == _content(current)
-        if same and source in {"", current_source}:
+        repeats = same and source in {"", current_source}
+        if self._origin.channel == Channel.MANUAL:  # a person can also correct just the citation
+            origin, cited = self._origin, batches[current.batch_id]
+            same_citation = (origin.url, origin.published_on) == (cited.url, cited.published_on) and not origin.note
+            return Outcome.UNCHANGED if repeats and same_citation else Outcome.REVISED
+        if repeats:
             return Outcome.UNCHANGED
-        if self._origin.channel == Channel.MANUAL:
-            return Outcome.REVISED
         if new.number is None:
             if current.number is not None:
                 return Outcome.KEPT

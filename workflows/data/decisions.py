@@ -59,8 +59,8 @@ def open_disagreements(session: Session, measure_id: int) -> list[tuple[int, str
 
 def choose(
     session: Session, measure_id: int, choices: Sequence[Choice], *, actor: Actor, now: dt.datetime, note: str = ""
-) -> None:
-    """Record which source counts for each period, and why. Raise `DataChanged` if a choice is out of date."""
+) -> int:
+    """Record which source counts, and return how many choices are new. Raise `DataChanged` for an outdated one."""
     measure = lock_measure(session, measure_id, actor=actor, now=now)
     cells = {(one.series_id, one.period): one for one in disagreements(session, measure_id)}
     chosen = []
@@ -77,6 +77,7 @@ def choose(
         decision_id = add_batch(session, measure.catalogue, Origin(Channel.CHOICE, note=note), actor=actor, now=now)
         append(session, [row._replace(decision_id=decision_id) for row in chosen])
         expiry.refresh(session, [measure], now)
+    return len(chosen)
 
 
 def undo(session: Session, batch_ids: Collection[int], *, actor: Actor, now: dt.datetime, note: str = "") -> int:

@@ -57,3 +57,9 @@ class DataChanged(DomainError):
     """Someone else changed this measure or value in the meantime."""
 
     code = "data_changed"
+
+
+class InvalidLink(DomainError):
+    """A link to a source must begin with http:// or https://."""
+
+    code = "data_link_invalid"

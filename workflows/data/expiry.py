@@ -10,7 +10,7 @@ from itertools import pairwise
 from statistics import median_low
 from typing import Final, NamedTuple
 
-from sqlalchemy import select
+from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from workflows.data.models import Measure, Series, Value, is_current
@@ -66,8 +66,13 @@ def refresh(session: Session, measures: Sequence[Measure], now: dt.datetime) -> 
     measure_of = {one.id: one.measure_id for some in leading.values() for one in some}
     answers: dict[int, set[_Answer]] = defaultdict(set)
     values = select(Value.series_id, Value.period, Value.missing, Value.expected_on).where(is_current())
+    numbers = select(Value.period).where(Value.series_id == Series.id, Value.number.is_not(None), is_current())
+    since = numbers.order_by(Value.period.desc()).offset(_RECENT_GAPS).limit(1).correlate(Series).scalar_subquery()
     for ids in chunks(list(measure_of)):
-        for series_id, period, missing, day in connection.execute(values.where(Value.series_id.in_(ids))).all():
+        starts = select(Series.id, func.coalesce(since, "").label("period")).where(Series.id.in_(ids))
+        start = starts.cte().prefix_with("MATERIALIZED")
+        recent = values.join(start, (Value.series_id == start.c.id) & (Value.period >= start.c.period))
+        for series_id, period, missing, day in connection.execute(recent).all():
             answers[measure_of[series_id]].add((period, missing, day))
     for measure in measures:
         measure.updated_at = now

@@ -7,7 +7,7 @@ import hashlib
 from dataclasses import asdict, dataclass, fields, replace
 from typing import Final
 
-from sqlalchemy import select
+from sqlalchemy import insert, select
 from sqlalchemy.orm import Session
 
 from engine import Actor
@@ -15,24 +15,19 @@ from workflows.data import expiry
 from workflows.data.errors import DataChanged, InvalidField, MeasureExists
 from workflows.data.models import Measure, MeasureChange, MeasureName
 from workflows.data.periods import PeriodKind
-from workflows.data.permissions import access_of, readable_measure
+from workflows.data.permissions import OWNER_ROLES, access_of, readable_measure
 from workflows.data.states import Direction
 from workflows.data.versions import lock_catalogue, storable, text_key
 from workflows.organization.geography import provinces, provinces_around
 from workflows.organization.models import Unit
 from workflows.organization.office_names import same_name
-from workflows.organization.roles import UnitKind, group
+from workflows.organization.roles import group
 from workflows.organization.scope import planner_of
 from workflows.organization.units import units_below
 from workflows.thai import tidy
 
 MAX_LENGTHS: Final = {"name": 1000, "unit": 200, "meaning": 4000, "method": 4000}
 RANGES: Final = {"every": (1, 120), "delay_days": (0, 1825), "grace_days": (0, 365)}
-_OWNER_ROLES: Final[dict[str, str]] = {
-    UnitKind.AGENCY: "agency",
-    UnitKind.DISTRICT: "district_office",
-    UnitKind.LOCAL: "local_government",
-}
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,9 +48,12 @@ class Description:
     discontinued: bool = False
 
 
+_FIELDS: Final = tuple(one.name for one in fields(Description))
+
+
 def description_of(measure: Measure) -> Description:
     """Return the current description of a measure."""
-    return Description(**{one.name: getattr(measure, one.name) for one in fields(Description)})
+    return Description(**{name: getattr(measure, name) for name in _FIELDS})
 
 
 def name_key(name: str, unit: str) -> str:
@@ -72,7 +70,7 @@ def find_measure(session: Session, catalogue: str, name: str, unit: str) -> Meas
 def possible_owners(session: Session, catalogue: str) -> list[Unit]:
     """Return the open public offices in the provinces of a catalogue, by name."""
     offices = units_below(session, provinces_around(catalogue))
-    return sorted((one for one in offices if one.kind in _OWNER_ROLES), key=lambda one: one.name_order)
+    return sorted((one for one in offices if one.kind in OWNER_ROLES), key=lambda one: one.name_order)
 
 
 def owner_for_source(session: Session, catalogue: str, source: str) -> str:
@@ -88,8 +86,8 @@ def owner_for_source(session: Session, catalogue: str, source: str) -> str:
 def owner_position(session: Session, measure: Measure) -> str:
     """Return the position that maintains a measure. The planning office takes over from a closed office."""
     office = session.get_one(Unit, measure.owner)
-    if office.kind in _OWNER_ROLES and office.closed_at is None:
-        return group(_OWNER_ROLES[office.kind], office.code)
+    if office.kind in OWNER_ROLES and office.closed_at is None:
+        return group(OWNER_ROLES[office.kind], office.code)
     return planner_of(measure.catalogue)
 
 
@@ -117,13 +115,14 @@ def insert_measures(
 ) -> list[Measure]:
     """Store measures that the caller has checked and authorised, and return them in the same order."""
     shared = {"catalogue": catalogue, "invented": invented, "created_at": now, "updated_at": now}
-    measures = [Measure(**shared, **asdict(one)) for one in descriptions]
-    session.add_all(measures)
-    session.flush()
-    for measure in measures:
-        session.add(MeasureName(catalogue=catalogue, key=name_key(measure.name, measure.unit), measure_id=measure.id))
-        session.add(_change(measure, "created", (None, measure.name), actor, now))
-    session.flush()
+    if not descriptions:
+        return []
+    rows = [shared | {name: getattr(one, name) for name in _FIELDS} for one in descriptions]
+    made = {(one.name, one.unit): one for one in session.scalars(insert(Measure).returning(Measure), rows)}
+    measures = [made[one.name, one.unit] for one in descriptions]
+    names = [{"catalogue": catalogue, "key": name_key(one.name, one.unit), "measure_id": one.id} for one in measures]
+    session.execute(insert(MeasureName), names)
+    session.execute(insert(MeasureChange), [_change(one, "created", (None, one.name), actor, now) for one in measures])
     return measures
 
 
@@ -156,7 +155,7 @@ def edit_measure(
     elif named.id != measure.id:
         raise MeasureExists(field="name", name=named.name)
     for name, value in changed.items():
-        session.add(_change(measure, name, (getattr(measure, name), value), actor, now))
+        session.execute(insert(MeasureChange), _change(measure, name, (getattr(measure, name), value), actor, now))
         setattr(measure, name, value)
     measure.revision += 1
     expiry.refresh(session, [measure], now)
@@ -177,7 +176,7 @@ def set_archived(session: Session, measure: Measure, *, archived: bool, actor: A
     """Archive or restore a measure as part of a command that is already authorised."""
     if archived != (measure.archived_at is not None):
         measure.archived_at = now if archived else None
-        session.add(_change(measure, "archived", (not archived, archived), actor, now))
+        session.execute(insert(MeasureChange), _change(measure, "archived", (not archived, archived), actor, now))
 
 
 def lock_measure(session: Session, measure_id: int, *, actor: Actor, now: dt.datetime) -> Measure:
@@ -226,14 +225,14 @@ def _require_owner(session: Session, catalogue: str, owner: str) -> None:
 
 def _change(
     measure: Measure, field: str, values: tuple[object, object], actor: Actor, now: dt.datetime
-) -> MeasureChange:
+) -> dict[str, object]:
     before, after = ("" if value is None else str(value) for value in values)
-    return MeasureChange(
-        measure_id=measure.id,
-        field=field,
-        before=before,
-        after=after,
-        recorded_by=actor.id,
-        capacity=actor.capacity,
-        recorded_at=now,
-    )
+    return {
+        "measure_id": measure.id,
+        "field": field,
+        "before": before,
+        "after": after,
+        "recorded_by": actor.id,
+        "capacity": actor.capacity,
+        "recorded_at": now,
+    }

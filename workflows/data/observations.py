@@ -85,6 +85,7 @@ class Changes:
     new_series: int = 0
     zeros_before_area: int = 0  # zeros that count as no data because the area did not exist yet
     measure_ids: list[int] = field(default_factory=list)  # a preview lists only those that exist
+    series_ids: list[int] = field(default_factory=list)  # likewise
     batch_ids: list[int] = field(default_factory=list)  # one for each source; empty if nothing was written
 
     @property

@@ -14,10 +14,15 @@ from workflows.data.models import Measure
 from workflows.organization.authority import administers, is_auditor
 from workflows.organization.capacities import Directory
 from workflows.organization.geography import cluster_of, clusters, province_of, provinces
-from workflows.organization.roles import split_group
+from workflows.organization.roles import UnitKind, split_group
 from workflows.organization.scope import planner_of
 
-_PUBLIC_OFFICES: Final = frozenset({"agency", "district_office", "local_government"})
+OWNER_ROLES: Final[dict[str, str]] = {
+    UnitKind.AGENCY: "agency",
+    UnitKind.DISTRICT: "district_office",
+    UnitKind.LOCAL: "local_government",
+}
+"""The kinds of office that can own a measure, with the role of their staff."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -30,7 +35,7 @@ class Access:
     @property
     def offices(self) -> frozenset[str]:
         """The agencies, district offices and local governments in which the person works."""
-        return frozenset(unit for role, unit in map(split_group, self.groups) if role in _PUBLIC_OFFICES)
+        return frozenset(unit for role, unit in map(split_group, self.groups) if role in OWNER_ROLES.values())
 
     @property
     def catalogues(self) -> list[str]:

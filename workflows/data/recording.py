@@ -12,7 +12,7 @@ from engine import Actor
 from workflows.calendar import day_of
 from workflows.data import expiry
 from workflows.data.comparison import Comparison
-from workflows.data.errors import InvalidField, UnconfirmedJump
+from workflows.data.errors import InvalidLink, UnconfirmedJump
 from workflows.data.matching import Matching, Target
 from workflows.data.measures import set_archived
 from workflows.data.models import Measure
@@ -78,6 +78,7 @@ def record(
         if measure.latest_period is None:  # an undo archives the measures that it empties
             set_archived(session, measure, archived=False, actor=actor, now=now)
     expiry.refresh(session, changed, now)
+    changes.series_ids = [target.id for target in matching.series.values()]
     changes.batch_ids = list(batch_ids.values())
     changes.measure_ids = [measure.id for measure in matching.measures.values()]
     return changes
@@ -95,7 +96,7 @@ def _compare(
     if not requested and not access.may_read(catalogue):
         access.require_manage(catalogue)
     if origin.url and not origin.url.lower().startswith(("http://", "https://")):
-        raise InvalidField("A link to a source must begin with http:// or https://.", field="url")
+        raise InvalidLink(field="url")
     matching = Matching(session, catalogue, observations)
     if matching.new_measures:
         access.require_manage(catalogue)
@@ -108,6 +109,7 @@ def _compare(
         comparison.add(one, target)
     changes = comparison.changes
     changes.new_measures = [(one.name, one.unit) for one, _ in matching.new_measures.values()]
+    changes.series_ids = stored
     changes.new_series = len(matching.series) - len(stored)
     changes.measure_ids = [measure.id for measure in matching.measures.values()]
     return matching, comparison

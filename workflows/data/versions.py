@@ -45,6 +45,8 @@ class BatchFacts(NamedTuple):
     key: str
     channel: str
     undone: bool = False
+    url: str = ""
+    published_on: dt.date | None = None
 
 
 _COLUMNS: Final = ", ".join(Version._fields)
@@ -66,8 +68,10 @@ class History:
                 batch_ids.add(row.batch_id)
         for ids in chunks(sorted(batch_ids)):
             undone = set(session.scalars(select(Batch.undoes_id).where(Batch.undoes_id.in_(ids))))
-            for one in session.execute(select(Batch.id, Batch.source, Batch.channel).where(Batch.id.in_(ids))):
-                self.batches[one.id] = BatchFacts(one.source, text_key(one.source), one.channel, one.id in undone)
+            for one in session.scalars(select(Batch).where(Batch.id.in_(ids))):
+                self.batches[one.id] = BatchFacts(
+                    one.source, text_key(one.source), one.channel, one.id in undone, one.url, one.published_on
+                )
 
     def reports(self, versions: Sequence[Version]) -> list[Version]:
         """Return the versions that a source reported and nobody has undone."""

@@ -56,4 +56,11 @@ TABLES: Final = (
     table("data_released_series", Way.NONE, "plain:area,area_name,dimensions,label,period_kind,breaks", NOTHING),
     table("data_released_value", Way.NONE, "plain:period,number,status", NOTHING),
     table("data_value", Way.NONE, "plain:period,kind,number,missing,status", NOTHING),
+    table(
+        "data_request",
+        Way.NONE,
+        "plain:catalogue,office,plan_key,task_id,instance_id,measure_ids,rows,answers",
+        NOTHING,
+    ),
+    table("data_expiry_state", Way.NONE, "plain:owner", NOTHING),
 )

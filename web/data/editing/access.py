@@ -1,0 +1,35 @@
+"""The planning office adds measures. It and the owning office change them."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from web.core.access_terms import CLUSTER_PLANNERS, PLANNERS, Answer, Line, Route, Thing, page_lines, under
+from workflows.data.permissions import OWNER_ROLES
+
+MANAGERS: Final = PLANNERS | CLUSTER_PLANNERS
+EDITORS: Final = MANAGERS | set(OWNER_ROLES.values())
+
+
+def _lines(answer: Answer = Answer.YES) -> tuple[Line, ...]:
+    """Return the answers about a measure that a province's planning office owns."""
+    return (
+        Line(Thing.KNOWN, {answer: PLANNERS, Answer.UNKNOWN: CLUSTER_PLANNERS}, Answer.FORBIDDEN),
+        Line(Thing.UNKNOWN, {Answer.UNKNOWN: EDITORS}, Answer.FORBIDDEN),
+    )
+
+
+ROUTES: Final = under(
+    "data",
+    Route("GET", "data_editing.new", _l("Add a measure"), page_lines(MANAGERS)),
+    Route("POST", "data_editing.add", _l("Add a measure"), page_lines(MANAGERS, answer=Answer.CHECKED)),
+    Route("GET", "data_editing.edit", _l("Edit the measure"), _lines()),
+    Route("POST", "data_editing.save", _l("Edit the measure"), _lines(Answer.CHECKED)),
+    Route("POST", "data_editing.archive", _l("Archive the measure"), _lines()),
+    Route("GET", "data_editing.value", _l("Enter a value"), _lines()),
+    Route("POST", "data_editing.save_value", _l("Enter a value"), _lines(Answer.CHECKED)),
+    Route("GET", "data_editing.sources", _l("Choose between sources"), _lines()),
+    Route("POST", "data_editing.choose_sources", _l("Choose between sources"), _lines()),
+)

@@ -1,0 +1,48 @@
+"""Prepares the periods for which sources disagree, and reads the owner's choices."""
+
+from __future__ import annotations
+
+import re
+from decimal import Decimal
+from typing import Final
+
+from flask import request
+from sqlalchemy import select
+
+from web.core.composition import Reading, directory
+from workflows.data.decisions import Choice, disagreements
+from workflows.data.models import Batch, Measure, Series
+
+PAGE_SIZE: Final = 50
+_FIELD: Final = re.compile(r"choice:(\d{1,18}):([\dQ-]{4,10})", re.ASCII)
+_VALUE: Final = re.compile(r"(\d{1,9}):(\d{1,9})", re.ASCII)
+
+
+def sources_page(read: Reading, measure: Measure) -> dict[str, object]:
+    """Return one page of disagreements, the open ones first, with their series and sources."""
+    found = sorted(disagreements(read.session, measure.id), key=lambda one: not one.is_open)
+    pages = max(-(-len(found) // PAGE_SIZE), 1)
+    page = min(max(request.args.get("page", 1, type=int), 1), pages)
+    shown = found[(page - 1) * PAGE_SIZE : page * PAGE_SIZE]
+    versions = [version for one in shown for version in one.candidates]
+    batch_ids = {one.batch_id for one in versions} | {one.decision_id for one in versions if one.decision_id}
+    batches = {one.id: one for one in read.session.scalars(select(Batch).where(Batch.id.in_(batch_ids)))}
+    series = read.session.scalars(select(Series).where(Series.id.in_({one.series_id for one in shown})))
+    return {
+        "disagreements": shown,
+        "series": {one.id: one for one in series},
+        "batches": batches,
+        "numbers": {one: None if one.number is None else Decimal(one.number) for one in versions},
+        "names": directory().names_of(read.session, {one.recorded_by for one in batches.values()}),
+        "page": page,
+        "pages": pages,
+    }
+
+
+def submitted_choices() -> list[Choice]:
+    """Return the choices in the submitted form."""
+    return [
+        Choice(int(cell[1]), cell[2], int(versions[1]), int(versions[2]))
+        for name, value in request.form.items()
+        if (cell := _FIELD.fullmatch(name)) and (versions := _VALUE.fullmatch(value))
+    ]

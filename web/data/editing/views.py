@@ -1,0 +1,180 @@
+"""The routes that change a measure or its values."""
+
+from __future__ import annotations
+
+from dataclasses import asdict
+from typing import Final
+
+from flask import Blueprint, flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from werkzeug.wrappers import Response
+
+from web.core.composition import Reading, reading, unit_of_work
+from web.core.route_guards import requires_role
+from web.data.catalogues import current_access, current_catalogue, visible_measure
+from web.data.editing.access import EDITORS, MANAGERS
+from web.data.editing.measure_form import change_log, described, measure_form
+from web.data.editing.sources_page import sources_page, submitted_choices
+from web.data.editing.value_form import ValueForm, require_confirmation
+from web.task_forms import BoundForm
+from web.text.typed_text import whole
+from workflows.calendar import day_of
+from workflows.data.decisions import choose, open_disagreements
+from workflows.data.measures import (
+    Description,
+    add_measure,
+    archive_measure,
+    description_of,
+    edit_measure,
+    lock_measure,
+)
+from workflows.data.models import Measure
+from workflows.data.recording import preview, record
+
+blueprint = Blueprint("data_editing", __name__, url_prefix="/data/measures")
+_MAX_NOTE: Final = 1000
+
+
+@blueprint.get("/new")
+@requires_role(*MANAGERS)
+def new() -> str:
+    """Show the form for a new measure."""
+    with reading() as read:
+        catalogue = _managed(read)
+        form = measure_form(read, catalogue).open(asdict(Description("", owner=catalogue)))
+        return render_template("data/editing/new.html", form=form, unit=catalogue)
+
+
+@blueprint.post("/new")
+@requires_role(*MANAGERS)
+def add() -> Response | tuple[str, int]:
+    """Add a measure, and go on to its first value."""
+    with reading() as read:
+        catalogue = _managed(read)
+        form = measure_form(read, catalogue).submit({}, request.form.to_dict(flat=False))
+        if form.errors:
+            return render_template("data/editing/new.html", form=form, unit=catalogue), 422
+    with unit_of_work() as uow:
+        description = described(form.values, Description(""))
+        measure_id = add_measure(uow.session, catalogue, description, actor=uow.actor, now=uow.now).id
+    return _done(
+        _("The measure was added. You can enter its first value now."), url_for(".value", measure_id=measure_id)
+    )
+
+
+@blueprint.get("/<int:measure_id>/edit")
+@requires_role(*EDITORS)
+def edit(measure_id: int) -> str:
+    """Show a measure's description and recent changes."""
+    with reading() as read:
+        measure = _editable(read, measure_id)
+        form = measure_form(read, measure.catalogue, measure).open(asdict(description_of(measure)))
+        return _edit_page(read, measure, form, measure.revision)
+
+
+@blueprint.post("/<int:measure_id>/edit")
+@requires_role(*EDITORS)
+def save(measure_id: int) -> Response | tuple[str, int]:
+    """Save a measure's description."""
+    revision = request.form.get("revision", 0, type=int)
+    with reading() as read:
+        measure = _editable(read, measure_id)
+        form = measure_form(read, measure.catalogue, measure).submit({}, request.form.to_dict(flat=False))
+        if form.errors:
+            return _edit_page(read, measure, form, revision), 422
+        description = described(form.values, description_of(measure))
+    with unit_of_work() as uow:
+        edit_measure(uow.session, measure_id, description, actor=uow.actor, now=uow.now, revision=revision)
+    return _done(_("The measure was saved."), url_for("data.measure", measure_id=measure_id))
+
+
+@blueprint.post("/<int:measure_id>/archive")
+@requires_role(*EDITORS)
+def archive(measure_id: int) -> Response:
+    """Archive or restore a measure."""
+    archived = "restore" not in request.form
+    with unit_of_work() as uow:
+        archive_measure(uow.session, measure_id, actor=uow.actor, now=uow.now, archived=archived)
+    message = _("The measure was archived.") if archived else _("The measure was restored.")
+    return _done(message, url_for(".edit", measure_id=measure_id))
+
+
+@blueprint.get("/<int:measure_id>/value")
+@requires_role(*EDITORS)
+def value(measure_id: int) -> str:
+    """Show the form for one value."""
+    with reading() as read:
+        measure = _editable(read, measure_id)
+        entry = ValueForm(read, measure)
+        initial = entry.initial()
+        return _value_page(measure, entry.form.open(initial), str(initial.get("number", "")))
+
+
+@blueprint.post("/<int:measure_id>/value")
+@requires_role(*EDITORS)
+def save_value(measure_id: int) -> Response | tuple[str, int]:
+    """Record one value, after asking about anything implausible."""
+    with reading() as read:
+        measure = _editable(read, measure_id)
+        entry = ValueForm(read, measure)
+        form = entry.submitted()
+        if form.errors:
+            return _value_page(measure, form, request.form.get("shown", "")), 422
+        one, origin = entry.entered(form.values)
+    with unit_of_work() as uow:
+        catalogue = lock_measure(uow.session, measure_id, actor=uow.actor, now=uow.now).catalogue
+        changes = preview(uow.session, catalogue, [one], origin, actor=uow.actor, now=uow.now)
+        require_confirmation(form, changes.items[0], day_of(uow.now))
+        changes = record(uow.session, catalogue, [one], origin, actor=uow.actor, now=uow.now, confirmed=True)
+    message = _("The value was saved.") if changes.written else _("Nothing was changed.")
+    return _done(
+        message, url_for("data.measure", measure_id=measure_id, series=changes.series_ids[0], period=one.period)
+    )
+
+
+@blueprint.get("/<int:measure_id>/sources")
+@requires_role(*EDITORS)
+def sources(measure_id: int) -> str:
+    """List the periods for which sources disagree."""
+    with reading() as read:
+        measure = _editable(read, measure_id)
+        page = sources_page(read, measure)
+        return render_template("data/editing/sources.html", measure=measure, max_note=_MAX_NOTE, **page)
+
+
+@blueprint.post("/<int:measure_id>/sources")
+@requires_role(*EDITORS)
+def choose_sources(measure_id: int) -> Response:
+    """Record the chosen sources, and stay on the page while other periods are open."""
+    note = whole(request.form.get("note", ""), _MAX_NOTE)
+    with unit_of_work() as uow:
+        count = choose(uow.session, measure_id, submitted_choices(), actor=uow.actor, now=uow.now, note=note)
+        endpoint = ".sources" if open_disagreements(uow.session, measure_id) else "data.measure"
+    message = _("Your choice of sources was saved.") if count else _("Nothing was changed.")
+    return _done(message, url_for(endpoint, measure_id=measure_id))
+
+
+def _managed(read: Reading) -> str:
+    catalogue = current_catalogue(read)
+    current_access().require_manage(catalogue)
+    return catalogue
+
+
+def _editable(read: Reading, measure_id: int) -> Measure:
+    measure = visible_measure(read, measure_id)
+    current_access().require_edit(measure)
+    return measure
+
+
+def _edit_page(read: Reading, measure: Measure, form: BoundForm, revision: int) -> str:
+    changes = change_log(read, measure)
+    return render_template("data/editing/edit.html", measure=measure, form=form, revision=revision, changes=changes)
+
+
+def _value_page(measure: Measure, form: BoundForm, shown: str) -> str:
+    return render_template("data/editing/value.html", measure=measure, form=form, shown=shown)
+
+
+def _done(message: str, url: str) -> Response:
+    flash(message, "done")
+    return redirect(url, 303)
