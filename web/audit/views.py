@@ -13,6 +13,7 @@ from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from web.audit.authority import AUTHORITY
+from web.audit.data_releases import RELEASES
 from web.audit.forms import Asked, search_form
 from web.audit.histories import HISTORIES
 from web.audit.ledgers import ACCOUNTS, READINGS
@@ -32,7 +33,7 @@ IN_A_SHEET: Final = 10_000
 _AT_ONCE: Final = 500
 _PERSON: Final = "v:person"
 _DAYS: Final = ("v:first", "v:last")
-REGISTERS: Final = (HISTORIES, READINGS, AUTHORITY, ACCOUNTS)
+REGISTERS: Final = (HISTORIES, READINGS, AUTHORITY, ACCOUNTS, RELEASES)
 blueprint = Blueprint("audit", __name__, url_prefix="/audit")
 
 
@@ -55,6 +56,13 @@ def files() -> ResponseReturnValue:
 def accounts() -> ResponseReturnValue:
     """Search what was done with accounts."""
     return _search(ACCOUNTS)
+
+
+@blueprint.get("/open-data")
+@requires_role(AUDITOR)
+def open_data() -> ResponseReturnValue:
+    """Search who released or withdrew open data."""
+    return _search(RELEASES)
 
 
 @blueprint.get("/authority")

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from web.public import (  # noqa: F401 (they add their pages)
     book,
+    data,
     draft,
     notices,
     projects,

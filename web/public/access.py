@@ -39,5 +39,10 @@ ROUTES: Final = under(
         line(Thing.OWN_PLAN, EVERYBODY, Answer.UNKNOWN, answer=Answer.UNKNOWN),  # of its working copy
         _UNKNOWN,
     )),
+    Route("GET", "public.datasets", _l("Open data"), page_lines(EVERYBODY)),
+    Route("GET", "public.dataset", _l("Read released data"), _BY_CODE),
+    Route("GET", "public.dataset_csv", _l("Download for Excel (CSV)"), _BY_CODE),
+    Route("GET", "public.dataset_json", _l("Download released data as JSON"), _BY_CODE),
+    Route("GET", "public.data_catalogue", _l("Catalogue for other systems (DCAT)"), page_lines(EVERYBODY)),
     Route("GET", "public.draft", _l("Read the draft of the plan"), _OPEN),
 )  # fmt: skip

@@ -12,6 +12,7 @@ from web.help.guide import pages
 from web.public import plain_words
 from web.public.blueprint import PLAN, ROUND, blueprint, shared
 from web.public.outline import outline_of
+from workflows.data.releases.queries import count_releases
 from workflows.opinions import public as seen
 from workflows.opinions.gate import tally
 from workflows.plans.states import DocumentState
@@ -91,6 +92,7 @@ def _standing(code: str, cycle: str | None) -> Response:
             forum=heard and seen.find_forum(read, heard),
             in_force=announced not in {None, shown} and seen.find_plan(session, unit, announced, now=read.now),
             years={key: one for key, one in years.items() if key not in {shown, announced}},
+            has_data=count_releases(session, unit.code) > 0,
             beside=seen.units_beside(session, unit, now=read.now),
             words=plain_words,
         )

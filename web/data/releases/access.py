@@ -1,0 +1,23 @@
+"""Who may release and withdraw a measure. These lines describe a measure that the planning office owns."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from web.core.access_terms import NOBODY, PLANNERS, Answer, Line, Route, Thing, line, under
+from web.data.catalogues import PROVINCE_READERS
+
+
+def _lines(answer: Answer) -> tuple[Line, ...]:
+    own = Line(Thing.KNOWN, {answer: PLANNERS, Answer.FORBIDDEN: PROVINCE_READERS - PLANNERS}, Answer.UNKNOWN)
+    return own, line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN)
+
+
+ROUTES: Final = under(
+    "data",
+    Route("GET", "data_releases.show", _l("Open data"), _lines(Answer.YES)),
+    Route("POST", "data_releases.release", _l("Release to the public"), _lines(Answer.CHECKED)),
+    Route("POST", "data_releases.withdraw", _l("Withdraw the data"), _lines(Answer.YES)),
+)

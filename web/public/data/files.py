@@ -1,0 +1,104 @@
+"""The CSV and JSON files of a release. Their URLs contain only the measure's id, so they survive renaming."""
+
+from __future__ import annotations
+
+import codecs
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack
+from decimal import Decimal
+from http import HTTPStatus
+from itertools import chain
+from tempfile import SpooledTemporaryFile
+from typing import Final
+
+import orjson
+from flask import Response, abort, request
+from sqlalchemy.orm import Session
+from werkzeug.http import is_resource_modified
+
+from web.core.composition import reading
+from web.core.http.downloads import download
+from web.core.route_guards import public
+from web.public.blueprint import KEPT_SECONDS, blueprint
+from workflows.data.models import number_text
+from workflows.data.releases.models import Release
+from workflows.data.releases.queries import PublicValue, dimension_names, find_release, released_values
+from workflows.spreadsheets import Value, csv_lines
+from workflows.thai import BUDDHIST_ERA
+
+_IN_MEMORY: Final = 1_000_000  # bytes; a larger file goes to disk
+_COLUMNS: Final = ("area", "area_name", "period", "period_kind", "year_be", "value", "status", "source")
+
+
+@blueprint.get("/data/<int:measure_id>.csv")
+@public
+def dataset_csv(measure_id: int) -> Response:
+    """Send one row for each value, with a column for each dimension."""
+    return _send(measure_id, _csv, "csv", "text/csv")
+
+
+@blueprint.get("/data/<int:measure_id>.json")
+@public
+def dataset_json(measure_id: int) -> Response:
+    """Send the description and the values."""
+    return _send(measure_id, _json, "json", "application/json")
+
+
+def _send(
+    measure_id: int, write: Callable[[Session, Release], Iterator[bytes]], ending: str, media_type: str
+) -> Response:
+    """Write the whole file before sending it, so that a slow client holds no database connection."""
+    with reading() as read, ExitStack() as on_failure:
+        release = find_release(read.session, measure_id) or abort(404)
+        etag, name = f"{release.id}-{release.sha256}", f"data-{measure_id}.{ending}"
+        if is_resource_modified(request.environ, etag, last_modified=release.recorded_at):
+            file = on_failure.enter_context(SpooledTemporaryFile(_IN_MEMORY))
+            size = sum(map(file.write, write(read.session, release)))
+            file.seek(0)
+            answer = download(file, name, media_type, inline=ending == "json")
+            answer.content_length = size
+            on_failure.pop_all()
+        else:
+            answer = Response(status=HTTPStatus.NOT_MODIFIED)
+        answer.set_etag(etag, weak=True)
+        answer.last_modified = release.recorded_at
+    answer.headers["Cache-Control"] = f"public, max-age={KEPT_SECONDS}"
+    return answer
+
+
+def _cells(value: PublicValue) -> tuple[Value, ...]:
+    series, period, number, status, source = value
+    year = int(period[:4]) + BUDDHIST_ERA
+    return series.area, series.area_name, period, series.period_kind, year, number, status, source.name
+
+
+def _csv(session: Session, release: Release) -> Iterator[bytes]:
+    about, names = release.description, dimension_names(session, release)
+    fixed = ("measure", "unit", *_COLUMNS, "is_total", "invented")
+    headings = (*fixed, *(f"dimension_{name}" if name in {"", *fixed} else name for name in names))
+    rows = (
+        (about.title, about.unit, *_cells(one), str(one.series.is_total).lower(), str(about.invented).lower(),
+         *map(one.series.dimensions.get, names))
+        for one in released_values(session, release)
+    )  # fmt: skip
+    yield codecs.BOM_UTF8
+    yield from (line.encode() for line in csv_lines(chain([headings], rows)))
+
+
+def _json(session: Session, release: Release) -> Iterator[bytes]:
+    about = release.description
+    head = {
+        "id": release.measure_id, "measure": about.title, "unit": about.unit, "method": about.method,
+        "invented": about.invented, "publisher": about.publisher, "released_at": release.recorded_at,
+        "license_url": about.licence.url, "sources": about.sources, "metadata": about.catalog_fields(), "values": [],
+    }  # fmt: skip
+    yield orjson.dumps(head).removesuffix(b"]}")
+    for index, one in enumerate(released_values(session, release)):
+        row = dict(zip(_COLUMNS, _cells(one), strict=True))
+        more = {"is_total": one.series.is_total, "dimensions": one.series.dimensions}
+        yield (b",\n" if index else b"\n") + orjson.dumps(row | more, default=_exact)
+    yield b"\n]}\n"
+
+
+def _exact(number: Decimal) -> orjson.Fragment:
+    return orjson.Fragment(number_text(number))

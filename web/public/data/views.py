@@ -1,0 +1,112 @@
+"""The public list of released measures, and the page of each."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections import deque
+from collections.abc import Iterable, Sequence
+from typing import Final
+
+from flask import Response, abort, render_template, request, url_for
+from flask_babel import gettext as _
+from sqlalchemy.orm import Session
+
+from web.core.composition import reading
+from web.core.pagination import int_cursor, offset_page
+from web.core.route_guards import public
+from web.data.releases import words
+from web.data.words import kind_label, period_label
+from web.public.blueprint import blueprint, shared
+from web.public.paging import MOST_ROWS
+from web.task_forms.values import clean_text
+from workflows.charts import Bar, BarChart, Break, Line, LineChart, Point
+from workflows.data.periods import containing, first_day
+from workflows.data.releases import queries
+from workflows.data.releases.models import Release, ReleasedSeries
+from workflows.data.releases.queries import PublicValue
+from workflows.data.states import Status
+from workflows.opinions.public import public_unit
+from workflows.organization.models import Unit
+
+_MOST_PERIODS: Final = 120
+_LONGEST_SEARCH: Final = 100
+
+
+def requested_unit(session: Session) -> Unit | None:
+    """Return the province or cluster to which the request limits a list."""
+    code = request.args.get("unit")
+    return public_unit(session, code) if code else None
+
+
+@blueprint.get("/data", strict_slashes=False)
+@public
+def datasets() -> Response:
+    """List the released measures."""
+    with reading() as read:
+        unit, sought = requested_unit(read.session), _sought()
+        code = unit.code if unit else ""
+        page = offset_page("page", queries.count_releases(read.session, code, sought), size=MOST_ROWS)
+        releases = queries.list_releases(read.session, code, sought, offset=page.offset, limit=page.size)
+        return shared(render_template("public/datasets.html", unit=unit, releases=releases, page=page, sought=sought))
+
+
+@blueprint.get("/data/<int:measure_id>", strict_slashes=False)
+@public
+def dataset(measure_id: int) -> Response:
+    """Show the history of one series, and all series in its latest period."""
+    with reading() as read:
+        session, sought = read.session, _sought()
+        release = queries.find_release(session, measure_id) or abort(404)
+        if (series_id := int_cursor("series")) is None:
+            series = queries.list_series(session, release, limit=1)[0]
+        else:
+            series = session.get(ReleasedSeries, (release.id, series_id)) or abort(404)
+        values = list(deque(queries.released_values(session, release, series=[series]), _MOST_PERIODS + 1))
+        latest = next((one for one in reversed(values) if one.number is not None), values[-1])
+        page = offset_page("page", queries.count_series(session, release, sought), size=MOST_ROWS)
+        listed = queries.list_series(session, release, sought, offset=page.offset, limit=page.size)
+        peers = queries.released_values(session, release, series=listed, period=latest.period)
+        context = {
+            "unit": public_unit(session, release.catalogue), "release": release, "series": series, "latest": latest,
+            "history": _history(release, values[-_MOST_PERIODS:]) if len(values) > 1 else None,
+            "is_cut": len(values) > _MOST_PERIODS, "others": _comparison(release, series, listed, peers),
+        }  # fmt: skip
+        return shared(render_template("public/dataset.html", page=page, sought=sought, words=words, **context))
+
+
+def _sought() -> str:
+    return clean_text(request.args.get("q", ""))[:_LONGEST_SEARCH]
+
+
+def _history(release: Release, values: Sequence[PublicValue]) -> LineChart:
+    series = values[0].series
+    points = tuple(
+        Point(
+            first_day(one.period, series.period_kind),
+            period_label(one.period, series.period_kind, short=True),
+            one.number,
+            provisional=one.number is not None and one.status != Status.FINAL,
+            note=words.value_note(one),
+        )
+        for one in values
+    )
+    causes = {"method": _("The method changed"), "area": _("The boundary changed")}
+    breaks = tuple(
+        Break(first_day(containing(dt.date.fromisoformat(day), series.period_kind), series.period_kind), causes[cause])
+        for day, cause in series.breaks.items()
+    )
+    return LineChart(release.title, (Line(series.label, points),), unit=release.description.unit, breaks=breaks)
+
+
+def _comparison(
+    release: Release, shown: ReleasedSeries, listed: Sequence[ReleasedSeries], peers: Iterable[PublicValue]
+) -> BarChart:
+    values = {one.series: one for one in peers if one.series.period_kind == shown.period_kind}
+    bars = []
+    for series in listed:
+        value = values.get(series)
+        other_kind = "" if series.period_kind == shown.period_kind else kind_label(series.period_kind)
+        url = url_for("public.dataset", measure_id=release.measure_id, series=series.series_id)
+        note = words.value_note(value) if value else other_kind
+        bars.append(Bar(series.label, value.number if value else None, highlighted=series is shown, note=note, url=url))
+    return BarChart(release.title, tuple(bars), unit=release.description.unit, heading=_("Area and group"))

@@ -1,0 +1,70 @@
+"""Releases and withdraws a measure. Its owner and the planning office may do both."""
+
+from __future__ import annotations
+
+from sqlalchemy import insert, select
+
+from engine import UnitOfWork
+from workflows.data.errors import InvalidField
+from workflows.data.models import Measure
+from workflows.data.permissions import access_of, readable_measure
+from workflows.data.releases.description import LONGEST_LINE, Terms
+from workflows.data.releases.errors import ReleaseOutdated
+from workflows.data.releases.models import Release, ReleasedValue
+from workflows.data.releases.preview import preview_release
+from workflows.data.releases.queries import find_release
+from workflows.imports.codec import dump
+from workflows.organization.acting import lock
+
+
+def release(uow: UnitOfWork, measure_id: int, terms: Terms, *, seen: str | None = None) -> Release:
+    """Publish a copy of the current values. Later changes stay private until the next release.
+
+    `seen` is the hash of the preview that the owner confirmed. Repeating a release changes nothing.
+    """
+    session, measure = uow.session, _lock(uow, measure_id)
+    preview = preview_release(session, measure, terms)
+    if seen is not None and seen != preview.sha256:
+        raise ReleaseOutdated
+    current = find_release(session, measure_id)
+    if current and current.sha256 == preview.sha256 and not current.is_behind(measure):
+        return current
+    about = preview.description
+    row = _record(uow, measure, withdrawn=False, title=about.title, body=dump(about), sha256=preview.sha256, reason="")
+    for series in dict.fromkeys(one.series for one in preview.values):
+        series.release_id = row.id
+        session.add(series)
+    sources = {source: index for index, source in enumerate(about.sources)}
+    values = [
+        {"release_id": row.id, "series_id": one.series.series_id, "period": one.period, "number": one.number,
+         "status": one.status, "source": sources[one.source]}
+        for one in preview.values
+    ]  # fmt: skip
+    session.connection().execute(insert(ReleasedValue), values)
+    session.flush()
+    return row
+
+
+def withdraw(uow: UnitOfWork, measure_id: int, reason: str = "") -> None:
+    """Remove a measure from the public site. Nothing happens if it is not public."""
+    measure = _lock(uow, measure_id)
+    if len(reason) > LONGEST_LINE:
+        raise InvalidField(field="reason")
+    if last := find_release(uow.session, measure_id):
+        _record(uow, measure, withdrawn=True, title=last.title, body=last.body, sha256=last.sha256, reason=reason)
+
+
+def _lock(uow: UnitOfWork, measure_id: int) -> Measure:
+    lock(uow.session, select(Measure.catalogue).where(Measure.id == measure_id))
+    access = access_of(uow.session, uow.actor, uow.now)
+    measure = readable_measure(uow.session, measure_id, access)
+    access.require_edit(measure)
+    return measure
+
+
+def _record(uow: UnitOfWork, measure: Measure, **columns: object) -> Release:
+    who = {"recorded_by": uow.actor.id, "capacity": uow.actor.capacity, "recorded_at": uow.now}
+    row = Release(measure_id=measure.id, catalogue=measure.catalogue, **who, **columns)
+    uow.session.add(row)
+    uow.session.flush()
+    return row

@@ -1,0 +1,76 @@
+"""The tables of open data, which are append-only by trigger. The public site reads no other table of the catalogue."""
+
+from __future__ import annotations
+
+from decimal import Decimal
+from functools import cached_property
+
+from sqlalchemy import JSON, ForeignKey, Index
+from sqlalchemy.orm import Mapped, mapped_column
+
+from engine import Base
+from workflows.columns import Key, Moment, Ref, Txt
+from workflows.data.models import ExactDecimal, Measure
+from workflows.data.releases.description import Description
+from workflows.imports.codec import build, parse
+
+
+class Release(Base):
+    """A release or withdrawal. The last row of a measure decides what is public."""
+
+    __tablename__ = "data_release"
+    __table_args__ = (
+        Index("ix_data_release_measure", "measure_id", "id"),
+        Index("ix_data_release_catalogue", "catalogue", "measure_id"),
+    )
+
+    id: Mapped[Key]
+    measure_id: Mapped[Ref] = mapped_column(ForeignKey(Measure.id))
+    catalogue: Mapped[Txt]
+    withdrawn: Mapped[bool]
+    title: Mapped[Txt]
+    body: Mapped[Txt]  # the `Description` as JSON
+    sha256: Mapped[Txt]  # of the description, series and values
+    reason: Mapped[Txt]  # of a withdrawal; never public
+    recorded_by: Mapped[Txt]
+    capacity: Mapped[Txt]
+    recorded_at: Mapped[Moment]
+
+    @cached_property
+    def description(self) -> Description:
+        """The stored description."""
+        return build(parse(self.body), Description)
+
+    def is_behind(self, measure: Measure) -> bool:
+        """Tell whether the measure's description or values changed after this release."""
+        return measure.updated_at > self.recorded_at
+
+
+class ReleasedSeries(Base):
+    """The public copy of a series."""
+
+    __tablename__ = "data_released_series"
+
+    release_id: Mapped[Ref] = mapped_column(ForeignKey(Release.id), primary_key=True)
+    series_id: Mapped[Ref] = mapped_column(primary_key=True)
+    position: Mapped[int]  # the catalogue's own area and totals come first
+    area: Mapped[Txt]
+    area_name: Mapped[Txt]
+    dimensions: Mapped[dict[str, str]] = mapped_column(JSON)
+    label: Mapped[Txt]  # the area and dimensions
+    period_kind: Mapped[Txt]
+    is_total: Mapped[bool]
+    breaks: Mapped[dict[str, str]] = mapped_column(JSON)  # from an ISO date to `method` or `area`
+
+
+class ReleasedValue(Base):
+    """The public copy of a value. A hidden number is not copied. Like `Value`, it has no foreign keys."""
+
+    __tablename__ = "data_released_value"
+
+    release_id: Mapped[Ref] = mapped_column(primary_key=True)
+    series_id: Mapped[Ref] = mapped_column(primary_key=True)
+    period: Mapped[Txt] = mapped_column(primary_key=True)
+    number: Mapped[Decimal | None] = mapped_column(ExactDecimal)
+    status: Mapped[Txt]  # a `Status` with a number; otherwise a `Missing` or `hidden`
+    source: Mapped[int]  # an index into the description's sources

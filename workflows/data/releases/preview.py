@@ -1,0 +1,200 @@
+"""Calculates what a release would make public. The preview page and the command both use this result."""
+
+from __future__ import annotations
+
+import hashlib
+import re
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, replace
+from functools import cache
+from typing import Any, Final
+
+import orjson
+from sqlalchemy import Row, Select, select
+from sqlalchemy.orm import Session
+
+from workflows.data.breaks import breaks_of
+from workflows.data.models import Batch, Measure, Series, Value, is_current
+from workflows.data.periods import first_day, last_day
+from workflows.data.releases.description import LONGEST_TEXT, Description, Source, Terms
+from workflows.data.releases.errors import NothingToRelease, ReleaseTooLarge
+from workflows.data.releases.models import Release, ReleasedSeries
+from workflows.data.releases.queries import PublicValue
+from workflows.data.releases.suppression import HIDDEN, Cell, cells_to_hide
+from workflows.data.states import Level, Status
+from workflows.data.versions import text_key
+from workflows.lists.values.areas import DISTRICT, PROVINCE, full_name
+from workflows.lists.values.name_titles import split_title
+from workflows.organization.geography import CAPITAL, areas_or_nation, cluster_of, provinces
+from workflows.organization.models import Person, Unit
+from workflows.personal_data.masking import PLAN_TEXT, PUBLIC_VENUE, Profile
+
+MOST_VALUES: Final = 200_000
+_PEOPLE: Final = re.compile(r"(?:คน|ราย|ครัวเรือน|ครอบครัว|people|persons?)(?:\s*(?:/|ต่อ)\s*(?:ปี|เดือน))?", re.IGNORECASE)
+_PLAIN_URL: Final = re.compile(r"https?://[^\s@?#]+")  # a query or a user name may contain a key
+_LONGEST_TAG: Final = 100  # in CKAN
+_LEVELS: Final[list[str]] = list(Level)
+
+
+@dataclass(frozen=True, slots=True)
+class Preview:
+    """Exactly what becomes public."""
+
+    description: Description
+    values: Sequence[PublicValue]
+    left_out: int  # provisional values and estimates
+    sha256: str
+
+
+def default_terms(session: Session, measure: Measure) -> Terms:
+    """Return the terms of the measure's last release, or else derive them. The office's last contact is reused."""
+    newest = select(Release).filter_by(catalogue=measure.catalogue).order_by(Release.id.desc()).limit(1)
+    if last := session.scalar(newest.filter_by(measure_id=measure.id)):
+        return last.description.terms
+    of_office = session.scalar(newest.join(Measure).where(Measure.owner == measure.owner))
+    tag = " ".join(re.findall(r"[\wก-๎.-]+", measure.name))[:_LONGEST_TAG]
+    return Terms(
+        notes=(measure.meaning or measure.name)[:LONGEST_TEXT],
+        keywords=f"{tag}, {_area_name(session, measure.catalogue)}",
+        contact_email=of_office.description.terms.contact_email if of_office else "",
+        hide_small=bool(_PEOPLE.fullmatch(measure.unit)),
+    )
+
+
+def lacks_source(session: Session, measure: Measure) -> bool:
+    """Tell whether any current value was recorded without a publisher."""
+    return session.execute(_current(measure).where(Batch.source == "").limit(1)).first() is not None
+
+
+def preview_release(session: Session, measure: Measure, terms: Terms) -> Preview:
+    """Return the public form of a measure's current values. The caller checks who may see it.
+
+    Raises:
+        InvalidField: The terms are incomplete.
+        NothingToRelease: No number would become public.
+        ReleaseTooLarge: The measure has more than `MOST_VALUES` values.
+    """
+    terms.check()
+    rows = session.execute(_current(measure).order_by(Value.series_id, Value.period).limit(MOST_VALUES + 1)).all()
+    if len(rows) > MOST_VALUES:
+        raise ReleaseTooLarge(most=MOST_VALUES)
+    series = {one.id: one for one in session.scalars(select(Series).filter_by(measure_id=measure.id))}
+    # Values that are left out are protected too, because a released total may include them.
+    hidden = _hidden(rows, series) if terms.hide_small else set()
+    texts = [measure.name, measure.method, terms.notes, terms.keywords, terms.default_source]
+    texts += {row.source for row in rows} | {
+        it for one in series.values() for it in (one.place, *one.dimensions.values())
+    }
+    names = _staff_names(session, texts)
+    # Labels such as เด็กชาย and นายจ้าง look like names with a title, so labels lose only the names of staff.
+    prose, labels = replace(PUBLIC_VENUE, known_names=names), replace(PLAN_TEXT, known_names=names)
+    copies = _copies(session, measure, series.values(), labels)
+
+    @cache
+    def source(name: str, url: str) -> Source:
+        stated = prose.mask(name or terms.default_source)
+        return Source(stated or "ไม่ระบุ", url if _PLAIN_URL.fullmatch(url) else "")
+
+    values = []
+    for row in rows:
+        if terms.provisional or row.number is None or row.status == Status.FINAL:
+            status = row.missing if row.number is None else row.status
+            shown = (None, HIDDEN) if (row.series_id, row.period) in hidden else (row.number, status)
+            values.append(PublicValue(copies[row.series_id], row.period, *shown, source(row.source, row.url)))
+    if measure.archived_at or all(one.number is None for one in values):
+        raise NothingToRelease
+    values.sort(key=lambda one: one.series.position)
+    periods = {(one.period, one.series.period_kind) for one in values}
+    levels = {series[one.series_id].level for one in {one.series for one in values}} - {Level.PLACE}
+    office = _area_name(session, measure.owner)
+    description = Description(
+        terms=replace(terms, notes=prose.mask(terms.notes), keywords=labels.mask(terms.keywords)),
+        name=labels.mask(measure.name),
+        unit=measure.unit,
+        method=prose.mask(measure.method),
+        invented=measure.invented,
+        publisher=_area_name(session, measure.catalogue),
+        maintainer=f"สำนักงาน{office}" if measure.owner in provinces() else office,
+        frequency="never" if measure.discontinued else measure.period_kind.removeprefix("fiscal_"),
+        level=max(levels, key=_LEVELS.index, default=Level.PLACE.value),
+        first_day=min(first_day(*one) for one in periods).isoformat(),
+        last_day=max(last_day(*one) for one in periods).isoformat(),
+        sources=tuple(dict.fromkeys(one.source for one in values)),
+        values=len(values),
+        hidden=sum(one.status == HIDDEN for one in values),
+    )
+    return Preview(description, values, len(rows) - len(values), _hash(description, values))
+
+
+def _current(measure: Measure) -> Select[Any]:
+    wanted = select(Value.series_id, Value.period, Value.number, Value.missing, Value.status, Batch.source, Batch.url)
+    wanted = wanted.join(Series, Series.id == Value.series_id).join(Batch, Batch.id == Value.batch_id)
+    return wanted.where(Series.measure_id == measure.id, is_current())
+
+
+def _hidden(rows: Sequence[Row[Any]], series: Mapping[int, Series]) -> set[tuple[int, str]]:
+    places = {
+        key: (one.period_kind, one.area + text_key(one.place), _parents(one), one.level, _pairs(one), one.is_total)
+        for key, one in series.items()
+    }
+    numbers = [row for row in rows if row.number is not None]
+    cells = [Cell(row.number, row.period, *places[row.series_id]) for row in numbers]
+    return {(numbers[index].series_id, numbers[index].period) for index in cells_to_hide(cells)}
+
+
+def _pairs(series: Series) -> frozenset[tuple[str, str]]:
+    return frozenset((text_key(name), text_key(value)) for name, value in series.dimensions.items() if value.strip())
+
+
+def _parents(series: Series) -> tuple[str, ...]:
+    code = series.area or series.within
+    local = [code, code[:DISTRICT]] if code.isdecimal() else []
+    unit = f"TH-{code[:PROVINCE]}" if local else code
+    around = [*local, unit, cluster_of(unit), *reversed(areas_or_nation(unit))]
+    return tuple(one for one in dict.fromkeys(around) if one and one != series.area)
+
+
+def _copies(session: Session, measure: Measure, series: Iterable[Series], labels: Profile) -> dict[int, ReleasedSeries]:
+    def order(one: Series) -> tuple[bool, bool, int, bool, int]:
+        is_part = bool(one.dimensions) and not one.is_total
+        level = _LEVELS.index(one.level)
+        return one.area != measure.catalogue, one.period_kind != measure.period_kind, level, is_part, one.id
+
+    copies, mask, name_of = {}, cache(labels.mask), cache(lambda code: _area_name(session, code))
+    for position, one in enumerate(sorted(series, key=order)):
+        area = mask(one.place) or name_of(one.area)
+        dimensions = {name: mask(value) for name, value in one.dimensions.items()}
+        copies[one.id] = ReleasedSeries(
+            series_id=one.id,
+            position=position,
+            area=one.area,
+            area_name=area,
+            dimensions=dimensions,
+            label=" · ".join(filter(None, (area, *dimensions.values()))),
+            period_kind=one.period_kind,
+            is_total=one.is_total,
+            breaks={its.on.isoformat(): str(its.cause) for its in breaks_of(measure, one)},
+        )
+    return copies
+
+
+def _area_name(session: Session, code: str) -> str:
+    if code.isdecimal():
+        return full_name(code)
+    unit = session.get(Unit, code)
+    return unit.name_th if unit else {CAPITAL: "กรุงเทพมหานคร"}.get(code, code)
+
+
+def _staff_names(session: Session, texts: Iterable[str]) -> re.Pattern[str] | None:
+    """Return a pattern for the full names of the staff whom these texts mention, with or without a title."""
+    text = "".join("|".join(texts).split())
+    names = (split_title(name)[1].split() for name in session.scalars(select(Person.name)))
+    found = [r"\s*".join(map(re.escape, words)) for words in names if len(words) > 1 and "".join(words) in text]
+    return re.compile("|".join(sorted(found, reverse=True))) if found else None
+
+
+def _hash(description: Description, values: Iterable[PublicValue]) -> str:
+    digest = hashlib.sha256(orjson.dumps(description))
+    for series, *value in values:
+        digest.update(orjson.dumps([series.series_id, series.label, series.breaks, value], default=str))
+    return digest.hexdigest()

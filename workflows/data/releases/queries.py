@@ -1,0 +1,95 @@
+"""Reads what is public. These queries need no permission, and never return an unreleased value."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from decimal import Decimal
+from typing import Final, NamedTuple
+
+from sqlalchemy import ColumnElement, case, exists, func, select
+from sqlalchemy.orm import InstrumentedAttribute, Session
+
+from workflows.data.releases.description import Source
+from workflows.data.releases.models import Release, ReleasedSeries, ReleasedValue
+
+_BATCH: Final = 1_000
+_SERIES: Final = 200
+_MOST_WORDS: Final = 8
+_LATER: Final = Release.__table__.alias("later").c
+_IS_PUBLIC: Final = ~Release.withdrawn & ~exists().where(
+    _LATER.measure_id == Release.measure_id, _LATER.id > Release.id
+)
+
+
+class PublicValue(NamedTuple):
+    """A value as the public sees it."""
+
+    series: ReleasedSeries
+    period: str
+    number: Decimal | None
+    status: str  # a `Status` with a number; otherwise a `Missing` or `hidden`
+    source: Source
+
+
+def find_release(session: Session, measure_id: int) -> Release | None:
+    """Return the release of a measure that is public now, if there is one."""
+    return session.scalar(select(Release).where(Release.measure_id == measure_id, _IS_PUBLIC))
+
+
+def count_releases(session: Session, catalogue: str = "", words: str = "") -> int:
+    """Count the public measures, optionally of one catalogue and with all these words in their title."""
+    return session.execute(select(func.count(Release.id)).where(*_listed(catalogue, words))).scalar_one()
+
+
+def list_releases(
+    session: Session, catalogue: str = "", words: str = "", *, offset: int = 0, limit: int
+) -> Sequence[Release]:
+    """Return a page of the public measures, in an order that a new release of a measure does not change."""
+    wanted = select(Release).where(*_listed(catalogue, words)).order_by(Release.measure_id)
+    return session.scalars(wanted.offset(offset).limit(limit)).all()
+
+
+def count_series(session: Session, release: Release, words: str = "") -> int:
+    """Count the series of a release that have all these words in their label."""
+    wanted = select(func.count()).where(ReleasedSeries.release_id == release.id, *_with(ReleasedSeries.label, words))
+    return session.execute(wanted).scalar_one()
+
+
+def list_series(
+    session: Session, release: Release, words: str = "", *, offset: int = 0, limit: int
+) -> Sequence[ReleasedSeries]:
+    """Return a page of the series of a release, beginning with the main one."""
+    wanted = select(ReleasedSeries).filter_by(release_id=release.id).where(*_with(ReleasedSeries.label, words))
+    return session.scalars(wanted.order_by(ReleasedSeries.position).offset(offset).limit(limit)).all()
+
+
+def dimension_names(session: Session, release: Release) -> list[str]:
+    """Return the sorted names of the dimensions that any series of a release has."""
+    wanted = select(ReleasedSeries.dimensions).filter_by(release_id=release.id).execution_options(yield_per=_BATCH)
+    return sorted({name for dimensions in session.scalars(wanted) for name in dimensions})
+
+
+def released_values(
+    session: Session, release: Release, *, series: Sequence[ReleasedSeries] | None = None, period: str = ""
+) -> Iterator[PublicValue]:
+    """Stream the values of a release by series and period. A release never changes, so a document can cite its id."""
+    value, sources = ReleasedValue, release.description.sources
+    wanted = select(value.series_id, value.period, value.number, value.status, value.source)
+    wanted = wanted.where(value.release_id == release.id, *([value.period == period] if period else []))
+    every = select(ReleasedSeries).filter_by(release_id=release.id).order_by(ReleasedSeries.position)
+    groups = session.scalars(every.execution_options(yield_per=_SERIES)).partitions() if series is None else [series]
+    # A join would depend on table statistics, which are outdated just after a release.
+    for group in filter(None, groups):
+        by_id = {one.series_id: one for one in group}
+        order = case({one.series_id: one.position for one in group}, value=value.series_id)
+        rows = wanted.where(value.series_id.in_(by_id)).order_by(order, value.period)
+        for series_id, when, number, status, source in session.execute(rows.execution_options(yield_per=_BATCH)):
+            yield PublicValue(by_id[series_id], when, number, status, sources[source])
+
+
+def _listed(catalogue: str, words: str) -> list[ColumnElement[bool]]:
+    return [_IS_PUBLIC, *([Release.catalogue == catalogue] if catalogue else []), *_with(Release.title, words)]
+
+
+def _with(column: InstrumentedAttribute[str], words: str) -> list[ColumnElement[bool]]:
+    return [column.icontains(word, autoescape=True) for word in words.split()[:_MOST_WORDS]]
