@@ -92,6 +92,8 @@ def import_(
                 print_report(report)
             if report.error:
                 click.echo(f"Error: {file.name}: {report.error} [{report.code}]", err=True)
+            elif as_json and report.has_failed:
+                print_report(report, err=True)
         if as_json:
             print_json(province, reports)
     click.get_current_context().exit(int(any(one.has_failed for one in reports)))

@@ -9,6 +9,7 @@ from decimal import Decimal
 from itertools import chain
 from typing import NamedTuple
 
+import click
 from flask_babel import gettext as _
 
 from web.cli.output import say
@@ -58,17 +59,14 @@ def refusal(file: str, error: DomainError) -> Report:
     return Report(file, code=error.code, error=words)
 
 
-def print_report(report: Report) -> None:
+def print_report(report: Report, *, err: bool = False) -> None:
     """Print the counts, every change to a stored value, and the notices."""
     if (found := report.comparison) is None or report.code == QuestionsOpen.code:
         return
     counts = ", ".join(f"{COUNT_LABELS[key]} {count:,}" for key, count in found.counts.items() if count)
-    say(f"{report.file}: {counts}")
-    for line in chain(map(_change_line, found.to_review), import_notices(found.table, found.changes)):
-        say(f"  {line}")
-    say(
-        f"  {_('Saved as import %(id)s.', id=report.import_id) if report.import_id else _('Nothing has been changed.')}"
-    )
+    result = _("Saved as import %(id)s.", id=report.import_id) if report.import_id else _("Nothing has been changed.")
+    lines = [*map(_change_line, found.to_review), *import_notices(found.table, found.changes), result]
+    click.echo("\n  ".join([f"{report.file}: {counts}", *lines]), err=err)
 
 
 def print_json(catalogue: str, reports: Sequence[Report]) -> None:

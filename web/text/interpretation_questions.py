@@ -99,6 +99,9 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
     "project_start": _l(
         "“%(text)s” at %(cell)s could be a new project or part of the one above it. Where does a project begin?"
     ),
+    "repeated_labels": _l(
+        "Most rows repeat the labels of another row, first at %(cell)s. A column may be missing. Are the rows right?"
+    ),
     "repeated_project_names": _l(
         "The names under “%(text)s” repeat, while those under “%(other)s” differ. Which column names the projects?"
     ),

@@ -100,3 +100,17 @@ def test_an_export_imports_again_without_a_change_and_can_be_edited(data):
     edited = exported.replace(",130,", ",131,").replace(",120,", ",12o,").replace("2022-10", "2022-10-01")
     counts = data.load(edited, status=1)["counts"]
     assert (counts["revised"], counts["rejected"], counts["unchanged"]) == (1, 1, 4)
+
+
+@pytest.mark.parametrize("kept", [range(6), [*range(6), 9]])
+def test_an_export_with_fewer_columns_changes_nothing(data, kept):
+    data.load(HOTELS, "--source", "กรม ก")
+    rows = csv.reader(io.StringIO(data.command("data", "export").stdout))
+    assert data.load("\n".join(",".join(row[at] for at in kept) for row in rows))["id"] is None
+
+
+def test_a_table_that_has_lost_its_labels_needs_confirmation(data):
+    table = HOTELS + "โรงแรม,แห่ง,1,2\nโรงแรม,แห่ง,30,40\n"
+    data.load(table, status=1)
+    assert "--choose mismatch=accept" in data.last.stderr
+    assert data.load(table, "--choose", "mismatch=accept")["counts"]["new"] == 6

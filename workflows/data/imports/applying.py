@@ -14,6 +14,7 @@ from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor, UnitOfWork
 from workflows.data import recording
+from workflows.data.imports.garbage import collector_paused
 from workflows.data.imports.table import DataOptions, DataTable
 from workflows.data.observations import Change, Changes, Origin, Outcome
 from workflows.data.permissions import Access
@@ -65,6 +66,7 @@ def may_import(access: Access, catalogue: str) -> bool:
     return access.may_manage(catalogue) or catalogue in map(province_of, access.offices)
 
 
+@collector_paused()
 def compare(
     session: Session, catalogue: str, file_name: str, content: str, *, now: dt.datetime, actor: Actor = SYSTEM
 ) -> Comparison:
@@ -74,6 +76,7 @@ def compare(
     return Comparison(table, recording.preview(session, catalogue, observations, origin, actor=actor, now=now))
 
 
+@collector_paused()
 def apply_import(
     uow: UnitOfWork,
     stored: StoredImport,

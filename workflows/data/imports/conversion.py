@@ -20,6 +20,8 @@ from workflows.lists.indicators import IndicatorLine, IndicatorList
 from workflows.lists.indicators.locations import Level, Location
 from workflows.lists.indicators.periods import Period
 from workflows.lists.indicators.series import Figure
+from workflows.lists.interpretation.choices import Aspect, CellRef, Choice, Choices, Origin
+from workflows.lists.interpretation.model import Interpretation, Question
 from workflows.lists.values.amounts import says_nothing
 from workflows.province_table import NATION
 from workflows.thai import canonical
@@ -69,6 +71,17 @@ def convert(listed: IndicatorList, notes: SourceNotes, options: DataOptions) -> 
     return DataTable(series, findings, options)
 
 
+def with_repeat_question(interpretation: Interpretation, table: DataTable, choices: Choices) -> Interpretation:
+    """Ask before importing a table in which most series are repeats, because a label was probably not read."""
+    repeats = [one.at for one in table.findings if one.code is Code.REPEATED_LABEL and one.at]
+    if 2 * len(repeats) <= len(table.series) or Aspect.MISMATCH in choices:
+        return interpretation
+    source = CellRef(repeats[0].sheet, repeats[0].row, 0)
+    choice = Choice(aspect=Aspect.MISMATCH, value="", origin=Origin.ASSUMED, source=source, options=("accept",))
+    questions = [*interpretation.questions, Question(choice=choice, reason="repeated_labels")]
+    return replace(interpretation, choices=[*interpretation.choices, choice], questions=questions)
+
+
 def _early_zeros(line: IndicatorLine) -> Iterator[Figure]:
     """Yield the zeros from before an area existed, which the catalogue stores as no data."""
     year = ESTABLISHED[line.area or ""].year
@@ -76,6 +89,8 @@ def _early_zeros(line: IndicatorLine) -> Iterator[Figure]:
 
 
 def _is_resolved(finding: Finding, early_zeros: set[Place]) -> bool:
+    if finding.code is Code.CHOICE_UNUSED:
+        return finding.text == "mismatch=accept"  # the answer to `with_repeat_question`
     if finding.code is Code.SUSPECT_ZERO:
         return finding.at in early_zeros
     return finding.code is Code.DUPLICATE or (finding.code is Code.UNREADABLE and bool(missing_reason(finding.text)))

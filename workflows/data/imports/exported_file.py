@@ -13,6 +13,7 @@ from workflows.data.imports.table import Cell, DataOptions, DataTable, TableSeri
 from workflows.data.periods import kind_of
 from workflows.data.states import Missing, Status
 from workflows.lists.cells.preparation import prepare
+from workflows.lists.errors import no_table
 from workflows.lists.findings import Code, Finding, Place
 from workflows.lists.indicators.locations import of_code
 from workflows.lists.indicators.periods import split_period
@@ -23,7 +24,8 @@ from workflows.lists.values.amounts import read_number
 from workflows.lists.values.dates import read_date
 from workflows.spreadsheets import unescape
 
-_HEADINGS: Final = frozenset({"measure", "area", "period", "value", "unit", "name", "dimensions", "frequency"})
+_HEADINGS: Final = frozenset({"measure", "area", "period", "value"})
+_OWN_HEADINGS: Final = ("dimensions", "version", "frequency", "is_total")  # One of them identifies an export.
 _TITLE_ROWS: Final = 10
 
 
@@ -44,7 +46,9 @@ def read_export(opened: Opened, options: DataOptions) -> DataTable | None:
                 headings = found
             elif headings:
                 texts = (unescape(shown(value).strip()) for value in row.values)
-                cells = dict.fromkeys(headings, "") | dict(zip(headings, texts, strict=False))
+                cells = dict.fromkeys([*headings, "name", "unit", "frequency"], "") | dict(
+                    zip(headings, texts, strict=False)
+                )
                 if _is_true(cells, "invented"):
                     options = replace(options, invented=True)
                 try:
@@ -54,12 +58,14 @@ def read_export(opened: Opened, options: DataOptions) -> DataTable | None:
                     findings.append(Finding(code=Code.UNREADABLE, at=at, field=field, text=cells.get(field, "")))
         if sheet.rows and not headings:
             findings.append(Finding(code=Code.SHEET_UNUSED, sheet=sheet.name))
+    if not series and not findings:
+        raise no_table("indicators", ())
     return DataTable(series, findings, options)
 
 
 def _headings(row: Row) -> list[str]:
     headings = [shown(value).strip().lower() for value in row.values]
-    return headings if _HEADINGS.issubset(headings) else []
+    return headings if _HEADINGS.issubset(headings) and any(one in headings for one in _OWN_HEADINGS) else []
 
 
 def _is_true(cells: Mapping[str, str], field: str) -> bool:
@@ -67,7 +73,10 @@ def _is_true(cells: Mapping[str, str], field: str) -> bool:
 
 
 def _series(cells: Mapping[str, str], options: DataOptions) -> TableSeries:
-    name, place, area = cells["name"] or cells["measure"], cells.get("place", ""), of_code(cells["area"]).area
+    dimensions = _dimensions(cells.get("dimensions", ""))
+    name = cells["name"] if "dimensions" in cells else ""  # Without dimensions, only the full name separates series.
+    name = name or cells["measure"].removesuffix(" ".join(dimensions.values())).strip()
+    place, area = cells.get("place", ""), of_code(cells["area"]).area
     if not name:
         raise _UnreadableError("measure")
     if not area and (cells["area"] or not place):
@@ -75,7 +84,7 @@ def _series(cells: Mapping[str, str], options: DataOptions) -> TableSeries:
     source = "" if cells.get("source") == cells.get("file") else cells.get("source")  # A file's name is no publisher.
     return TableSeries(
         name, cells["unit"] or options.unit, cells["measure"], area or "", place, cells.get("within", ""),
-        _dimensions(cells["dimensions"]), _is_true(cells, "fiscal"), _is_true(cells, "is_total"),
+        dimensions, _is_true(cells, "fiscal"), _is_true(cells, "is_total"),
         options.source or source or options.default_source, [_cell(cells)],
     )  # fmt: skip
 

@@ -9,6 +9,7 @@ from typing_extensions import override
 
 from engine import Actor, UnitOfWork
 from workflows.data.imports.applying import apply_import
+from workflows.data.imports.garbage import collector_paused
 from workflows.data.imports.table import DataTable
 from workflows.data.versions import lock_catalogue
 from workflows.imports.models import ImportKind, StoredImport
@@ -58,6 +59,7 @@ def job_key(stored: StoredImport) -> str:
     return f"{stored.id}:{stored.revision}"
 
 
+@collector_paused()
 def is_large(stored: StoredImport) -> bool:
     """Tell whether a preview has too many values to record them during a request."""
     return DataTable.load(stored.content).size > MOST_IN_REQUEST

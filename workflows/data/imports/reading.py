@@ -27,7 +27,7 @@ class DataReader(TableReader):
 
     @override
     def read(self, opened: Opened, _kind: str, choices: Choices, /) -> Parsed:
-        from workflows.data.imports.conversion import convert
+        from workflows.data.imports.conversion import convert, with_repeat_question
         from workflows.data.imports.exported_file import read_export
         from workflows.data.imports.naming import with_names
         from workflows.data.imports.sources import SourceNotes
@@ -41,7 +41,8 @@ class DataReader(TableReader):
         listed = read_indicators(source, province=self.catalogue, members=members_of(self.catalogue), choices=others)
         listed = with_names(listed, self._options, choices)
         table = convert(listed, SourceNotes(source, listed.interpretation), self._options)
-        return Parsed(table.dump(), listed.interpretation, source, rows=len({line.at for line in listed.lines}))
+        interpretation = with_repeat_question(listed.interpretation, table, choices)
+        return Parsed(table.dump(), interpretation, source, rows=len({line.at for line in listed.lines}))
 
 
 def read_file(
