@@ -43,7 +43,7 @@ class Site:
             return series.id
 
     def open(self, url=""):
-        answer = self.browser.get(url if url.startswith("/data") or url.startswith("/tasks") else self.url + url)
+        answer = self.browser.get(url if url.startswith(("/data", "/tasks")) else self.url + url)
         assert answer.status_code == 200
         self.page = html.fromstring(answer.text)
         return self
@@ -121,6 +121,7 @@ def test_without_a_provincial_total_the_pages_name_the_area_and_add_nothing_up(o
     site = on_both
     site.record({"2022": 900}, area="TH")
     assert "Whole country" in site.open("/data").text("measure")
+    assert site.open("/data/profile").texts("//main//h2") == ["Regional and national figures"]
     site.record({"2022": 70}, area="", place="เทศบาลนครลำปาง", within="5201")
     assert "เทศบาลนครลำปาง" in site.open().text("headline")
     for area, number in {"5001": 5, "5202": 11, "5203": 22}.items():
@@ -128,6 +129,14 @@ def test_without_a_provincial_total_the_pages_name_the_area_and_add_nothing_up(o
 
     assert "Mae Mo" in site.open().text("headline")
     assert site.open("/data/profile").texts("//article//strong") == ["11 คน", "22 คน"]
+
+
+def test_a_total_lists_its_rows_when_the_districts_have_no_subtotals(site):
+    site.record({"2022": 9}, dimensions={"town": "รวม"}, is_total=True)
+    site.record({"2022": 4}, area="5202", dimensions={"town": "A"})
+    site.record({"2022": 5}, area="5202", dimensions={"town": "B"})
+
+    assert site.open().bars("parts") == ["Mae Mo · B", "Mae Mo · A"]
 
 
 def test_switching_the_area_keeps_the_dimensions_and_a_period_that_fits(site):
@@ -194,10 +203,11 @@ def test_targets_appear_only_with_the_series_that_the_plan_uses(site, monkeypatc
         baseline=None,
         baseline_year=None,
     )
-    monkeypatch.setattr(views, "measure_uses", lambda _read, _measure: [use])
+    replaced, earlier = replace(use, targets={2028: Decimal(99)}), replace(use, targets={2020: Decimal(73)})
+    monkeypatch.setattr(views, "measure_uses", lambda _read, _measure: [use, replaced, earlier])
 
     assert site.open().text("target") == "It is 6 คน above the target for fiscal year 2028 (62 คน)."
-    assert "56" in site.text("history")
+    assert {"56", "73", "99"}.intersection(site.texts("//*[@data-history]//td")) == {"56", "73"}
     assert not site.open(f"?series={other}").text("target")
     assert "Haze" in site.text("uses")
 

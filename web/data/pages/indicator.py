@@ -21,9 +21,10 @@ from workflows.data.errors import MeasureNotFound
 from workflows.data.models import Batch, Measure, Series
 from workflows.data.queries import values
 from workflows.data.queries.charts import SeriesCharts, is_yearly
-from workflows.data.queries.comparisons import AreaFigure, Comparison, breakdown, compare
-from workflows.data.queries.series import province_around, series_in_area
+from workflows.data.queries.comparisons import AreaFigure, Comparison, breakdown, compare, rows_below
+from workflows.data.queries.series import parts_named, province_around, series_in_area
 from workflows.data.queries.values import Figure
+from workflows.data.states import Level
 
 _CHART_PERIODS: Final = 120
 _MAX_BARS: Final = 35  # No province has more districts.
@@ -49,11 +50,11 @@ def series_context(session: Session, measure: Measure, series: Series, uses: Seq
     shown = cited or current
     versions = values.versions(session, series, period)
     batches = values.batches_of(session, [*versions, *filter(None, [shown])])
-    plan = next((use for use in uses if use.series_id == series.id and use.targets and is_yearly(series)), None)
+    plans = _plans_with_targets(series, uses)
     charts, siblings = sentences.charts_of(measure, series), series_in_area(session, series)
     comparison = compare(session, series, period)
     drawn = _around(figures, period)
-    has_line = sum(one.number is not None for one in drawn) > (0 if plan else 1)
+    has_line = sum(one.number is not None for one in drawn) > (0 if plans else 1)
     return {
         "period": period,
         "asked_period": asked,
@@ -63,16 +64,19 @@ def series_context(session: Session, measure: Measure, series: Series, uses: Seq
         "latest": next((one for one in figures if one.period == series.latest_period), None),
         "awaited": next((one for one in figures if one.period > max(period, series.latest_period or "")), None),
         "change": values.change_of(measure, series, shown, figures) if shown else None,
-        "target_sentence": _target_sentence(shown, plan, measure.unit),
-        "plan": plan,
-        "history": charts.history(drawn, plan.targets if plan else {}) if has_line else None,
+        "target_sentence": _target_sentence(shown, plans, measure.unit),
+        "plans": plans,
+        "history": charts.history(drawn, [plan.targets for plan in plans]) if has_line else None,
         "is_history_cut": len(drawn) < len(figures),
         "versions": versions,
         "batches": batches,
         "authors": _authors(session, list(batches.values())),
         "comparison": comparison,
         "province": province_around(series),
-        "panels": [*_area_panels(charts, comparison), *_breakdown_panels(session, charts, siblings, period)],
+        "panels": [
+            *_area_panels(session, charts, comparison, period),
+            *_breakdown_panels(session, charts, siblings, period),
+        ],
         "area_options": area_options(session, measure, series),
         "series_options": series_options(siblings, _("Total")),
         "periods": sorted({one.period for one in figures} | ({asked} - {""}), reverse=True),
@@ -95,11 +99,25 @@ def _around(figures: list[Figure], period: str) -> list[Figure]:
     return figures[: max(position + _CHART_PERIODS // 2, _CHART_PERIODS)][-_CHART_PERIODS:]
 
 
-def _target_sentence(figure: Figure | None, plan: MeasureUse | None, unit: str) -> str:
-    if plan is None or figure is None or figure.number is None:
+def _plans_with_targets(series: Series, uses: Sequence[MeasureUse]) -> list[MeasureUse]:
+    """Return the newest plan and the one for the years before it, oldest first. A revision replaces its original."""
+    plans: list[MeasureUse] = []
+    for use in uses if is_yearly(series) else ():
+        if (
+            use.series_id == series.id
+            and use.targets
+            and all(set(use.targets).isdisjoint(one.targets) for one in plans)
+        ):
+            plans.append(use)
+    return sorted(plans[:2], key=lambda plan: min(plan.targets))
+
+
+def _target_sentence(figure: Figure | None, plans: list[MeasureUse], unit: str) -> str:
+    targets = {year: target for plan in plans for year, target in plan.targets.items()}
+    if not targets or figure is None or figure.number is None:
         return ""
-    year = min((year for year in plan.targets if year >= int(figure.period)), default=max(plan.targets))
-    return sentences.against_target(figure.number, plan.targets[year], year, unit)
+    year = min((year for year in targets if year >= int(figure.period)), default=max(targets))
+    return sentences.against_target(figure.number, targets[year], year, unit)
 
 
 def _authors(session: Session, batches: list[Batch]) -> dict[int, str]:
@@ -114,18 +132,21 @@ def _authors(session: Session, batches: list[Batch]) -> dict[int, str]:
     return {one.id: author(one) for one in batches}
 
 
-def _area_panels(charts: SeriesCharts, comparison: Comparison) -> list[BarPanel]:
+def _area_panels(session: Session, charts: SeriesCharts, comparison: Comparison, period: str) -> list[BarPanel]:
     panels = []
     neighbours, wider = comparison.neighbours, comparison.wider
     if neighbours and (len(neighbours) > 1 or wider):
         limit = _SAME_SCALE * max(abs(row.figure.number or 0) for row in neighbours)
         fits = all(abs(row.figure.number or 0) <= limit for row in wider)
-        rows = _labelled([*_highest(neighbours, charts.series), *(wider if fits else ())])
+        rows = _highest(_labelled(neighbours), charts.series) + _labelled(wider if fits else [])
         chart = charts.bars(_("Compared with other areas"), _("Area"), rows)
         panels.append(BarPanel("neighbours", chart, max(len(neighbours) - _MAX_BARS, 0), () if fits else wider))
-    if any(row.figure.number is not None for row in comparison.parts):
-        chart = charts.bars(_("By area"), _("Area"), _labelled(_highest(comparison.parts, charts.series)))
-        panels.append(BarPanel("parts", chart, max(len(comparison.parts) - _MAX_BARS, 0)))
+    series, parts = charts.series, _labelled(comparison.parts)
+    if not parts and series.level == Level.PROVINCE and not parts_named(series):
+        parts = [(words.series_label(one), figure) for one, figure in rows_below(session, series, period)]
+    if any(figure.number is not None for _label, figure in parts):
+        chart = charts.bars(_("By area"), _("Area"), _highest(parts, series))
+        panels.append(BarPanel("parts", chart, max(len(parts) - _MAX_BARS, 0)))
     return panels
 
 
@@ -139,9 +160,9 @@ def _breakdown_panels(session: Session, charts: SeriesCharts, siblings: list[Ser
     return [BarPanel("breakdown", chart, max(len(rows) - _MAX_BARS, 0))]
 
 
-def _highest(rows: list[AreaFigure], own: Series) -> list[AreaFigure]:
-    ranked = sorted(rows, key=lambda row: (row.figure.number is None, -(row.figure.number or 0)))
-    below = [row for row in ranked[_MAX_BARS:] if row.figure.series_id == own.id]
+def _highest(rows: list[tuple[str, Figure]], own: Series) -> list[tuple[str, Figure]]:
+    ranked = sorted(rows, key=lambda row: (row[1].number is None, -(row[1].number or 0)))
+    below = [row for row in ranked[_MAX_BARS:] if row[1].series_id == own.id]
     return ranked[: _MAX_BARS - len(below)] + below
 
 

@@ -40,8 +40,8 @@ class SeriesCharts:
     series: Series
     wording: Wording
 
-    def history(self, figures: Sequence[Figure], targets: Mapping[int, Decimal]) -> LineChart:
-        """Draw one or more values over time, with their breaks and, for a yearly series, the targets."""
+    def history(self, figures: Sequence[Figure], targets: Sequence[Mapping[int, Decimal]] = ()) -> LineChart:
+        """Draw one or more values over time, with their breaks and, for a yearly series, each plan's targets."""
         kind, words = self.series.period_kind, self.wording
         points = tuple(
             Point(
@@ -55,9 +55,10 @@ class SeriesCharts:
             for one in figures
         )
         lines = [Line(words.area(self.series.area, self.series.place), points)]
-        if targets and is_yearly(self.series):
-            aims = tuple(self._point(str(year), targets[year]) for year in sorted(targets))
-            lines.append(Line(words.target, aims, target=True))
+        for by_year in targets if is_yearly(self.series) else ():
+            aims = tuple(self._point(str(year), by_year[year]) for year in sorted(by_year))
+            years = "–".join(dict.fromkeys((aims[0].label, aims[-1].label)))
+            lines.append(Line(f"{words.target} {years}", aims, target=True))
         breaks = (
             Break(first_day(containing(one.on, kind), kind), words.break_label(one.cause))
             for one in breaks_of(self.measure, self.series)

@@ -64,7 +64,7 @@ def compare(session: Session, series: Series, period: str) -> Comparison:
         parts=_parts(series, rows),
         rank=_rank(series, provinces),
         has_provinces=len(provinces) > 1,
-        has_districts=any(row.level == Level.DISTRICT for row in by_area.values()),
+        has_districts=sum(row.level == Level.DISTRICT for row in by_area.values()) > 1,
     )
 
 
@@ -82,6 +82,19 @@ def breakdown(session: Session, series: Series, period: str) -> list[Figure]:
         .where(same_area(series), Series.period_kind == series.period_kind, Value.period == period, is_current())
     )
     return list(map(Figure._make, session.execute(query.order_by(Series.id).limit(MAX_CHOICES))))
+
+
+def rows_below(session: Session, series: Series, period: str) -> list[tuple[Series, Figure]]:
+    """Return the values inside a province with any dimensions, for tables that have no subtotals by district."""
+    query = (
+        select(Series, *FIGURE_COLUMNS)
+        .join(Value, Value.series_id == Series.id)
+        .where(Series.measure_id == series.measure_id, Series.period_kind == series.period_kind, inside([series.area]))
+        .where(Value.period == period, is_current())
+        .order_by(Series.id)
+        .limit(MAX_CHOICES)
+    )
+    return [(row[0], Figure._make(row[1:])) for row in session.execute(query)]
 
 
 def map_figures(session: Session, series: Series, period: str, province: str = "") -> list[AreaFigure]:

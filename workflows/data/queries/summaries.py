@@ -42,6 +42,11 @@ class Summary:
     lines: list[SeriesSummary]
     has_more: bool  # further series of equal standing were left out
 
+    @property
+    def is_about_wider_area(self) -> bool:
+        """Whether the measure has numbers only for the cluster, region or nation around the catalogue's area."""
+        return any(line.series.area in wider_areas(self.measure.catalogue) for line in self.lines)
+
 
 def summarise(session: Session, measure_ids: Sequence[int], *, lines: int = 1, compared: bool = False) -> list[Summary]:
     """Summarise one page of a catalogue's measures in the given order, each with up to `lines` series."""
