@@ -113,7 +113,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
         app.register_blueprint(shared)
     accounts.install_accounts(app)
     of_content = (findings, paper_records, papers, writing)
-    for room in (*of_content, projects, plans, processes, opinions, data_requests):
+    for room in (*of_content, projects, plans, data_requests, processes, opinions):
         room.install_panels(parts.panels)
     for room in (
         tasks, plans, processes, operations, cycles, holidays, deadlines, clocks, ladders, enclosures, staffing,

@@ -38,11 +38,21 @@ def test_one_task_follows_the_expired_measures_and_closes_itself(province):
     assert province.engine.task(task.id).state == "cancelled"
 
 
+def test_a_suspended_task_does_not_hold_up_other_offices(province):
+    (task,) = province.fill().expiry_tasks()
+    with province.engine.unit_of_work() as uow:
+        uow.instances.suspend(task.instance_id, reason="ตรวจสอบ")
+    province.add("ขยะ", {"2019": 7}, owner=province.office)
+    province.add("น้ำเสีย", {"2020": 7})
+    province.expiry_tasks()
+    assert province.rows(DataRequest.id, DataRequest.measure_ids) == [(1, [1, 2, 3]), (2, [4])]
+
+
 def test_an_overdue_task_is_escalated(province):
     (task,) = province.fill().expiry_tasks()
     assert (task.due_at - task.created_at).days >= 15
     assert len(province.expiry_tasks(after_days=60)) == 1
-    assert ("escalation",) in province.rows(notifications.Notification.kind)
+    assert ("overdue_below",) in province.rows(notifications.Notification.kind)
 
 
 def test_the_planner_stands_in_for_a_new_owner_without_people(province):

@@ -105,6 +105,8 @@ def test_a_slip_is_asked_and_a_late_answer_is_marked(province, task):
     assert ("2024", 2_000_000, True) in province.rows(Value.period, Value.number, Value.late)
     assert len(found(planner.get("/data/requests/1"), "//td[@class='figure-missing']")) == 3
     assert found(planner.get("/data/requests"), "//*[@data-late]")
+    tab = planner.get(f"/plans/{province.key}?tab=data")
+    assert found(tab, "//a[@href='/data/requests/1']") == ["ตอบแล้ว 1 จาก 4 ช่อง"]
     closing = planner.get(f"/tasks/{province.product.task(province.key, 'close_collection').id}?detail=all")
     assert found(closing, "//*[@data-figures-answered]") == ["ตอบแล้ว 1 จาก 4 ช่อง"]
 

@@ -10,7 +10,7 @@ from sqlalchemy import case, delete, select, update
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from engine import Prepared, TaskFilter, TaskNotActive
+from engine import Prepared, TaskFilter
 from workflows.calendar import BANGKOK, day_of
 from workflows.data.expiry import is_expired
 from workflows.data.measures import owner_position
@@ -33,7 +33,7 @@ if TYPE_CHECKING:
 AFTER_NO_ANSWER: Final = dt.timedelta(days=30)
 AFTER_NO_DATA: Final = dt.timedelta(days=180)
 _WHILE_ASKED: Final = dt.timedelta(days=7)
-_SUBJECT: Final = "ข้อมูลไม่เป็นปัจจุบัน"
+SUBJECT: Final = "ข้อมูลไม่เป็นปัจจุบัน"
 _NOT_NEEDED: Final = "ไม่มีข้อมูลที่หน่วยงานต้องปรับปรุงแล้ว"
 
 _APPLIES: Final = (ExpiryState.expires_on == Measure.expires_on) & (ExpiryState.owner == Measure.owner)
@@ -72,10 +72,12 @@ class ExpiryTasks(TimedDuty):
         due = _NEXT.where(day_of(uow.now) > _QUIET_UNTIL)
         if (row := uow.session.execute(due).first()) is None:
             return 0
-        office = uow.session.get_one(DataRequest, row.request_id).office if row.request_id else row.owner
+        request = uow.session.get_one(DataRequest, row.request_id) if row.request_id else None
+        if request is not None and request.closed_at is not None:  # a repair has moved the work to another step
+            release(uow.session, request, day_of(uow.now))
         with uow.as_system():
             uow.deployments.lock()  # two workers must not both open a task
-            _update_office(uow, row.catalogue, office)
+            _update_office(uow, row.catalogue, request.office if request else row.owner)
         uow.session.flush()
         return 1
 
@@ -137,13 +139,10 @@ def _open_request(uow: UnitOfWork, catalogue: str, office: str) -> DataRequest |
     request = uow.session.scalar(query)
     if request is None:
         return None
-    try:
-        if request.task_id:
-            uow.tasks.hold(request.task_id)
-        if uow.instances.get(request.instance_id or "").ended_at is None:
-            return request
-    except TaskNotActive:
-        pass
+    uow.instances.hold(request.instance_id or "")
+    uow.session.refresh(request)
+    if request.closed_at is None and uow.instances.get(request.instance_id or "").ended_at is None:
+        return request
     request.closed_at = uow.now
     release(uow.session, request, day_of(uow.now))
     return None
@@ -168,7 +167,7 @@ def _start(uow: UnitOfWork, request: DataRequest, position: str) -> None:
     if not filled(uow.session, [position], uow.now):
         position = planner_of(request.catalogue)
     deploy_if_missing(uow, DATA_UPDATE, task_of_an_office)
-    key = matter_key(_SUBJECT, get_unit(uow.session, request.office).name_th)
+    key = matter_key(SUBJECT, get_unit(uow.session, request.office).name_th)
     request.instance_id = uow.instances.start(DATA_UPDATE, {"unit": request.catalogue, "position": position}, key).id
     for task in uow.tasks.find(TaskFilter(instance_id=request.instance_id, element_id="update_data"), limit=1):
         request.task_id = task.id

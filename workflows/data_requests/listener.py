@@ -56,7 +56,7 @@ def follow_requests(session: Session, event: object, now: dt.datetime) -> None:
         _attach(session, event, now)
     elif request := request_of_task(session, event.task_id):
         request.closed_at = None if isinstance(event, events.TaskReopened) else now
-        if request.plan_key is None:
+        if request.plan_key is None and not (isinstance(event, events.TaskCancelled) and event.handed_on):
             expiry_tasks.release(session, request, day_of(now))
         if isinstance(event, events.TaskCompleted):
             _record(session, request, event, now)

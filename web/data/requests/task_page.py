@@ -2,17 +2,21 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
 from typing import Final
 
 from engine import Task
 from web.core.composition import Reading, present_user
-from web.core.panels import Panels
+from web.core.panels import Panels, Subject
 from web.core.task_slots import Contribution
 from web.data.catalogues import current_access
 from web.data.requests.choice_widget import ChoiceWidget
 from web.data.requests.grid_widget import GridWidget
+from web.text.names import translated
+from workflows.data_requests.expiry_tasks import SUBJECT
 from workflows.data_requests.listener import PLANNING
 from workflows.data_requests.queries import request_of_task, requests_of_plan
+from workflows.matters import read_key
 from workflows.plans.editions.documents import find_document
 
 _USE_ANSWERS: Final = {("provincial-plan", "close_collection"), ("provincial-plan", "analysis")}
@@ -23,6 +27,12 @@ def install_panels(panels: Panels) -> None:
     panels.add_widget("measure_choice", _choice)
     panels.add_widget("data_grid", _grid)
     panels.contribute(_summary, order=10)
+    panels.add_subjects(_subjects)
+
+
+def _subjects(_read: Reading, keys: Sequence[str], /, *, linked: bool) -> Mapping[str, Subject]:  # noqa: ARG001
+    """Translate the subject of expiry tasks. That of other cases is typed by a user and stays as it is."""
+    return {key: Subject(*map(translated, found)) for key in keys if (found := read_key(key)) and found[0] == SUBJECT}
 
 
 def _choice(read: Reading, task: Task) -> ChoiceWidget | None:

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from flask import Blueprint, Response, abort, render_template, request
+from flask import Blueprint, Response, abort, g, render_template, request
 from flask_babel import gettext as _
 
-from web.core.composition import Reading, present_user, reading
+from web.core.composition import Reading, present_user, reading, reading_at_hand
 from web.core.http.downloads import download
 from web.core.route_guards import signed_in
 from web.core.visibility import opens_task
@@ -15,7 +15,7 @@ from web.data.requests.tables import sheets_of, tables_of
 from workflows.data_requests.answers import Answer
 from workflows.data_requests.grid import load_grid
 from workflows.data_requests.models import DataRequest
-from workflows.data_requests.queries import PAGE_SIZE, readable_request, recent_requests
+from workflows.data_requests.queries import PAGE_SIZE, readable_request, recent_requests, requests_of_plan
 from workflows.files.kinds import XLSX
 from workflows.organization.units import get_unit
 from workflows.spreadsheets import as_workbook
@@ -61,6 +61,20 @@ def workbook(request_id: int) -> Response:
         content = as_workbook(sheets_of(tables_of(load_grid(read.session, asked))))
         name = f"{_('Requested figures')} {get_unit(read.session, asked.office).name_th}.xlsx"
     return download(content, name, XLSX, ascii_name=f"data-request-{request_id}.xlsx")
+
+
+@blueprint.app_template_global()
+def answered_request(plan_key: str, office: str) -> dict[str, int] | None:
+    """Return the id and counts of the request that an office answered for a plan, if the user may read it."""
+    by_plan: dict[str, dict[str, dict[str, int]]] = g.setdefault("answered_requests", {})
+    if plan_key not in by_plan:
+        with reading_at_hand() as read:
+            by_plan[plan_key] = {
+                one.office: {"id": one.id, "answered": one.answered, "asked": one.asked}
+                for one, _name in requests_of_plan(read.session, plan_key)
+                if one.answered_at and current_access().may_read(one.catalogue)
+            }
+    return by_plan[plan_key].get(office)
 
 
 def _visible(read: Reading, request_id: int) -> DataRequest:
