@@ -65,8 +65,8 @@ def test_staff_follow_a_sealed_number_and_reviewers_read_its_source_as_text(draf
     (use,) = set(at(agency, source, "//a[contains(@href, 'to=')]/@href"))
     assert agency.get(use).location == f"{edition}#object-{uid}"
     newest = [one for one in files_of(drafting) if one.role == "content"][-1]
-    (changes,) = at(planner, f"/plans/{LAMPANG}/files/{newest.id}/content/summary", "//main")
-    assert "4,321" in changes
+    (changes,) = at(planner, f"/plans/{LAMPANG}/files/{newest.id}/content/compare?about={uid}", "//main")
+    assert ("4,321" in changes, "4,567" in changes) == (True, True)
 
 
 @pytest.mark.parametrize("fields", [{"baseline": "5"}, {"baseline": ""}, {"baseline_year": "2560"}, {"unit": "พันคน"}])
@@ -110,8 +110,13 @@ def test_a_new_indicator_starts_from_an_earlier_period_of_a_district(drafting, p
 def test_a_baseline_sealed_before_the_import_is_a_link_only_where_the_catalogue_agrees(drafting, planner):
     for number in (4321, 4322):
         added(drafting, Indicator(name=NAME, unit=UNIT, baseline=Baseline(value=Decimal(number), year=2025)))
+    added(drafting, Indicator(name=f"{NAME} หญิง", unit=UNIT, baseline=Baseline(value=Decimal(2000), year=2025)))
     send(planner)
     drafting.act(LAMPANG, "draft", {"edition": 1})
     record(drafting, {"2025": 4321})
+    record(drafting, {"2025": 2000}, dimensions={"เพศ": "หญิง"}, label=f"{NAME} หญิง")
     file = next(one for one in files_of(drafting) if one.role == "content")
-    assert at(planner, f"/plans/{LAMPANG}/files/{file.id}/content", "//a[@data-baseline]") == ["4,321 (พ.ศ. 2568)"]
+    assert at(planner, f"/plans/{LAMPANG}/files/{file.id}/content", "//a[@data-baseline]") == [
+        "4,321 (พ.ศ. 2568)",
+        "2,000 (พ.ศ. 2568)",
+    ]

@@ -7,13 +7,12 @@ from flask_login import current_user
 
 from web.core.composition import reading_at_hand
 from workflows.content.baselines.catalogue import CatalogueValue, catalogues_for
-from workflows.content.baselines.choices import equal_value, measures_by_key
+from workflows.content.baselines.choices import equal_value, series_by_name
 from workflows.content.baselines.findings import Updates, baseline_updates
 from workflows.content.checks.finding_types import OF_CITATIONS, Finding
 from workflows.content.kinds import Indicator
 from workflows.content.tree import Content
 from workflows.content.values import Citation
-from workflows.data.measures import name_key
 from workflows.data.permissions import Access
 
 
@@ -38,12 +37,11 @@ def baseline_url(unit: str, body: Indicator) -> str:
         return value_url(body.measure.id, body.citation) if _may_read(body.measure.catalogue) else ""
     if body.measure or body.baseline is None or not _may_read(unit):
         return ""
-    known: dict[str, dict[str, int]] = g.setdefault("measures_by_key", {})
+    known: dict[tuple[str, str], dict[str, set[int]]] = g.setdefault("series_by_name", {})
     with reading_at_hand() as read:
-        if unit not in known:
-            known[unit] = measures_by_key(read.session, unit)
-        measure_id = known[unit].get(name_key(body.name, body.unit))
-        found = equal_value(read.session, measure_id, body, body.area or unit) if measure_id else None
+        if (where := (unit, body.area or unit)) not in known:
+            known[where] = series_by_name(read.session, *where)
+        found = equal_value(read.session, known[where], body)
         return value_url(found.measure.id, found.citation) if found else ""
 
 

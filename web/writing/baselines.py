@@ -85,7 +85,7 @@ def suggested_baseline(unit: str, body: Indicator) -> CatalogueValue | None:
 
 
 def _choices(session: Session, unit: str, body: Indicator) -> tuple[str, Page, list[CatalogueValue]]:
-    """Return what the list offers (the periods of a series, the series of a measure, or measures) and one page of it."""
+    """Return whether the list offers measures, series or periods, and one page of it."""
     catalogues, area = usable_catalogues(unit), body.area or unit
     measure = session.get(Measure, id_asked("measure"))
     if measure is None or measure.catalogue not in catalogues:

@@ -8,6 +8,7 @@ from decimal import Decimal
 import pytest
 
 from tests.unit.content.plans import plan
+from tests.unit.content.test_imports import exported, lay, workbook
 from tests.unit.papers.test_forms import SEALED, as_file
 from workflows.content.citations import baseline_from
 from workflows.content.codec import checked, dumps, plain
@@ -15,8 +16,10 @@ from workflows.content.copying import detached, moved
 from workflows.content.kinds import Indicator
 from workflows.content.rows import read_file
 from workflows.content.values import Baseline, Citation, MeasureLink, Place
+from workflows.lists.documents.reading import read_text
 from workflows.papers.forms import laid_out
-from workflows.papers.style import Style
+from workflows.papers.style import Digits, Style
+from workflows.papers.word_book import as_word_book
 
 CITED = Citation(series=2, period="2025", period_kind="year", version=3, value=Decimal("1.50"), source="สศก.")
 LINK = MeasureLink(catalogue="TH-52", id=1, series=2, name="ผลผลิต", unit="ร้อยละ")
@@ -37,6 +40,18 @@ def test_the_next_plan_and_a_cluster_keep_the_citation():
         assert (checked(body).measure, checked(body).citation) == (LINK, CITED)
 
 
+def test_a_returned_workbook_and_imported_results_keep_the_citation():
+    assert lay(linked(), exported(linked())).items == []
+    rows = [("ตัวชี้วัด", "หน่วย", "2566", "2567"), (linked().items["indicator"].body.name, "ร้อยละ", 8, 9)]
+    body = checked(lay(linked(), workbook(*rows)).after.items["indicator"].body)
+    assert (body.values[0].actual, body.citation) == (8, CITED)
+
+
+def test_the_printed_source_does_not_come_back_from_word_as_chapter_text():
+    book = laid_out(as_file(linked()), SEALED, Style())
+    assert "ที่มาของค่าฐาน" not in repr(read_text(as_word_book(book, Style(), [1] * len(book.entries))))
+
+
 def test_another_area_ends_the_link():
     body = checked(replace(linked().items["indicator"].body, place=Place(area="5205")))
     assert (body.measure, body.citation, body.source, body.baseline.value) == (None, None, "", CITED.value)
@@ -52,6 +67,6 @@ def test_another_area_ends_the_link():
     ],
 )
 def test_the_book_prints_the_period_and_the_source(period, kind, printed):
-    book = repr(laid_out(as_file(linked(period=period, period_kind=kind)), SEALED, Style()))
+    book = repr(laid_out(as_file(linked(period=period, period_kind=kind)), SEALED, Style(digits=Digits.ARABIC)))
     assert printed in book
     assert "ที่มาของค่าฐาน “ผลผลิตข้าวอินทรีย์เพิ่มขึ้นร้อยละ 6”: สศก." in book

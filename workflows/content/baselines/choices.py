@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from typing import Final
 
 from sqlalchemy import select
@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 from engine import fold
 from workflows.content.baselines.catalogue import CatalogueValue, current_values, latest_values
 from workflows.content.kinds import Indicator
+from workflows.data.measures import name_key
 from workflows.data.models import Measure, MeasureName, Series, Value
 from workflows.data.periods import PeriodKind
 
@@ -26,6 +27,9 @@ def ranked_measures(session: Session, catalogues: Collection[str], body: Indicat
 
 def suggestion(session: Session, catalogues: Collection[str], body: Indicator, area: str) -> CatalogueValue | None:
     """Return the latest value for an area of the measure that most resembles an indicator, if one is close."""
+    named = series_by_name(session, next(iter(catalogues), ""), area).get(name_key(body.name, body.unit))
+    if named and (exact := latest_of(session, sorted(named))):
+        return exact[0]
     best = [one for score, _name, one in _scored(session, catalogues, body)[:1] if score >= _SIMILAR]
     return next((one for one in first_choices(session, best, area) if one.series.area == area), None) if best else None
 
@@ -51,19 +55,30 @@ def latest_of(session: Session, series_ids: Sequence[int]) -> list[CatalogueValu
     return [found[one] for one in series_ids if one in found]
 
 
-def measures_by_key(session: Session, catalogue: str) -> dict[str, int]:
-    """Return the ids of a catalogue's measures by the keys of their present and former names."""
-    query = select(MeasureName.key, MeasureName.measure_id).where(MeasureName.catalogue == catalogue)
-    return {row.key: row.measure_id for row in session.execute(query)}
+def series_by_name(session: Session, catalogue: str, area: str) -> dict[str, set[int]]:
+    """Return an area's series by the `name_key` of their label. Totals are also under their measure's names."""
+    query = (
+        select(Series.id, Series.label, Series.is_total, Series.dimension_key, Measure.unit, MeasureName.key)
+        .join(Measure, Measure.id == Series.measure_id)
+        .join(MeasureName, MeasureName.measure_id == Measure.id)
+        .where(MeasureName.catalogue == catalogue, Series.area == area, Series.period_kind.in_(_YEARLY))
+    )
+    found: dict[str, set[int]] = {}
+    for row in session.execute(query):
+        if row.label:
+            found.setdefault(name_key(row.label, row.unit), set()).add(row.id)
+        if row.is_total or not row.dimension_key:
+            found.setdefault(row.key, set()).add(row.id)
+    return found
 
 
-def equal_value(session: Session, measure_id: int, body: Indicator, area: str) -> CatalogueValue | None:
-    """Return the total of a measure that has the area, year and number of a typed baseline."""
-    if (base := body.baseline) is None or base.year is None:
+def equal_value(session: Session, named: Mapping[str, set[int]], body: Indicator) -> CatalogueValue | None:
+    """Return the value with the name, unit, year and number of a typed baseline, among `series_by_name`."""
+    base, series = body.baseline, named.get(name_key(body.name, body.unit))
+    if base is None or not series:
         return None
-    is_whole = Series.is_total | (Series.dimension_key == "")
-    where = (Series.measure_id == measure_id, Series.area == area, is_whole, Value.period == str(base.year))
-    return next((one for one in current_values(session, *where) if one.citation.value == base.value), None)
+    found = current_values(session, Series.id.in_(series), Value.period == str(base.year))
+    return next((one for one in found if one.citation.value == base.value), None)
 
 
 def _scored(session: Session, catalogues: Collection[str], body: Indicator) -> list[tuple[float, str, int]]:

@@ -78,7 +78,7 @@ def _linked(uow: UnitOfWork, copy: WorkingCopy, body: Indicator, key: str) -> In
     measure, series = value.measure, value.series
     is_elsewhere = series.area != copy.frame.unit
     area = series.area if is_elsewhere and series.level in _PLACES else ""
-    details = [] if series.is_total else list(series.dimensions.values())
+    details = series.dimensions.values()
     name = " · ".join(filter(None, (measure.name, *details, _area_name(series) if is_elsewhere and not area else "")))
     link = MeasureLink(
         catalogue=measure.catalogue, id=measure.id, series=series.id, name=name, unit=measure.unit, area=area
