@@ -21,7 +21,7 @@ from workflows.plans.models import Setting
 from workflows.plans.schedule.cycles import NewCycle, UnitOfCycle
 from workflows.plans.states import CycleKind
 from workflows.plans.steps import CALENDAR
-from workflows.replay import fy2570, hearing, writing
+from workflows.replay import demo_data, fy2570, hearing, writing
 from workflows.replay.cast import LOCAL, NU1, PROVINCES, agency_of, district_of, office_holder, seed
 from workflows.replay.clock import ScriptClock
 from workflows.replay.demo_history import last_year, with_claims
@@ -181,6 +181,7 @@ def _scenes(today: dt.date, store: FileStore) -> Iterator[Scene | Writing]:
     for unit, drafted in (("TH-50", -9), ("TH-51", -10), ("TH-52", -2)):
         yield Scene(at=_moment(today, drafted), key=f"{CYCLE}/{unit}", element="draft", upload=BESIDE_CONTENT)
     yield from _content(today)
+    yield from _catalogue(today)
     yield from _hearings(today)
     heard_on = [_moment(today, days) for days in range(-4, 0)]
     yield from hearing.this_year(f"{CYCLE}/{hearing.UNIT}", heard_on, due=_workday(today, 4))
@@ -199,6 +200,14 @@ def _content(today: dt.date) -> Iterator[Writing]:
         note="ขอให้ปรับข้อมูลฐานและค่าเป้าหมายรายปีของตัวชี้วัดด้านการเกษตรให้เป็นปัจจุบัน",
     )  # fmt: skip
     yield Writing(at=_moment(today, -3), key=f"{CYCLE}/TH-58", act=give)
+
+
+def _catalogue(today: dt.date) -> Iterator[Writing]:
+    """Lampang cites a provisional value, which is revised after the edition is sealed."""
+    key = f"{CYCLE}/{demo_data.UNIT}"
+    yield Writing(at=_moment(today, -3), key=key, act=partial(demo_data.fill_catalogue, today=today))
+    yield Writing(at=_moment(today, -3), key=key, act=demo_data.link_indicators)
+    yield Writing(at=_moment(today, -1), key=key, act=partial(demo_data.revise, today=today))
 
 
 def _criteria(today: dt.date) -> Iterator[Scene]:
@@ -220,8 +229,12 @@ def _criteria(today: dt.date) -> Iterator[Scene]:
 
 
 def _until_survey(today: dt.date, unit: str, store: FileStore) -> Iterator[Scene | Writing]:
+    asked: dict[str, str] = {}  # filled during the play, when the measures get their ids
+    if unit == demo_data.REQUEST_UNIT:
+        prepare = partial(demo_data.prepare_request, today=today, asked=asked)
+        yield Writing(at=_moment(today, -34), key=f"{CYCLE}/{unit}", act=prepare)
     yield _scene(
-        today, -34, unit, "work_plan",
+        today, -34, unit, "work_plan", requested_measures=asked,
         note="ประชุมคณะทำงานทุกสัปดาห์", questions="ผลการดำเนินงาน ปัญหาและความต้องการของพื้นที่",
     )  # fmt: skip
     late = unit == "TH-58"  # one agency still owes its data, the province its input to the cluster

@@ -23,10 +23,15 @@ from web.accounts.demo import create_demo_accounts
 from workflows import analytics, demo, install
 from workflows.calendar import day_of, read_calendar
 from workflows.clocks.models import Clock
+from workflows.content.baselines.findings import baseline_findings
 from workflows.content.checks.blocking_rules import examined
 from workflows.content.copying import can_carry_over
 from workflows.content.kinds import Project
+from workflows.content.queries import working_copy
 from workflows.content.sealing import files_of_content
+from workflows.data.models import Batch, Measure
+from workflows.data.releases.queries import find_release
+from workflows.data_requests.models import DataRequest
 from workflows.files.store import DirectoryStore
 from workflows.opinions.models import Effect
 from workflows.opinions.public import find_sealed, public_round
@@ -128,6 +133,20 @@ def test_each_province_has_content_of_its_own_with_gaps_overlaps_and_remarks_to_
     assert part.candidate_groups == ("agency@TH-58-AGRI",)
 
 
+def test_the_catalogue_is_marked_as_invented_and_gives_people_work(engine: ProcessEngine) -> None:
+    with engine.reading() as read:
+        measures = read.session.scalars(select(Measure).filter_by(catalogue="TH-52")).all()
+        assert [one.invented for one in measures] == [True] * 16
+        assert all("สมมติ" in source for source in read.session.scalars(select(Batch.source)))
+        assert sum(find_release(read.session, one.id) is not None for one in measures) == 3
+        assert sum(one.expires_on < TUESDAY.date() for one in measures) == 1
+        request = read.session.scalars(select(DataRequest).filter_by(catalogue="TH-58", office="TH-58-AGRI")).one()
+        assert (len(request.measure_ids), bool(request.task_id), request.closed_at) == (2, True, None)
+        found = baseline_findings(read.session, working_copy(read, f"{demo.CYCLE}/TH-52"))
+    assert [one.code for one in found] == ["baseline_revised"]
+    assert [task.candidate_groups for task in engine.tasks(process_id="data-update")] == [("agency@TH-52-AGRI",)]
+
+
 def test_the_people_of_the_demo_have_work_each_in_their_own_inbox(engine: ProcessEngine) -> None:
     with engine.reading() as read:
         working = {
@@ -137,6 +156,7 @@ def test_the_people_of_the_demo_have_work_each_in_their_own_inbox(engine: Proces
         }
 
     assert set(working) == {
+        "agency@TH-52-AGRI",
         "agency@TH-50-AGRI",
         "agency@TH-58-AGRI",
         "business@TH-50-CHAMBER",

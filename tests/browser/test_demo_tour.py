@@ -1,4 +1,4 @@
-"""The three uses of docs/demo.md, in English."""
+"""The four uses of docs/demo.md, in English."""
 
 from __future__ import annotations
 
@@ -71,11 +71,22 @@ def watch_a_deadline_escalate(page):
     assert "/NU1" in page.url
 
 
-def test_a_visitor_sees_the_three_uses_in_english(desk, tmp_path_factory):
+def trace_a_number(page):
+    click(page, "Trace a number to its source")
+    look(page, "demo-baseline")
+    page.locator("[data-baseline]").click()
+    expect(page.locator("main")).to_contain_text("invented demo data")
+    assert "/data/measures/" in page.url
+    page.go_back()
+    click(page, "Update the baseline")
+    expect(page.locator("#baseline")).to_have_value("3,215")
+
+
+def test_a_visitor_sees_the_four_uses_in_english(desk, tmp_path_factory):
     with demo_app(tmp_path_factory) as app, served(app) as address:
         engine = app.extensions["saanphaen"].engine
         desk.goto(address)
-        expect(desk.locator("main button:visible")).to_have_count(6)
+        expect(desk.locator("main button:visible")).to_have_count(8)
         assert flaws(desk) == []
         work_an_inbox(desk, engine)
         click(desk, "Demo start", "link")
@@ -83,3 +94,5 @@ def test_a_visitor_sees_the_three_uses_in_english(desk, tmp_path_factory):
         click(desk, "Demo start", "link")
         desk.set_viewport_size({"width": 360, "height": 740})
         watch_a_deadline_escalate(desk)
+        click(desk, "Demo start", "link")
+        trace_a_number(desk)

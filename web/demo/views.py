@@ -22,6 +22,8 @@ from web.demo.fast_forward import FastForward
 from web.demo.mailbox import read_email
 from web.demo.people import ADMINISTRATOR, PLANNER, TOUR_PEOPLE, set_language
 from web.text.formatting import bangkok_date
+from workflows.demo import CYCLE
+from workflows.replay import demo_data
 
 PAGE_SIZE: Final = 30
 _SHARE_LANGUAGE: Final = frozenset({"accounts.demo_switch", "preferences.language", "demo.advance"})
@@ -90,10 +92,16 @@ def _toolbar() -> dict[str, object] | None:
 
 
 def _uses() -> list[dict[str, object]]:
-    """Return the three uses of the start page, each with its texts in every language."""
+    """Return the uses of the start page, each with its texts in every language."""
     with reading() as read:
         diagram = url_for("processes.version", definition_id=read.deployments.latest("consultation").id)
-    starts = ((PLANNER, url_for("tasks.inbox")), (ADMINISTRATOR, diagram), (PLANNER, url_for("demo.mailbox")))
+    indicator = url_for("writing.part", cycle=CYCLE, unit=demo_data.UNIT, uid=demo_data.TOUR_INDICATOR)
+    starts = (
+        (PLANNER, url_for("tasks.inbox")),
+        (ADMINISTRATOR, diagram),
+        (PLANNER, url_for("demo.mailbox")),
+        (PLANNER, indicator),
+    )
     texts = {language: _use_texts(language) for language in LANGUAGES}
     return [
         {"person": person, "next": page, "texts": {code: each[index] for code, each in texts.items()}}
@@ -107,4 +115,8 @@ def _use_texts(language: str) -> list[tuple[str, str]]:
             (_("Work an inbox"), _("Submit a meeting invitation as the planner, then sign it as the governor.")),
             (_("Change a diagram"), _("Edit a process as one administrator, then approve it as the other.")),
             (_("Watch a deadline escalate"), _("Advance the clock and read the email that a superior receives.")),
+            (
+                _("Trace a number to its source"),
+                _("Click a baseline in the plan, then update it to the revised value."),
+            ),
         ]
