@@ -131,6 +131,8 @@ def upgrade() -> None:
         "ix_data_value_alternative", "data_value", ["series_id"], sqlite_where=ALTERNATIVE, postgresql_where=ALTERNATIVE
     )
     op.create_index("ix_data_value_batch_id", "data_value", ["batch_id"])
+    for table in ("data_measure_change", "data_batch"):
+        op.create_index(f"ix_{table}_recorded_at", table, ["recorded_at"])
     for table in ("data_measure_change", "data_batch", "data_value"):
         _refuse(table, "UPDATE", "DELETE")
     _refuse("data_series", "DELETE")

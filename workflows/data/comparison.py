@@ -24,7 +24,7 @@ _MAX_DIGITS: Final = 20
 _MAX_DECIMALS: Final = 30
 _LAST_DAY: Final = dt.date(2199, 12, 31)
 _STATUSES: Final = {one.value: one.value for one in Status}
-_REASONS: Final = {one.value: one.value for one in Missing}
+_REASONS: Final[dict[str, str]] = {one.value: one.value for one in Missing}
 _REPORTED: Final = VersionKind.REPORTED.value
 _WRITTEN: Final = frozenset({Outcome.NEW, Outcome.REVISED, Outcome.DISAGREES})
 

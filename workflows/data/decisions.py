@@ -17,7 +17,7 @@ from workflows.data.models import Batch, Measure, Series, Value, is_current
 from workflows.data.observations import Origin
 from workflows.data.permissions import access_of
 from workflows.data.states import Channel, Missing, VersionKind
-from workflows.data.versions import History, Version, add_batch, append, chunks, current_of, lock_catalogue
+from workflows.data.versions import History, Version, add_batch, append, chunks, current_of, lock_catalogue, text_key
 
 
 class Disagreement(NamedTuple):
@@ -57,6 +57,19 @@ def open_disagreements(session: Session, measure_id: int) -> list[tuple[int, str
     return [(one.series_id, one.period) for one in disagreements(session, measure_id) if one.is_open]
 
 
+def choices_for_source(session: Session, measure_id: int, source: str, last_batch_id: int) -> list[Choice]:
+    """Return a source's version of every open period, except those with reports after the last batch seen."""
+    cells = [one for one in disagreements(session, measure_id) if one.is_open]
+    used = Batch.id.in_({version.batch_id for one in cells for version in one.candidates})
+    own = {one.id for one in session.scalars(select(Batch).where(used)) if text_key(one.source) == text_key(source)}
+    return [
+        Choice(one.series_id, one.period, version.version, one.last_version)
+        for one in cells
+        for version in one.candidates
+        if version.batch_id in own and all(other.batch_id <= last_batch_id for other in one.candidates)
+    ]
+
+
 def choose(
     session: Session, measure_id: int, choices: Sequence[Choice], *, actor: Actor, now: dt.datetime, note: str = ""
 ) -> int:
@@ -74,7 +87,8 @@ def choose(
         if cell.is_open or row is not cell.candidates[0]:
             chosen.append(row._replace(version=cell.last_version + 1, kind=VersionKind.CHOSEN.value))
     if chosen:
-        decision_id = add_batch(session, measure.catalogue, Origin(Channel.CHOICE, note=note), actor=actor, now=now)
+        origin = Origin(Channel.CHOICE, reference=str(measure_id), note=note)
+        decision_id = add_batch(session, measure.catalogue, origin, actor=actor, now=now)
         append(session, [row._replace(decision_id=decision_id) for row in chosen])
         expiry.refresh(session, [measure], now)
     return len(chosen)

@@ -57,7 +57,7 @@ class Matching:
     def __init__(self, session: Session, catalogue: str, observations: Sequence[Observation]) -> None:
         self._session, self._catalogue = session, catalogue
         names = select(MeasureName.key, MeasureName.measure_id).where(MeasureName.catalogue == catalogue)
-        self._names = {row.key: row.measure_id for row in session.execute(names)}
+        self._names: dict[str, int] = {row.key: row.measure_id for row in session.execute(names)}
         self._own = set(self._names.values())
         self._name_key = cache(name_key)
         self._given = {

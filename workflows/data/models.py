@@ -17,6 +17,7 @@ from sqlalchemy import (
     text,
 )
 from sqlalchemy.orm import Mapped, mapped_column
+from typing_extensions import override
 
 from engine import Base
 from workflows.columns import Day, Key, Moment, Ref, Txt
@@ -38,12 +39,12 @@ class ExactDecimal(TypeDecorator[Decimal]):
     impl = Text
     cache_ok = True
 
-    def process_bind_param(self, value: Decimal | None, _dialect: Dialect) -> str | None:
-        """Return the stored text."""
+    @override
+    def process_bind_param(self, value: Decimal | None, dialect: Dialect) -> str | None:
         return None if value is None else number_text(value)
 
-    def process_result_value(self, value: str | None, _dialect: Dialect) -> Decimal | None:
-        """Return the number."""
+    @override
+    def process_result_value(self, value: str | None, dialect: Dialect) -> Decimal | None:
         return None if value is None else Decimal(value)
 
 
@@ -101,7 +102,7 @@ class MeasureChange(Base):
     after: Mapped[Txt]
     recorded_by: Mapped[Txt]
     capacity: Mapped[Txt]
-    recorded_at: Mapped[Moment]
+    recorded_at: Mapped[Moment] = mapped_column(index=True)  # the auditor's search
 
 
 class Series(Base):
@@ -143,12 +144,12 @@ class Batch(Base):
     url: Mapped[Txt]
     file_name: Mapped[Txt]
     published_on: Mapped[Day | None]
-    reference: Mapped[Txt]  # the id of the import, request or subscription
+    reference: Mapped[Txt]  # the id of the import, request or subscription; for a choice, of the measure
     note: Mapped[Txt]
     undoes_id: Mapped[Ref | None] = mapped_column(ForeignKey("data_batch.id"), unique=True)
     recorded_by: Mapped[Txt]
     capacity: Mapped[Txt]
-    recorded_at: Mapped[Moment]
+    recorded_at: Mapped[Moment] = mapped_column(index=True)  # the auditor's search
 
 
 class Value(Base):

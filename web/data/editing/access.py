@@ -7,17 +7,16 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from web.core.access_terms import CLUSTER_PLANNERS, PLANNERS, Answer, Line, Route, Thing, page_lines, under
-from workflows.data.permissions import OWNER_ROLES
+from web.data.catalogues import PROVINCE_READERS
 
 MANAGERS: Final = PLANNERS | CLUSTER_PLANNERS
-EDITORS: Final = MANAGERS | set(OWNER_ROLES.values())
 
 
 def _lines(answer: Answer = Answer.YES) -> tuple[Line, ...]:
     """Return the answers about a measure that a province's planning office owns."""
     return (
-        Line(Thing.KNOWN, {answer: PLANNERS, Answer.UNKNOWN: CLUSTER_PLANNERS}, Answer.FORBIDDEN),
-        Line(Thing.UNKNOWN, {Answer.UNKNOWN: EDITORS}, Answer.FORBIDDEN),
+        Line(Thing.KNOWN, {answer: PLANNERS, Answer.FORBIDDEN: PROVINCE_READERS - PLANNERS}, Answer.UNKNOWN),
+        Line(Thing.UNKNOWN, {}, Answer.UNKNOWN),
     )
 
 

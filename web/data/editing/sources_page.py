@@ -8,9 +8,10 @@ from typing import Final
 
 from flask import request
 from sqlalchemy import select
+from sqlalchemy.orm import Session
 
 from web.core.composition import Reading, directory
-from workflows.data.decisions import Choice, disagreements
+from workflows.data.decisions import Choice, choices_for_source, disagreements
 from workflows.data.models import Batch, Measure, Series
 
 PAGE_SIZE: Final = 50
@@ -34,15 +35,21 @@ def sources_page(read: Reading, measure: Measure) -> dict[str, object]:
         "batches": batches,
         "numbers": {one: None if one.number is None else Decimal(one.number) for one in versions},
         "names": directory().names_of(read.session, {one.recorded_by for one in batches.values()}),
+        "open_count": sum(one.is_open for one in found),
+        "sources": sorted({one.source for one in batches.values() if one.source}),
+        "last_batch_id": max((version.batch_id for one in found for version in one.candidates), default=0),
         "page": page,
         "pages": pages,
     }
 
 
-def submitted_choices() -> list[Choice]:
-    """Return the choices in the submitted form."""
-    return [
+def submitted_choices(session: Session, measure_id: int) -> list[Choice]:
+    """Return the choices in the submitted form. One for a single period overrides the source for all."""
+    source, seen = request.form.get("source"), request.form.get("last_batch", 0, type=int)
+    choices = choices_for_source(session, measure_id, source, seen) if source else []
+    choices += [
         Choice(int(cell[1]), cell[2], int(versions[1]), int(versions[2]))
         for name, value in request.form.items()
         if (cell := _FIELD.fullmatch(name)) and (versions := _VALUE.fullmatch(value))
     ]
+    return list({(one.series_id, one.period): one for one in choices}.values())

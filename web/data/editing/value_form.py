@@ -107,7 +107,7 @@ class ValueForm:
 
     def _fields(self) -> list[dict[str, object]]:
         statuses = [(code, str(name)) for code, name in {**words.STATUSES, **words.REASONS}.items()]
-        figure = f"{_('Figure')} ({self._measure.unit})" if self._measure.unit else _("Figure")
+        figure = f"{_('Numeric value')} ({self._measure.unit})" if self._measure.unit else _("Numeric value")
         return [
             choice_field("target", _("Area and group"), values=choices(list(self._targets.items()))),
             text_field("period", _("Period of the value"), hint=_("For example 2567, Q1/2567 or 12/2567."), longest=60),

@@ -10,16 +10,16 @@ from flask_babel import gettext as _
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, reading, unit_of_work
-from web.core.route_guards import requires_role
+from web.core.route_guards import requires_role, signed_in
 from web.data.catalogues import current_access, current_catalogue, visible_measure
-from web.data.editing.access import EDITORS, MANAGERS
+from web.data.editing.access import MANAGERS
 from web.data.editing.measure_form import change_log, described, measure_form
 from web.data.editing.sources_page import sources_page, submitted_choices
 from web.data.editing.value_form import ValueForm, require_confirmation
 from web.task_forms import BoundForm
 from web.text.typed_text import whole
 from workflows.calendar import day_of
-from workflows.data.decisions import choose, open_disagreements
+from workflows.data.decisions import choose, disagreements, open_disagreements
 from workflows.data.measures import (
     Description,
     add_measure,
@@ -63,7 +63,7 @@ def add() -> Response | tuple[str, int]:
 
 
 @blueprint.get("/<int:measure_id>/edit")
-@requires_role(*EDITORS)
+@signed_in
 def edit(measure_id: int) -> str:
     """Show a measure's description and recent changes."""
     with reading() as read:
@@ -73,7 +73,7 @@ def edit(measure_id: int) -> str:
 
 
 @blueprint.post("/<int:measure_id>/edit")
-@requires_role(*EDITORS)
+@signed_in
 def save(measure_id: int) -> Response | tuple[str, int]:
     """Save a measure's description."""
     revision = request.form.get("revision", 0, type=int)
@@ -89,7 +89,7 @@ def save(measure_id: int) -> Response | tuple[str, int]:
 
 
 @blueprint.post("/<int:measure_id>/archive")
-@requires_role(*EDITORS)
+@signed_in
 def archive(measure_id: int) -> Response:
     """Archive or restore a measure."""
     archived = "restore" not in request.form
@@ -100,7 +100,7 @@ def archive(measure_id: int) -> Response:
 
 
 @blueprint.get("/<int:measure_id>/value")
-@requires_role(*EDITORS)
+@signed_in
 def value(measure_id: int) -> str:
     """Show the form for one value."""
     with reading() as read:
@@ -111,7 +111,7 @@ def value(measure_id: int) -> str:
 
 
 @blueprint.post("/<int:measure_id>/value")
-@requires_role(*EDITORS)
+@signed_in
 def save_value(measure_id: int) -> Response | tuple[str, int]:
     """Record one value, after asking about anything implausible."""
     with reading() as read:
@@ -133,7 +133,7 @@ def save_value(measure_id: int) -> Response | tuple[str, int]:
 
 
 @blueprint.get("/<int:measure_id>/sources")
-@requires_role(*EDITORS)
+@signed_in
 def sources(measure_id: int) -> str:
     """List the periods for which sources disagree."""
     with reading() as read:
@@ -143,12 +143,14 @@ def sources(measure_id: int) -> str:
 
 
 @blueprint.post("/<int:measure_id>/sources")
-@requires_role(*EDITORS)
+@signed_in
 def choose_sources(measure_id: int) -> Response:
     """Record the chosen sources, and stay on the page while other periods are open."""
     note = whole(request.form.get("note", ""), _MAX_NOTE)
     with unit_of_work() as uow:
-        count = choose(uow.session, measure_id, submitted_choices(), actor=uow.actor, now=uow.now, note=note)
+        measure = lock_measure(uow.session, measure_id, actor=uow.actor, now=uow.now)
+        choices = submitted_choices(uow.session, measure.id)
+        count = choose(uow.session, measure.id, choices, actor=uow.actor, now=uow.now, note=note)
         endpoint = ".sources" if open_disagreements(uow.session, measure_id) else "data.measure"
     message = _("Your choice of sources was saved.") if count else _("Nothing was changed.")
     return _done(message, url_for(endpoint, measure_id=measure_id))
@@ -167,8 +169,8 @@ def _editable(read: Reading, measure_id: int) -> Measure:
 
 
 def _edit_page(read: Reading, measure: Measure, form: BoundForm, revision: int) -> str:
-    changes = change_log(read, measure)
-    return render_template("data/editing/edit.html", measure=measure, form=form, revision=revision, changes=changes)
+    page = {"changes": change_log(read, measure), "has_choices": bool(disagreements(read.session, measure.id))}
+    return render_template("data/editing/edit.html", measure=measure, form=form, revision=revision, **page)
 
 
 def _value_page(measure: Measure, form: BoundForm, shown: str) -> str:
