@@ -6,13 +6,10 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.access_terms import CLUSTER_PLANNERS, PLANNERS, Answer, Line, Route, Thing, page_lines, under
+from web.core.access_terms import CLUSTER_PLANNERS, NOBODY, PLANNERS, Answer, Route, Thing, line, page_lines, under
 
 MANAGERS: Final = PLANNERS | CLUSTER_PLANNERS
-_ONE: Final = (
-    Line(Thing.KNOWN, {Answer.YES: PLANNERS, Answer.UNKNOWN: CLUSTER_PLANNERS}, Answer.FORBIDDEN),
-    Line(Thing.UNKNOWN, {Answer.UNKNOWN: MANAGERS}, Answer.FORBIDDEN),
-)
+_ONE: Final = (line(Thing.KNOWN, PLANNERS, Answer.UNKNOWN), line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN))
 
 ROUTES: Final = under(
     "data",

@@ -13,7 +13,7 @@ from engine import UnitOfWork
 from web.core.composition import Reading, composition, directory, reading, reading_at_hand, transact
 from web.core.kept_pages import keep_page
 from web.core.pagination import PAGE_SIZE, Page, int_cursor, offset_page, page_number
-from web.core.route_guards import background, requires_role
+from web.core.route_guards import background, requires_role, signed_in
 from web.data.catalogues import current_access, current_catalogue
 from web.data.imports.importer import MOST_FILES
 from web.data.subscriptions import words
@@ -74,14 +74,14 @@ def add() -> Response | tuple[str, int]:
 
 
 @blueprint.get("/<int:subscription_id>")
-@requires_role(*MANAGERS)
+@signed_in
 def show(subscription_id: int) -> str:
     """Show a subscription with its tables and its schedule."""
     return _subscription_page("data/subscriptions/show.html", subscription_id)
 
 
 @blueprint.post("/<int:subscription_id>")
-@requires_role(*MANAGERS)
+@signed_in
 def change(subscription_id: int) -> Response:
     """Unsubscribe, save the schedule or decide on a table. Without any of these, check for changes now."""
     form = request.form

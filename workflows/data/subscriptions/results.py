@@ -31,7 +31,7 @@ def save_refresh(uow: UnitOfWork, subscription: Subscription, dataset: Dataset, 
     subscription.title, subscription.url, subscription.publisher = dataset.title, dataset.url, dataset.publisher
     subscription.skipped = "\n".join(dataset.skipped[:_SKIPPED_SHOWN])
     known = {one.id: one for one in sync_decisions(uow, subscription)}
-    tables = [known.pop(one.table_id or 0, None) or _new_table(uow, subscription, one) for one in found]
+    tables = [known.pop(one.table_id) if one.table_id in known else _new_table(uow, subscription, one) for one in found]
     for removed in known.values():
         close_preview(uow, removed, TableState.IGNORED)
         uow.session.delete(removed)
