@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from typing import Final
 
-from flask import Blueprint, flash, redirect, render_template, request
+from flask import Blueprint, abort, flash, redirect, render_template, request
 from flask_babel import gettext as _
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, reading, transact
 from web.core.error_pages.field_errors import own_words
 from web.core.http.request_limits import takes_files
-from web.core.route_guards import background, requires_role
+from web.core.route_guards import background, requires_role, signed_in
 from web.data.catalogues import current_catalogue
 from web.data.imports.access import IMPORTING_ROLES
 from web.data.imports.importer import MOST_FILES, DataImporter
@@ -86,10 +86,10 @@ def apply_files() -> Response:
 
 
 @blueprint.post("/<int:import_id>")
-@requires_role(*IMPORTING_ROLES)
+@signed_in
 def apply(import_id: int) -> Response | tuple[str, int]:
     """Import a file. If the user has changed its source, name or unit, preview it again instead."""
-    importer = _importer()
+    importer = _importer_of(import_id)
     try:
         if _describe(importer, import_id) or "refresh" in request.form:
             return redirect(importer.url(import_id), code=303)
@@ -101,11 +101,11 @@ def apply(import_id: int) -> Response | tuple[str, int]:
 
 
 @blueprint.get("/<int:import_id>/progress")
-@requires_role(*IMPORTING_ROLES)
+@signed_in
 @background
 def progress(import_id: int) -> str | Response:
     """Show how far a large import is, or reload the page when it has ended."""
-    importer = _importer()
+    importer = _importer_of(import_id)
     with reading() as read:
         stored = importer.find(read, import_id)
         job = ImportRunner.find(read.session, job_key(stored))
@@ -117,6 +117,12 @@ def progress(import_id: int) -> str | Response:
 def _importer() -> DataImporter:
     with reading() as read:
         return DataImporter(current_catalogue(read))
+
+
+def _importer_of(import_id: int) -> DataImporter:
+    with reading() as read:
+        importer = flow.open_import(read, import_id)[0]
+    return importer if isinstance(importer, DataImporter) else abort(404)
 
 
 def _ids() -> list[int]:

@@ -150,7 +150,8 @@ def _separate_repeats(lines: Sequence[IndicatorLine], findings: list[Finding]) -
             known[key] = dict(line.figures)
             yield line
             continue
-        earlier, others, conflicts = known[key], {}, {}
+        earlier, others = known[key], {}
+        conflicts: dict[Period, Figure] = {}
         for period, figure in line.figures.items():
             first = earlier.get(period)
             if first is None or first.value is None:
