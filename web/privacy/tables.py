@@ -17,6 +17,7 @@ from workflows.calendar import models as calendar
 from workflows.clocks import models as clocks
 from workflows.content import models as content
 from workflows.data.releases import models as releases
+from workflows.data.subscriptions import models as subscriptions
 from workflows.data_requests import models as data_requests
 from workflows.deadlines import models as deadlines
 from workflows.imports import models as imports
@@ -29,7 +30,7 @@ from workflows.trials import models as trials
 
 ROOMS: Final = (
     accounts, operations, privacy, processes, tasks, calendar, clocks, content, deadlines, notifications,
-    opinions, organization, plans, recounts, trials, core, imports, data_requests, releases,
+    opinions, organization, plans, recounts, trials, core, imports, data_requests, releases, subscriptions,
 )  # fmt: skip
 """The modules whose import registers the tables."""
 
