@@ -15,9 +15,9 @@ from tests.support.data import NAME, SOURCE, UNIT, record_values
 from workflows.content import commands, queries
 from workflows.content.baselines import choices
 from workflows.content.baselines.commands import add_indicator, take_baseline
-from workflows.content.baselines.findings import baseline_updates
 from workflows.content.checks import finding_responses
 from workflows.content.checks.blocking_rules import FindingsBlock, examined
+from workflows.content.checks.cited_baselines import baseline_updates
 from workflows.content.history.undo import undo
 from workflows.content.kinds import Indicator
 from workflows.content.models import ContentChange

@@ -23,8 +23,8 @@ from web.accounts.demo import create_demo_accounts
 from workflows import analytics, demo, install
 from workflows.calendar import day_of, read_calendar
 from workflows.clocks.models import Clock
-from workflows.content.baselines.findings import baseline_findings
 from workflows.content.checks.blocking_rules import examined
+from workflows.content.checks.cited_baselines import baseline_findings
 from workflows.content.copying import can_carry_over
 from workflows.content.kinds import Project
 from workflows.content.queries import working_copy

@@ -19,8 +19,8 @@ from web.text.content import KINDS, LIKENESSES, gap_words
 from web.text.finding_kinds import OfKind, by_cause
 from workflows.calendar import BANGKOK
 from workflows.content.alignment import trees_of
-from workflows.content.baselines.findings import baseline_findings
 from workflows.content.checks.blocking_rules import blocking, rules_at, rules_on_the_way
+from workflows.content.checks.cited_baselines import baseline_findings
 from workflows.content.checks.findings import OF_THE_PLAN, Finding, Gap, all_findings, by_weight
 from workflows.content.offers.merged import strays_in
 from workflows.content.tree import Content

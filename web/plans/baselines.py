@@ -8,7 +8,7 @@ from flask_login import current_user
 from web.core.composition import reading_at_hand
 from workflows.content.baselines.catalogue import CatalogueValue, catalogues_for
 from workflows.content.baselines.choices import equal_value, series_by_name
-from workflows.content.baselines.findings import Updates, baseline_updates
+from workflows.content.checks.cited_baselines import Updates, baseline_updates
 from workflows.content.checks.finding_types import OF_CITATIONS, Finding
 from workflows.content.kinds import Indicator
 from workflows.content.tree import Content

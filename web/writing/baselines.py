@@ -19,7 +19,7 @@ from web.writing.views import blueprint, id_asked, plan_of
 from workflows.calendar import day_of
 from workflows.content.baselines import choices, commands
 from workflows.content.baselines.catalogue import CatalogueValue, current_values
-from workflows.content.baselines.findings import has_expired
+from workflows.content.checks.cited_baselines import has_expired
 from workflows.content.kinds import Indicator
 from workflows.content.working_copy import uid_of
 from workflows.data.models import Measure, Series

@@ -11,8 +11,8 @@ from sqlalchemy.orm import Session
 import engine
 from workflows.content.alignment import trees_of
 from workflows.content.at_hand import content_of
-from workflows.content.baselines.findings import baseline_findings
 from workflows.content.checks.blocking_rules import MISPRINTS, FindingsBlock, blocking, comments_block, rules_on_the_way
+from workflows.content.checks.cited_baselines import baseline_findings
 from workflows.content.checks.findings import OF_THE_PLAN, Finding, Gap, all_findings
 from workflows.content.editing.comments import CommentsOpen, open_comments
 from workflows.content.models import ContentAssignment

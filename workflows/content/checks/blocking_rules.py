@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from engine import Actor, Prepared, UnitOfWork
 from workflows.content.alignment import trees_of
-from workflows.content.baselines.findings import baseline_findings
+from workflows.content.checks.cited_baselines import baseline_findings
 from workflows.content.checks.findings import Finding, Gap, all_findings
 from workflows.content.editing.comments import CommentsOpen, open_comments
 from workflows.content.errors import SealBroken

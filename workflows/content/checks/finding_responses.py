@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 from workflows.calendar import BANGKOK
 from workflows.content.alignment import judgements_for, trees_of
-from workflows.content.baselines.findings import baseline_findings
+from workflows.content.checks.cited_baselines import baseline_findings
 from workflows.content.checks.findings import Finding, all_findings
 from workflows.content.kinds import Body
 from workflows.content.offers.merged import strays_in

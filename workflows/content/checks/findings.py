@@ -72,7 +72,7 @@ def all_findings(
 
     Of sets, projects and their parts, only the kinds `of_projects` are returned; with `among`, they are complete
     only for these projects. `strays` are what `offers.merged.strays_in` has found, and `baselines` come from
-    `baselines.findings.baseline_findings`.
+    `checks.cited_baselines.baseline_findings`.
     """
     served = set[str]().union(*content.of_projects(served_by).values())
     sets, beside = content.every(ProjectSet), {one.uid for one in content.beside_projects}
