@@ -23,7 +23,7 @@ def test_only_the_flow_reads_an_uploaded_list():
 def test_only_the_flow_stores_an_import():
     found = files_with(r"\b(StoredImport|add_import|new_import|replace_reading)\(", "py")
 
-    assert sorted(found) == ["cli/bench/data_import.py", "cli/imports.py", "demo/sample_import.py", "imports/flow.py"]
+    assert sorted(found) == ["cli/imports.py", "demo/sample_import.py", "imports/flow.py"]
 
 
 def test_only_the_frame_has_an_upload_field_for_lists():

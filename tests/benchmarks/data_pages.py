@@ -18,10 +18,13 @@ from geothai import districts
 from sqlalchemy import func, select
 
 from engine import SYSTEM
+from tests.benchmarks.data_import import measure_import
 from tests.benchmarks.insight import NOW, STORES, milliseconds
 from tests.support.product import Product
 from web.accounts.demo import create_demo_accounts
 from web.cli.bench.bulk import settle
+from web.cli.bench.data_import import import_rows
+from web.cli.bench.run import Run
 from workflows import demo
 from workflows.data.models import Measure, Value
 from workflows.data.observations import Observation, Origin
@@ -82,7 +85,8 @@ def measure_pages(product, ids):
         )
 
 
-def measure(url, folder):
+def measure(store, folder):
+    url = store.database()
     with patch.object(manuscripts, "printed", return_value=b"paper"):
         demo.load(url, now=NOW, store=DirectoryStore(folder / "files"))
     with closing(Product(url, folder, morning=NOW.isoformat(), prepared=True)) as product:
@@ -92,6 +96,10 @@ def measure(url, folder):
         with product.engine.reading() as read:
             print(f"The catalogue has {read.session.scalar(select(func.count(Value.version))):,} values.", flush=True)
         measure_pages(product, ids)
+    for row in import_rows(Run(store), url, CATALOGUE):
+        verdict = f" (target 5000 ms: {'met' if row.value <= 5000 else 'MISSED'})" if row.name == "data/import" else ""
+        print(f"{row.name}: {row.value:.0f} ms{verdict}", flush=True)
+        measure_import(product.engine, CATALOGUE)
 
 
 def main(names):
@@ -102,7 +110,7 @@ def main(names):
         with STORES[name]() as store, tempfile.TemporaryDirectory() as folder:
             print(store.durability if store else "PostgreSQL is not installed, so it was not measured.", flush=True)
             if store:
-                measure(store.database(), Path(folder))
+                measure(store, Path(folder))
 
 
 if __name__ == "__main__":

@@ -59,7 +59,7 @@ def review_of(read: Reading, stored: StoredImport) -> Review:
     except NotAuthorized:
         return Review(
             refusal=_(
-                "This file has indicators that your office does not own. Check their names and units, "
+                "This file has measures that your office does not own. Check their names and units, "
                 "or send the file to the planning office."
             )
         )
