@@ -23,8 +23,6 @@ from tests.benchmarks.insight import NOW, STORES, milliseconds
 from tests.support.product import Product
 from web.accounts.demo import create_demo_accounts
 from web.cli.bench.bulk import settle
-from web.cli.bench.data_import import import_rows
-from web.cli.bench.run import Run
 from workflows import demo
 from workflows.data.models import Measure, Value
 from workflows.data.observations import Observation, Origin
@@ -96,9 +94,6 @@ def measure(store, folder):
         with product.engine.reading() as read:
             print(f"The catalogue has {read.session.scalar(select(func.count(Value.version))):,} values.", flush=True)
         measure_pages(product, ids)
-    for row in import_rows(Run(store), url, CATALOGUE):
-        verdict = f" (target 5000 ms: {'met' if row.value <= 5000 else 'MISSED'})" if row.name == "data/import" else ""
-        print(f"{row.name}: {row.value:.0f} ms{verdict}", flush=True)
         measure_import(product.engine, CATALOGUE)
 
 
