@@ -54,8 +54,8 @@ TABLES: Final = (
         ("who released or withdrew open data", *_PROVENANCE[1:]),
     ),
     table("data_released_series", Way.NONE, "plain:area,area_name,dimensions,label,period_kind,breaks", NOTHING),
-    table("data_released_value", Way.NONE, "plain:period,number,status", NOTHING),
-    table("data_value", Way.NONE, "plain:period,kind,number,missing,status", NOTHING),
+    table("data_released_value", Way.NONE, "plain:period,status", NOTHING),
+    table("data_value", Way.NONE, "plain:period,kind,missing,status", NOTHING),
     table(
         "data_request",
         Way.NONE,
