@@ -34,9 +34,9 @@ def requests_of_plan(session: Session, plan_key: str) -> Sequence[tuple[DataRequ
     return [(one, name) for one, name in session.execute(query.order_by(Unit.name_order).limit(_MAX_OFFICES))]
 
 
-def recent_requests(session: Session, catalogue: str, before: int = 0) -> Sequence[tuple[DataRequest, str]]:
+def recent_requests(session: Session, catalogue: str, before: int | None) -> Sequence[tuple[DataRequest, str]]:
     """Return a page of requests with the names of their offices, newest first, and one more if a page follows."""
     query = _WITH_NAME.where(DataRequest.catalogue == catalogue, DataRequest.task_id.is_not(None))
-    if 0 < before < 2**63:
+    if before is not None:
         query = query.where(DataRequest.id < before)
     return [(one, name) for one, name in session.execute(query.order_by(DataRequest.id.desc()).limit(PAGE_SIZE + 1))]

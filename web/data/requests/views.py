@@ -2,15 +2,16 @@
 
 from __future__ import annotations
 
-from flask import Blueprint, Response, abort, g, render_template, request
+from flask import Blueprint, Response, abort, g, render_template
 from flask_babel import gettext as _
 
 from web.core.composition import Reading, present_user, reading, reading_at_hand
 from web.core.http.downloads import download
-from web.core.route_guards import signed_in
+from web.core.pagination import cursor_page, int_cursor
+from web.core.route_guards import requires_role, signed_in
 from web.core.visibility import opens_task
 from web.data import words
-from web.data.catalogues import current_access, current_catalogue
+from web.data.catalogues import READER_ROLES, current_access, current_catalogue
 from web.data.requests.tables import sheets_of, tables_of
 from workflows.data_requests.answers import Answer
 from workflows.data_requests.grid import load_grid
@@ -24,14 +25,14 @@ blueprint = Blueprint("data_requests", __name__, url_prefix="/data/requests")
 
 
 @blueprint.get("")
-@signed_in
+@requires_role(*READER_ROLES)
 def index() -> str:
     """List the requests of a catalogue, newest first."""
     with reading() as read:
         unit = current_catalogue(read)
-        found = recent_requests(read.session, unit, request.args.get("before", 0, type=int))
-        before = found[PAGE_SIZE - 1][0].id if len(found) > PAGE_SIZE else None
-        return render_template("data/requests/index.html", unit=unit, requests=found[:PAGE_SIZE], before=before)
+        found = recent_requests(read.session, unit, int_cursor("before"))
+        requests, page = cursor_page("before", found, PAGE_SIZE, lambda row: row[0].id)
+        return render_template("data/requests/index.html", unit=unit, requests=requests, page=page)
 
 
 @blueprint.get("/<int:request_id>")
