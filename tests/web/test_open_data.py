@@ -123,7 +123,7 @@ def test_a_small_district_does_not_follow_from_the_province(product, status):
 
 def test_every_format_marks_invented_data_and_names_no_staff(product):
     with product.engine.reading() as read:
-        name = split_title(read.session.get(Person, PLANNER).name)[1]
+        name = split_title(read.session.get(Person, PLANNER).name)[1].removesuffix(" (สมมติ)")
     origin = Origin(Channel.IMPORT, f"สำรวจ {name}", "https://example.org/?key=secret", "secret.xlsx", invented=True)
     record(product, {"2021": 10, "2022": 20}, origin=origin, dimensions={"กลุ่ม": "เด็กชายวัยเรียน"})
     release(product, office="province_strategy@TH-52", notes=f"สอบถาม {name}")

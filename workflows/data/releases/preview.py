@@ -99,8 +99,8 @@ def preview_release(session: Session, measure: Measure, terms: Terms) -> Preview
     for row in rows:
         if terms.provisional or row.number is None or row.status == Status.FINAL:
             status = row.missing if row.number is None else row.status
-            shown = (None, HIDDEN) if (row.series_id, row.period) in hidden else (row.number, status)
-            values.append(PublicValue(copies[row.series_id], row.period, *shown, source(row.source, row.url)))
+            number, status = (None, HIDDEN) if (row.series_id, row.period) in hidden else (row.number, status)
+            values.append(PublicValue(copies[row.series_id], row.period, number, status, source(row.source, row.url)))
     if measure.archived_at or all(one.number is None for one in values):
         raise NothingToRelease
     values.sort(key=lambda one: one.series.position)
@@ -126,13 +126,13 @@ def preview_release(session: Session, measure: Measure, terms: Terms) -> Preview
     return Preview(description, values, len(rows) - len(values), _hash(description, values))
 
 
-def _current(measure: Measure) -> Select[Any]:
+def _current(measure: Measure) -> Select[*tuple[Any, ...]]:
     wanted = select(Value.series_id, Value.period, Value.number, Value.missing, Value.status, Batch.source, Batch.url)
     wanted = wanted.join(Series, Series.id == Value.series_id).join(Batch, Batch.id == Value.batch_id)
     return wanted.where(Series.measure_id == measure.id, is_current())
 
 
-def _hidden(rows: Sequence[Row[Any]], series: Mapping[int, Series]) -> set[tuple[int, str]]:
+def _hidden(rows: Sequence[Row[*tuple[Any, ...]]], series: Mapping[int, Series]) -> set[tuple[int, str]]:
     places = {
         key: (one.period_kind, one.area + text_key(one.place), _parents(one), one.level, _pairs(one), one.is_total)
         for key, one in series.items()
@@ -188,7 +188,7 @@ def _area_name(session: Session, code: str) -> str:
 def _staff_names(session: Session, texts: Iterable[str]) -> re.Pattern[str] | None:
     """Return a pattern for the full names of the staff whom these texts mention, with or without a title."""
     text = "".join("|".join(texts).split())
-    names = (split_title(name)[1].split() for name in session.scalars(select(Person.name)))
+    names = (split_title(name.partition("(")[0])[1].split() for name in session.scalars(select(Person.name)))
     found = [r"\s*".join(map(re.escape, words)) for words in names if len(words) > 1 and "".join(words) in text]
     return re.compile("|".join(sorted(found, reverse=True))) if found else None
 
