@@ -22,6 +22,7 @@ def test_a_planner_finds_a_number_and_compares_it(sqlite_url, tmp_path, desk, ph
             record_values(uow.session, {"2022": 1250}, source="กรมการท่องเที่ยว")
         for page in (desk, phone):
             sign_in(page, address, person=product.holder("province_strategy@TH-52").actor.id)
+            page.goto(f"{address}/tasks")
             page.locator(".rail").get_by_role("link", name="ข้อมูล").click()
             expect(page.locator("[data-measure]")).to_contain_text("1,200 คน")
             look(page, "data-catalogue")

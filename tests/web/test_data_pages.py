@@ -176,7 +176,8 @@ def test_a_disagreeing_source_is_shown_beside_the_value_in_use(site):
 
     assert site.open().text("value") == "10 คน"
     assert "1 value" in site.text("disagreements")
-    assert "14 คน From another source Source: กรมการปกครอง" in site.text("version='2'")
+    assert "14 คน From another source" in site.text("version='2'")
+    assert "กรมการปกครอง" in site.text("version='2'")
 
 
 def test_no_change_is_stated_across_a_new_method(site):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
+from functools import lru_cache
 from html import escape
 from typing import Final, Literal
 
@@ -40,11 +41,7 @@ def with_print_colours(markup: str) -> str:
 
 def element(name: str, *children: str, **attributes: str | float | None) -> str:
     """Return an element around finished markup. `stroke_width` becomes `stroke-width`, and None is left out."""
-    written = "".join(
-        f' {key.rstrip("_").replace("_", "-")}="{_escaped(value)}"'
-        for key, value in attributes.items()
-        if value is not None
-    )
+    written = "".join(map(_attribute, attributes, attributes.values()))
     return f"<{name}{written}>{''.join(children)}</{name}>" if children else f"<{name}{written}/>"
 
 
@@ -67,6 +64,11 @@ def canvas(width: float, height: float, *children: str, **attributes: str | floa
 def swatch(*children: str) -> str:
     """Return the symbol of a legend entry, 28 by 16 units."""
     return canvas(28, 16, *children, aria_hidden="true")
+
+
+@lru_cache(maxsize=4096, typed=True)  # Most attributes repeat within a drawing.
+def _attribute(key: str, value: str | float | None) -> str:
+    return "" if value is None else f' {key.rstrip("_").replace("_", "-")}="{_escaped(value)}"'
 
 
 def _escaped(value: object) -> str:

@@ -66,6 +66,7 @@ def shifted(period: str, kind: str, steps: int = 1) -> str:
     return _from_ordinal(ordinal(period, kind) + steps, kind)
 
 
+@lru_cache(maxsize=4096)
 def first_day(period: str, kind: str) -> dt.date:
     """Return the day on which a period begins."""
     if kind == PeriodKind.DAY:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from functools import lru_cache
 from typing import Final
 
 from engine import fold
@@ -18,6 +19,7 @@ _LAST_THAI: Final = 0x5B
 _LONGEST: Final = 100  # signs that decide: an index takes no key of any length
 
 
+@lru_cache(maxsize=4096)
 def name_order(name: str) -> str:
     """Return a key by which people are sorted.
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from bisect import bisect_left
 from collections.abc import Sequence
+from decimal import Decimal
 from typing import Final, NamedTuple
 
 from flask_babel import gettext as _
@@ -136,8 +137,8 @@ def _area_panels(session: Session, charts: SeriesCharts, comparison: Comparison,
     panels = []
     neighbours, wider = comparison.neighbours, comparison.wider
     if neighbours and (len(neighbours) > 1 or wider):
-        limit = _SAME_SCALE * max(abs(row.figure.number or 0) for row in neighbours)
-        fits = all(abs(row.figure.number or 0) <= limit for row in wider)
+        limit = _SAME_SCALE * max(abs(row.figure.number or Decimal()) for row in neighbours)
+        fits = all(abs(row.figure.number or Decimal()) <= limit for row in wider)
         rows = _highest(_labelled(neighbours), charts.series) + _labelled(wider if fits else [])
         chart = charts.bars(_("Compared with other areas"), _("Area"), rows)
         panels.append(BarPanel("neighbours", chart, max(len(neighbours) - _MAX_BARS, 0), () if fits else wider))

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from functools import lru_cache
 
 from flask import request
 from sqlalchemy.orm import Session
@@ -18,7 +17,6 @@ from workflows.data.queries.series import area_choices, counterpart, default_ser
 from workflows.organization.name_order import name_order
 
 Options = list[tuple[int, str]]
-_name_order = lru_cache(maxsize=4096)(name_order)
 
 
 def selected_series(session: Session, measure: Measure) -> Series | None:
@@ -46,7 +44,7 @@ def area_options(session: Session, measure: Measure, series: Series) -> dict[str
     groups = {}
     for level, heading in LEVELS.items():
         if options := [(one.series_id, words.area_label(one.area, one.place)) for one in choices if one.level == level]:
-            groups[str(heading)] = sorted(options, key=lambda option: _name_order(option[1]))
+            groups[str(heading)] = sorted(options, key=lambda option: name_order(option[1]))
     return groups if len(choices) > 1 else {}
 
 

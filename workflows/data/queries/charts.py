@@ -68,7 +68,9 @@ class SeriesCharts:
 
     def trend(self, figures: Sequence[Figure]) -> Sparkline | None:
         """Draw the values since the last break as a small line, if they include at least two numbers."""
-        since = [one for one in figures if comparable(self.measure, self.series, one.period, figures[-1].period)]
+        since = figures
+        if not comparable(self.measure, self.series, figures[0].period, figures[-1].period):
+            since = [one for one in figures if comparable(self.measure, self.series, one.period, figures[-1].period)]
         if sum(one.number is not None for one in since) <= 1:
             return None
         return Sparkline(self.measure.name, tuple(self._point(one.period, one.number) for one in since))

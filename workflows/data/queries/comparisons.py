@@ -15,8 +15,8 @@ from workflows.data.queries.values import FIGURE_COLUMNS, MAX_PERIODS, Figure
 from workflows.data.states import Level
 from workflows.organization.geography import NATION, cluster_of, provinces_around
 
-_LARGE: Final = (Level.NATION, Level.REGION, Level.CLUSTER, Level.PROVINCE)
 _SMALL: Final = (Level.DISTRICT, Level.TAMBON, Level.PLACE)
+_IS_LARGE: Final = Series.level.not_in(_SMALL) | (Series.within == NATION)
 STATISTICAL_REGIONS: Final = {"CENTRAL": "ภาคกลาง", "EAST": "ภาคกลาง", "SOUTH": "ภาคใต้", "SOUTHERN_BORDER": "ภาคใต้"}
 """The place under which an import stores a planning region that the source draws differently."""
 
@@ -47,9 +47,8 @@ def compare(session: Session, series: Series, period: str) -> Comparison:
     """Return what other areas reported for a period."""
     province = province_around(series)
     near = inside([province]) if province else Series.within == series.within
-    rows = _area_figures(session, series, period, Series.level.in_(_LARGE))
-    below = _area_figures(session, series, period, Series.level.in_(_SMALL) & (near | (Series.within == NATION)))
-    rows += [row._replace(level=_level(row)) for row in below]
+    found = _area_figures(session, series, period, _IS_LARGE | near)
+    rows = [row._replace(level=_level(row)) if row.place else row for row in found]
     by_area = {row.area or row.place: row for row in rows if row.figure.number is not None}
     equals = [row for row in rows if row.level == _level(series)]
     if series.level == Level.PROVINCE and (cluster := cluster_of(series.area)):
@@ -94,7 +93,7 @@ def rows_below(session: Session, series: Series, period: str) -> list[tuple[Seri
         .order_by(Series.id)
         .limit(MAX_CHOICES)
     )
-    return [(row[0], Figure._make(row[1:])) for row in session.execute(query)]
+    return [(row[0], Figure._make(row[1:])) for row in session.execute(query).all()]
 
 
 def map_figures(session: Session, series: Series, period: str, province: str = "") -> list[AreaFigure]:
@@ -128,10 +127,10 @@ def _area_figures(session: Session, series: Series, period: str, areas: ColumnEl
         select(Series.area, Series.place, Series.level, Series.within, *FIGURE_COLUMNS)
         .join(Value, Value.series_id == Series.id)
         .where(_peers(series), areas, Value.period == period, is_current())
-        .order_by(Series.level, Series.id)
+        .order_by(Series.level.in_(_SMALL), Series.level, Series.id)  # The limit drops small areas first.
         .limit(MAX_CHOICES)
     )
-    return [AreaFigure._make((*row[:4], Figure._make(row[4:]))) for row in session.execute(query)]
+    return [AreaFigure._make((*row[:4], Figure._make(row[4:]))) for row in session.execute(query).all()]
 
 
 def _parts(series: Series, rows: list[AreaFigure]) -> list[AreaFigure]:

@@ -5,10 +5,11 @@ from __future__ import annotations
 import re
 from collections import defaultdict
 from collections.abc import Sequence
+from functools import cache
 from typing import Final, NamedTuple
 
-from sqlalchemy import ColumnElement, case, false, func, or_, select, true
-from sqlalchemy.orm import Session
+from sqlalchemy import ColumnElement, Select, bindparam, case, false, func, or_, select, true
+from sqlalchemy.orm import Session, aliased
 
 from workflows.data.errors import MeasureNotFound
 from workflows.data.models import Measure, Series
@@ -72,19 +73,13 @@ def leading_series(session: Session, measures: Sequence[Measure]) -> dict[int, l
     found: dict[int, list[Series]] = {}
     if not measures:
         return found
-    home, kinds = measures[0].catalogue, {measure.id: measure.period_kind for measure in measures}
-    members, has_number = provinces_around(home), Series.latest_period.is_not(None)
-    for condition in (
-        has_number & (Series.area == home),
-        has_number & (Series.area.in_(members) | inside(members)),
-        *(has_number & (Series.area == area) for area in wider_areas(home)),
-        has_number,
-        Series.area == home,
-        true(),
-    ):
+    kinds = {measure.id: measure.period_kind for measure in measures}
+    for query in _searches(measures[0].catalogue):
         if missing := sorted(kinds.keys() - found.keys()):
-            for measure_id, candidates in _candidates(session, missing, condition).items():
-                found[measure_id] = _best(candidates, kinds[measure_id])
+            candidates = defaultdict(list)
+            for series in session.scalars(query, {"measures": missing}):
+                candidates[series.measure_id].append(series)
+            found |= {measure_id: _best(each, kinds[measure_id]) for measure_id, each in candidates.items()}
     return found
 
 
@@ -123,7 +118,8 @@ def area_choices(session: Session, measure: Measure, shown: Series) -> list[Area
         .order_by(func.min(Series.id))
         .limit(MAX_CHOICES)
     )
-    return [AreaChoice(shown.id, shown.area, shown.place, shown.level), *map(AreaChoice._make, session.execute(query))]
+    rows = session.execute(query).all()
+    return [AreaChoice(shown.id, shown.area, shown.place, shown.level), *map(AreaChoice._make, rows)]
 
 
 def same_area(series: Series) -> ColumnElement[bool]:
@@ -131,16 +127,27 @@ def same_area(series: Series) -> ColumnElement[bool]:
     return (Series.measure_id == series.measure_id) & (Series.area == series.area) & (Series.place == series.place)
 
 
-def _candidates(session: Session, measure_ids: list[int], condition: ColumnElement[bool]) -> dict[int, list[Series]]:
+@cache
+def _searches(home: str) -> list[Select[Series]]:
+    """Return the queries for a catalogue's leading series, from the most to the least relevant area."""
+    members, has_number = provinces_around(home), Series.latest_period.is_not(None)
+    conditions = (
+        has_number & (Series.area == home),
+        has_number & (Series.area.in_(members) | inside(members)),
+        *(has_number & (Series.area == area) for area in wider_areas(home)),
+        has_number,
+        Series.area == home,
+        true(),
+    )
+    return [_candidates(condition) for condition in conditions]
+
+
+def _candidates(condition: ColumnElement[bool]) -> Select[Series]:
     order = (case(LEVEL_ORDER, value=Series.level), Series.dimension_key != "", Series.is_total.desc(), Series.id)
     position = func.row_number().over(partition_by=Series.measure_id, order_by=order).label("position")
-    ranked = select(Series.id, position).where(Series.measure_id.in_(measure_ids), condition).subquery()
+    ranked = select(Series, position).where(Series.measure_id.in_(bindparam("measures")), condition).subquery()
     # Totals are never cut off, because the grand total often comes after all subtotals.
-    query = select(Series).join(ranked, ranked.c.id == Series.id)
-    found = defaultdict(list)
-    for series in session.scalars(query.where((ranked.c.position <= _CANDIDATES) | Series.is_total)):
-        found[series.measure_id].append(series)
-    return found
+    return select(aliased(Series, ranked)).where((ranked.c.position <= _CANDIDATES) | ranked.c.is_total)
 
 
 def _best(candidates: Sequence[Series], kind: str) -> list[Series]:

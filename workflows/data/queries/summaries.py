@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from typing import Final
 
 from sqlalchemy import func, select
-from sqlalchemy.orm import Session, aliased
+from sqlalchemy.orm import Session
 
 from workflows.data.models import Batch, Measure, Series, Value, is_current
 from workflows.data.queries.comparisons import STATISTICAL_REGIONS, published_wider
@@ -84,24 +84,27 @@ def _recent(session: Session, series_ids: list[int]) -> dict[int, list[Figure]]:
         .subquery()
     )
     found = defaultdict(list)
-    for row in session.execute(select(ranked).where(ranked.c.position <= RECENT_PERIODS).order_by(ranked.c.period)):
+    query = select(ranked).where(ranked.c.position <= RECENT_PERIODS).order_by(ranked.c.period)
+    for row in session.execute(query).all():
         found[row[0]].append(Figure._make(row[:-1]))
     return found
 
 
 def _wider(session: Session, measures: list[Measure], series_ids: list[int]) -> dict[int, dict[str, Figure]]:
-    own, areas = aliased(Series), wider_areas(measures[0].catalogue)
+    areas = wider_areas(measures[0].catalogue)
     places = [STATISTICAL_REGIONS[area] for area in areas if area in STATISTICAL_REGIONS]
+    own = Series.__table__.alias("own")
     query = (
-        select(own.id, Series.area, Series.place, *FIGURE_COLUMNS)
+        select(own.c.id, Series.area, Series.place, *FIGURE_COLUMNS)
         .select_from(own)
-        .join(Series, (Series.measure_id == own.measure_id) & Series.area.in_([*areas, ""]))
-        .join(Value, (Value.series_id == Series.id) & (Value.period == own.latest_period))
-        .where(own.id.in_(series_ids), Series.id != own.id, Value.number.is_not(None), is_current())
+        .join(Series, (Series.measure_id == own.c.measure_id) & Series.area.in_([*areas, ""]))
+        .join(Value, (Value.series_id == Series.id) & (Value.period == own.c.latest_period))
+        .where(own.c.id.in_(series_ids), Series.id != own.c.id, Value.number.is_not(None), is_current())
         .where((Series.area != "") | Series.place.in_(places))
-        .where(Series.dimension_key == own.dimension_key, Series.period_kind == own.period_kind)
+        # The concatenation keeps the databases from the index of peers, through which they would read every area.
+        .where(Series.dimension_key + "" == own.c.dimension_key, Series.period_kind == own.c.period_kind)
     )
     found: dict[int, dict[str, Figure]] = defaultdict(dict)
-    for series_id, area, place, *columns in session.execute(query):
+    for series_id, area, place, *columns in session.execute(query).all():
         found[series_id][area or place] = Figure._make(columns)
     return found
