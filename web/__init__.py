@@ -49,7 +49,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
         tasks,
         writing,
     )
-    from web.core import changes, confirm_effects, kept_pages
+    from web.core import changes, confirm_effects, kept_pages, people_picker
     from web.core.application import configured_application
     from web.core.assets import install_assets
     from web.core.charts import install_charts
@@ -66,7 +66,6 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
     from web.core.logs import follow_requests
     from web.core.navigation import blueprint as places
     from web.core.navigation import rail, rail_part
-    from web.core.people_picker import blueprint as picking
     from web.core.preferences import babel_locale, install_preferences, select_locale
     from web.core.route_guards import enforce_access, opens
     from web.data.blueprints import BLUEPRINTS as DATA_BLUEPRINTS
@@ -101,7 +100,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
     install_preferences(app)
     for shared in (
         places,
-        picking,
+        people_picker.blueprint,
         help.blueprint,
         registration.blueprint,
         approvals.blueprint,
@@ -118,10 +117,9 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
     for room in (
         tasks, plans, processes, operations, cycles, holidays, deadlines, clocks, ladders, enclosures, staffing,
         substitutes, audit, rights, privacy, first_steps, healthz, metrics, *of_content, projects, analytics,
-        references,
+        references, imports,
     ):  # fmt: skip
         app.register_blueprint(room.blueprint)
-    app.register_blueprint(imports.blueprint)
     notifications.install_notifications(app)
     for part in (changes, signers, confirm_effects, confirm_questions, refused, demo):
         part.register(app)

@@ -30,6 +30,7 @@ def test_one_module_writes_spreadsheets():
         "workflows/spreadsheets.py",
         "workflows/papers/excel.py",  # lays out the official forms, and fills cells with set_value
         "workflows/calendar/workbooks.py",  # converts an upload to text for the importer
+        "workflows/data/subscriptions/ckan.py",  # converts DataStore records to text for the importer
     }
 
 

@@ -19,6 +19,7 @@ ALLOWED = {
     ("engine/execution/retry.py", "guessable numbers"): "SystemRandom: jitter of pauses, no secret",
     ("engine/audit/chain_rows.py", "SQL from strings"): OUR_CONSTANTS,
     ("engine/store/database.py", "SQL from strings"): "pragmas with a number from the settings",
+    ("workflows/data/versions.py", "SQL from strings"): OUR_CONSTANTS,
     ("migrations/versions/", "SQL from strings"): OUR_CONSTANTS,
     ("web/release/", "starts programs"): "auditors and listers with arguments of ours",
     ("workflows/lists/formats/xls.py", "starts programs"): "our own parser script, without a shell",

@@ -50,8 +50,8 @@ class UndoDataImport(UndoImport):
 
     @override
     def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
-        measures = record_of(self.stored(uow), DataRecord).measures
-        return [Difference((text(f"{name} ({n:,})"),), label("changed"), label("restored")) for name, n in measures]
+        names = [f"{name} ({count:,})" for name, count in record_of(self.stored(uow), DataRecord).measures]
+        return [Difference((text(name),), label("changed"), label("restored")) for name in names]
 
     @override
     def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:

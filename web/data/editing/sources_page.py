@@ -11,6 +11,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from web.core.composition import Reading, directory
+from web.core.pagination import offset_page
 from workflows.data.decisions import Choice, choices_for_source, disagreements
 from workflows.data.models import Batch, Measure, Series
 
@@ -22,9 +23,8 @@ _VALUE: Final = re.compile(r"(\d{1,9}):(\d{1,9})", re.ASCII)
 def sources_page(read: Reading, measure: Measure) -> dict[str, object]:
     """Return one page of disagreements, the open ones first, with their series and sources."""
     found = sorted(disagreements(read.session, measure.id), key=lambda one: not one.is_open)
-    pages = max(-(-len(found) // PAGE_SIZE), 1)
-    page = min(max(request.args.get("page", 1, type=int), 1), pages)
-    shown = found[(page - 1) * PAGE_SIZE : page * PAGE_SIZE]
+    pagination = offset_page("page", len(found), size=PAGE_SIZE)
+    shown = pagination.slice(found)
     versions = [version for one in shown for version in one.candidates]
     batch_ids = {one.batch_id for one in versions} | {one.decision_id for one in versions if one.decision_id}
     batches = {one.id: one for one in read.session.scalars(select(Batch).where(Batch.id.in_(batch_ids)))}
@@ -38,8 +38,7 @@ def sources_page(read: Reading, measure: Measure) -> dict[str, object]:
         "open_count": sum(one.is_open for one in found),
         "sources": sorted({one.source for one in batches.values() if one.source}),
         "last_batch_id": max((version.batch_id for one in found for version in one.candidates), default=0),
-        "page": page,
-        "pages": pages,
+        "pagination": pagination,
     }
 
 
