@@ -23,6 +23,7 @@ Position = tuple[float, float]
 
 _WEST, _EAST, _NORTH, _WIDTH = 97.3438, 105.6369, 20.4634, 2798
 _SCALE: Final = _WIDTH / math.radians(_EAST - _WEST)
+_ECCENTRICITY: Final = 0.0818192  # of WGS 84; a sphere would put the south 10 km off the outlines
 _POLE: Final = 85
 _ROUNDS: Final = 12
 
@@ -82,7 +83,8 @@ def spread(centres: Iterable[Position], radii: Sequence[float]) -> list[Position
 
 
 def _mercator(latitude: float) -> float:
-    return math.asinh(math.tan(math.radians(latitude)))
+    sine = math.sin(math.radians(latitude))
+    return math.atanh(sine) - _ECCENTRICITY * math.atanh(_ECCENTRICITY * sine)
 
 
 def _rows(name: str) -> Iterable[dict[str, str]]:
