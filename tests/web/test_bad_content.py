@@ -62,7 +62,7 @@ def test_typed_text_is_saved_with_its_finding_and_only_the_hand_over_is_refused(
 
     assert "ราวล้านหนึ่ง" in found(window, "unreadable")[0]
     assert "ราวแปดพัน" in at(planner, f"{DESK}/{uid}", "//*[@id='targets-found']")[0]
-    assert at(planner, DESK, "//*[@id='writing-next']") == ["แก้ 1 เรื่องก่อนส่ง"]
+    assert at(planner, DESK, "//*[@id='writing-next']") == ["แก้ปัญหา 1 ประเภทก่อนส่ง"]
     (mark,) = at(planner, f"/tasks/{task}", "//input[@name='shown']/@value")
     refused = planner.confirm(f"/tasks/{task}/complete", {"v:edition": "1", "shown": mark})
     assert (refused.status_code, "draft" in drafting.open(PLAN)) == (422, True)

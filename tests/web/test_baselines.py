@@ -9,6 +9,7 @@ import pytest
 from tests.support.data import NAME, SOURCE, UNIT, record_values
 from tests.support.drafting import LAMPANG
 from tests.support.writing import DESK, WRITERS, added, content_of, form_in, typed
+from tests.web.test_data_import import imported
 from tests.web.test_findings import FINDINGS, at, sign, to_signature
 from tests.web.test_plan_files import files_of, send
 from workflows.content.kinds import Indicator, Issue
@@ -120,3 +121,15 @@ def test_a_baseline_sealed_before_the_import_is_a_link_only_where_the_catalogue_
         "4,321 (พ.ศ. 2568)",
         "2,000 (พ.ศ. 2568)",
     ]
+
+
+def test_the_grand_total_is_offered_listed_and_named_by_an_undo(drafting, planner):
+    rows = (f"รวม,2567,จำนวนประชากร,{part},คน" for part in ("ชาย,190", "หญิง,220", "รวม,410"))
+    url = imported(planner, "\n".join(["อำเภอ,ปี,รายการ,เพศ,จำนวน,หน่วย", "เถิน,2567,จำนวนประชากร,ชาย,9,คน", *rows]))
+    uid = added(drafting, Indicator(name="จำนวนประชากร", unit="คน"))
+    (value,) = at(planner, f"{DESK}/{uid}", OFFERED)
+    assert at(planner, f"{PICK}?uid={uid}", OFFERED) == [value]
+    planner.post(PICK, {"uid": uid, "value": value})
+
+    assert at(planner, f"{DESK}?list=indicator", "//a[@data-baseline]") == ["410"]
+    assert at(planner, f"{url}/undo", "//*[@data-warning]/a/@href") == [f"{DESK}/{uid}"]

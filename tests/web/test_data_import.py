@@ -1,14 +1,17 @@
 """The pages that import statistical tables."""
 
 import io
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from lxml import html
 from sqlalchemy import update
 
 from engine import Actor
+from tests.support.data_requests import found
 from tests.support.product import Product
 from tests.unit.workflows.test_data_reader import HOTELS
+from tests.web.test_open_data import release
 from tests.web.test_plan_pages import PLANNER
 from workflows.data.imports import jobs
 from workflows.data.imports.exporting import exported_rows
@@ -100,6 +103,22 @@ def test_a_large_import_is_a_job_that_changes_only_what_was_shown(product, monke
     assert values(product) == [120, 131]
 
 
+@pytest.mark.parametrize("database_url", ["sqlite"], indirect=True)
+def test_progress_is_visible_while_the_job_holds_the_sqlite_write_lock(product, monkeypatch):
+    monkeypatch.setattr(jobs, "MOST_IN_REQUEST", 1)
+    planner, apply, pages = product.browser(PLANNER), jobs.apply_import, []
+    url = html.fromstring(planner.get(imported(planner, HOTELS)).text).xpath("//*[progress]/@hx-get")[0]
+
+    def apply_and_poll(*args, **options):
+        apply(*args, **options)
+        with ThreadPoolExecutor() as pool:
+            pages.append(pool.submit(planner.get, url).result().text)
+
+    monkeypatch.setattr(jobs, "apply_import", apply_and_poll)
+    jobs.ImportRunner(product.engine).run_due()
+    assert 'value="2" max="2"' in pages[0]
+
+
 def test_an_office_imports_only_its_own_measures(product):
     planner, agency = product.browser(PLANNER), product.browser("demo-th52-agency")
     assert agency.get(imported(planner, HOTELS)).status_code == 404
@@ -114,3 +133,26 @@ def test_an_office_imports_only_its_own_measures(product):
     assert values(product) == [120, 131]
     agency.post(f"{url}/undo", {})
     assert values(product) == [120, 130]
+
+
+def test_an_undo_shows_its_numbers_and_flags_the_release(product):
+    planner = product.browser(PLANNER)
+    imported(planner, HOTELS)
+    release(product)
+    url = upload(planner, HOTELS.replace("130", "135")).location
+    assert found(planner.get(url), "//form[@data-import]//*[@data-value]") == ["130 → 135"]
+    planner.post(*form_of(planner.get(url)))
+    assert found(planner.get(f"{url}/undo"), "//tbody//td | //*[@data-warning]") == ["135", "130"]
+
+    release(product)
+    assert not found(planner.get("/data"), "//*[@data-outdated]")
+    assert found(planner.get(f"{url}/undo"), "//*[@data-warning]/a/@href") == ["/data/measures/1/release"]
+    product.clock.advance(seconds=1)
+    planner.post(f"{url}/undo", {})
+    assert found(planner.get("/data"), "//*[@data-outdated]//a/@href") == ["/data/measures/1/release"]
+
+
+def test_a_heading_that_begins_the_name_is_not_repeated(product):
+    planner = product.browser(PLANNER)
+    imported(planner, "จังหวัด,ปี,รายการ,จำนวนการใช้บริการ,หน่วย\nลำปาง,2565,จำนวนการใช้บริการห้องสมุด,70,คน\n")
+    assert found(planner.get("/data"), "//*[@data-measure]//a") == ["จำนวนการใช้บริการห้องสมุด"]

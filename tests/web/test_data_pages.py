@@ -79,7 +79,7 @@ def test_a_value_is_compared_only_with_the_same_period_and_dimensions(on_both):
     site.record({"2022": 555}, area="TH-58", dimensions={"sex": "women"})
     site.record({"2022": 555}, area="TH-58", fiscal=True)
 
-    assert site.open().text("change") == "Up 10 คน from 2021."
+    assert site.open().text("change") == "Up 10 คน (11.1%) from 2021."
     assert site.text("rank").startswith("Ranks 3 of the 4 ")
     assert site.bars("neighbours") == ["Chiang Mai", "Lampang", "Lamphun", "North", "Whole country"]
     assert site.texts("//*[@data-comparison='parts']//tbody//td")[0] == "0"
@@ -282,3 +282,46 @@ def test_thai_pages_name_periods_in_the_buddhist_era(office):
 )
 def test_the_age_of_a_value_counts_from_the_end_of_its_period(period, kind, age):
     assert sentences.age(period, kind, dt.date(2024, 3, 1)) == age
+
+
+def test_a_change_is_questioned_if_tenfold_and_has_a_percentage_only_if_valid(site):
+    site.record({"2018": -5, "2019": 0, "2020": 2168, "2021": 28842, "2022": 14421})
+
+    assert [site.open(f"?period={year}").text("change") for year in range(2019, 2023)] == [
+        "Up 5 คน from 2018.",
+        "Up 2,168 คน from 2019.",
+        "Check both numbers: this differs more than tenfold from 2,168 คน in 2020.",
+        "Down 14,421 คน (50.0%) from 2021.",
+    ]
+
+
+def test_a_part_does_not_pass_as_the_total(site):
+    for town in ("ก", "ข"):
+        site.record({"2022": 5}, dimensions={"อปท.": town, "ชนิด": "รวม"})
+    assert "covers only “ก · รวม”" in site.open().text("part")
+
+    site.record({"2022": 10}, dimensions={"อปท.": "รวม", "ชนิด": "รวม"})
+    assert not site.open().text("part")
+    assert site.text("headline").startswith("Lampang · รวม · 2022")
+    assert site.open("/data/profile").texts("//main//h2") == [SOURCE]
+
+
+def test_a_withdrawn_series_is_reachable_only_by_citation(on_both):
+    site = on_both
+    wrong = site.record({"2021": 776, "2022": 777}, dimensions={"row": "mislabelled"})
+    site.record({"2022": 5}, dimensions={"row": "right"})
+    (action,) = site.open(f"?series={wrong}").page.xpath("//form[@data-withdraw]/@action")
+    for _click in range(2):
+        assert site.browser.post(action, {"note": "a slip"}).status_code == 303
+
+    for url in ("/data", "/data/profile", site.url, f"{site.url}/export", f"{site.url}/value"):
+        assert "mislabelled" not in site.browser.get(url).text
+    assert site.open(f"?series={wrong}&period=2022&version=1").text("value") == "777 คน"
+    assert "a slip" in site.text("version='2'")
+    assert not site.text("version='3'")
+    with site.product.engine.unit_of_work() as uow:
+        catalogue = Catalogue(uow.session)
+        again = catalogue.record({"2022": 777}, dimensions={"row": "mislabelled"})
+        assert catalogue.numbers == {"2022": 777}
+        undo(uow.session, again.batch_ids, actor=SYSTEM, now=NOW)
+        assert catalogue.numbers == {}

@@ -7,14 +7,18 @@ from decimal import Decimal
 import pytest
 from openpyxl import load_workbook
 
+from engine import SYSTEM
 from tests.support.data_requests import PLANNER, WORK, Province, fields_of, found
+from tests.support.letters import said_in
+from tests.support.list_files import workbook
 from tests.support.product import Product
 from tests.web.test_date_limits import parts
 from tests.web.test_shown_editions import A_PDF
 from workflows import definitions
+from workflows.data.decisions import withdraw_series
 from workflows.data.errors import UnconfirmedJump
 from workflows.data.models import Batch, Value
-from workflows.data_requests.errors import InvalidAnswer, InvalidSelection
+from workflows.data_requests.errors import InvalidAnswer, InvalidSelection, UnconfirmedAnswer
 from workflows.data_requests.models import DataRequest
 from workflows.plans.models import DataReturn
 from workflows.spreadsheets import workbook_bytes
@@ -184,3 +188,66 @@ def test_a_plan_with_the_older_forms_keeps_them(province):
     confirm(planner, planning, send(planner, planning, WORDS))
     page = province.browser(province.agency).get(f"/tasks/{province.reply_task().id}")
     assert [name for name in fields_of(page) if name.startswith("v:")] == ["v:summary", "v:needs", "v:source"]
+
+
+def test_an_owner_corrects_a_number_and_another_office_disputes_one(province):
+    province.start()
+    for name in ("ผู้บาดเจ็บ", "ผู้เสียชีวิต"):
+        province.add(name, {"2025": 69}, owner=province.office)
+    task = province.ask()
+    province.edit(2, owner="TH-51")
+    province.answer(task, rest="75")
+    province.add("ผู้บาดเจ็บ", {"2025": 69})
+
+    assert (province.numbers(1), province.numbers(2)) == ({"2025": 75}, {"2025": 69})
+    planner = province.browser(PLANNER)
+    page = planner.get("/data/requests/1")
+    assert found(page, "//td//@data-note") == ["corrected", "disputed"]
+    assert all("69" in note for note in found(page, "//td//*[@data-note]"))
+    assert planner.get(found(page, "//*[@data-note]/a/@href")[0]).status_code == 200
+
+
+def test_unusual_numbers_are_judged_by_history_and_marked(province):
+    province.add("เข้าพัก", {"2023": 77}, unit="ร้อยละ")
+    province.add("วันพัก", {"2023": 4})
+    province.add("เติบโต", {"2022": -20, "2023": 120}, unit="ร้อยละ")
+    for name, total in (("ผู้มาเยือน", 10), ("ค่าเฉลี่ย", 5)):
+        for part, number in (("รวม", total), ("ไทย", 4), ("ต่างชาติ", 6)):
+            province.add(name, {"2023": number}, dimensions={"สัญชาติ": part}, is_total=part == "รวม")
+    (task,), planner = province.expiry_tasks(), province.browser(PLANNER)
+    cells = {f"S{at}:2025": text for at, text in enumerate(["177.5", "-7", "130", "11", "6", "7", "6", "6", "7"], 1)}
+    cells |= {"S3:2024": "-30", "S1:2024": "คงเดิม"}
+    with pytest.raises(UnconfirmedAnswer):
+        province.answer(task, cells=cells)
+
+    asked = send(planner, task, SOURCE | {f"v:figures:{key}": text for key, text in cells.items()})
+    assert len(found(asked, "//*[@data-questions]//li")) == 4, "three numbers and the empty cells"
+    confirm(planner, task, asked)
+    assert found(planner.get("/data/requests/1"), "//td//@data-note") == ["repeated", "over_100", "negative", "parts"]
+
+
+def test_each_mistake_has_its_own_line(province, task):
+    page = send(province.browser(province.agency), task, SOURCE | {A24: "x", B25: "y", "v:figures:all:rest": "z"})
+    assert found(page, "//*[@data-error-summary]//li/a/@href") == ["#cell-S1:2024", "#figures-rest", "#cell-S2:2025"]
+
+
+def test_an_attached_workbook_fills_the_empty_cells_once(province, task):
+    agency = province.browser(province.agency)
+    for rows in ([("รหัส", "[2024]", "[2025]"), ("S1", 1100, 1200)], [("อื่น", 1)]):
+        file = {"file": (io.BytesIO(workbook(*rows)), "ตาราง.xlsx")}
+        agency.post(f"/plans/data/{task.id}/attach", file, content_type="multipart/form-data")
+    assert found(send(agency, task, SOURCE | {A25: "1250"}), f"{CELLS}/@value") == ["1100", "1250"]
+    confirm(agency, task, send(agency, task, {A24: ""}))
+    assert province.numbers(1) == {"2022": 900, "2023": 1000, "2025": 1250}
+
+
+def test_the_letter_lists_the_measures_and_the_grid_omits_a_withdrawn_series(province):
+    province.start()
+    province.fill().add("ผลผลิตข้าว", {"2023": 7}, dimensions={"แถว": "ผิด"})
+    with province.engine.unit_of_work() as uow:
+        assert withdraw_series(uow.session, 2, 3, actor=SYSTEM, now=uow.now) == 1
+    task = province.ask()
+
+    assert found(province.browser(province.agency).get(f"/tasks/{task.id}"), f"{CELLS}/@name") == [A24, A25, B24, B25]
+    with province.browser(PLANNER).get(f"/plans/{province.key}/letters/data-request.docx") as letter:
+        assert f"ผลผลิตลำไย ({province.offices[province.office]})" in said_in(letter.data)

@@ -11,6 +11,7 @@ from lxml import etree, html
 
 from engine import NotAuthorized
 from tests.support.data import NAME, SOURCE, Catalogue, record_values
+from tests.support.data_requests import found
 from tests.support.product import Product
 from tests.web.test_plan_pages import PLANNER
 from web.public.data import dcat
@@ -172,3 +173,13 @@ def test_the_form_asks_for_a_missing_source_and_remembers_the_contact(product):
     assert owner.post(FORM, fields).status_code == 422
     owner.post(FORM, fields_of(owner.post(FORM, fields | {"v:default_source": "กรมป่าไม้"})))
     assert rows(product, "source") == [("กรมป่าไม้",)]
+
+
+def test_the_breakdown_is_sorted_by_size_and_the_legend_names_hidden_values(product):
+    for group, number in {"ก": 90, "ข": 1000, "ค": 200}.items():
+        record(product, {"2021": 2, "2022": number}, dimensions={"กลุ่ม": group})
+    release(product)
+
+    page = fetch(product, PAGE)
+    assert found(page, "//*[contains(@class, 'chart-bars')]//td") == ["1,000", "200", "90"]
+    assert found(page, "//*[@class='chart-legend']/li") == found(page, "//*[contains(@class, 'chart-line')]//td")[:1]

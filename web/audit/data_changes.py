@@ -75,7 +75,7 @@ def _entry(read: Reading, row: Batch | MeasureChange, who: str) -> Found:
 
 
 def _first_measure_id(read: Reading, batch: Batch) -> int | None:
-    if batch.channel == Channel.CHOICE:
+    if batch.channel in {Channel.CHOICE, Channel.WITHDRAWAL}:
         return int(batch.reference)
     series = select(Value.series_id).where(Value.batch_id == (batch.undoes_id or batch.id)).limit(1)
     return read.session.scalar(select(Series.measure_id).where(Series.id == series.scalar_subquery()))

@@ -18,6 +18,7 @@ from web.text.template_texts import language
 from workflows.data import models
 from workflows.data.models import Batch, Series
 from workflows.data.periods import PeriodKind
+from workflows.data.queries.series import dimensions_label as dimensions_label  # noqa: PLC0414 (re-exported)
 from workflows.data.states import Channel, Missing, Status
 from workflows.lists.values.areas import DISTRICT, PROVINCE, full_name
 from workflows.organization.geography import CAPITAL, NATION
@@ -48,6 +49,7 @@ CHANNELS: Final[Mapping[str, object]] = {
     Channel.MANUAL: _l("Entered by hand"),
     Channel.CHOICE: _l("Chosen between sources"),
     Channel.UNDO: _l("Import undone"),
+    Channel.WITHDRAWAL: _l("Series withdrawn"),
 }
 
 
@@ -112,11 +114,6 @@ def _english_name(code: str) -> str:
     names = [one.name_en for one in districts(code[:PROVINCE]) if one.code == code[:DISTRICT]]
     tambons = [one.name_en for one in subdistricts(code[:DISTRICT]) if one.code == code] if names else []
     return ", ".join([*tambons, *names]) or code
-
-
-def dimensions_label(dimensions: Mapping[str, str]) -> str:
-    """Return the values of a series' dimensions; empty if it has none."""
-    return " · ".join(filter(None, dimensions.values()))
 
 
 def series_label(series: Series) -> str:

@@ -98,6 +98,10 @@ class Importer(ABC):
         """Return why a file cannot be read, and the remedy."""
         return refusal_words(error, name)
 
+    def undo_warnings(self, _read: Reading, _stored: StoredImport, /) -> list[tuple[str, str]]:
+        """Return a sentence and a link for each use of the import that an undo leaves unchanged."""
+        return []
+
     def find(self, read: Reading, import_id: int, *, lock: bool = False) -> StoredImport:
         """Return an import that the user may see, or answer 404. With `lock`, lock the target and then the import."""
         if lock:

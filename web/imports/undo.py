@@ -43,12 +43,14 @@ _LABELS = {
 def confirmation_page(importer: Importer, import_id: int) -> str:
     """Render what an undo would change, or the work that prevents it."""
     with trying() as trial:
-        command = undo_command(importer.find(trial, import_id))
+        stored = importer.find(trial, import_id)
+        command = undo_command(stored)
         context: dict[str, object]
         try:
             waits, rows = needs_approval(trial, command), command.differences(trial)
             page = offset_page("page", len(rows))
             context = {"waits": waits, "page": page, "rows": translate_rows(trial, page.slice(rows))}
+            context["warnings"] = importer.undo_warnings(trial, stored)
         except ImportInUse as error:
             context = {"refusal": RULES[error.code], "dependencies": dependency_sentences(error)}
         except DomainError as error:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass
 from decimal import Decimal
 
@@ -11,15 +12,16 @@ from flask_login import current_user
 from web.core.composition import Reading
 from web.plans.content_words import name_of
 from web.plans.page import visible
-from web.plans.readable import readable_contents
+from web.plans.readable import readable_among
 from web.plans.workspace import place_of
 from web.text.names import translated
-from workflows.content.baselines.choices import ranked_series
 from workflows.content.baselines.uses import indicators_using, name_keys, recent_plans
 from workflows.content.errors import SealBroken
 from workflows.content.kinds import Indicator
 from workflows.content.tree import Item
-from workflows.data.models import Measure, Series
+from workflows.data.models import Measure
+from workflows.data.periods import PeriodKind
+from workflows.data.queries.series import leading_series, parts_named
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Document, Edition, PlanFile
 from workflows.plans.states import EditionState
@@ -42,25 +44,43 @@ class MeasureUse:
 
 def measure_uses(read: Reading, measure: Measure) -> list[MeasureUse]:
     """Return the indicators that link to a measure or have its name and unit, the newest plan first."""
-    uses, names = [], name_keys(read.session, measure)
-    for document in recent_plans(read.session, measure.catalogue):
-        own_names = names if document.unit == measure.catalogue else ()
+    found = _indicators(read, measure.catalogue, {measure.id: name_keys(read.session, measure)})
+    return [
+        _use(plan, edition, file, item, _series_id(read, measure, item.body)) for plan, edition, file, item in found
+    ]
+
+
+def citing_uses(
+    read: Reading, catalogue: str, measure_ids: Collection[int], values: Collection[tuple[int, str, Decimal | None]]
+) -> list[MeasureUse]:
+    """Return the indicators whose baseline cites one of these values, each given as series, period and number."""
+    return [
+        _use(plan, edition, file, item, cited.series)
+        for plan, edition, file, item in _indicators(read, catalogue, dict.fromkeys(measure_ids, ()))
+        if (cited := item.body.citation) and (cited.series, cited.period, cited.value) in values
+    ]
+
+
+def _indicators(
+    read: Reading, catalogue: str, names_by_measure: Mapping[int, Collection[str]]
+) -> Iterator[tuple[Document, Edition, PlanFile, Item[Indicator]]]:
+    for document, contents in recent_plans(read.session, catalogue).items():
         try:
-            for edition, file in readable_contents(read, visible(read, current_user, document))[-1:]:
-                for item in indicators_using(read.session, edition, file, measure.id, own_names):
-                    series_id = _series_id(read, measure, item.body)
-                    uses.append(_use(document, edition, file, item, series_id))
+            for edition, file in readable_among(read, visible(read, current_user, document), contents)[-1:]:
+                for measure_id, names in names_by_measure.items():
+                    own_names = names if document.unit == catalogue else ()
+                    for item in indicators_using(read.session, edition, file, measure_id, own_names):
+                        yield document, edition, file, item
         except (PlanNotFound, SealBroken):  # the plan's own page reports a damaged file
             continue
-    return uses
 
 
 def _series_id(read: Reading, measure: Measure, body: Indicator) -> int | None:
     if body.measure:
         return body.measure.series
     area = body.area or measure.catalogue
-    found = (read.session.get_one(Series, one) for one in ranked_series(read.session, measure.id, area, limit=1))
-    return next((one.id for one in found if one.area == area and (one.is_total or not one.dimension_key)), None)
+    found = leading_series(read.session, [measure], area=area, kind=PeriodKind.YEAR).get(measure.id, ())
+    return next((one.id for one in found if one.area == area and not parts_named(one.dimensions)), None)
 
 
 def _use(

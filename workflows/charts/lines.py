@@ -109,12 +109,13 @@ def line_figure(chart: LineChart, words: Words) -> Figure:
     if any(point.provisional for one in series for point, _value in one.known):
         legend.append((swatch(series[0].marker(14, 8, provisional=True)), words.provisional))
     if _missing(series[0]):
-        legend.append((swatch(_crosses([14], 8)), words.no_data))
+        reasons = (str(point.note or words.no_data) for point in series[0].line.points if point.value is None)
+        legend.append((swatch(_crosses([14], 8)), " / ".join(dict.fromkeys(reasons))))
     legend += [(swatch(_break_line(14, 0, 16)), one.label) for one in sorted(breaks, key=lambda one: one.at)]
     return Figure("line", headings, rows, drawings, legend, [words.not_drawn.format(left_out)] if left_out else [])
 
 
-def sparkline_figure(chart: Sparkline, words: Words) -> Figure:
+def sparkline_figure(chart: Sparkline) -> Figure:
     """Return a sparkline whose accessible name gives its first and last value."""
     line, width, height = Line(chart.title, chart.points), 96, 28
     series, drawings = _Series(line, _runs(line, ()), 0), []
@@ -127,7 +128,7 @@ def sparkline_figure(chart: Sparkline, words: Words) -> Figure:
         name = f"{chart.title} ({'; '.join(ends)})"
         svg = canvas(width, height, series.stroke(scale.path(series)), *markers, role="img", aria_label=name)
         drawings.append(Drawing(svg, width, height))
-    return Figure("sparkline", [words.period, words.value], _rows([line], (), words), drawings)
+    return Figure("sparkline", [], [], drawings)
 
 
 def _runs(line: Line, breaks: Sequence[Break]) -> list[list[_Known]]:

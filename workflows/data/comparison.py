@@ -17,7 +17,7 @@ from workflows.data.models import number_text
 from workflows.data.observations import Change, Changes, Observation, Origin, Outcome
 from workflows.data.periods import first_day
 from workflows.data.states import Channel, Missing, Status, VersionKind
-from workflows.data.versions import BatchFacts, History, Version, current_of, text_key
+from workflows.data.versions import BatchFacts, History, Version, current_of, source_key, text_key
 
 JUMP_FACTOR: Final = 10
 _MAX_DIGITS: Final = 20
@@ -62,7 +62,8 @@ class Comparison:
         if current is not None:
             repeated = self._repeated(new, earlier) if earlier else None
             seen[one.period] = earlier if repeated else earlier + reported
-            outcome = repeated or self._outcome(new, current, versions)
+            corrects = one.by_owner and current.number is not None and new.number not in {None, current.number}
+            outcome = repeated or (Outcome.REVISED if corrects else self._outcome(new, current, versions))
             before = None if current.number is None else Decimal(current.number)
             source = self.history.batches[current.batch_id].source
             if outcome is Outcome.DISAGREES:
@@ -78,7 +79,7 @@ class Comparison:
         source = one.source or self._origin.source
         if (batch_id := self._batch_ids.get(source)) is None:
             batch_id = self._batch_ids[source] = -1 - len(self._batch_ids)
-            self.history.batches[batch_id] = BatchFacts(source, text_key(source), self._origin.channel)
+            self.history.batches[batch_id] = BatchFacts(source, source_key(source), self._origin.channel)
         if (status := _STATUSES.get(one.status)) is None:
             raise InvalidField(f"The status must be one of {', '.join(Status)}.", field="status")
         number, missing, day = _reason(one) if one.number is None else (_checked_text(one.number), None, None)
@@ -104,6 +105,7 @@ class Comparison:
         if self._origin.channel == Channel.MANUAL:  # a person can also correct just the citation
             origin, cited = self._origin, batches[current.batch_id]
             same_citation = (origin.url, origin.published_on) == (cited.url, cited.published_on) and not origin.note
+            same_citation &= text_key(batches[new.batch_id].source) in {"", text_key(cited.source)}
             return Outcome.UNCHANGED if repeats and same_citation else Outcome.REVISED
         if repeats:
             return Outcome.UNCHANGED
@@ -120,7 +122,7 @@ class Comparison:
 
     def _number_outcome(self, new: Version, current: Version, last_report: Version | None) -> Outcome:
         # A source that repeats itself does not overturn a correction or reopen a choice.
-        if last_report is not None and _content(last_report) == _content(new):
+        if last_report is not None and _content(last_report) == _content(new) and not self._replaces(new, current):
             return Outcome.UNCHANGED
         if current.number is None:
             return Outcome.NEW
@@ -129,6 +131,11 @@ class Comparison:
         if new.number != current.number:
             return Outcome.DISAGREES
         return Outcome.UNCHANGED if last_report is None else Outcome.REVISED
+
+    def _replaces(self, new: Version, current: Version) -> bool:
+        """Tell whether a file follows another from the same source, even if only one of them names that source."""
+        are_files = self._origin.channel == self.history.batches[current.batch_id].channel == Channel.IMPORT
+        return are_files and current.decision_id is None and not self._other_source(current, new)
 
     def _other_source(self, one: Version, other: Version) -> bool:
         keys = {self.history.batches[version.batch_id].key for version in (one, other)}
@@ -143,8 +150,13 @@ class Comparison:
         if not numbers or not one.number:
             return None
         last = Decimal(numbers[max(bisect_right(numbers, one.period, key=itemgetter(0)) - 1, 0)][1])
-        small, large = sorted((abs(last), abs(one.number)))
-        return last if large > small * JUMP_FACTOR else None
+        return last if is_jump(last, one.number) else None
+
+
+def is_jump(one: Decimal, other: Decimal) -> bool:
+    """Tell whether two numbers differ more than tenfold. Zeros are not compared."""
+    small, large = sorted((abs(one), abs(other)))
+    return 0 < small * JUMP_FACTOR < large
 
 
 def _content(version: Version) -> tuple[str | None, ...]:

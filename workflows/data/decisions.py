@@ -1,4 +1,4 @@
-"""Choosing between sources that disagree, and undoing batches. Both append versions and delete nothing."""
+"""Choosing between sources, undoing batches and withdrawing series. All append versions and delete nothing."""
 
 from __future__ import annotations
 
@@ -13,9 +13,10 @@ from engine import Actor
 from workflows.data import expiry
 from workflows.data.errors import DataChanged, MeasureNotFound
 from workflows.data.measures import lock_measure, set_archived
-from workflows.data.models import Batch, Measure, Series, Value, is_current
+from workflows.data.models import Batch, Measure, Series, Value, is_in_use
 from workflows.data.observations import Origin
 from workflows.data.permissions import access_of
+from workflows.data.queries.series import get_series
 from workflows.data.states import Channel, Missing, VersionKind
 from workflows.data.versions import History, Version, add_batch, append, chunks, current_of, lock_catalogue, text_key
 
@@ -112,16 +113,43 @@ def undo(session: Session, batch_ids: Collection[int], *, actor: Actor, now: dt.
         access.require_edit(measure)
     origin = Origin(Channel.UNDO, note=note)
     undone = {one: add_batch(session, catalogue, origin, actor=actor, now=now, undoes_id=one) for one in sorted(ids)}
-    history = History(session, session.scalars(series).all())
-    rows = [
-        _restored(history, versions, current)._replace(version=len(versions) + 1, decision_id=undone[current.batch_id])
-        for cells in history.series.values()
-        for versions in cells.values()
-        if (current := current_of(versions)) is not None and current.batch_id in undone
-    ]
+    rows = [after._replace(decision_id=undone[before.batch_id]) for before, after in undo_changes(session, ids)]
     append(session, rows)
     _archive_emptied(session, measures, actor, now)
     expiry.refresh(session, measures, now)
+    return len(rows)
+
+
+def undo_changes(session: Session, batch_ids: Collection[int]) -> list[tuple[Version, Version]]:
+    """Return each current version that an undo of these batches replaces, with its replacement."""
+    ids = set(batch_ids)
+    history = History(session, session.scalars(select(Value.series_id).where(Value.batch_id.in_(ids)).distinct()).all())
+    history.batches |= {key: facts._replace(undone=True) for key, facts in history.batches.items() if key in ids}
+    return [
+        (current, _restored(history, versions, current)._replace(version=len(versions) + 1))
+        for cells in history.series.values()
+        for versions in cells.values()
+        if (current := current_of(versions)) is not None and current.batch_id in ids
+    ]
+
+
+def withdraw_series(
+    session: Session, measure_id: int, series_id: int, *, actor: Actor, now: dt.datetime, note: str = ""
+) -> int:
+    """Withdraw every current value of a series, and return how many there were."""
+    measure = lock_measure(session, measure_id, actor=actor, now=now)
+    series = get_series(session, measure, series_id)
+    rows = [
+        _withdrawn(current)._replace(version=len(versions) + 1)
+        for versions in History(session, [series.id]).series[series.id].values()
+        if (current := current_of(versions)) is not None
+    ]
+    if rows:
+        origin = Origin(Channel.WITHDRAWAL, reference=str(measure_id), note=note)
+        decision_id = add_batch(session, measure.catalogue, origin, actor=actor, now=now)
+        append(session, [row._replace(decision_id=decision_id) for row in rows])
+        _archive_emptied(session, [measure], actor, now)
+        expiry.refresh(session, [measure], now)
     return len(rows)
 
 
@@ -142,11 +170,15 @@ def _disagreement(history: History, versions: Sequence[Version]) -> Disagreement
     return Disagreement(current.series_id, current.period, [current, *others], len(versions), is_open)
 
 
+def _withdrawn(current: Version) -> Version:
+    kind = VersionKind.WITHDRAWN.value
+    return current._replace(kind=kind, number=None, missing=Missing.NO_DATA.value, expected_on=None)
+
+
 def _restored(history: History, versions: Sequence[Version], current: Version) -> Version:
-    left = [one for one in versions if not history.batches[one.batch_id].undone]
+    left = history.valid(versions)
     if not left:
-        kind = VersionKind.WITHDRAWN.value
-        return current._replace(kind=kind, number=None, missing=Missing.NO_DATA.value, expected_on=None)
+        return _withdrawn(current)
     earlier = current_of(left)
     if earlier is None or earlier.number is None:  # then another source's number has nothing left to disagree with
         earlier = left[-1]
@@ -154,9 +186,8 @@ def _restored(history: History, versions: Sequence[Version], current: Version) -
 
 
 def _archive_emptied(session: Session, measures: Sequence[Measure], actor: Actor, now: dt.datetime) -> None:
-    has_value = select(Value.period).where(Value.series_id == Series.id, is_current()).exists()
     for part in chunks(measures):
-        query = select(Series.measure_id).where(Series.measure_id.in_([one.id for one in part]), has_value)
+        query = select(Series.measure_id).where(Series.measure_id.in_([one.id for one in part]), is_in_use())
         filled = set(session.scalars(query.distinct()))
         for measure in part:
             if measure.id not in filled:

@@ -8,8 +8,9 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.data.errors import InvalidPeriod
-from workflows.data.models import Measure, Series, Value, is_current
+from workflows.data.models import Measure, Series, Value, is_current, is_in_use
 from workflows.data.periods import require_fit
+from workflows.data.queries.series import series_order
 from workflows.lists.indicators.periods import FISCAL, split_period
 from workflows.organization.districts import districts_of
 from workflows.organization.geography import NATION, cluster_of, provinces_around
@@ -19,15 +20,18 @@ _MAX_OFFERED: Final = 300
 
 def offered_series(session: Session, measure: Measure, wanted: int = 0) -> list[Series]:
     """Return the first series of a measure: the wanted one, those of the own area, and then others."""
+    is_wanted = Series.id == (wanted if 0 < wanted < 2**31 else 0)
     first = (
-        Series.id == (wanted if 0 < wanted < 2**31 else 0),
+        is_wanted,
         Series.area == measure.catalogue,
         Series.within == measure.catalogue,
         Series.period_kind == measure.period_kind,
         Series.is_total,
     )
-    query = select(Series).where(Series.measure_id == measure.id).order_by(*(one.desc() for one in first), Series.id)
-    return list(session.scalars(query.limit(_MAX_OFFERED)))
+    query = select(Series).where(Series.measure_id == measure.id, is_wanted | is_in_use())
+    found = session.scalars(query.order_by(*(one.desc() for one in first), Series.id).limit(_MAX_OFFERED))
+    order = series_order(measure.catalogue, measure.period_kind)
+    return sorted(found, key=lambda one: (one.id != wanted, order(one)))
 
 
 def areas_without_series(session: Session, measure: Measure) -> list[str]:
@@ -35,7 +39,8 @@ def areas_without_series(session: Session, measure: Measure) -> list[str]:
     own = measure.catalogue
     districts = [one.code.rpartition("-")[2] for one in districts_of(own)]
     areas = dict.fromkeys([own, *provinces_around(own), *districts, cluster_of(own) or own, NATION])
-    used = set(session.scalars(select(Series.area).where(Series.measure_id == measure.id, Series.area.in_(areas))))
+    query = select(Series.area).where(Series.measure_id == measure.id, Series.area.in_(areas), is_in_use())
+    used = set(session.scalars(query))
     return [area for area in areas if area not in used]
 
 

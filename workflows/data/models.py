@@ -181,6 +181,11 @@ def is_current() -> ColumnElement[bool]:
     return _CURRENT
 
 
+def is_in_use() -> ColumnElement[bool]:
+    """Return the condition that a `Series` has a current value. A withdrawn or wholly undone series has none."""
+    return _IN_USE
+
+
 _LATER = Value.__table__.alias("later").c
 _CURRENT = (
     (Value.kind != VersionKind.ALTERNATIVE.value)
@@ -192,3 +197,4 @@ _CURRENT = (
         _LATER.kind != VersionKind.ALTERNATIVE.value,
     )
 )
+_IN_USE = Series.latest_period.is_not(None) | exists().where(Value.series_id == Series.id, _CURRENT).correlate(Series)

@@ -51,6 +51,7 @@ class Channel(StrEnum):
     MANUAL = "manual"
     CHOICE = "choice"
     UNDO = "undo"
+    WITHDRAWAL = "withdrawal"
 
 
 class VersionKind(StrEnum):
@@ -60,4 +61,4 @@ class VersionKind(StrEnum):
     ALTERNATIVE = "alternative"  # another source disagrees; never the current version
     CHOSEN = "chosen"  # a copy of the version that the owner chose
     RESTORED = "restored"  # a copy of the version that an undo brought back
-    WITHDRAWN = "withdrawn"  # an undo left the period without a value
+    WITHDRAWN = "withdrawn"  # an undo or a withdrawal left the period without a value

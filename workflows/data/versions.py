@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+import re
 import zlib
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterator, Sequence
@@ -15,10 +16,19 @@ from engine import Actor, fold
 from workflows.data.models import Batch, Measure, Series, Value, is_current
 from workflows.data.observations import Origin
 from workflows.data.states import VersionKind
+from workflows.thai import canonical
 
 T = TypeVar("T")
 _CHUNK: Final = 5_000
 _LOCK: Final = 5170045
+_MONTH: Final = r"(?:[ก-๎]{1,3}\.[ก-ฮ]\.|[ก-๎]{3,7}(?:คม|ยน|พันธ์))"
+_EDITION: Final = re.compile(
+    r"(?<![^ (,])(?:(?:(?:ข้อมูล|สืบค้น|ปรับปรุง|ประมวลผล)(?:ล่าสุด)? ?)?(?:ณ|เมื่อ|as of|updated) ?"
+    rf"(?:วันที่|สิ้น|เดือน|ปี|\d|{_MONTH}|[a-z]+ \d)[^)]*"
+    r"|(?:(?:ประจำ)?ปี(?:งบประมาณ)? ?)?(?:[พค]\.ศ\. ?)?(?:25|20)\d\d(?:-\d+)?"
+    r"|(?:ฉบับ)?(?:ปรับปรุง|แก้ไข|เบื้องต้น)(?: ?ครั้งที่ ?\d+)?|revised|updated|preliminary)(?![^ ),])|[(),]",
+    re.IGNORECASE,
+)
 _ARRAY_TYPES: Final = ("bigint", "text", "int", "text", "text", "text", "date", "text", "boolean", "bigint", "bigint")
 
 
@@ -50,6 +60,7 @@ class BatchFacts(NamedTuple):
 
 
 _COLUMNS: Final = ", ".join(Version._fields)
+_SQLITE_VALUES: Final = "?, ?, ?, ?, nullif(?, ''), nullif(?, ''), nullif(?, ''), ?, ?, ?, nullif(?, 0)"
 
 
 class History:
@@ -70,12 +81,22 @@ class History:
             undone = set(session.scalars(select(Batch.undoes_id).where(Batch.undoes_id.in_(ids))))
             for one in session.scalars(select(Batch).where(Batch.id.in_(ids))):
                 self.batches[one.id] = BatchFacts(
-                    one.source, text_key(one.source), one.channel, one.id in undone, one.url, one.published_on
+                    one.source, source_key(one.source), one.channel, one.id in undone, one.url, one.published_on
                 )
 
+    def valid(self, versions: Sequence[Version]) -> list[Version]:
+        """Return the versions that nobody has undone or withdrawn."""
+        found: list[Version] = []
+        for one in versions:
+            if one.kind == VersionKind.WITHDRAWN:
+                found.clear()
+            elif not self.batches[one.batch_id].undone:
+                found.append(one)
+        return found
+
     def reports(self, versions: Sequence[Version]) -> list[Version]:
-        """Return the versions that a source reported and nobody has undone."""
-        return [one for one in versions if one.decision_id is None and not self.batches[one.batch_id].undone]
+        """Return the valid versions that a source reported."""
+        return [one for one in self.valid(versions) if one.decision_id is None]
 
 
 def current_of(versions: Sequence[Version]) -> Version | None:
@@ -89,6 +110,11 @@ def current_of(versions: Sequence[Version]) -> Version | None:
 def text_key(text: str) -> str:
     """Return a name without differences in case, spacing, digits or the order of Thai marks."""
     return fold(text).replace(" ", "")
+
+
+def source_key(source: str) -> str:
+    """Return the identity of a publisher, without the date or edition that a citation adds."""
+    return text_key(_EDITION.sub("", canonical(source))) or text_key(source)
 
 
 def chunks(items: Sequence[T]) -> Iterator[Sequence[T]]:
@@ -140,7 +166,7 @@ def append(session: Session, rows: Sequence[Version], progress: Callable[[int, i
             columns = tuple(",".join(map(str, column)) for column in zip(*part, strict=True))
             connection.exec_driver_sql(f"{insert} SELECT * FROM unnest({arrays})", columns)  # noqa: S608 (constants)
         else:
-            connection.exec_driver_sql(f"{insert} VALUES ({', '.join('?' * len(Version._fields))})", list(part))
+            connection.exec_driver_sql(f"{insert} VALUES ({_SQLITE_VALUES})", _sqlite_rows(part))
         done += len(part)
         if progress is not None:
             progress(done, len(rows))
@@ -149,6 +175,14 @@ def append(session: Session, rows: Sequence[Version], progress: Callable[[int, i
     for ids in chunks(sorted({row.series_id for row in rows})):
         connection.execute(update(Series).where(Series.id.in_(ids)).values(latest_period=latest))
     _expire(session, Series)
+
+
+def _sqlite_rows(rows: Sequence[Version]) -> list[tuple[str | int, ...]]:
+    """Replace None and booleans, for each of which the driver would search for an adapter."""
+    return [
+        (series, period, version, kind, number or "", missing or "", day or "", status, int(late), batch, decision or 0)
+        for series, period, version, kind, number, missing, day, status, late, batch, decision in rows
+    ]
 
 
 def _expire(session: Session, *models: type) -> None:

@@ -4,26 +4,27 @@ from __future__ import annotations
 
 import datetime as dt
 from collections import defaultdict
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from decimal import Decimal
 from functools import cached_property
 from itertools import chain, islice, zip_longest
 from typing import Final
 
-from sqlalchemy import Select, select
+from sqlalchemy import ColumnElement, Select, or_, select
 from sqlalchemy.orm import Session
 
 from workflows.data.expiry import usual_gap
-from workflows.data.models import Measure, Series, Value, is_current
-from workflows.data.periods import containing, ordinal, shifted
+from workflows.data.models import Measure, Series, Value, is_current, is_in_use
+from workflows.data.periods import PeriodKind, containing, ordinal, shifted
 from workflows.data.states import Missing
 from workflows.data_requests.models import AskedRow, DataRequest
-from workflows.organization.geography import cluster_of, provinces
+from workflows.organization.geography import NATION, cluster_of, provinces
 
 MAX_PERIODS: Final = 25
 MAX_ROWS: Final = 1_000
 MAX_CELLS: Final = 3_000
+_FIRST_PERIODS: Final = 3  # enough to learn how often a measure with one value is collected
 _DORMANT_YEARS: Final = 3  # a series that is further behind its measure is no longer requested
 
 
@@ -46,7 +47,11 @@ class Row:
     @cached_property
     def cells(self) -> dict[str, str]:
         """The keys of the requested cells, by period."""
-        return {period: f"{self.code}:{period}" for period in self.periods}
+        return {period: self.key(period) for period in self.periods}
+
+    def key(self, period: str) -> str:
+        """Return the key of the cell for a period."""
+        return f"{self.code}:{period}"
 
 
 def set_measures(session: Session, request: DataRequest, measures: Sequence[Measure], today: dt.date) -> None:
@@ -85,47 +90,63 @@ def load_grid(session: Session, request: DataRequest) -> list[Row]:
 
 def _wanted_rows(session: Session, catalogue: str, measures: Sequence[Measure], today: dt.date) -> list[list[AskedRow]]:
     """Return the rows of each measure, with the totals of the own area first."""
-    local = _local_series(catalogue).where(Measure.id.in_([measure.id for measure in measures]))
+    local = _asked_series(session, catalogue, {measure.id for measure in measures})
     series: dict[int, list[Series]] = defaultdict(list)
-    for one in session.scalars(local.order_by(Series.area != catalogue, Series.is_total.desc(), Series.id)):
+    order = (Series.area != catalogue, Series.is_total.desc(), Series.id)
+    for one in session.scalars(local.where(is_in_use()).order_by(*order)):
         series[one.measure_id].append(one)
     values = local.join(Value, Value.series_id == Series.id).where(is_current())
-    numbered: dict[int, list[str]] = defaultdict(list)
-    periods = values.with_only_columns(Series.measure_id, Value.period).where(Value.missing.is_(None))
-    for measure_id, period in session.execute(periods.distinct().order_by(Value.period)):
-        numbered[measure_id].append(period)
+    numbered: dict[int, dict[str, list[str]]] = defaultdict(dict)
+    periods = values.with_only_columns(Series.measure_id, Series.period_kind, Value.period).where(
+        Value.missing.is_(None)
+    )
+    for measure_id, kind, period in session.execute(periods.distinct().order_by(Value.period)):
+        numbered[measure_id].setdefault(kind, []).append(period)
     never = values.with_only_columns(Series.id, Value.period).where(Value.missing == Missing.NOT_COLLECTED)
     not_collected = {(series_id, period) for series_id, period in session.execute(never)}
     return [_rows_of(one, series[one.id], numbered[one.id], not_collected, today) for one in measures]
 
 
-def _local_series(catalogue: str) -> Select[Series]:
-    """Select the series inside a catalogue's area. Nobody is asked about other provinces."""
+def _asked_series(session: Session, catalogue: str, measure_ids: set[int]) -> Select[Series]:
+    """Select each measure's series in the nearest area that has numbers: the own one, the nation, or any other."""
+    inside, filled, scopes = _inside(catalogue), Series.latest_period.is_not(None), []
+    for scope in (inside, Series.area == NATION, filled):
+        leading = select(Measure.id).join(Series).where(Series.period_kind == Measure.period_kind, scope, filled)
+        found = set(session.scalars(leading.where(Measure.id.in_(measure_ids)).distinct()))
+        scopes.append(scope & Series.measure_id.in_(found))
+        measure_ids = measure_ids - found
+    return select(Series).where(or_(*scopes, inside & Series.measure_id.in_(measure_ids)))
+
+
+def _inside(catalogue: str) -> ColumnElement[bool]:
+    """Return the condition that a series lies in a catalogue's area."""
     members = [code for code in provinces() if catalogue in {code, cluster_of(code)}]
     inside = Series.area.in_([catalogue, *members]) | ((Series.area == "") & Series.within.in_([*members, ""]))
     for prefix in (code.removeprefix("TH-") for code in members):
         inside |= Series.area.startswith(prefix) | Series.within.startswith(prefix)
-    return select(Series).join_from(Series, Measure).where(Series.period_kind == Measure.period_kind, inside)
+    return inside
 
 
 def _rows_of(
     measure: Measure,
     series: Sequence[Series],
-    numbered: Sequence[str],
+    numbered: Mapping[str, Sequence[str]],
     not_collected: Collection[tuple[int, str]],
     today: dt.date,
 ) -> list[AskedRow]:
     """Ask for each period that has ended since the last value. If there is none, ask to confirm that value."""
-    kind = measure.period_kind
-    ended, step = shifted(containing(today, kind), kind, -1), measure.every or usual_gap(numbered, kind)
     oldest = int((measure.latest_period or "0")[:4]) - _DORMANT_YEARS
     active = [one for one in series if one.latest_period and int(one.latest_period[:4]) >= oldest] or series
 
-    def row(series_id: int | None, last: str | None) -> AskedRow:
+    def row(series_id: int | None, last: str | None, kind: str) -> AskedRow:
+        known, every = numbered.get(kind, ()), measure.every if kind == measure.period_kind else None
+        ended, step = shifted(containing(today, kind), kind, -1), every or usual_gap(known, kind)
+        is_guess = len(known) == 1 and not every and kind not in {PeriodKind.YEAR, PeriodKind.FISCAL_YEAR}
+        width = _FIRST_PERIODS if is_guess else MAX_PERIODS
         periods = [last or ended]
         if last and (steps := range(step, ordinal(ended, kind) - ordinal(last, kind) + 1, step)):
-            periods = [shifted(last, kind, count) for count in steps[-MAX_PERIODS:]]
+            periods = [shifted(last, kind, count) for count in steps[-width:]]
         periods = [period for period in periods if (series_id, period) not in not_collected] or periods[-1:]
         return {"measure": measure.id, "series": series_id, "kind": kind, "last": last, "periods": periods}
 
-    return [row(one.id, one.latest_period) for one in active] or [row(None, None)]
+    return [row(one.id, one.latest_period, one.period_kind) for one in active] or [row(None, None, measure.period_kind)]

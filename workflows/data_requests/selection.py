@@ -15,6 +15,7 @@ from workflows.data.models import Measure
 from workflows.data_requests.errors import InvalidSelection
 from workflows.data_requests.grid import set_measures
 from workflows.data_requests.models import DataRequest
+from workflows.organization.models import Unit
 from workflows.plans.consultation.organization_parties import KnownParties
 from workflows.plans.models import Document
 
@@ -56,6 +57,15 @@ def default_choice(session: Session, catalogue: str, now: dt.datetime) -> dict[s
     """Return the value of `VARIABLE` that the form proposes."""
     found = suggestions(session, catalogue, asked_offices(session, catalogue, now))
     return {str(one.measure.id): one.office for one in found if one.is_chosen}
+
+
+def requested_names(session: Session, catalogue: str, choice: object) -> list[str]:
+    """Return a line for the request letter about each measure in a value of `VARIABLE`, grouped by office."""
+    if not isinstance(choice, Mapping):
+        return []
+    units = session.scalars(select(Unit).where(Unit.code.in_(set(map(str, choice.values())))).order_by(Unit.name_order))
+    names = session.execute(select(Measure.id, Measure.name).filter_by(catalogue=catalogue).order_by(Measure.id)).all()
+    return [f"{name} ({unit.name_th})" for unit in units for key, name in names if choice.get(str(key)) == unit.code]
 
 
 def request_for_plan(session: Session, document: Document, choice: object, now: dt.datetime) -> None:

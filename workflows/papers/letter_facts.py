@@ -13,6 +13,7 @@ from sqlalchemy.orm import Session
 from workflows.calendar import day_of
 from workflows.content.projects.budget_totals import totals_of
 from workflows.content.sealing import file_of
+from workflows.data_requests.selection import VARIABLE, requested_names
 from workflows.organization.capacities import holders_of
 from workflows.organization.models import Unit
 from workflows.organization.name_order import name_order
@@ -149,7 +150,7 @@ def _data_request(read: UnitOfWork, it: Occasion) -> Found:
         due = day_of(row.due) if row is not None else None
     return {
         "วันครบกำหนด": day_words(due),
-        "ข้อมูลที่ขอ": tuple(lines(it.given.get("questions"))),
+        "ข้อมูลที่ขอ": (*lines(it.given.get("questions")), *requested_names(session, unit, it.given.get(VARIABLE))),
         "หน่วยงานที่ขอข้อมูล": tuple(sorted(names, key=name_order)),
     }, ()
 

@@ -9,14 +9,15 @@ from typing import TYPE_CHECKING, ClassVar
 from sqlalchemy import select
 from typing_extensions import override
 
-from workflows.approvals.differences import Difference, text
+from workflows.approvals.differences import Difference
+from workflows.approvals.differences import Value as Cell
 from workflows.data import decisions
 from workflows.data.models import Measure, Series, Value
 from workflows.data.permissions import access_of
-from workflows.data.versions import lock_catalogue
+from workflows.data.versions import Version, lock_catalogue
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.undo import UNDO_REASON, DataRecord, Dependency, NothingToUndo
-from workflows.undo.command import UndoImport, label, record_of
+from workflows.undo.command import UndoImport, record_of
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -50,10 +51,18 @@ class UndoDataImport(UndoImport):
 
     @override
     def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
-        names = [f"{name} ({count:,})" for name, count in record_of(self.stored(uow), DataRecord).measures]
-        return [Difference((text(name),), label("changed"), label("restored")) for name in names]
+        changes = decisions.undo_changes(uow.session, record_of(self.stored(uow), DataRecord).batches)
+        changes.sort(key=lambda change: change[1].number is None)  # restored numbers come first
+        return [
+            Difference((Cell("data_cell", f"{before.series_id}:{before.period}"),), _shown(before), _shown(after))
+            for before, after in changes
+        ]
 
     @override
     def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
         batches = record_of(stored, DataRecord).batches
         decisions.undo(uow.session, batches, actor=uow.actor, now=uow.now, note=UNDO_REASON)
+
+
+def _shown(version: Version) -> tuple[Cell]:
+    return (Cell("data_number", version.number) if version.number else Cell("data_missing", version.missing or ""),)

@@ -27,6 +27,7 @@ ROUTES: Final = under(
     Route("GET", "data_editing.edit", _l("Edit the measure"), _lines()),
     Route("POST", "data_editing.save", _l("Edit the measure"), _lines(Answer.CHECKED)),
     Route("POST", "data_editing.archive", _l("Archive the measure"), _lines()),
+    Route("POST", "data_editing.withdraw", _l("Withdraw this series"), _lines()),
     Route("GET", "data_editing.value", _l("Enter a value"), _lines()),
     Route("POST", "data_editing.save_value", _l("Enter a value"), _lines(Answer.CHECKED)),
     Route("GET", "data_editing.sources", _l("Choose between sources"), _lines()),

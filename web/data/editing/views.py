@@ -10,6 +10,7 @@ from flask_babel import gettext as _
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, reading, unit_of_work
+from web.core.pagination import int_cursor
 from web.core.route_guards import requires_role, signed_in
 from web.data.catalogues import current_access, current_catalogue, visible_measure
 from web.data.editing.access import MANAGERS
@@ -19,7 +20,7 @@ from web.data.editing.value_form import ValueForm, require_confirmation
 from web.task_forms import BoundForm
 from web.text.typed_text import whole
 from workflows.calendar import day_of
-from workflows.data.decisions import choose, disagreements, open_disagreements
+from workflows.data.decisions import choose, disagreements, open_disagreements, withdraw_series
 from workflows.data.measures import (
     Description,
     add_measure,
@@ -154,6 +155,20 @@ def choose_sources(measure_id: int) -> Response:
         endpoint = ".sources" if open_disagreements(uow.session, measure_id) else "data.measure"
     message = _("Your choice of sources was saved.") if count else _("Nothing was changed.")
     return _done(message, url_for(endpoint, measure_id=measure_id))
+
+
+@blueprint.post("/<int:measure_id>/series/withdraw")
+@signed_in
+def withdraw(measure_id: int) -> Response:
+    """Withdraw the series that the URL names."""
+    note, series_id = whole(request.form.get("note", ""), _MAX_NOTE), int_cursor("series", strict=True)
+    with unit_of_work() as uow:
+        lock_measure(uow.session, measure_id, actor=uow.actor, now=uow.now)
+        count = series_id and withdraw_series(
+            uow.session, measure_id, series_id, actor=uow.actor, now=uow.now, note=note
+        )
+    message = _("The series was withdrawn.") if count else _("Nothing was changed.")
+    return _done(message, url_for("data.measure", measure_id=measure_id))
 
 
 def _managed(read: Reading) -> str:

@@ -15,6 +15,7 @@ from web.core.composition import Reading, present_user
 from web.core.pagination import offset_page
 from web.data.catalogues import current_access
 from web.data.imports.review import review_of
+from web.data.imports.undo import warnings_for
 from web.imports import pages
 from web.imports.importer import Page, TableImporter, own_office
 from web.text.data_imports import COUNT_LABELS, import_notices
@@ -24,6 +25,7 @@ from workflows.data.imports.jobs import ImportRunner, job_key, start_import
 from workflows.data.imports.reading import DataReader
 from workflows.data.imports.table import DataOptions, DataTable
 from workflows.data.models import Measure
+from workflows.data.observations import Outcome
 from workflows.data.periods import kind_of
 from workflows.data.versions import lock_catalogue
 from workflows.imports.models import ImportKind, StoredImport
@@ -33,6 +35,7 @@ from workflows.lists.formats.format_detection import open_file
 from workflows.lists.sheets import MOST_ROWS
 
 MOST_FILES: Final = 30
+_CHANGED: Final = (Outcome.REVISED, Outcome.DISAGREES)
 
 
 class DataImporter(TableImporter):
@@ -89,6 +92,7 @@ class DataImporter(TableImporter):
         context = {
             "review": review, "count_labels": COUNT_LABELS, "page": page, "values": page.slice(values), "job": job,
             "options": DataOptions.of(options_of(stored)), "kind_of": kind_of,
+            "changed": [one for one in values if one.jump_from is not None or one.outcome in _CHANGED],
         }  # fmt: skip
         return Page("data/imports/preview.html", context)
 
@@ -117,3 +121,7 @@ class DataImporter(TableImporter):
     def rejected(self, _read: Reading, stored: StoredImport, /) -> bytes:
         findings = DataTable.load(stored.content).findings
         return pages.reasons_workbook((one.at, one.text, finding_words(one)) for one in findings if one.at)
+
+    @override
+    def undo_warnings(self, read: Reading, stored: StoredImport, /) -> list[tuple[str, str]]:
+        return list(warnings_for(read, stored))

@@ -61,6 +61,8 @@ def series_context(session: Session, measure: Measure, series: Series, uses: Seq
         "asked_period": asked,
         "shown": shown,
         "current": current,
+        "lacks_total": len({one.dimension_key for one in siblings}) > 1
+        and all(parts_named(one.dimensions) for one in siblings),
         "is_cited": cited is not None,
         "latest": next((one for one in figures if one.period == series.latest_period), None),
         "awaited": next((one for one in figures if one.period > max(period, series.latest_period or "")), None),
@@ -143,7 +145,7 @@ def _area_panels(session: Session, charts: SeriesCharts, comparison: Comparison,
         chart = charts.bars(_("Compared with other areas"), _("Area"), rows)
         panels.append(BarPanel("neighbours", chart, max(len(neighbours) - _MAX_BARS, 0), () if fits else wider))
     series, parts = charts.series, _labelled(comparison.parts)
-    if not parts and series.level == Level.PROVINCE and not parts_named(series):
+    if not parts and series.level == Level.PROVINCE and not parts_named(series.dimensions):
         parts = [(words.series_label(one), figure) for one, figure in rows_below(session, series, period)]
     if any(figure.number is not None for _label, figure in parts):
         chart = charts.bars(_("By area"), _("Area"), _highest(parts, series))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+import re
 from decimal import Decimal
 from functools import partial
 from typing import Final
@@ -31,6 +32,7 @@ LEVELS: Final = {
     Level.PLACE: _l("Other places"),
 }
 _PERCENT: Final = frozenset({"ร้อยละ", "%", "เปอร์เซ็นต์", "percent", "per cent"})
+_NO_RATIO: Final = re.compile("|".join([*_PERCENT, "อันดับ|ลำดับ|ระดับ|องศา|°|เดซิเบล|rank|level|degree"]), re.IGNORECASE)
 _MONTHS_AS_YEARS: Final = 24
 
 
@@ -62,6 +64,11 @@ def age(period: str, kind: str, today: dt.date) -> str:
 def change(difference: Difference, unit: str, kind: str) -> str:
     """Return how a number differs from the previous one."""
     amount, period = _amount(difference.amount, unit), words.period_label(difference.since, kind)
+    if difference.needs_check:
+        facts = {"before": words.with_unit(difference.before, unit), "period": period}
+        return str(_("Check both numbers: this differs more than tenfold from %(before)s in %(period)s.", **facts))
+    if not _NO_RATIO.search(unit) and (percent := round(difference.percent or Decimal(), 1)):
+        amount = _("%(amount)s (%(percent)s%%)", amount=amount, percent=percent)
     if difference.amount > 0:
         return str(_("Up %(amount)s from %(period)s.", amount=amount, period=period))
     if difference.amount < 0:

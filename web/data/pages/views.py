@@ -25,9 +25,11 @@ from workflows.data.expiry import is_expired
 from workflows.data.queries.catalogue import MeasureFilter, find_measures, owners_in, readable_catalogues
 from workflows.data.queries.comparisons import map_figures, map_periods
 from workflows.data.queries.series import province_around, series_in_area
-from workflows.data.queries.summaries import summarise
+from workflows.data.queries.summaries import Summary, summarise
 from workflows.data.queries.values import batches_of
+from workflows.data.releases.queries import outdated_measures
 from workflows.organization.models import Unit
+from workflows.organization.name_order import name_order
 
 blueprint = Blueprint("data", __name__, url_prefix="/data")
 blueprint.record_once(lambda state: state.app.jinja_env.globals.update(data_words=words))
@@ -61,6 +63,7 @@ def index() -> str:
             owns_measures=not access.offices.isdisjoint(owners),
             today=today,
             owners=owners,
+            outdated=list(filter(access.may_edit, outdated_measures(read.session, unit))),
             wanted=wanted,
             is_filtered=wanted != MeasureFilter(),
             page=page,
@@ -71,18 +74,18 @@ def index() -> str:
 @blueprint.get("/profile")
 @requires_role(*READER_ROLES)
 def profile() -> str:
-    """Show the latest value of every measure on a printable page, grouped by owner."""
+    """Show the latest value of every measure on a printable page, grouped by owner or source."""
     with reading() as read:
         unit = current_catalogue(read)
         found = find_measures(read.session, unit, MeasureFilter(), by_owner=True)
         page = offset_page("page", len(found), size=_PROFILE_MEASURES)
+        summaries = summarise(read.session, page.slice(found), lines=_PROFILE_LINES, compared=True)
         return render_template(
             "data/profile.html",
             unit=unit,
             today=day_of(read.now),
-            owners=_owners(read, unit),
             page=page,
-            summaries=summarise(read.session, page.slice(found), lines=_PROFILE_LINES, compared=True),
+            groups=_profile_groups(summaries, _owners(read, unit)),
         )
 
 
@@ -155,3 +158,13 @@ def count_matching_measures(text: str) -> int:
 
 def _owners(read: Reading, catalogue: str) -> dict[str, str]:
     return {office.code: sentences.owner_name(office, catalogue) for office in owners_in(read.session, catalogue)}
+
+
+def _profile_groups(summaries: list[Summary], owners: dict[str, str]) -> list[tuple[str, list[Summary]]]:
+    """Group measures by owner. The planning office is only the default owner, so its measures go by source."""
+    wider = str(_("Regional and national figures"))
+    groups: dict[str, list[Summary]] = {}
+    for one in summaries:
+        source = one.lines[0].source.source if one.lines and one.measure.owner == one.measure.catalogue else ""
+        groups.setdefault(wider if one.is_about_wider_area else source or owners[one.measure.owner], []).append(one)
+    return sorted(groups.items(), key=lambda group: (group[0] == wider, name_order(group[0])))

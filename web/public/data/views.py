@@ -58,13 +58,13 @@ def dataset(measure_id: int) -> Response:
         session, sought = read.session, _sought()
         release = queries.find_release(session, measure_id) or abort(404)
         if (series_id := int_cursor("series")) is None:
-            series = queries.list_series(session, release, limit=1)[0]
+            series = queries.main_series(session, release)
         else:
             series = session.get(ReleasedSeries, (release.id, series_id)) or abort(404)
         values = list(deque(queries.released_values(session, release, series=[series]), _MOST_PERIODS + 1))
         latest = next((one for one in reversed(values) if one.number is not None), values[-1])
         page = offset_page("page", queries.count_series(session, release, sought), size=MOST_ROWS)
-        listed = queries.list_series(session, release, sought, offset=page.offset, limit=page.size)
+        listed = queries.largest_series(session, release, latest, sought, offset=page.offset, limit=page.size)
         peers = queries.released_values(session, release, series=listed, period=latest.period)
         context = {
             "unit": public_unit(session, release.catalogue), "release": release, "series": series, "latest": latest,

@@ -14,6 +14,7 @@ from workflows.content.kinds import Indicator
 from workflows.data.measures import name_key
 from workflows.data.models import Measure, MeasureName, Series, Value
 from workflows.data.periods import PeriodKind
+from workflows.data.queries.series import leading_series, parts_named, series_order
 
 _SIMILAR: Final = 0.6
 _YEARLY: Final = (PeriodKind.YEAR, PeriodKind.FISCAL_YEAR)
@@ -34,19 +35,17 @@ def suggestion(session: Session, catalogues: Collection[str], body: Indicator, a
     return next((one for one in first_choices(session, best, area) if one.series.area == area), None) if best else None
 
 
-def ranked_series(session: Session, measure_id: int, area: str, *, limit: int | None = None) -> Sequence[int]:
+def ranked_series(session: Session, measure_id: int, area: str) -> Sequence[int]:
     """Return the ids of a measure's series with numbers. Those of the area, totals and years come first."""
-    query = select(Series.id).where(Series.measure_id == measure_id, Series.latest_period.is_not(None))
-    order = (
-        *(Series.area != area, Series.within != area, Series.area, Series.place),
-        *(Series.dimension_key != "", Series.is_total.desc(), Series.period_kind.not_in(_YEARLY), Series.id),
-    )
-    return session.scalars(query.order_by(*order).limit(limit)).all()
+    query = select(Series).where(Series.measure_id == measure_id, Series.latest_period.is_not(None))
+    return [one.id for one in sorted(session.scalars(query), key=series_order(area, PeriodKind.YEAR))]
 
 
 def first_choices(session: Session, measure_ids: Sequence[int], area: str) -> list[CatalogueValue]:
-    """Return the latest value of the first series of each measure."""
-    return latest_of(session, [one for each in measure_ids for one in ranked_series(session, each, area, limit=1)])
+    """Return the latest value of the series that best represents each measure."""
+    measures = session.scalars(select(Measure).where(Measure.id.in_(measure_ids))).all()
+    leading = leading_series(session, measures, area=area, kind=PeriodKind.YEAR)
+    return latest_of(session, [leading[one][0].id for one in measure_ids if one in leading])
 
 
 def latest_of(session: Session, series_ids: Sequence[int]) -> list[CatalogueValue]:
@@ -58,7 +57,7 @@ def latest_of(session: Session, series_ids: Sequence[int]) -> list[CatalogueValu
 def series_by_name(session: Session, catalogue: str, area: str) -> dict[str, set[int]]:
     """Return an area's series by the `name_key` of their label. Totals are also under their measure's names."""
     query = (
-        select(Series.id, Series.label, Series.is_total, Series.dimension_key, Measure.unit, MeasureName.key)
+        select(Series.id, Series.label, Series.dimensions, Measure.unit, MeasureName.key)
         .join(Measure, Measure.id == Series.measure_id)
         .join(MeasureName, MeasureName.measure_id == Measure.id)
         .where(MeasureName.catalogue == catalogue, Series.area == area, Series.period_kind.in_(_YEARLY))
@@ -67,7 +66,7 @@ def series_by_name(session: Session, catalogue: str, area: str) -> dict[str, set
     for row in session.execute(query):
         if row.label:
             found.setdefault(name_key(row.label, row.unit), set()).add(row.id)
-        if row.is_total or not row.dimension_key:
+        if not parts_named(row.dimensions):
             found.setdefault(row.key, set()).add(row.id)
     return found
 

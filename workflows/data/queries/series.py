@@ -4,15 +4,15 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Callable, Mapping, Sequence
 from functools import cache
 from typing import Final, NamedTuple
 
-from sqlalchemy import ColumnElement, Select, bindparam, case, false, func, or_, select, true
+from sqlalchemy import ColumnElement, Select, bindparam, case, false, func, or_, select
 from sqlalchemy.orm import Session, aliased
 
 from workflows.data.errors import MeasureNotFound
-from workflows.data.models import Measure, Series
+from workflows.data.models import Measure, Series, is_in_use
 from workflows.data.periods import PeriodKind
 from workflows.data.states import Level
 from workflows.organization.geography import NATION, cluster_of, clusters, provinces_around
@@ -55,9 +55,15 @@ def inside(provinces: Sequence[str]) -> ColumnElement[bool]:
     return or_(Series.within.in_(provinces), func.substr(Series.within, 1, 2).in_(digits))
 
 
-def parts_named(series: Series) -> int:
+def parts_named(dimensions: Mapping[str, str]) -> int:
     """Count the dimensions in which a series is a part, such as "women", and not the total."""
-    return sum(not _TOTAL.fullmatch(value) for value in series.dimensions.values())
+    return sum(not _TOTAL.fullmatch(value) for value in dimensions.values())
+
+
+def dimensions_label(dimensions: Mapping[str, str]) -> str:
+    """Return the values of a series' dimensions; empty if it has none. A grand total says "total" once."""
+    values = list(filter(None, dimensions.values()))
+    return " · ".join(values if parts_named(dimensions) else dict.fromkeys(values))
 
 
 def default_series(session: Session, measure: Measure) -> Series | None:
@@ -65,22 +71,36 @@ def default_series(session: Session, measure: Measure) -> Series | None:
     return next(iter(leading_series(session, [measure]).get(measure.id, ())), None)
 
 
-def leading_series(session: Session, measures: Sequence[Measure]) -> dict[int, list[Series]]:
+def leading_series(
+    session: Session, measures: Sequence[Measure], *, area: str = "", kind: str = ""
+) -> dict[int, list[Series]]:
     """Return the series that represent some measures of one catalogue, the default first.
 
     A measure with a total has one. Without a total it has several of equal standing, such as one for each district.
+    `area` and `kind` are preferred to the catalogue's own area and the measure's kind of period.
     """
     found: dict[int, list[Series]] = {}
     if not measures:
         return found
-    kinds = {measure.id: measure.period_kind for measure in measures}
-    for query in _searches(measures[0].catalogue):
+    kinds = {measure.id: kind or measure.period_kind for measure in measures}
+    for query in _searches(area or measures[0].catalogue):
         if missing := sorted(kinds.keys() - found.keys()):
             candidates = defaultdict(list)
             for series in session.scalars(query, {"measures": missing}):
                 candidates[series.measure_id].append(series)
             found |= {measure_id: _best(each, kinds[measure_id]) for measure_id, each in candidates.items()}
     return found
+
+
+def series_order(home: str, kind: str) -> Callable[[Series], tuple[int, ...]]:
+    """Return a sort key for the series of a measure, with the same preferences as `leading_series`."""
+    members, wider = provinces_around(home), wider_areas(home)
+
+    def key(series: Series) -> tuple[int, ...]:
+        nearness = (series.area != home, province_around(series) not in members, *(series.area != one for one in wider))
+        return series.latest_period is None, *nearness, *_rank(series, kind), series.id
+
+    return key
 
 
 def get_series(session: Session, measure: Measure, series_id: int) -> Series:
@@ -93,7 +113,7 @@ def get_series(session: Session, measure: Measure, series_id: int) -> Series:
 
 def series_in_area(session: Session, series: Series) -> list[Series]:
     """Return the series of the same measure and area, in the order of their source."""
-    query = select(Series).where(same_area(series)).order_by(Series.id).limit(MAX_CHOICES)
+    query = select(Series).where(same_area(series), is_in_use()).order_by(Series.id).limit(MAX_CHOICES)
     found = list(session.scalars(query))
     return found if series in found else [*found, series]
 
@@ -112,7 +132,7 @@ def area_choices(session: Session, measure: Measure, shown: Series) -> list[Area
     near = list(filter(None, [*provinces_around(measure.catalogue), province_around(shown)]))
     query = (
         select(func.min(Series.id), Series.area, Series.place, Series.level)
-        .where(Series.measure_id == measure.id, ~same_area(shown))
+        .where(Series.measure_id == measure.id, ~same_area(shown), is_in_use())
         .where(Series.level.not_in(_BELOW_PROVINCE) | Series.within.in_(["", NATION, shown.within]) | inside(near))
         .group_by(Series.area, Series.place, Series.level)
         .order_by(func.min(Series.id))
@@ -136,8 +156,8 @@ def _searches(home: str) -> list[Select[Series]]:
         has_number & (Series.area.in_(members) | inside(members)),
         *(has_number & (Series.area == area) for area in wider_areas(home)),
         has_number,
-        Series.area == home,
-        true(),
+        is_in_use() & (Series.area == home),
+        is_in_use(),
     )
     return [_candidates(condition) for condition in conditions]
 
@@ -150,12 +170,13 @@ def _candidates(condition: ColumnElement[bool]) -> Select[Series]:
     return select(aliased(Series, ranked)).where((ranked.c.position <= _CANDIDATES) | ranked.c.is_total)
 
 
-def _best(candidates: Sequence[Series], kind: str) -> list[Series]:
-    def rank(series: Series) -> tuple[int, ...]:
-        is_part_of_places = series.level == Level.PLACE and not series.is_total
-        kinds = (series.period_kind != kind, _KIND_ORDER[series.period_kind])
-        return LEVEL_ORDER[series.level], is_part_of_places, parts_named(series), *kinds
+def _rank(series: Series, kind: str) -> tuple[int, ...]:
+    is_part_of_places = series.level == Level.PLACE and not series.is_total
+    kinds = (series.period_kind != kind, _KIND_ORDER[series.period_kind])
+    return LEVEL_ORDER[series.level], is_part_of_places, parts_named(series.dimensions), *kinds
 
-    best = min(map(rank, candidates))
-    equals = (series for series in candidates if rank(series) == best)
+
+def _best(candidates: Sequence[Series], kind: str) -> list[Series]:
+    best = min(_rank(series, kind) for series in candidates)
+    equals = (series for series in candidates if _rank(series, kind) == best)
     return sorted(equals, key=lambda series: (series.latest_period or "", -series.id), reverse=True)

@@ -11,6 +11,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.data.breaks import comparable
+from workflows.data.comparison import is_jump
 from workflows.data.models import Batch, Measure, Series, Value, is_current
 
 MAX_PERIODS: Final = 1_000
@@ -41,6 +42,17 @@ class Difference(NamedTuple):
 
     amount: Decimal
     since: str
+    before: Decimal
+
+    @property
+    def needs_check(self) -> bool:
+        """Whether the change is so large that one of the two numbers may be a mistake."""
+        return is_jump(self.before, self.before + self.amount)
+
+    @property
+    def percent(self) -> Decimal | None:
+        """The size of the change in per cent, unless it starts from zero or involves a negative number."""
+        return abs(self.amount) * 100 / self.before if self.before > 0 and self.before + self.amount >= 0 else None
 
 
 def history(session: Session, series: Series, limit: int | None = MAX_PERIODS) -> list[Figure]:
@@ -80,5 +92,5 @@ def change_of(measure: Measure, series: Series, figure: Figure, figures: Sequenc
         if earlier.period < figure.period and earlier.number is not None:
             if figure.number is None or not comparable(measure, series, earlier.period, figure.period):
                 return None
-            return Difference(exact_difference(figure.number, earlier.number), earlier.period)
+            return Difference(exact_difference(figure.number, earlier.number), earlier.period, earlier.number)
     return None

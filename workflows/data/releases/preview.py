@@ -16,6 +16,7 @@ from sqlalchemy.orm import Session
 from workflows.data.breaks import breaks_of
 from workflows.data.models import Batch, Measure, Series, Value, is_current
 from workflows.data.periods import first_day, last_day
+from workflows.data.queries.series import dimensions_label, series_order
 from workflows.data.releases.description import LONGEST_TEXT, Description, Source, Terms
 from workflows.data.releases.errors import NothingToRelease, ReleaseTooLarge
 from workflows.data.releases.models import Release, ReleasedSeries
@@ -155,11 +156,7 @@ def _parents(series: Series) -> tuple[str, ...]:
 
 
 def _copies(session: Session, measure: Measure, series: Iterable[Series], labels: Profile) -> dict[int, ReleasedSeries]:
-    def order(one: Series) -> tuple[bool, bool, int, bool, int]:
-        is_part = bool(one.dimensions) and not one.is_total
-        level = _LEVELS.index(one.level)
-        return one.area != measure.catalogue, one.period_kind != measure.period_kind, level, is_part, one.id
-
+    order = series_order(measure.catalogue, measure.period_kind)
     copies, mask, name_of = {}, cache(labels.mask), cache(lambda code: _area_name(session, code))
     for position, one in enumerate(sorted(series, key=order)):
         area = mask(one.place) or name_of(one.area)
@@ -170,7 +167,7 @@ def _copies(session: Session, measure: Measure, series: Iterable[Series], labels
             area=one.area,
             area_name=area,
             dimensions=dimensions,
-            label=" · ".join(filter(None, (area, *dimensions.values()))),
+            label=" · ".join(filter(None, (area, dimensions_label(dimensions)))),
             period_kind=one.period_kind,
             is_total=one.is_total,
             breaks={its.on.isoformat(): str(its.cause) for its in breaks_of(measure, one)},

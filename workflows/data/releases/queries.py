@@ -6,9 +6,10 @@ from collections.abc import Iterator, Sequence
 from decimal import Decimal
 from typing import Final, NamedTuple
 
-from sqlalchemy import ColumnElement, case, exists, func, select
+from sqlalchemy import ColumnElement, Numeric, case, exists, func, select
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
+from workflows.data.models import Measure
 from workflows.data.releases.description import Source
 from workflows.data.releases.models import Release, ReleasedSeries, ReleasedValue
 
@@ -49,18 +50,37 @@ def list_releases(
     return session.scalars(wanted.offset(offset).limit(limit)).all()
 
 
+def outdated_measures(session: Session, catalogue: str) -> Sequence[Measure]:
+    """Return the public measures that have changed since their release, the latest change first. For staff only."""
+    wanted = select(Measure).join(Release).where(*_listed(catalogue, ""), Measure.updated_at > Release.recorded_at)
+    return session.scalars(wanted.order_by(Measure.updated_at.desc(), Measure.id).limit(_BATCH)).all()
+
+
 def count_series(session: Session, release: Release, words: str = "") -> int:
     """Count the series of a release that have all these words in their label."""
     wanted = select(func.count()).where(ReleasedSeries.release_id == release.id, *_with(ReleasedSeries.label, words))
     return session.execute(wanted).scalar_one()
 
 
-def list_series(
-    session: Session, release: Release, words: str = "", *, offset: int = 0, limit: int
+def main_series(session: Session, release: Release) -> ReleasedSeries:
+    """Return the series that represents a release."""
+    wanted = select(ReleasedSeries).filter_by(release_id=release.id).order_by(ReleasedSeries.position)
+    return session.scalars(wanted.limit(1)).one()
+
+
+def largest_series(
+    session: Session, release: Release, beside: PublicValue, words: str = "", *, offset: int, limit: int
 ) -> Sequence[ReleasedSeries]:
-    """Return a page of the series of a release, beginning with the main one."""
+    """Return a page of the series of a release, from the largest to the smallest in the period of one value."""
+    number = select(ReleasedValue.number.cast(Numeric)).where(
+        ReleasedValue.release_id == release.id,
+        ReleasedValue.series_id == ReleasedSeries.series_id,
+        ReleasedValue.period == beside.period,
+        ReleasedSeries.period_kind == beside.series.period_kind,
+    )
     wanted = select(ReleasedSeries).filter_by(release_id=release.id).where(*_with(ReleasedSeries.label, words))
-    return session.scalars(wanted.order_by(ReleasedSeries.position).offset(offset).limit(limit)).all()
+    wanted = wanted.order_by(number.scalar_subquery().desc().nulls_last(), ReleasedSeries.position)
+    return session.scalars(wanted.offset(offset).limit(limit)).all()
 
 
 def dimension_names(session: Session, release: Release) -> list[str]:

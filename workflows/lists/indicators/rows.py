@@ -341,7 +341,7 @@ class SheetReader:
         headings = (self._group.measure, self._title.measure, self._of_sheet.measure, self._outer)
         return Subject(
             measure=measure or None,
-            name=name or above or None,
+            name=_without_repeat(name, of_column[0][1], layout) or above or None,
             dimensions=tuple((dimension, text) for dimension, text in words if dimension),
             unit=column.unit
             or own_unit(column.measure, row.unit or own_unit(name, self._group.unit or self._title.unit)),
@@ -365,6 +365,12 @@ class SheetReader:
             field = f"values.{period.text}"
             self._findings.append(Finding(code=Code.UNREADABLE, at=cells.at, field=field, text=cells.texts[at]))
         return number and _AS_SHOWN.plus(number), mark
+
+
+def _without_repeat(name: str, heading: str, layout: Layout) -> str:
+    """Remove a column's heading from the end of a name that begins with it, unless it tells columns apart."""
+    is_repeat = heading and name.startswith(heading) and all(one.measure == heading for one in layout.figures.values())
+    return name.removesuffix(f" {heading}") if is_repeat else name
 
 
 def _season(stated: Period, layout: Layout) -> Period:
