@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import logging
 import math
 import random
@@ -23,6 +24,7 @@ from tests.benchmarks.insight import NOW, STORES, milliseconds
 from tests.support.product import Product
 from web.accounts.demo import create_demo_accounts
 from web.cli.bench.bulk import settle
+from web.cli.serve.processes import tune_collector
 from workflows import demo
 from workflows.data.models import Measure, Value
 from workflows.data.observations import Observation, Origin
@@ -93,7 +95,11 @@ def measure(store, folder):
         settle(url)
         with product.engine.reading() as read:
             print(f"The catalogue has {read.session.scalar(select(func.count(Value.version))):,} values.", flush=True)
+        thresholds = gc.get_threshold()
+        tune_collector()
         measure_pages(product, ids)
+        gc.unfreeze()
+        gc.set_threshold(*thresholds)
         measure_import(product.engine, CATALOGUE)
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -35,10 +36,11 @@ def _area(_context: click.Context, _option: click.Parameter, text: str | None) -
 def _catalogue(context: click.Context, option: click.Parameter, text: str | None) -> str:
     from workflows.data.permissions import is_catalogue
 
-    code = _area(context, option, text)
-    if code and not is_catalogue(code):
-        raise click.BadParameter(f"Expected a province or cluster such as TH-52, but got '{text}'. [data_area_unknown]")
-    return code
+    with suppress(click.BadParameter):
+        code = _area(context, option, text)
+        if not code or is_catalogue(code):
+            return code
+    raise click.BadParameter(f"Expected a province or cluster such as TH-52, but got '{text}'. [data_area_unknown]")
 
 
 @click.group("data")
@@ -138,16 +140,17 @@ def _import(
 
 @command.command()
 @click.option("--area", metavar="CODE", callback=_area, help="An area such as TH, TH-52 or 5201. Default: all areas.")
-@click.option("--exact", is_flag=True, help="Leave out the districts, tambons and places within the area.")
+@click.option("--with-districts", is_flag=True, help="Include the districts, tambons and places within the area.")
 @click.option(
     "--province", metavar="CODE", callback=_catalogue, help="Read only this province's or cluster's catalogue."
 )
 @_json
-def export(*, area: str, exact: bool, province: str, as_json: bool) -> None:
+def export(*, area: str, with_districts: bool, province: str, as_json: bool) -> None:
     """Print the current values as CSV, which can be imported again."""
     from web.cli.context import opened
     from web.cli.data_reports import print_export
     from workflows.data.imports.exporting import exported_rows
 
     with opened() as engine, engine.reading() as read:
-        print_export(area, exported_rows(read.session, area=area, catalogue=province, exact=exact), as_json=as_json)
+        rows = exported_rows(read.session, area=area, catalogue=province, with_parts=with_districts)
+        print_export(area, rows, as_json=as_json)

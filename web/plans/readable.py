@@ -43,9 +43,15 @@ def readable_content(read: Reading, cycle: str, unit: str, file_id: int) -> tupl
 
 def readable_contents(read: Reading, document: Document) -> list[tuple[Edition, PlanFile]]:
     """Return of a plan that they see the editions whose content they read, each with that file, the oldest first."""
+    return readable_among(read, document, sealing.contents_of(read.session, document))
+
+
+def readable_among(
+    read: Reading, document: Document, found: list[tuple[Edition, PlanFile]]
+) -> list[tuple[Edition, PlanFile]]:
+    """Return those of a visible plan's editions and files that the signed-in person may read."""
     reader = _reader(document, of_edition=True)
     open_to = readable(read.session, document, reader, lambda: in_hand(read, current_user, document))
-    found = sealing.contents_of(read.session, document)
     return [
         (one, file)
         for one, file in found

@@ -150,6 +150,7 @@ _FINDINGS: Final[Mapping[Code, LazyString]] = {
     Code.OTHER_AREAS: _l(
         "A plan stores only its own area's values. Other provinces and larger areas left out: %(text)s."
     ),
+    Code.OTHER_CATALOGUE: _l("This table is about another province: %(text)s. Check that it is the right file."),
     Code.OTHER_PROVINCE: _l(
         "Most locations in this list are in %(text)s, outside this plan's area. Check that it is the right file."
     ),
@@ -275,13 +276,14 @@ def _with_place(cause: Finding) -> str:
 
 def finding_words(finding: Finding) -> str:
     """Return what was found in one sentence, without its place."""
+    names_area = finding.kind == "area" and finding.code in (Code.ASSUMED, Code.OTHER_CATALOGUE)
     facts = {
         "other": place_words(finding.other) if finding.other else "",
         "sheet": finding.sheet or "",
         "column": finding.column or "",
         "field": field_words(finding.field or ""),
         "difference": baht(finding.difference),
-        "text": area_words(finding.text) if (finding.code, finding.kind) == (Code.ASSUMED, "area") else finding.text,
+        "text": area_words(finding.text) if names_area else finding.text,
         "numbers": str(_NUMBERS.get(finding.kind or "", "")),
     }
     words = _IN_TEXT if finding.code is Code.PERSONAL_DATA and finding.field else _FINDINGS[finding.code]

@@ -21,7 +21,7 @@ def render(chart: Chart, language: str = "th") -> Figure:
         case LineChart():
             return line_figure(chart, words)
         case Sparkline():
-            return sparkline_figure(chart, words)
+            return sparkline_figure(chart)
         case BarChart():
             return bar_figure(chart, words)
         case Progress():

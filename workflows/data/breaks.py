@@ -20,7 +20,8 @@ class Break(NamedTuple):
 
 def breaks_of(measure: Measure, series: Series) -> list[Break]:
     """Return the breaks of a series, oldest first, including those outside its periods."""
-    found = [Break(one.on, "area", (one.new, one.old)) for one in SPLITS if series.area in {one.new, one.old}]
+    area = series.area
+    found = [Break(one.on, "area", (one.new, one.old)) for one in SPLITS if area in {one.new, one.old}]
     if measure.method_since is not None:
         found.append(Break(measure.method_since, "method"))
     return sorted(found)
@@ -31,5 +32,7 @@ def comparable(measure: Measure, series: Series, one: str, other: str) -> bool:
 
     A period that contains a break compares with neither side, because publishers differ in how they count it.
     """
+    if one == other or not (breaks := breaks_of(measure, series)):
+        return True
     start, end = first_day(min(one, other), series.period_kind), last_day(max(one, other), series.period_kind)
-    return one == other or not any(start < found.on <= end for found in breaks_of(measure, series))
+    return not any(start < found.on <= end for found in breaks)

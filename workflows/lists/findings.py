@@ -29,6 +29,7 @@ class Code(StrEnum):
     NO_MONEY = "no_money"  # a project without money in any year
     OTHER_AREAS = "other_areas"  # the number, `text`, of areas outside a plan whose values were left out
     NO_YEAR = "no_year"  # an amount, `text`, has no year, so it is missing from the yearly sums
+    OTHER_CATALOGUE = "other_catalogue"  # a table covers the province `text` and not the one that imports it
     OTHER_PROVINCE = "other_province"  # most places lie in the province `text`; of the `kind` `title`: that names it
     OTHER_REGION = "other_region"  # the region `text` has other provinces than the planning region of that name
     PARENT_MISSING = "parent_missing"  # a dotted code implies the parent `text`, which the file lacks

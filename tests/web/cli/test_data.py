@@ -70,8 +70,8 @@ def test_missing_names_and_years_are_asked_for_and_other_files_continue(data):
 
     data.load(table, "--period", "2566", "--measure", "ประชากร", "--unit", "คน")
     assert data.rows("measure unit value", "--area", "5203") == [("ประชากร ชาย", "คน", 100), ("ประชากร หญิง", "คน", 110)]
-    assert len(data.rows("value", "--area", "TH-52")) == 6
-    assert len(data.rows("value", "--area", "TH-52", "--exact")) == 2
+    assert len(data.rows("value", "--area", "TH-52", "--with-districts")) == 6
+    assert len(data.rows("value", "--area", "TH-52")) == 2
     assert data.command("data", "export", "--area", "TH-99").exit_code == 2
 
 
@@ -114,3 +114,19 @@ def test_a_table_that_has_lost_its_labels_needs_confirmation(data):
     data.load(table, status=1)
     assert "--choose mismatch=accept" in data.last.stderr
     assert data.load(table, "--choose", "mismatch=accept")["counts"]["new"] == 6
+
+
+def test_an_area_is_exported_once_when_two_provinces_import_the_same_table(data):
+    table = "รายการ,จังหวัด,2565\nโรงแรม,ลำปาง,120\nโรงแรม,ภูเก็ต,900\nโรงแรม,น่าน,80\nโรงแรม,ตาก,70\n"
+    data.load(table, "--province", "TH-83")
+    assert data.load(table.replace("120", "121").replace("70", "71"))["findings"] == []
+    assert data.rows("value catalogue", "--area", "TH-52") == [(121, "TH-52")]
+    assert data.rows("value", "--area", "TH-52", "--province", "TH-83") == [(120,)]
+    assert data.rows("value", "--area", "TH-55") == [(80,)]
+    assert data.rows("value", "--area", "TH-63") == [(70,), (71,)]
+
+
+def test_a_table_of_another_province_gets_a_notice(data):
+    file = data.file("รายการ,อำเภอ,2565\nโรงแรม,กะทู้,120\nโรงแรม,ถลาง,90\n", "a.csv")
+    assert "another province" in data.command("data", "import", file, "--province", "TH-52").stdout
+    assert "another province" not in data.command("data", "import", file, "--province", "TH-83").stdout

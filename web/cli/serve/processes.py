@@ -114,12 +114,17 @@ def _keep_serving(work: Callable[[], None], workers: int, signals: set[int]) -> 
         time.sleep(_PULSE)
 
 
-def _work(server: Server, signals: set[int], watcher: int) -> None:
+def tune_collector() -> None:
+    """Set up the garbage collector of a process that serves pages."""
     # A page makes thousands and leaves none: a twentieth less work for a request. To look through all holds up
     # the request that meets it for 30 ms: one in a thousand, and the program itself is left out.
     gc.set_threshold(_LEFT_LYING, 10, 100)
     gc.collect()
     gc.freeze()
+
+
+def _work(server: Server, signals: set[int], watcher: int) -> None:
+    tune_collector()
     while not signals & _STOPS and os.getppid() == watcher:
         signal.alarm(_LONGEST_HANG)  # nobody handles it: it ends the process
         server.look_after_lines()

@@ -20,6 +20,7 @@ from web.imports import flow, pages
 from web.text.data_imports import COUNT_LABELS
 from web.text.interpretation import question_text
 from workflows.data.imports.jobs import ImportRunner, is_large, job_key
+from workflows.data.imports.progress import progress_of
 from workflows.errors import DomainError
 from workflows.imports.models import StoredImport
 from workflows.imports.store import choices_of, interpretation_of, options_of, require_preview
@@ -110,7 +111,7 @@ def progress(import_id: int) -> str | Response:
         stored = importer.find(read, import_id)
         job = ImportRunner.find(read.session, job_key(stored))
         if job and job.due_at:
-            return render_template("data/imports/_progress.html", job=job, stored=stored)
+            return render_template("data/imports/_progress.html", job=progress_of(read.session, job), stored=stored)
     return Response(status=204, headers={"HX-Refresh": "true"})
 
 

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Collection, Mapping, Sequence
+from functools import cache
 from typing import Final, cast
 
-from sqlalchemy import select
+from sqlalchemy import Select, select
 from sqlalchemy.orm import Session
 
 from engine import Cache
@@ -20,7 +21,7 @@ from workflows.data.measures import name_key
 from workflows.data.models import Measure, MeasureName
 from workflows.organization.geography import provinces_around
 from workflows.plans.models import Cycle, Document, Edition, PlanFile
-from workflows.plans.states import DocumentState, EditionState
+from workflows.plans.states import DocumentState, EditionState, FileRole
 
 _MOST_PLANS: Final = 6
 _Index = Mapping[int | str, Sequence[Item[Indicator]]]
@@ -28,16 +29,32 @@ _Index = Mapping[int | str, Sequence[Item[Indicator]]]
 _INDEXES: Final = Cache[tuple[str, bool], _Index](20_000, weigh=lambda index: 1 + sum(map(len, index.values())))
 
 
-def recent_plans(session: Session, catalogue: str) -> Sequence[Document]:
-    """Return the latest plans that can use a catalogue, newest first."""
+def recent_plans(session: Session, catalogue: str) -> dict[Document, list[tuple[Edition, PlanFile]]]:
+    """Return the latest plans that can use a catalogue, newest first, with their editions' content, oldest first."""
+    plans: dict[Document, list[tuple[Edition, PlanFile]]] = {}
+    for document, edition, file in session.execute(_recent_contents(catalogue)):
+        plans.setdefault(document, []).append((edition, file))
+    return plans
+
+
+@cache
+def _recent_contents(catalogue: str) -> Select[Document, Edition, PlanFile]:
     units = {catalogue, *provinces_around(catalogue)}
-    query = (
-        select(Document)
+    recent = (
+        select(Document.id, Cycle.fiscal_year)
         .join(Cycle, Cycle.id == Document.cycle_id)
         .where(Document.unit.in_(units), Document.state.not_in((DocumentState.SUPERSEDED, DocumentState.REJECTED)))
         .order_by(Cycle.fiscal_year.desc(), Document.id.desc())
+        .limit(_MOST_PLANS * len(units))
+        .subquery()
     )
-    return session.scalars(query.limit(_MOST_PLANS * len(units))).all()
+    return (
+        select(Document, Edition, PlanFile)
+        .join_from(recent, Document, Document.id == recent.c.id)
+        .join(Edition, Edition.document_id == Document.id)
+        .join(PlanFile, (PlanFile.edition_id == Edition.id) & (PlanFile.role == FileRole.CONTENT))
+        .order_by(recent.c.fiscal_year.desc(), Document.id.desc(), Edition.number)
+    )
 
 
 def name_keys(session: Session, measure: Measure) -> Sequence[str]:

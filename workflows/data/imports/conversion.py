@@ -17,7 +17,7 @@ from workflows.data.periods import kind_of
 from workflows.data.states import Missing, Status
 from workflows.lists.findings import Code, Finding, Place
 from workflows.lists.indicators import IndicatorLine, IndicatorList
-from workflows.lists.indicators.locations import Level, Location
+from workflows.lists.indicators.locations import Level, Location, members_of
 from workflows.lists.indicators.periods import Period
 from workflows.lists.indicators.series import Figure
 from workflows.lists.interpretation.choices import Aspect, CellRef, Choice, Choices, Origin
@@ -80,6 +80,16 @@ def with_repeat_question(interpretation: Interpretation, table: DataTable, choic
     choice = Choice(aspect=Aspect.MISMATCH, value="", origin=Origin.ASSUMED, source=source, options=("accept",))
     questions = [*interpretation.questions, Question(choice=choice, reason="repeated_labels")]
     return replace(interpretation, choices=[*interpretation.choices, choice], questions=questions)
+
+
+def with_province_notice(table: DataTable, catalogue: str) -> DataTable:
+    """Warn if a table covers one province only, and that province is outside the catalogue's area."""
+    digits = {(one.area or one.within).removeprefix("TH-")[:2] for one in table.series}
+    found = [f"TH-{one}" for one in digits if one.isdecimal()]
+    if len(found) != 1 or found[0] in (catalogue, *members_of(catalogue)):
+        return table
+    notice = Finding(code=Code.OTHER_CATALOGUE, kind="area", text=found[0])
+    return replace(table, findings=[notice, *table.findings])
 
 
 def _early_zeros(line: IndicatorLine) -> Iterator[Figure]:

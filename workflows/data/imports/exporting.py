@@ -5,11 +5,13 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator
 from decimal import Decimal
+from functools import cache
 from typing import NamedTuple
 
 from sqlalchemy import ColumnElement, or_, select
 from sqlalchemy.orm import Session
 
+from workflows.data.measures import name_key
 from workflows.data.models import Batch, Measure, Series, Value, is_current
 from workflows.data.periods import is_fiscal
 
@@ -44,9 +46,10 @@ class ExportedRow(NamedTuple):
 
 
 def exported_rows(
-    session: Session, *, area: str = "", catalogue: str = "", exact: bool = False, measure_id: int | None = None
+    session: Session, *, area: str = "", catalogue: str = "", with_parts: bool = False, measure_id: int | None = None
 ) -> Iterator[ExportedRow]:
-    """Yield the current values for an operator. A province or district includes its parts, unless `exact` is set."""
+    """Yield the current values for an operator. `with_parts` includes the areas within a province or district."""
+    home = _home(area)
     query = (
         select(
             *(Measure.name, Measure.unit, Measure.invented, Measure.catalogue, Batch.source, Batch.file_name),
@@ -58,19 +61,43 @@ def exported_rows(
         .join(Value, Value.series_id == Series.id)
         .join(Batch, Batch.id == Value.batch_id)
         .where(is_current(), Measure.id == measure_id if measure_id else Measure.archived_at.is_(None))
-        .order_by(Measure.id, Series.area != area, Series.id, Value.period)
+        .order_by(
+            *([Measure.catalogue != home] if area else []), Measure.id, Series.area != area, Series.id, Value.period
+        )
     )
     if area:
-        query = query.where(Series.area == area if exact else _lies_in(area))
+        query = query.where(_lies_in(area) if with_parts else Series.area == area)
     if catalogue:
         query = query.where(Measure.catalogue == catalogue)
-    for row in session.execute(query.execution_options(yield_per=5_000)):
-        yield ExportedRow(
+    rows = (
+        ExportedRow(
             row.label or row.name, row.area or None, row.period, row.number, row.unit, row.source or row.file_name,
             row.name, row.dimensions, row.status, row.version, row.period_kind.removeprefix("fiscal_"),
             is_fiscal(row.period_kind), row.missing, row.expected_on and row.expected_on.isoformat(),
             row.place or None, row.within or None, row.is_total, row.invented, row.catalogue, row.file_name,
-        )  # fmt: skip
+        )
+        for row in session.execute(query.execution_options(yield_per=5_000))
+    )  # fmt: skip
+    yield from _without_copies(rows, home) if area and not catalogue else rows
+
+
+def _home(area: str) -> str:
+    return f"TH-{area[:2]}" if area.isdecimal() else area
+
+
+def _without_copies(rows: Iterator[ExportedRow], home: str) -> Iterator[ExportedRow]:
+    """Skip the values for which the area's own catalogue, which comes first, has a number, and identical copies."""
+    own: set[object] = set()
+    seen: set[object] = set()
+    measure_key = cache(name_key)
+    for row in rows:
+        where, when = (row.area, row.place, row.within), (row.period, row.fiscal)
+        key = (measure_key(row.name, row.unit), frozenset(row.dimensions.items()), where, when)
+        if key not in own and (key, row.value) not in seen:
+            seen.add((key, row.value))
+            if row.catalogue == home and row.value is not None:
+                own.add(key)
+            yield row
 
 
 def _lies_in(area: str) -> ColumnElement[bool]:

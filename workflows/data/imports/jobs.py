@@ -10,6 +10,7 @@ from typing_extensions import override
 from engine import Actor, UnitOfWork
 from workflows.data.imports.applying import apply_import
 from workflows.data.imports.garbage import collector_paused
+from workflows.data.imports.progress import shared_progress
 from workflows.data.imports.table import DataTable
 from workflows.data.versions import lock_catalogue
 from workflows.imports.models import ImportKind, StoredImport
@@ -41,6 +42,7 @@ class ImportRunner(QueueRunner[ApplyImport]):
     payload_type = ApplyImport
 
     @override
+    @collector_paused()
     def run(self, job: ApplyImport, progress: Progress, /) -> None:
         with self._engine.unit_of_work(Actor(job.person_id, job.capacity)) as uow:
             lock_catalogue(uow.session, job.catalogue)
@@ -51,7 +53,8 @@ class ImportRunner(QueueRunner[ApplyImport]):
             if choices_of(stored) and (source := source_of(stored)):
                 reading = interpretation_of(stored)
                 remember(uow.session, job.office, stored.table_kind, source, reading, now=uow.now, import_id=stored.id)
-            apply_import(uow, stored, seen=job.seen, confirmed=job.confirmed, progress=progress.report)
+            with shared_progress(uow.session, job_key(stored), progress) as report:
+                apply_import(uow, stored, seen=job.seen, confirmed=job.confirmed, progress=report)
 
 
 def job_key(stored: StoredImport) -> str:

@@ -7,6 +7,7 @@ from dataclasses import asdict
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
+from workflows.data.imports.garbage import collector_paused
 from workflows.data.imports.table import DataOptions
 from workflows.imports.reading import TableReader, read_table
 from workflows.imports.store import Parsed
@@ -26,8 +27,9 @@ class DataReader(TableReader):
         self.catalogue, self._options, self.options = catalogue, options, asdict(options)
 
     @override
+    @collector_paused()
     def read(self, opened: Opened, _kind: str, choices: Choices, /) -> Parsed:
-        from workflows.data.imports.conversion import convert, with_repeat_question
+        from workflows.data.imports.conversion import convert, with_province_notice, with_repeat_question
         from workflows.data.imports.exported_file import read_export
         from workflows.data.imports.naming import with_names
         from workflows.data.imports.sources import SourceNotes
@@ -35,12 +37,13 @@ class DataReader(TableReader):
         from workflows.lists.indicators.locations import members_of
 
         if table := read_export(opened, self._options):
-            return Parsed(table.dump(), rows=len(table.series))
+            return Parsed(with_province_notice(table, self.catalogue).dump(), rows=len(table.series))
         source = self.mask(opened, choices)
         others = {key: value for key, value in choices.items() if key.partition("@")[0] != "context:measure"}
         listed = read_indicators(source, province=self.catalogue, members=members_of(self.catalogue), choices=others)
         listed = with_names(listed, self._options, choices)
         table = convert(listed, SourceNotes(source, listed.interpretation), self._options)
+        table = with_province_notice(table, self.catalogue)
         interpretation = with_repeat_question(listed.interpretation, table, choices)
         return Parsed(table.dump(), interpretation, source, rows=len({line.at for line in listed.lines}))
 

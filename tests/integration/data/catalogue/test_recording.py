@@ -183,3 +183,21 @@ def test_simultaneous_writers_share_one_series_and_lose_no_version(driver):
     with engine.unit_of_work() as uow:
         assert len(uow.session.scalars(select(Series)).all()) == 1
         assert sorted(one.number for one in Catalogue(uow.session).versions) == [1, 2, 3, 4, 5]
+
+
+@pytest.mark.parametrize(("first", "second"), [("กรม ก", "กรม ก"), ("", ""), ("", "กรม ก"), ("กรม ก", "")])
+def test_an_earlier_file_restores_its_number_whether_or_not_it_names_the_source(data, first, second):
+    for number, source in ((10, first), (11, second), (10, first), (10, first)):
+        data.record({"2022": number}, source)
+        assert data.numbers == {"2022": number}
+    assert len(data.versions) == 3
+
+
+def test_a_later_edition_of_a_source_revises_its_number(data):
+    editions = ("", "ข้อมูล ณ วันที่ 31 ธ.ค. 66", "(ณ มีนาคม 2567)", "ปี พ.ศ. ๒๕๖๗", "(ฉบับปรับปรุง)", "as of May 2024")
+    for number, edition in enumerate(editions, 10):
+        data.record({"2022": number}, f"สำนักงานเขต 1 {edition}")
+        assert data.numbers == {"2022": number}
+    assert data.record({"2022": 15}, "สำนักงานเขต 1, 2568").written == 0
+    assert data.record({"2022": 15}, "สำนักงานเขต 1, 2568", channel=Channel.MANUAL).written == 1
+    assert data.record({"2022": 20}, "สำนักงานเขต 2").counts == {"disagrees": 1}
