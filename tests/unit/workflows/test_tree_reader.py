@@ -19,6 +19,9 @@ LAYOUTS = {
     "pairs": "รหัส,หมุดหมาย,รหัส,เป้าหมาย|1,เกษตร,1,ข้าว|,,2,ยาง|2,น้ำ,1,ฝาย",
     "two header rows": "หมุดหมาย,,เป้าหมาย,|รหัส,ชื่อ,รหัส,ชื่อ|1,เกษตร,1.1,ข้าว|,,1.2,ยาง|2,น้ำ,2.1,ฝาย",
     "stairs": "Code,Level 1,Level 2|1,เกษตร,|1.1,,ข้าว|1.2,,ยาง|2,น้ำ,|2.1,,ฝาย",
+    "lines": 'หมุดหมาย,เป้าหมาย|1. เกษตร,"๑.๑ ข้าว|๑.๒ ยาง"|2. น้ำ,2.1 ฝาย',
+    "lines on two levels": 'หมุดหมาย,เป้าหมาย|"1. เกษตร|2. น้ำ","1.1 ข้าว|1.2 ยาง|2.1 ฝาย"',
+    "lines of codes": 'รหัส,ชื่อ|1,เกษตร|"1.1|1.2","ข้าว|ยาง"|2,น้ำ|2.1,ฝาย',
     "outline": "แผนสมมติ|1. เกษตร|1.1 ข้าว|1.2 ยาง|2. น้ำ|2.1 ฝาย",
 }
 
@@ -40,6 +43,14 @@ def test_merged_cells_continue_a_goal_and_collect_its_indicators():
 
     assert goals(file) == [("หมุดหมายที่ 1", None, "เกษตร"), ("1.1", "หมุดหมายที่ 1", "ข้าว")]
     assert read_tree(file).lines[1].kpis == ["ผลผลิต", "ราคา"]
+
+
+def test_indicators_stay_with_their_goal_and_a_wrapped_name_stays_whole():
+    rows = ("1. เกษตร", "1.1 ข้าว", "ผลผลิต"), (None, None, "ราคา"), (None, "1.2 ยาง\n1.5 ล้านไร่\n1.3 อ้อย", "พื้นที่\nรายได้")
+    tree = read_tree(workbook(("หมุดหมาย", "เป้าหมาย", "ตัวชี้วัด"), *rows, merged=("A2:A4",)))
+
+    found = {one.name: one.kpis for one in tree.lines}
+    assert found == {"เกษตร": [], "ข้าว": ["ผลผลิต", "ราคา"], "ยาง 1.5 ล้านไร่": ["พื้นที่"], "อ้อย": ["รายได้"]}
 
 
 def test_level_numbers_give_the_parents():

@@ -16,6 +16,7 @@ from workflows.lists.other_rows import is_note, is_signature
 from workflows.lists.row_tally import RowTally
 from workflows.lists.sheets import ERRORS, Row
 from workflows.lists.tables import Table
+from workflows.lists.trees.cell_lines import CellLines
 from workflows.lists.trees.codes import LostZeros, number_of, plain_code, split_code
 from workflows.lists.trees.entries import Entry, Report
 from workflows.lists.trees.headings import (
@@ -66,10 +67,15 @@ class TreeRows:
             if self._tally.assign(row, RowRole.TOTAL if _TOTAL.fullmatch(" ".join(texts)) else role) is RowRole.DATA:
                 rows.append((row, {at: text for at in columns if (text := self._text(row, at))}))
         codes, shared = self._code_columns([cells for _row, cells in rows])
+        lines = CellLines(self._table, self._names, codes)
         for row, cells in rows:
             before = len(self._entries)
             deepest = max((at for at in self._names if at in cells), default=self._names[0])
-            self._read(row, cells, codes if shared is None else {deepest: shared})
+            if shared is not None:
+                self._read(row, cells, {deepest: shared})
+            else:
+                for part in lines.split(cells):
+                    self._read(row, part, codes)
             self._tally.count(row, len(self._entries) - before)
         return self._entries
 
@@ -108,8 +114,9 @@ class TreeRows:
             self._tally.reject(row)
             self._report.ask_row(place, "tree_incomplete", " ".join(row_texts(row).values()))
             return
-        entry = self._path[levels[-1] if levels else next(reversed(self._path))]
-        entry.kpis += kpis
+        deepest = next(reversed(self._path.values()))  # a blank cell continues the goal above
+        deepest.kpis += kpis
+        entry = self._path[levels[-1]] if levels else deepest
         for at in self._table.of_field(DEPTH)[:1] if levels and len(self._names) == 1 else ():
             self._indent(entry, CellRef(self._sheet, row.number, at), plain_code(cells.get(at, "")))
         for at in self._table.of_field(SELECTABLE):
