@@ -5,7 +5,9 @@ from playwright.sync_api import expect
 
 from tests.support.browser import look, sign_in, submit_task
 from tests.support.data_requests import Province
+from tests.support.list_files import workbook
 from tests.support.product import Product
+from workflows.files.kinds import XLSX
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 PASTE = """(input, text) => {
@@ -59,8 +61,13 @@ def test_an_office_types_pastes_and_loads(product, address, desk, phone):
     cells.nth(4).fill("สามสิบ")
     with desk.expect_navigation():
         desk.locator("#figures-file").set_input_files(FILE)
+    expect(desk.locator("[name=figures_load]")).to_be_hidden()
+    attached = {"name": "grid.xlsx", "mimeType": XLSX, "buffer": workbook(("code", "[2025]"), ("S1", -1300))}
+    with desk.expect_navigation():
+        desk.locator("#attach-file").set_input_files(attached)
+    expect(cells.nth(1)).to_have_value("-1300")
     look(desk, "data-grid")
-    cells.nth(4).fill("30")
+    cells.nth(4).fill("คงเดิม")
     send(desk)
     assert province.numbers(2) == {"2023": 50, "2024": 55, "2025": 56}
     for page in (desk, phone):

@@ -6,6 +6,7 @@ from engine import SYSTEM
 from tests.support.data_requests import PLANNER, UNIT, Province
 from tests.support.product import Product
 from workflows.data.measures import Description, add_measure
+from workflows.data.models import Measure, Series
 from workflows.data_requests import grid
 from workflows.data_requests.models import DataRequest
 from workflows.notifications import models as notifications
@@ -109,3 +110,23 @@ def test_a_measure_without_values_gets_its_first_one(province):
         add_measure(uow.session, UNIT, new, actor=SYSTEM, now=uow.now)
     province.answer(province.ask(), rest="12 แห่ง")
     assert list(province.numbers(1).values()) == [12]
+
+
+def test_national_measures_are_requested_and_stored_for_the_nation(province):
+    for name in ("คนจน", "ครัวเรือนยากจน"):
+        province.add(name, {"2023": 5}, area="TH")
+    (task,) = province.expiry_tasks()
+    province.answer(task, cells={"S1:2025": "6"}, rest="not collected")
+    assert province.rows(Series.id, Series.area, Series.latest_period) == [(1, "TH", "2025"), (2, "TH", "2023")]
+    assert province.rows(Measure.next_period) == [("2026",), ("2027",)]
+
+
+def test_the_grid_follows_how_often_a_measure_is_collected(province):
+    province.add("ประชากร", {"2022-12": 5})
+    province.add("ครัวเรือน", {"2022-05": 5})
+    province.add("ผู้บาดเจ็บ", {"2023": 9})
+    province.add("ผู้บาดเจ็บ", {"2023-11": 4, "2023-12": 5})
+    province.expiry_tasks()
+    periods = asked(province)
+    assert (periods[1], len(periods[2]), periods[3]) == (["2023-12", "2024-12", "2025-12"], 3, ["2024", "2025"])
+    assert {"2025-11", "2025-12"} < set(periods[4])

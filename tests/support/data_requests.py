@@ -30,9 +30,9 @@ class Province:
         self.add("ผลผลิตข้าว", {"2023": 50}, owner=self.office)
         return self
 
-    def add(self, name, values, owner=None, **fields):
+    def add(self, name, values, owner=None, unit="ตัน", **fields):
         with self.engine.unit_of_work() as uow:
-            series = record_values(uow.session, values, catalogue=UNIT, name=name, unit="ตัน", now=uow.now, **fields)
+            series = record_values(uow.session, values, catalogue=UNIT, name=name, unit=unit, now=uow.now, **fields)
             measure_id = series.measure_id
         if owner:
             self.edit(measure_id, owner=owner)

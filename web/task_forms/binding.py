@@ -177,8 +177,8 @@ class TaskForm:
             return bound
         bound.errors = tuple(
             FormError(
-                control.first_input_id,
-                told,
+                html_id,
+                message,
                 searched,
                 control.filled is not None or bool(control.widget and control.widget.notice),
                 control.asked,
@@ -188,6 +188,8 @@ class TaskForm:
                 ),
             )
             for control, told in bound.said()
+            for html_id, message in (control.widget.entries if control.widget else ())
+            or [(control.first_input_id, told)]
         )
         return bound
 

@@ -27,6 +27,7 @@ class WidgetState:
     notice: str = ""  # the submission only filled in inputs, and must not complete the task
     remarks: Sequence[str] = ()  # what was not filled in
     notes: dict[str, str] = field(default_factory=dict)  # errors and questions by input name
+    entries: Sequence[tuple[str, str]] = ()  # HTML ids and messages that replace its one line in the error summary
 
     def text(self, name: str) -> str:
         """Return what an input holds."""

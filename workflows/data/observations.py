@@ -38,6 +38,7 @@ class Observation(NamedTuple):
     label: str = ""
     measure_id: int | None = None
     series_id: int | None = None
+    by_owner: bool = False  # the measure's owner typed the number, so it replaces that of any source
 
 
 @dataclass(frozen=True, slots=True)

@@ -15,13 +15,15 @@ from workflows.data.observations import Observation
 from workflows.data.periods import is_fiscal
 from workflows.data.states import Missing, Status
 from workflows.data_requests.grid import Row
-from workflows.lists.values.amounts import read_number, says_nothing
+from workflows.lists.values.amounts import read_number, says_nothing, says_times, split_multiplier
 from workflows.lists.values.dates import read_cell
 from workflows.thai import canonical
 
 MAX_LENGTH: Final = 100
 _MAX_WAIT: Final = dt.timedelta(days=5 * 366)
 _STORABLE: Final = re.compile(r"-?\d{1,20}(?:\.\d{1,30})?")
+_WITH_UNIT: Final = re.compile(r"([-\d.,]+) ?(\D+)")
+_OTHER_SCALE: Final = re.compile(r"000|illion|thousand|^ลบ\.$|%")
 _UNCHANGED: Final = re.compile(r"unchanged|same|no change|คงเดิม|เท่าเดิม|เหมือนเดิม|ไม่เปลี่ยน(?:แปลง)?")
 _NOT_COLLECTED: Final = re.compile(r"not[ _]collected|ไม่(?:ได้|มีการ)?(?:(?:จัด)?เก็บ|สำรวจ)(?:ข้อมูล)?")
 _DATE_ALONE: Final = re.compile(r"\d+([/-])\d+\1\d+|\d\d? ?\D{3,}\d{2,4}")
@@ -38,25 +40,52 @@ class Problem(StrEnum):
     DATE = "date"
 
 
+class NoteKind(StrEnum):
+    """What a reader should know about an answer."""
+
+    REPEATED = "repeated"
+    CORRECTED = "corrected"
+    JUMP = "jump"
+    NEGATIVE = "negative"
+    OVER_100 = "over_100"
+    PARTS = "parts"
+
+
+class Note(NamedTuple):
+    """A remark on an answer, with the number that the answer was compared with."""
+
+    kind: NoteKind
+    number: Decimal | None = None
+
+    @property
+    def is_unusual(self) -> bool:
+        """Whether the sender has to confirm the answer."""
+        return self.kind not in {NoteKind.REPEATED, NoteKind.CORRECTED}
+
+
 class Answer(NamedTuple):
     """A number, or the reason why there is none."""
 
     number: Decimal | None = None
     missing: Missing = Missing.NO_DATA
     expected_on: dt.date | None = None
+    notes: tuple[Note, ...] = ()
 
     @property
     def text(self) -> str:
-        """The stored form."""
+        """The stored form, such as `75;corrected 69`."""
         if self.number is not None:
-            return number_text(self.number)
+            notes = (kind if number is None else f"{kind} {number_text(number)}" for kind, number in self.notes)
+            return ";".join([number_text(self.number), *notes])
         return f"{self.missing} {self.expected_on or ''}".strip()
 
     @classmethod
     def stored(cls, text: str) -> Answer:
         """Return the answer with this stored form."""
         if not text[0].isalpha():
-            return cls(Decimal(text))
+            number, *rest = text.split(";")
+            notes = (Note(NoteKind(kind), *map(Decimal, other)) for kind, *other in map(str.split, rest))
+            return cls(Decimal(number), notes=tuple(notes))
         missing, _, day = text.partition(" ")
         return cls(None, Missing(missing), dt.date.fromisoformat(day) if day else None)
 
@@ -74,13 +103,24 @@ def read_answer(typed: str, *, last: Decimal | None, today: dt.date, unit: str =
     if len(typed) > MAX_LENGTH:
         return Problem.UNREADABLE
     text = canonical(typed).lower().strip("\"'“”")
-    if (number := read_number(text.removesuffix(unit).removeprefix(unit).strip())) is not None:
+    if (number := _number(text, unit)) is not None:
         return Answer(number) if _STORABLE.fullmatch(number_text(number)) else Problem.UNREADABLE
     if _UNCHANGED.fullmatch(text):
-        return Problem.NO_LAST_VALUE if last is None else Answer(last)
+        return Problem.NO_LAST_VALUE if last is None else Answer(last, notes=(Note(NoteKind.REPEATED),))
     if _NOT_COLLECTED.fullmatch(text):
         return Answer(missing=Missing.NOT_COLLECTED)
     return Answer() if says_nothing(text) or text == "no data" else _expected(text, today)
+
+
+def _number(text: str, unit: str) -> Decimal | None:
+    """Read a number in the measure's unit: `13.2 ล้าน` is 13,200,000 คน, but 13.2 ล้านคน."""
+    if (number := read_number(text.removesuffix(unit).removeprefix(unit).strip())) is not None:
+        return number
+    if not (found := _WITH_UNIT.fullmatch(text)) or (number := read_number(found[1])) is None:
+        return None
+    (times, typed_unit), (scale, base) = split_multiplier(found[2]), split_multiplier(unit)
+    is_unclear = says_times(base) or _OTHER_SCALE.search(base)
+    return None if is_unclear or times == 1 or typed_unit not in {"", base} else number * times / scale
 
 
 def _expected(text: str, today: dt.date) -> Answer | Problem:
@@ -110,13 +150,16 @@ def read_reply(rows: Sequence[Row], cells: Mapping[str, str], rest: str, today: 
     return reply
 
 
-def observations_of(rows: Sequence[Row], reply: Reply, *, provisional: bool = False) -> dict[str, Observation]:
-    """Return the answers as observations, by cell key."""
+def observations_of(
+    rows: Sequence[Row], reply: Reply, office: str, *, provisional: bool = False
+) -> dict[str, Observation]:
+    """Return an office's answers as observations, by cell key."""
     return {
         key: Observation(
             period, answer.number, missing=answer.missing, expected_on=answer.expected_on, fiscal=is_fiscal(row.kind),
             status=Status.PROVISIONAL if provisional else Status.FINAL, measure_id=row.measure.id,
             series_id=row.series.id if row.series else None, area=row.measure.catalogue,
+            by_owner=row.measure.owner == office and Note(NoteKind.REPEATED) not in answer.notes,
         )
         for row in rows
         for period, key in row.cells.items()

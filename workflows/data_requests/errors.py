@@ -17,6 +17,12 @@ class InvalidAnswer(DomainError):
     code = "data_answer_invalid"
 
 
+class UnconfirmedAnswer(DomainError):
+    """A number is unusual for its series. Check it, and set `confirmed` if it is right."""
+
+    code = "data_answer_unconfirmed"
+
+
 class NotTheGrid(DomainError):
     """The file lacks the codes and column headings of this request."""
 

@@ -14,13 +14,14 @@ import engine
 from workflows.calendar import day_of
 from workflows.data import recording
 from workflows.data.models import Measure
-from workflows.data.observations import Origin
+from workflows.data.observations import Changes, Origin, Outcome
 from workflows.data.states import Channel
 from workflows.data_requests import expiry_tasks, selection
-from workflows.data_requests.answers import Answer, Reply, observations_of, read_reply
-from workflows.data_requests.errors import InvalidAnswer
+from workflows.data_requests.answers import Answer, Note, NoteKind, Reply, observations_of, read_reply
+from workflows.data_requests.errors import InvalidAnswer, UnconfirmedAnswer
 from workflows.data_requests.grid import Row, load_grid
 from workflows.data_requests.models import DataRequest
+from workflows.data_requests.plausibility import unusual_answers
 from workflows.data_requests.queries import request_of_task
 from workflows.organization.doers import DATA_UPDATE
 from workflows.organization.roles import split_group
@@ -43,6 +44,7 @@ def follow_requests(session: Session, event: object, now: dt.datetime) -> None:
         InvalidSelection: The planner chose an unknown measure or office.
         InvalidAnswer: A cell cannot be read or was not requested.
         UnconfirmedJump: A number differs more than tenfold from the last one, and `confirmed` is not set.
+        UnconfirmedAnswer: A number is unusual in another way, and `confirmed` is not set.
     """
     events = engine.events
     if not isinstance(event, events.TaskCreated | events.TaskCompleted | events.TaskCancelled | events.TaskReopened):
@@ -92,8 +94,7 @@ def _record(session: Session, request: DataRequest, event: engine.events.TaskCom
     figures = mapping(event.variables.get(VARIABLE))
     due_on = day_of(event.due_at) if event.due_at else None
     request.late = due_on is not None and (paper.dated if paper else day_of(now)) > due_on
-    request.answers = request.answers | {key: answer.text for key, answer in reply.answers.items()}
-    request.answered, request.answered_at = len(request.answers), now
+    request.answered_at = now
     if not reply.answers:
         return
     origin = Origin(
@@ -104,15 +105,35 @@ def _record(session: Session, request: DataRequest, event: engine.events.TaskCom
         note=paper.reference if paper else "",
         due_on=due_on if request.late else None,
     )
-    observations = observations_of(rows, reply, provisional=figures.get("provisional") is True)
-    recording.record(
-        session, request.catalogue, list(observations.values()), origin, now=now, requested=request.measure_ids,
-        actor=engine.Actor(event.actor, event.capacity), confirmed=figures.get("confirmed") is True,
+    observations = observations_of(rows, reply, request.office, provisional=figures.get("provisional") is True).values()
+    confirmed = figures.get("confirmed") is True
+    expected = recording.preview(session, request.catalogue, observations, origin, actor=engine.SYSTEM, now=now)
+    unusual = unusual_answers(session, rows, reply, expected)
+    if unusual and not confirmed and not expected.jumps:  # recording refuses jumps with their own error
+        raise UnconfirmedAnswer(cell=next(iter(unusual)))
+    changes = recording.record(
+        session, request.catalogue, observations, origin, now=now, requested=request.measure_ids,
+        actor=engine.Actor(event.actor, event.capacity), confirmed=confirmed,
     )  # fmt: skip
+    request.answers = request.answers | _with_notes(reply, changes, unusual)
+    request.answered = len(request.answers)
     by_measure: dict[Measure, list[Answer | None]] = defaultdict(list)
     for row in rows:
         by_measure[row.measure] += map(reply.answers.get, row.cells.values())
     expiry_tasks.postpone_answered(session, by_measure, day_of(now))
+
+
+def _with_notes(reply: Reply, changes: Changes, unusual: Mapping[str, Note]) -> dict[str, str]:
+    """Return the answers in their stored form."""
+    texts = {}
+    for (key, answer), change in zip(reply.answers.items(), changes.items, strict=True):
+        notes = list(answer.notes)
+        if change.outcome is Outcome.REVISED and change.before not in {None, answer.number}:
+            notes.append(Note(NoteKind.CORRECTED, change.before))
+        if key in unusual:
+            notes.append(unusual[key])
+        texts[key] = answer._replace(notes=tuple(notes)).text
+    return texts
 
 
 def _read(rows: Sequence[Row], figures: object, today: dt.date) -> Reply:

@@ -3,12 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from decimal import Decimal
 from typing import Final
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from workflows.data.decisions import disagreements
+from workflows.data.models import Series, Value
 from workflows.data.permissions import Access
+from workflows.data.states import VersionKind
 from workflows.data_requests.models import DataRequest
 from workflows.organization.models import Unit
 
@@ -26,6 +30,18 @@ def readable_request(session: Session, request_id: int, access: Access) -> DataR
     """Return a request to someone who reads its catalogue, where its answers are stored too."""
     request = session.get(DataRequest, request_id) if 0 < request_id < 2**63 else None
     return request if request is not None and access.may_read(request.catalogue) else None
+
+
+def disputed_numbers(session: Session, request: DataRequest) -> dict[tuple[int, str], tuple[Decimal, bool]]:
+    """Return, by series and period, the number in use where sources disagree, and whether a choice is pending."""
+    asked = Series.id.in_({row["series"] for row in request.rows} - {None})
+    measures = select(Series.measure_id).join(Value, Value.series_id == Series.id).distinct()
+    return {
+        (one.series_id, one.period): (Decimal(number), one.is_open)
+        for measure_id in session.scalars(measures.where(asked, Value.kind == VersionKind.ALTERNATIVE)).all()
+        for one in disagreements(session, measure_id)
+        if (number := one.candidates[0].number) is not None
+    }
 
 
 def requests_of_plan(session: Session, plan_key: str) -> Sequence[tuple[DataRequest, str]]:

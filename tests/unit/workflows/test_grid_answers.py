@@ -17,8 +17,9 @@ CELLS = {"S1:2024": "-5", "S1:2025": "0", "S2:2025": "คงเดิม"}
 
 
 @pytest.mark.parametrize(("typed", "stored"), [
-    ("๑,๒๓๔.๕๐", "1234.5"), ("0", "0"), ("(12)", "-12"), ("12.5%", "12.5"), ("1,200 ตัน", "1200"), ("Unchanged", "7"),
-    ("เท่าเดิม", "7"), ("ไม่ได้เก็บข้อมูล", "not_collected"), ("-", "no_data"), ("15/4/2569", "expected 2026-04-15"),
+    ("๑,๒๓๔.๕๐", "1234.5"), ("0", "0"), ("(12)", "-12"), ("12.5%", "12.5"), ("1,200 ตัน", "1200"),
+    ("Unchanged", "7;repeated"), ("เท่าเดิม", "7;repeated"),
+    ("ไม่ได้เก็บข้อมูล", "not_collected"), ("-", "no_data"), ("15/4/2569", "expected 2026-04-15"),
     ("คาดว่าจะมี ๑๕ เม.ย. ๖๙", "expected 2026-04-15"), ("คาดว่าจะได้ภายในเมษายน 2569", "expected 2026-04-30"),
     ("expected on 31 December 2026", "expected 2026-12-31"),
 ])  # fmt: skip
@@ -29,12 +30,21 @@ def test_answers(typed, stored):
 
 
 @pytest.mark.parametrize(("typed", "problem"), [
-    *((text, Problem.UNREADABLE) for text in ("1,5", "9" * 21, "NaN", "#REF!", "5 ล้าน", "10-20", "2570 (ประมาณ)")),
+    *((text, Problem.UNREADABLE) for text in ("1,5", "9" * 21, "NaN", "#REF!", "5 ล้านไร่", "10-20", "2570 (ประมาณ)")),
     ("46500 (p)", Problem.UNREADABLE), ("1.2.70", Problem.UNREADABLE), ("คงเดิม", Problem.NO_LAST_VALUE),
     ("expected on 1 January 2020", Problem.DATE), ("คาดว่าจะมี", Problem.DATE),
 ])  # fmt: skip
 def test_problems(typed, problem):
     assert read_answer(typed, last=None, today=TODAY) is problem
+
+
+@pytest.mark.parametrize(("typed", "unit", "number"), [
+    ("13.2 ล้าน", "คน", "13200000"), ("๑๓.๒ล้านคน", "คน", "13200000"), ("13.2 ล้าน", "ล้านคน", "13.2"),
+    ("5 แสนบาท", "ล้านบาท", "0.5"), ("2 พันล้าน", "ล้านบาท", "2000"), ("2 ล้าน", "1,000 บาท", None), ("2 พัน", "ร้อยละ", None),
+])  # fmt: skip
+def test_multipliers_are_converted_to_the_unit(typed, unit, number):
+    expected = Answer(Decimal(number)) if number else Problem.UNREADABLE
+    assert read_answer(typed, last=None, today=TODAY, unit=unit) == expected
 
 
 def xlsx(sheet):

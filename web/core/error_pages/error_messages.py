@@ -43,6 +43,7 @@ RULES: Final[Mapping[str, LazyString]] = {
         "closed."
     ),
     "data_selection_invalid": _l("A chosen measure or office is no longer available. Check the choice and send again."),
+    "data_answer_unconfirmed": _l("A figure is unusual compared with earlier ones. Check it and confirm it."),
     "data_answer_invalid": _l("A figure cannot be read or is no longer requested. Check the table and send again."),
     "data_grid_unknown": _l(
         "This file lacks the codes or headings of this request. Download the table and copy your figures into it."

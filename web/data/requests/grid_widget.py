@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import zlib
 from collections.abc import Collection, Iterator, Mapping, Sequence
+from contextlib import suppress
 from typing import Final
 
 from flask import request as http
@@ -12,9 +13,10 @@ from flask_babel import lazy_gettext as _l
 from flask_babel import ngettext
 
 from engine import SYSTEM
-from web.core.composition import Reading
+from web.core.composition import Reading, composition
 from web.core.error_pages.field_errors import own_words
 from web.data import words
+from web.data.requests.notes import note_text
 from web.data.requests.tables import tables_of
 from web.task_forms.values import Raw
 from web.task_forms.widgets import WidgetState
@@ -28,15 +30,21 @@ from workflows.data_requests.errors import NotTheGrid
 from workflows.data_requests.grid import load_grid
 from workflows.data_requests.listener import VARIABLE
 from workflows.data_requests.models import DataRequest
-from workflows.data_requests.workbook import Skipped, read_workbook
+from workflows.data_requests.plausibility import unusual_answers
+from workflows.data_requests.workbook import Loaded, Skipped, read_workbook
 from workflows.errors import DomainError
+from workflows.files.errors import FileGone
+from workflows.files.kinds import XLSX
 from workflows.lists.errors import FileUnreadable
 from workflows.lists.sheets import listed
+from workflows.plans.models import ReturnFile
 from workflows.plans.values import mapping, text
 
 PREFIX: Final = f"v:{VARIABLE}:"
 _SHOWN, _REST, _PROVISIONAL = (f"{PREFIX}all:{name}" for name in ("shown", "rest", "provisional"))
 _FILE, _LOAD = "figures_file", "figures_load"
+_ATTACHED: Final = f"{PREFIX}all:attached"  # the hashes of the attachments that have been loaded
+_MAX_ATTACHED_BYTES: Final = 1_000_000  # larger attachments are not opened to look for the grid
 _MAX_NAMED: Final = 5
 _PROBLEMS: Final = {
     Problem.UNREADABLE: _l("Enter a number such as 1,250.5, or one of the answers listed above the table."),
@@ -59,8 +67,8 @@ class GridWidget:
     template = "data/requests/_grid.html"
     makes_optional: Collection[str] = ("summary",)
 
-    def __init__(self, read: Reading, request: DataRequest) -> None:
-        self._read, self._request = read, request
+    def __init__(self, read: Reading, request: DataRequest, attached: Sequence[ReturnFile] = ()) -> None:
+        self._read, self._request, self._attached = read, request, attached
         self._rows = load_grid(read.session, request)
         self.request_id, self.omitted, self.today = request.id, request.omitted, day_of(read.now)
         self.tables = tables_of(self._rows)
@@ -90,15 +98,24 @@ class GridWidget:
         if state.text(_PROVISIONAL):
             yield _("These figures are provisional"), _("Yes")
 
+    def attached_grids(self) -> dict[str, Loaded]:
+        """Return the attachments that are this request's workbook, by their hash."""
+        grids = {}
+        for file in self._attached:
+            if file.media_type == XLSX and file.size <= _MAX_ATTACHED_BYTES:
+                with suppress(DomainError, FileGone), composition().files.open(file.sha256) as stream:
+                    grids[file.sha256] = self._read_file(stream.read())
+        return grids
+
     def submit(self, state: WidgetState, typed: Raw) -> None:
-        """Load the chosen workbook, or else check the answers."""
-        if _LOAD in typed or http.files.get(_FILE) or any(typed.get(_FILE, ())):
-            self._load(state)
+        """Load a chosen or newly attached workbook, or else check the answers."""
+        if self._load(state, typed):
             return
         cells, rest = self._cells(state), state.text(_REST).strip()
         reply = read_reply(self._rows, cells, rest, self.today)
         if reply.problems:
-            state.error = self._mark(state, {key: str(_PROBLEMS[why]) for key, why in reply.problems.items()})
+            state.entries = self._mark_problems(state, reply)
+            state.error = _("Check the marked cells.")
         elif not reply.answers and not "".join(typed.get("v:summary", ())).strip():
             state.error = _("Answer at least one cell. If you have no figures, say when you expect them.")
         elif rest and state.text(_SHOWN) not in {"", self.fingerprint}:
@@ -108,69 +125,91 @@ class GridWidget:
             provisional = bool(state.text(_PROVISIONAL))
             state.value = {"cells": cells, "rest": rest, "provisional": provisional, "confirmed": True}
             try:
-                state.question = " ".join(self._questions(state, reply))
+                state.entries = list(self._questions(state, reply))
+                state.question = _("Check the marked cells.") if state.notes else "".join(dict(state.entries).values())
             except DomainError as refused:
                 state.error = own_words(refused)
 
     def _cells(self, state: WidgetState) -> dict[str, str]:
         return {key: said for key in self._labels if (said := state.text(PREFIX + key).strip())}
 
-    def _questions(self, state: WidgetState, reply: Reply) -> Iterator[str]:
-        read, observations = self._read, observations_of(self._rows, reply)
+    def _questions(self, state: WidgetState, reply: Reply) -> Iterator[tuple[str, str]]:
+        read, observations = self._read, observations_of(self._rows, reply, self._request.office)
         changes = recording.preview(
             read.session, self._request.catalogue, observations.values(), Origin(Channel.REQUEST), actor=SYSTEM,
             now=read.now,
         )  # fmt: skip
-        jumps = {
-            key: _(
-                "%(number)s differs more than tenfold from %(last)s. Is the unit right?",
-                number=words.number_text(change.observation.number),
-                last=words.number_text(change.jump_from),
-            )
-            for key, change in zip(observations, changes.items, strict=True)
-            if change.jump_from is not None
-        }
-        if jumps:
-            yield self._mark(state, jumps)
-        if empty := len(self._labels) - len(reply.answers):
-            yield ngettext(
+        unusual = unusual_answers(read.session, self._rows, reply, changes)
+        yield from self._mark(
+            state,
+            {
+                key: f"{words.number_text(reply.answers[key].number)} · {note_text(note)}"
+                for key, note in unusual.items()
+            },
+        )
+        if empty := [key for key in self._labels if key not in reply.answers]:
+            message = ngettext(
                 "%(num)d cell is empty and will be reported as missing.",
                 "%(num)d cells are empty and will be reported as missing.",
-                empty,
+                len(empty),
             )
+            yield f"cell-{empty[0]}", message
 
-    def _mark(self, state: WidgetState, notes: Mapping[str, str]) -> str:
-        """Put notes at their cells, and return a summary that names the first few."""
+    def _mark(self, state: WidgetState, notes: Mapping[str, str]) -> list[tuple[str, str]]:
+        """Put notes at their cells, and return the entries for the error summary."""
         state.notes = {PREFIX + key: note for key, note in notes.items()}
-        named = [f"{self._labels[key]}: {note}" for key, note in list(notes.items())[:_MAX_NAMED]]
-        if more := len(notes) - len(named):
-            named.append(ngettext("%(num)d more cell is marked.", "%(num)d more cells are marked.", more))
-        return " ".join(named)
+        return [(f"cell-{key}", f"{self._labels[key]}: {note}") for key, note in notes.items()]
 
-    def _load(self, state: WidgetState) -> None:
+    def _mark_problems(self, state: WidgetState, reply: Reply) -> list[tuple[str, str]]:
+        """Mark the cells that cannot be read. A mistake in the answer for all empty cells is listed once."""
+        cells, label = self._cells(state), _("Answer for all empty cells")
+        notes = {key: str(_PROBLEMS[why]) for key, why in reply.problems.items()}
+        entries = zip(notes, self._mark(state, notes), strict=True)
+        return list(
+            dict(one if key in cells else ("figures-rest", f"{label}: {notes[key]}") for key, one in entries).items()
+        )
+
+    def _load(self, state: WidgetState, typed: Raw) -> bool:
+        """Fill the inputs from a file, and tell whether the submission ends with that."""
+        file, is_asked = http.files.get(_FILE), _LOAD in typed or any(typed.get(_FILE, ()))
+        grids = self.attached_grids() if state.inputs else {}
+        new = [loaded for sha256, loaded in grids.items() if sha256 not in state.text(_ATTACHED)]
+        if not (file or is_asked or new):
+            return False
         state.notice = _("No figures were loaded. Your input is still below.")
-        state.remarks = self._fill(state)
+        if file:
+            try:
+                state.remarks = self._fill(state, [self._read_file(file.read())], {})
+            except FileUnreadable as error:
+                state.remarks = [" ".join(refusal_words(error, file.filename or ""))]
+            except NotTheGrid as error:
+                state.remarks = [own_words(error)]
+        elif new:
+            # Without JavaScript, this happens only on sending, when the typed cells may be newer than the file.
+            state.remarks = self._fill(state, new, {} if is_asked else self._cells(state))
+            state.inputs[_ATTACHED] = [" ".join(grids)]
+        else:
+            state.notice = _("No new file was chosen. Your input is still below.")
+        return True
 
-    def _fill(self, state: WidgetState) -> Sequence[str]:
-        """Copy the answers of the uploaded file into the inputs, and return what could not be copied."""
-        if not (file := http.files.get(_FILE)):
-            return [_("Choose the file, then press “Load the file”.")]
+    def _read_file(self, content: bytes) -> Loaded:
         names = {row.code: name for table in self.tables for row, name in table.lines}
-        try:
-            loaded = read_workbook(file.read(), self._labels, names)
-        except FileUnreadable as error:
-            return [" ".join(refusal_words(error, file.filename or ""))]
-        except NotTheGrid as error:
-            return [own_words(error)]
-        remarks = [f"{_SKIPPED[why]}: {listed(places)}" for why, places in loaded.skipped.items()]
-        if not loaded.cells:
+        return read_workbook(content, self._labels, names)
+
+    def _fill(self, state: WidgetState, files: Sequence[Loaded], kept: Collection[str]) -> Sequence[str]:
+        """Copy the answers of files into the inputs, except the `kept` cells, and return what needs attention."""
+        remarks = [f"{_SKIPPED[why]}: {listed(places)}" for one in files for why, places in one.skipped.items()]
+        if not any(one.cells for one in files):
             return remarks or [_("The answer columns of this file are empty. Save the file and choose it again.")]
-        state.inputs |= {PREFIX + key: [said] for key, said in loaded.cells.items()}
+        cells = {PREFIX + key: [said] for one in files for key, said in one.cells.items() if key not in kept}
+        state.inputs |= cells
         state.notice = ngettext(
             "%(num)d cell was filled in from the file. Check it, then send the form.",
             "%(num)d cells were filled in from the file. Check them, then send the form.",
-            len(loaded.cells),
+            len(cells),
         )
-        if problems := read_reply(self._rows, self._cells(state), "", self.today).problems:
-            remarks.append(self._mark(state, {key: str(_PROBLEMS[why]) for key, why in problems.items()}))
+        problems = self._mark_problems(state, read_reply(self._rows, self._cells(state), "", self.today))
+        remarks += [message for _id, message in problems[:_MAX_NAMED]]
+        if more := len(problems[_MAX_NAMED:]):
+            remarks.append(ngettext("%(num)d more cell is marked.", "%(num)d more cells are marked.", more))
         return remarks

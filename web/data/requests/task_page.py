@@ -18,6 +18,7 @@ from workflows.data_requests.listener import PLANNING
 from workflows.data_requests.queries import request_of_task, requests_of_plan
 from workflows.matters import read_key
 from workflows.plans.editions.documents import find_document
+from workflows.plans.return_files import files_of, return_of
 
 _USE_ANSWERS: Final = {("provincial-plan", "close_collection"), ("provincial-plan", "analysis")}
 
@@ -25,7 +26,7 @@ _USE_ANSWERS: Final = {("provincial-plan", "close_collection"), ("provincial-pla
 def install_panels(panels: Panels) -> None:
     """Register the two widgets and the summary of the answers."""
     panels.add_widget("measure_choice", _choice)
-    panels.add_widget("data_grid", _grid)
+    panels.add_widget("data_grid", grid_of)
     panels.contribute(_summary, order=10)
     panels.add_subjects(_subjects)
 
@@ -41,12 +42,15 @@ def _choice(read: Reading, task: Task) -> ChoiceWidget | None:
     return ChoiceWidget(read, document.unit) if document and current_access().may_read(document.unit) else None
 
 
-def _grid(read: Reading, task: Task) -> GridWidget | None:
+def grid_of(read: Reading, task: Task) -> GridWidget | None:
+    """Return the grid of a task. Only the asked office gets its attachments, which are private until sent."""
     request, user = request_of_task(read.session, task.id), present_user()
     if request is None:
         return None
-    may_see = current_access().may_read(request.catalogue) or task.is_offered_to(user.person_id, user.actor.groups)
-    return GridWidget(read, request) if may_see else None
+    if task.is_offered_to(user.person_id, user.actor.groups):
+        owed = return_of(read.session, task)
+        return GridWidget(read, request, files_of(read.session, owed) if owed else ())
+    return GridWidget(read, request) if current_access().may_read(request.catalogue) else None
 
 
 def _summary(read: Reading, task: Task) -> Contribution | None:

@@ -5,18 +5,26 @@ from __future__ import annotations
 from flask import Blueprint, Response, abort, g, render_template
 from flask_babel import gettext as _
 
+from engine import Task
 from web.core.composition import Reading, present_user, reading, reading_at_hand
 from web.core.http.downloads import download
 from web.core.pagination import cursor_page, int_cursor
 from web.core.route_guards import requires_role, signed_in
 from web.core.visibility import opens_task
-from web.data import words
 from web.data.catalogues import READER_ROLES, current_access, current_catalogue
+from web.data.requests.notes import note_text
 from web.data.requests.tables import sheets_of, tables_of
+from web.data.requests.task_page import grid_of
 from workflows.data_requests.answers import Answer
 from workflows.data_requests.grid import load_grid
 from workflows.data_requests.models import DataRequest
-from workflows.data_requests.queries import PAGE_SIZE, readable_request, recent_requests, requests_of_plan
+from workflows.data_requests.queries import (
+    PAGE_SIZE,
+    disputed_numbers,
+    readable_request,
+    recent_requests,
+    requests_of_plan,
+)
 from workflows.files.kinds import XLSX
 from workflows.organization.units import get_unit
 from workflows.spreadsheets import as_workbook
@@ -47,7 +55,10 @@ def show(request_id: int) -> str:
             asked=asked,
             office=get_unit(read.session, asked.office).name_th,
             tables=tables_of(load_grid(read.session, asked)),
-            answers={key: words.value_text(*Answer.stored(text)) for key, text in asked.answers.items()},
+            answers={key: Answer.stored(text) for key, text in asked.answers.items()},
+            disputed=disputed_numbers(read.session, asked),
+            note_text=note_text,
+            may_edit=current_access().may_edit,
             may_record=is_open and asked.plan_key and current_access().may_manage(asked.catalogue),
             opens_task=is_open and opens_task(read, present_user(), asked.task_id or ""),
         )
@@ -76,6 +87,14 @@ def answered_request(plan_key: str, office: str) -> dict[str, int] | None:
                 if one.answered_at and current_access().may_read(one.catalogue)
             }
     return by_plan[plan_key].get(office)
+
+
+@blueprint.app_template_global()
+def attached_grids(task: Task) -> list[str]:
+    """Return the hashes of a task's attachments that are the workbook of its request."""
+    with reading_at_hand() as read:
+        grid = grid_of(read, task)
+        return list(grid.attached_grids()) if grid else []
 
 
 def _visible(read: Reading, request_id: int) -> DataRequest:

@@ -115,6 +115,12 @@ def _satang(value: Value, scale: int) -> Decimal | None:
     return number * scale * SATANG
 
 
+def split_multiplier(unit: str) -> tuple[int, str]:
+    """Return the multiplier with which a unit begins, and the rest: 1,000,000 and `คน` for `ล้านคน`."""
+    found = re.match(rf"(?:(?:{'|'.join(_TIMES)})(?!ละ|ธ) ?)+", unit)
+    return (_times(found[0]), unit[found.end() :]) if found else (1, unit)
+
+
 def says_times(text: str) -> bool:
     """Tell whether a text has a word that multiplies: `1.5 แสน`, `ล้านคน`."""
     return _times(text) > 1

@@ -33,6 +33,13 @@ export function startFigureGrids() {
   document.addEventListener("change", ({ target }) => {
     if (target.name === "figures_file" && target.files.length > 0) target.form.requestSubmit(target.form.elements.figures_load);
   });
+
+  // A workbook that was attached to the task fills the grid too.
+  document.addEventListener("htmx:afterSettle", ({ target }) => {
+    const hashes = target.querySelector?.("[data-attached-grids]")?.dataset.attachedGrids.split(" ") ?? [];
+    const loaded = document.querySelector("[name='v:figures:all:attached']");
+    if (loaded && hashes.some((hash) => !loaded.value.includes(hash))) loaded.form.requestSubmit(loaded.form.elements.figures_load);
+  });
 }
 
 function neighbour({ key, shiftKey, target }) {
