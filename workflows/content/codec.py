@@ -17,6 +17,7 @@ import orjson
 from workflows.content.citations import reconciled
 from workflows.content.errors import ContentRefused
 from workflows.content.kinds import Body, Indicator, Section
+from workflows.richtext.blocks import Block, Cell
 
 T = TypeVar("T")
 B = TypeVar("B", bound=Body)
@@ -61,7 +62,7 @@ def plain(value: Any) -> Any:
     if not is_dataclass(value):
         return value
     kind: Any = type(value)
-    return {name: plain(one) for name, usual in _usual(kind) if (one := getattr(value, name)) or one != usual}
+    return {name: plain(one) for name, usual in _usual(kind) if (one := getattr(value, name)) != usual}
 
 
 def read(kind: type[T], value: object) -> T:
@@ -108,7 +109,12 @@ def clean(text: str) -> str:
 
 @cache
 def _usual(kind: Any) -> list[tuple[str, object]]:
-    return [(field.name, field.default) for field in fields(kind)]
+    """Return the value of each field that is left out: an empty default, or any default that schema 2 added."""
+    is_rich = kind.__module__ == Block.__module__
+    return [
+        (field.name, field.default if not field.default or (is_rich and field.name != "kind") else MISSING)
+        for field in fields(kind)
+    ]
 
 
 @cache
@@ -131,7 +137,8 @@ def _reader(hint: Any) -> _Reader:
 
 def _record(kind: Any) -> _Reader:
     hints = get_type_hints(kind, include_extras=True)
-    readers = {field.name: _reader(hints[field.name]) for field in fields(kind)}
+    nested = {"blocks": partial(_several, _cell_block)} if kind is Cell else {}
+    readers = {field.name: nested.get(field.name) or _reader(hints[field.name]) for field in fields(kind)}
     needed = {field.name for field in fields(kind) if field.default is MISSING}
     known = frozenset(readers)
 
@@ -150,6 +157,12 @@ def _record(kind: Any) -> _Reader:
         return kind(**found)
 
     return record
+
+
+def _cell_block(value: object) -> object:
+    if isinstance(value, dict) and value.get("table") is not None:
+        raise _Unfit("text or an image", "a table in a table")
+    return _reader(Block)(value)
 
 
 def _several(each: _Reader, value: object) -> tuple[object, ...]:

@@ -30,6 +30,7 @@ from workflows.content.values import (
     YearValue,
 )
 from workflows.lists.values.areas import full_name
+from workflows.richtext.walk import has_content
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -70,8 +71,8 @@ class Section(Body):
 
     @property
     def is_written(self) -> bool:
-        """Whether it has any text below its title."""
-        return any(run.text.strip() for block in self.blocks for run in block.runs)
+        """Whether it has any content below its title."""
+        return any(map(has_content, self.blocks))
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

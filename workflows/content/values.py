@@ -11,6 +11,10 @@ from decimal import Decimal
 from enum import StrEnum
 from typing import Annotated, Final
 
+from workflows.richtext.blocks import Block as Block  # noqa: PLC0414 - re-exported
+from workflows.richtext.blocks import BlockKind as BlockKind  # noqa: PLC0414 - re-exported
+from workflows.richtext.blocks import Run as Run  # noqa: PLC0414 - re-exported
+
 YEARS: Final = range(1900, 2200)
 AMOUNTS: Final = range(10**15)
 """A spreadsheet keeps 15 digits."""
@@ -32,15 +36,6 @@ class Kind(StrEnum):
     PROJECT_SET = "project_set"
     PROJECT = "project"
     ACTIVITY = "activity"
-
-
-class BlockKind(StrEnum):
-    """What a block of text is."""
-
-    PARAGRAPH = "paragraph"
-    HEADING = "heading"
-    BULLET = "bullet"
-    NUMBERED = "numbered"
 
 
 class Horizon(StrEnum):
@@ -90,24 +85,6 @@ class Likeness(StrEnum):
     SERIES = "series"  # stretches of the same works, for one set
     NEIGHBOURS = "neighbours"
     DIFFERENT = "different"
-
-
-@dataclass(frozen=True, slots=True, kw_only=True)
-class Run:
-    """Text that looks the same throughout."""
-
-    text: str = ""
-    bold: bool = False
-    italic: bool = False
-
-
-@dataclass(frozen=True, slots=True, kw_only=True)
-class Block:
-    """A paragraph; its `id` stays while its text changes, and no other of its section has it."""
-
-    id: str
-    kind: BlockKind = BlockKind.PARAGRAPH
-    runs: tuple[Run, ...] = ()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

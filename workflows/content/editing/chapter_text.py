@@ -80,9 +80,11 @@ _compared: Final = lru_cache(maxsize=1)(redline)  # a page shows both sides of o
 
 
 def _joined(runs: Iterable[Run]) -> Iterator[Run]:
-    for (bold, italic), same in groupby((one for one in runs if one.text), lambda one: (one.bold, one.italic)):
-        if text := mended("".join(one.text for one in same)):
-            yield Run(text=text, bold=bold, italic=italic)
+    for look, same in groupby((one for one in runs if one.text or one.footnote), lambda one: replace(one, text="")):
+        if look.footnote:
+            yield from same
+        elif text := mended("".join(one.text for one in same)):
+            yield replace(look, text=text)
 
 
 def _line(block: Block) -> str:
