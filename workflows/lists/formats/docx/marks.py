@@ -12,9 +12,9 @@ DEEPEST_CHAPTER: Final = 3
 """The book gives deeper chapters, and all headings within a chapter, the next level."""
 PART: Final = "P"
 """Of a heading whose part is printed from the plan's data."""
-_LINE, _CHAPTER = "L", "C"
+_LINE, _CHAPTER, _LIVE = "L", "C", "G"
 _DIGITS: Final = 10  # three of them fit into the 40 signs of a name
-_NAME: Final = re.compile(rf"_({PART}|{_LINE}[0-9a-f]{{{_DIGITS}}}|{_CHAPTER}[0-9a-f]{{{3 * _DIGITS}}})_\d+")
+_NAME: Final = re.compile(rf"_({PART}|[{_LINE}{_LIVE}][0-9a-f]{{{_DIGITS}}}|{_CHAPTER}[0-9a-f]{{{3 * _DIGITS}}})_\d+")
 
 
 class Printed(NamedTuple):
@@ -38,6 +38,16 @@ def digest(text: str) -> str:
 def of_line(text: str) -> str:
     """Return the mark of a line that the layout adds; it holds only while the line says the same."""
     return _LINE + digest(tidy(text))
+
+
+def of_live(block_id: str) -> str:
+    """Return the mark of the bookmark that spans everything printed for a live block."""
+    return _LIVE + digest(block_id)
+
+
+def is_live(mark: str) -> bool:
+    """Tell whether a mark belongs to a live block."""
+    return mark.startswith(_LIVE)
 
 
 def printed_as(mark: str) -> Printed | None:
