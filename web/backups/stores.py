@@ -121,6 +121,7 @@ def named_files(connection: Connection) -> frozenset[str]:
     asked = {
         "plan_file": "SELECT DISTINCT sha256 FROM plan_file WHERE role <> 'content'",  # that is in the database
         "plan_return_file": "SELECT DISTINCT sha256 FROM plan_return_file",
+        "content_image": "SELECT DISTINCT sha256 FROM content_image",
         "approval_file": "SELECT DISTINCT sha256 FROM approval_file",
     }
     return frozenset(

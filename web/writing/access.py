@@ -39,6 +39,8 @@ _OF_READERS: Final = tuple(
 )
 """Of what the readers of a working copy do to something in it that is not there."""
 
+_UNKNOWN_IMAGE: Final = tuple(line(one.thing, NOBODY, Answer.UNKNOWN) for one in WORKING_COPY_LINES)
+
 ROUTES: Final = under(
     "plans",
     Route("GET", "writing.index", _l("The workspace in which a plan is written"), WORKING_COPY_LINES),
@@ -52,6 +54,8 @@ ROUTES: Final = under(
     Route("POST", "writing.undo", _l("Undo my changes"), _written()),
     Route("POST", "writing.copy_project", _l("Copy a project of a province"), _written(Answer.UNKNOWN)),
     Route("POST", "writing.save", _l("Save a part of a plan"), _written(Answer.CONFLICT)),
+    Route("POST", "writing.upload_image", _l("Upload an image for a chapter"), _written(Answer.CHECKED)),
+    Route("GET", "writing.image", _l("An image in a chapter"), _UNKNOWN_IMAGE),
     Route("POST", "writing.begin", _l("Start a plan with chapters, or with last year's"), _written()),
     Route("POST", "writing.add", _l("Add a part to a plan"), _written()),
     Route("GET", "writing.baseline_form", _l("Choose from the data catalogue"), WORKING_COPY_LINES),

@@ -10,7 +10,8 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.content.errors import ContentBegun
-from workflows.content.kinds import Activity, Body, Indicator, Project
+from workflows.content.image_uses import inherit_uses
+from workflows.content.kinds import Activity, Body, Indicator, Project, Section
 from workflows.content.models import ContentObject
 from workflows.content.queries import edition_content
 from workflows.content.results import add_results
@@ -21,6 +22,7 @@ from workflows.content.working_copy import WorkingCopy, new_uid, writing
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.handover.file_copies import announced_last
 from workflows.plans.models import Document
+from workflows.richtext.walk import images
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -54,6 +56,10 @@ def carry_over(uow: UnitOfWork, plan_key: str) -> int:
             raise PlanNotFound(f"Expected an announced plan before {plan_key}, but there is none.", plan=plan_key)
         source = edition_content(uow, uow.session.get_one(Document, last.document_id).plan_key, last.number).content
         later = copy.frame.first_year - source.frame.first_year
+        for chapter in source.every(Section):
+            inherit_uses(
+                uow.session, copy.document.id, chapter.uid, {one.sha256 for one in images(chapter.body.blocks)}
+            )
         for item in source.items.values():
             body = replace(item.body, answers=tuple(one for one in item.body.answers if one.likeness))
             copy.add(replace(item, body=moved(body, later) if later else body, unseen=True))

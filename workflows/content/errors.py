@@ -42,6 +42,12 @@ class ContentBegun(DomainError):
     code = "content_begun"
 
 
+class ImageUnavailable(DomainError):
+    """Expected an image that is stored with this plan, but it is not; remove it and insert it from its file."""
+
+    code = "image_unavailable"
+
+
 class SealBroken(DomainError):
     """Expected the content that was sealed, but it is gone or another; restore the database from a backup."""
 

@@ -73,6 +73,18 @@ class ContentFile(Base):
     body: Mapped[Txt]
 
 
+class ContentImage(Base):
+    """An image of the file store that a position has uploaded to a plan, or that a chapter holds or once held."""
+
+    __tablename__ = "content_image"
+
+    document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"), primary_key=True)
+    sha256: Mapped[Txt] = mapped_column(primary_key=True, index=True)
+    holder: Mapped[Txt] = mapped_column(primary_key=True)  # the uploader's position, or the chapter's uid
+    size: Mapped[int] = mapped_column(default=0)  # bytes of an upload
+    uploaded_at: Mapped[Moment | None] = mapped_column(index=True)  # an upload expires; a chapter's row has no date
+
+
 class FindingRule(Base, FromRequest):
     """One setting for one kind of finding at one step; append-only by trigger, the latest counts."""
 
@@ -157,6 +169,7 @@ class ContentComment(Base):
     id: Mapped[Key]
     document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"))
     uid: Mapped[Txt]
+    anchor: Mapped[Txt] = mapped_column(default="", server_default="")  # a block's id or a cell's key in a chapter
     quote: Mapped[Txt]
     text: Mapped[Txt]
     owner: Mapped[Txt]

@@ -16,6 +16,7 @@ from sqlalchemy.orm import make_transient_to_detached
 from engine import Actor, NotAuthorized
 from workflows.content.codec import checked, dumps, plain
 from workflows.content.errors import ContentMisplaced, ContentRefused, ContentTooLarge, PartHandedIn
+from workflows.content.image_uses import hashes_in, record_uses
 from workflows.content.kinds import BODIES, Body
 from workflows.content.leaving import Leaving
 from workflows.content.matching import key_of
@@ -180,6 +181,7 @@ class WorkingCopy:
             derived_from=dumps(plain(item.derived_from)) if item.derived_from else None,
         )  # fmt: skip
         self._ensure_place(row, item.parent, before)
+        self._record_images(row, hashes_in(row.body))
         self._place(row, item.parent, before)
         self._rows[row.uid] = row
         self._uow.session.add(row)
@@ -195,6 +197,7 @@ class WorkingCopy:
         written = dumps(plain(checked(body)))
         if written == row.body:
             return
+        self._record_images(row, hashes_in(written) - hashes_in(row.body))
         old, new = orjson.loads(row.body), orjson.loads(written)
         row = self._to_write(row)
         row.body, row.revision, row.unseen = written, row.revision + 1, not seen
@@ -251,6 +254,13 @@ class WorkingCopy:
         name_in_draft(session, draft, written, actor=actor, now=now)
         self._cuts.tell(self._uow, self.document.id, self.frame, self._rows)
         self.leaving.tell(self._uow, self.document, self._rows)
+
+    def _record_images(self, row: ContentObject, hashes: frozenset[str]) -> None:
+        def is_own(holder: str) -> bool:
+            return self.share is None or holder == self._uow.actor.capacity or self.reaches(holder)
+
+        if hashes:
+            record_uses(self._uow.session, self.document.id, row.uid, hashes, is_own)
 
     def _match_named(self) -> None:
         """Let typed links lead to what was just given their very name; for an office, those of its own projects."""

@@ -11,6 +11,12 @@ class FileRefused(DomainError):
     code = "file_refused"
 
 
+class ImageRefused(DomainError):
+    """Expected an image within the limits, but got something else; the fact `reason` says what."""
+
+    code = "image_refused"
+
+
 class ScannerUnavailable(DomainError):
     """Expected the virus scanner to answer, but it does not; nothing was accepted."""
 

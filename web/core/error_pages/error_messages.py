@@ -169,6 +169,8 @@ RULES: Final[Mapping[str, LazyString]] = {
     "tree_refused": _l("This file is not a valid code hierarchy. Correct it, and import it again."),
     "nothing_to_pin": _l("Remarks are pinned only while a national body decides on a plan with content."),
     "too_many_pins": _l("This edition has too many remarks. Combine some of them."),
+    "image_refused": _l("This image cannot be used. Save it as a smaller PNG or JPEG file and insert it again."),
+    "image_unavailable": _l("An image is not stored with this plan. Remove it, and insert it again from its file."),
     "seal_broken": _l("This content is no longer the one that was submitted. Ask the operator to restore a backup."),
     "plan_closed": _l("The work on this plan has ended, so nothing in it can be changed."),
     "not_correctable": _l("Someone has already acted on or corrected this decision. Check the current status."),

@@ -51,7 +51,7 @@ TABLES: Final = (
     table(
         "content_comment",
         Way.REPLACED,
-        "plain:uid,owner_position,asked_as text:quote,text,answer person:owner,asked_by,settled_by",
+        "plain:uid,anchor,owner_position,asked_as text:quote,text,answer person:owner,asked_by,settled_by",
         ("comments on a working copy", OFFICE, "the unit that makes the plan; an office its own", ARCHIVED),
     ),
     table(

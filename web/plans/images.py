@@ -1,0 +1,44 @@
+"""Sends the images of chapters: one at a time, or in an archive with their content file."""
+
+from __future__ import annotations
+
+import tempfile
+import zipfile
+from contextlib import ExitStack
+
+from flask import Response, request
+
+from web.core.composition import composition
+from web.core.http.downloads import download
+from workflows.content.image_uses import hashes_in
+from workflows.content.images import image_bytes
+from workflows.files.kinds import KIND_OF_TYPE
+from workflows.files.reencoding import media_type_of
+
+
+def send_image(sha256: str, cache_control: str) -> Response:
+    """Return an image to somebody who may see it; raises SealBroken if it is damaged."""
+    data = image_bytes(composition().files, sha256)
+    response = download(data, _name(sha256, data), media_type_of(data), inline=True)
+    response.headers["Cache-Control"] = cache_control
+    response.set_etag(sha256)
+    response.make_conditional(request)
+    return response
+
+
+def send_archive(content: bytes, name: str) -> Response:
+    """Return a content file and its images, named by their hashes, as a ZIP file; raises as `send_image` does."""
+    with ExitStack() as cleanup:
+        file = cleanup.enter_context(tempfile.TemporaryFile())
+        with zipfile.ZipFile(file, "w") as archive:
+            archive.writestr("content.json", content, zipfile.ZIP_DEFLATED)
+            for sha256 in sorted(hashes_in(content.decode())):
+                data = image_bytes(composition().files, sha256)
+                archive.writestr(f"images/{_name(sha256, data)}", data)
+        file.seek(0)
+        cleanup.pop_all()  # the response closes the file
+    return download(file, name, "application/zip")
+
+
+def _name(sha256: str, data: bytes) -> str:
+    return sha256 + KIND_OF_TYPE[media_type_of(data)].ending
