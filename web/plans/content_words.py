@@ -27,6 +27,7 @@ from workflows.content.values import Block, Direction, Horizon, NeedSource, Part
 from workflows.lists.values.areas import full_name
 from workflows.plans.schedule.cycles import find_cycle
 from workflows.references.shipped import shipped_trees
+from workflows.richtext.lines import describe
 
 _Fact = tuple[str | LazyString, str]
 
@@ -65,6 +66,7 @@ class Told:
     parts: Sequence[Told]  # of a project
     unit: str = ""  # of the plan
     indicator: Indicator | None = None
+    book: Content | None = None  # through which a chapter's tables and figures are numbered
 
 
 def only_typed(name: str) -> str:
@@ -121,6 +123,7 @@ def told(content: Content, item: Item[Body], *, with_parts: bool = True) -> Told
         blocks=body.blocks if isinstance(body, Section) else (),
         parts=[told(content, one) for one in parts],
         unit=content.frame.unit,
+        book=content,
         indicator=body if isinstance(body, Indicator) else None,
     )
 
@@ -133,7 +136,7 @@ def said_by(content: Content, body: Body) -> list[str]:
         facts += [(f"{title} {year_words(year)}", figure) for year, (_value, figure) in years.items()]
     facts += [(_("dismissed"), one.reason or "✓") for one in body.answers]
     blocks = body.blocks if isinstance(body, Section) else ()
-    return [*(f"{title}: {text}" for title, text in facts if text), *("".join(r.text for r in b.runs) for b in blocks)]
+    return [*(f"{title}: {text}" for title, text in facts if text), *(line for b in blocks for line in describe(b))]
 
 
 def _own(body: Body) -> Iterator[_Fact]:

@@ -15,11 +15,13 @@ from werkzeug.wrappers import Response
 from web.core.composition import Reading, directory, reading, transact
 from web.core.pagination import CursorPage, int_cursor
 from web.core.route_guards import signed_in
+from web.plans.block_words import titled_differences
 from web.plans.content_words import name_of, said_by
 from web.plans.workspace import content_address, workspace, written_plan
 from web.text.content import KINDS
 from web.writing.presence import office_share
 from web.writing.views import blueprint, id_asked, plan_of
+from workflows.content.codec import read as read_value
 from workflows.content.history import undo as undoing
 from workflows.content.history.change_units import body_of
 from workflows.content.history.own_changes import Touched, own_steps
@@ -27,6 +29,7 @@ from workflows.content.rows import item_in
 from workflows.content.tree import Content
 from workflows.content.values import Kind
 from workflows.content.working_copy import writable_share
+from workflows.richtext.blocks import Block
 
 _LONGEST_SHOWN: Final = 3_000
 
@@ -107,7 +110,19 @@ def _told(whole: Content, seen: Content, touched: Touched) -> Told:
 
 
 def _both(content: Content, kind: Kind, one: Mapping[str, Any], other: Mapping[str, Any]) -> tuple[str, str]:
-    """Return what two sets of pieces say, without the lines that they share."""
+    """Return what two sets of pieces say, without the lines and table cells that they share."""
+    tables = [
+        key
+        for key in one
+        if key.startswith("blocks/") and all("table" in (side.get(key) or ()) for side in (one, other))
+    ]
+    cells = list(titled_differences(*([read_value(Block, side[key]) for key in tables] for side in (one, other))))
+    if cells:
+        one, other = ({key: side[key] for key in side if key not in tables} for side in (one, other))
     first, second = (said_by(content, body_of(kind, side)) if side else [] for side in (one, other))
-    own, others = ([line for line in side if line not in rest] for side, rest in ((first, second), (second, first)))
+    own, others = (
+        [line for line in side if line not in rest] for side, rest in ((first, {*second}), (second, {*first}))
+    )
+    own += [f"{title}: {cell.old}" for title, cell in cells if cell.old]
+    others += [f"{title}: {cell.new}" for title, cell in cells if cell.new]
     return "\n".join(own)[:_LONGEST_SHOWN], "\n".join(others)[:_LONGEST_SHOWN]

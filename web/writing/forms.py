@@ -16,6 +16,7 @@ from workflows.content.kinds import BODIES, Body, Indicator, Section
 from workflows.content.merging import Clash
 from workflows.content.tree import Content, Item
 from workflows.content.values import Block, Link
+from workflows.richtext.lines import as_lines
 
 _YEARS_BEFORE: Final = 5
 
@@ -48,7 +49,7 @@ class PartForm:
     @property
     def lines(self) -> str:
         """The same in a plain field."""
-        return chapter_text.as_lines(self.blocks)
+        return as_lines(self.blocks)
 
     def years(self, row: str) -> list[tuple[str, int]]:
         """Return the fields of targets or of actual values, each with its year."""

@@ -170,7 +170,7 @@ def gone(cycle: str, unit: str, sent: merging_save.Sent, *, is_script: bool) -> 
     """Answer that the object was removed, with all that was typed into it."""
     told = _("Somebody has removed this part. What you typed is below: copy it into another part.")
     texts = (
-        chapter_text.as_lines(chapter_text.from_json(text)) if key == form_fields.BLOCKS else text
+        chapter_text.as_text(tuple(chapter_text.from_json(text))) if key == form_fields.BLOCKS else text
         for key, text in sent.values.items()
     )
     typed = "\n".join(filter(None, texts))

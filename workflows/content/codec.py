@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import datetime as dt
 import re
-from collections.abc import Callable, Mapping
-from dataclasses import MISSING, fields, is_dataclass
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import MISSING, fields, is_dataclass, replace
 from decimal import Decimal
 from enum import StrEnum
 from functools import cache, partial
@@ -14,10 +14,13 @@ from typing import Annotated, Any, Final, TypeVar, Union, cast, get_args, get_or
 
 import orjson
 
+from engine import Cache
 from workflows.content.citations import reconciled
-from workflows.content.errors import ContentRefused
+from workflows.content.errors import ChapterTooLarge, ContentRefused
 from workflows.content.kinds import Body, Indicator, Section
-from workflows.richtext.blocks import Block, Cell
+from workflows.richtext.blocks import Block, Cell, Row
+from workflows.richtext.validation import InvalidBlocks, TooManyCells, validate
+from workflows.richtext.walk import once_per_row
 
 T = TypeVar("T")
 B = TypeVar("B", bound=Body)
@@ -27,8 +30,10 @@ _NO_TEXT: Final = re.compile("[\x00-\x08\x0e-\x1f\ud800-\udfff\ufffe\uffff]")
 _LINE_END: Final = re.compile("\r\n?|[\x0b\x0c]")
 _MOST_DIGITS: Final = 28
 _WHOLE: Final = range(-(2**31), 2**31)
-_LARGEST: Final = 2_000_000
+MAX_BYTES: Final = 2_000_000
 """Bytes of one object."""
+_rows: Final = Cache[bytes, tuple[Row, int]](2 * MAX_BYTES, weigh=lambda one: max(one[1], 200))
+"""Table rows by their JSON, with its length. A save reads three versions of a table that share most rows."""
 
 
 class _Unfit(Exception):
@@ -59,8 +64,24 @@ def plain(value: Any) -> Any:
         return f"{value.normalize() + 0:f}" if is_figure(value) else str(value)
     if isinstance(value, dt.date):
         return value.isoformat()
-    if not is_dataclass(value):
-        return value
+    if type(value) is Row and (written := _row_json(value)):
+        return orjson.loads(written)
+    return _plain_fields(value) if is_dataclass(value) else value
+
+
+@once_per_row
+def _row_json(row: Row) -> bytes:
+    return _encoded_or_empty(_plain_fields(row))
+
+
+def _encoded_or_empty(value: object) -> bytes:
+    try:
+        return encoded(value)
+    except orjson.JSONEncodeError:  # such as a lone surrogate, which reading removes
+        return b""
+
+
+def _plain_fields(value: object) -> dict[str, Any]:
     kind: Any = type(value)
     return {name: plain(one) for name, usual in _usual(kind) if (one := getattr(value, name)) != usual}
 
@@ -81,7 +102,7 @@ def checked(body: B) -> B:
     """Return what an object says as it is kept: without control characters or false citations, its years in order.
 
     Raises:
-        ContentRefused: A field is of another type, a year or a paragraph's id stands twice, or it is too large.
+        ContentRefused: A field is of another type, a year stands twice, a block is invalid, or it is too large.
     """
     said = plain(body)
     if isinstance(body, Indicator) and isinstance(said.get("values"), list):
@@ -90,11 +111,35 @@ def checked(body: B) -> B:
     kept = read(type(body), said)
     if isinstance(kept, Indicator) and len({one.year for one in kept.values}) < len(kept.values):
         raise _refused("values", "each year once", "one twice")
-    if isinstance(kept, Section) and len({one.id for one in kept.blocks}) < len(kept.blocks):
-        raise _refused("blocks", "each id once", "one twice")
-    if len(encoded(plain(kept))) > _LARGEST:
-        raise _refused("", f"at most {_LARGEST} bytes", "more")
+    if isinstance(kept, Section):
+        kept = cast("B", replace(kept, blocks=checked_blocks(kept.blocks)))
+    if len(encoded(plain(kept))) > MAX_BYTES:
+        error = ChapterTooLarge if isinstance(kept, Section) else ContentRefused
+        raise error(f"Expected at most {MAX_BYTES} bytes in an object, but got more.", field="")
     return cast("B", reconciled(kept)) if isinstance(kept, Indicator) else kept
+
+
+def _without_result(block: Block) -> Block:
+    if block.live is None:
+        return block
+    caption, live = "" if block.live.automatic_caption else block.caption, replace(block.live, automatic_caption=False)
+    return replace(block, live=live, caption=caption, source="", table=None, chart="")
+
+
+def checked_blocks(blocks: Iterable[Block]) -> tuple[Block, ...]:
+    """Return blocks as a working copy holds them, where a live block has only its query and no result.
+
+    Raises:
+        ContentRefused: They break a rule of `richtext.validation`.
+    """
+    kept = tuple(map(_without_result, blocks))
+    try:
+        validate(kept)
+    except TooManyCells as error:
+        raise ChapterTooLarge(f"Expected {error}, but got more.", field="blocks") from error
+    except InvalidBlocks as error:
+        raise ContentRefused(f"Expected {error}, but the chapter breaks this rule.", field="blocks") from error
+    return kept
 
 
 def is_figure(number: Decimal) -> bool:
@@ -128,7 +173,7 @@ def _reader(hint: Any) -> _Reader:
     if origin is Annotated or hint is int:
         return partial(_whole, inner[1] if inner else _WHOLE)
     if is_dataclass(hint):
-        return _record(hint)
+        return partial(_row, _record(hint)) if hint is Row else _record(hint)
     if issubclass(hint, StrEnum):
         members = {str(one): one for one in hint}
         return lambda value: (isinstance(value, str) and members.get(value)) or _from_text(hint, value)
@@ -157,6 +202,16 @@ def _record(kind: Any) -> _Reader:
         return kind(**found)
 
     return record
+
+
+def _row(reader: _Reader, value: object) -> object:
+    key = _encoded_or_empty(value)
+    if known := _rows.get(key):
+        return known[0]
+    row = reader(value)
+    if key:
+        _rows.put(key, (row, len(key)))
+    return row
 
 
 def _cell_block(value: object) -> object:

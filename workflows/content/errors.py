@@ -18,6 +18,12 @@ class ContentRefused(DomainError):
     code = "content_refused"
 
 
+class ChapterTooLarge(ContentRefused):
+    """Expected a chapter and tables within the size limits, but got larger ones; split them."""
+
+    code = "chapter_too_large"
+
+
 class ContentMisplaced(DomainError):
     """Expected a place in the plan where such an object can stand, but got another."""
 

@@ -14,6 +14,7 @@ from sqlalchemy.orm import Session, aliased
 from engine import SYSTEM
 from workflows.content.codec import dumps
 from workflows.content.models import ContentChange, ContentObject
+from workflows.content.text_log import is_shortened, text_changes
 from workflows.content.working_copy import BY_LIST, Act
 from workflows.organization.models import Person
 from workflows.personal_data.masking import NO_NAME
@@ -58,19 +59,33 @@ class Log:
 
     def __init__(self, session: Session, document_id: int) -> None:
         self._session, self._own = session, _C.document_id == document_id
+        self._document_id = document_id
 
     def latest(self, *only: ColumnElement[bool], most: int | None = None) -> list[Entry]:
         """Return some of its lines, the latest first."""
         wanted = select(_C.id, _C.uid, _C.act, _C.field, _C.old, _C.new, _C.at, Person.name)
         wanted = wanted.outerjoin(Person, Person.id == _C.actor).where(self._own, _C.act != _ERASED, *only)
         rows = self._session.execute(wanted.order_by(_C.id.desc()).limit(most)).all()
-        return [
+        entries = [
             Entry(
                 line, uid, act_of(act), act.endswith(BY_LIST), field, self._read(line, old), self._read(line, new), at,
                 by or "",
             )
             for line, uid, act, field, old, new, at, by in rows
         ]  # fmt: skip
+        return self._restored(entries)
+
+    def _restored(self, entries: list[Entry]) -> list[Entry]:
+        """Fill in the unchanged blocks and rows that the log leaves out."""
+        found = {one.id: one for one in entries}
+        earliest = {one.uid: one.id for one in entries if one.field == "blocks" and is_shortened(one.old)}
+        for uid, first in earliest.items():
+            for line, old, new in text_changes(self._session, self._document_id, uid, self._read):
+                if line in found:
+                    found[line] = found[line]._replace(old=old, new=new)
+                if line == first:
+                    break
+        return list(found.values())
 
     def _read(self, line: int, logged: str | None) -> Any:
         if logged is None:

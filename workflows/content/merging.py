@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass
 from typing import Generic, TypeVar
 
 from workflows.content.values import Block
+from workflows.richtext.ordering import merged_order as merged_order  # noqa: PLC0414 - re-exported
 
 T = TypeVar("T")
 
@@ -55,19 +56,3 @@ def merge(
 def by_id(blocks: Iterable[Block]) -> dict[str, Block]:
     """Return paragraphs by their ids, in their order."""
     return {block.id: block for block in blocks}
-
-
-def merged_order(base: Sequence[str], yours: Sequence[str], theirs: Sequence[str]) -> list[str]:
-    """Return the ids of both in their order, or in yours where you have moved one; each new one follows its own."""
-    common = {*base} & {*yours}
-    has_moved = [one for one in base if one in common] != [one for one in yours if one in common]
-    leading, other = (yours, theirs) if has_moved else (theirs, yours)
-    known = set(leading)
-    following: dict[str | None, list[str]] = {}
-    last = None
-    for one in other:
-        if one in known:
-            last = one
-        else:
-            following.setdefault(last, []).append(one)
-    return [*following.get(None, ()), *(each for one in leading for each in (one, *following.get(one, ())))]

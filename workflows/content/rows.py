@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Mapping
+from dataclasses import fields
 from functools import lru_cache
 from typing import Any, Final, NamedTuple, Protocol, TypeVar, cast
 
@@ -11,16 +13,25 @@ from sqlalchemy import ColumnElement, bindparam, select
 from sqlalchemy.orm import Session
 
 from engine import Prepared
-from workflows.content.codec import encoded, plain, read
+from workflows.content.codec import dumps, encoded, plain, read
 from workflows.content.kinds import BODIES, Body
 from workflows.content.models import ContentObject
 from workflows.content.tree import Content, Frame, Item, Node, Origin, by_parent, walk
-from workflows.content.values import Kind
+from workflows.content.values import Block, Kind, Run
 from workflows.plans.models import Cycle, Document
 from workflows.thai import BUDDHIST_ERA
 
-SCHEMA: Final = 1
+SCHEMA: Final = 2
 """Of the canonical file. Sealed files are never migrated: a field may be added, anything else needs a new number."""
+_ADDED_FIELDS: Final = {one.name for one in (*fields(Block), *fields(Run))} - {
+    "id",
+    "kind",
+    "runs",
+    "text",
+    "bold",
+    "italic",
+}
+_NEEDS_SCHEMA_2: Final = re.compile(f'"(?:(?:{"|".join(sorted(_ADDED_FIELDS))})":|kind":"section_break")')
 MOST_OBJECTS: Final = 20_000
 _LARGEST_KEPT: Final = 3_000_000
 _ENTRY: Final = b'{"body":'
@@ -111,9 +122,16 @@ def entry_of(row: ContentObject) -> dict[str, object]:
     }
 
 
+def schema_of(chapters: Iterable[str]) -> int:
+    """Return the lowest schema that holds these chapters' JSON, so that unchanged content keeps its hash."""
+    return SCHEMA if any(map(_NEEDS_SCHEMA_2.search, chapters)) else 1
+
+
 def as_file(frame: Frame, rows: Iterable[ContentObject]) -> bytes:
     """Return ordered rows as the canonical file: the same content is the same bytes, in whichever edition."""
-    return encoded({"schema": SCHEMA, "frame": plain(frame), "objects": [entry_of(row) for row in rows]})
+    rows = list(rows)
+    schema = schema_of(row.body for row in rows if row.kind == Kind.SECTION)
+    return encoded({"schema": schema, "frame": plain(frame), "objects": [entry_of(row) for row in rows]})
 
 
 def file_of_items(frame: Frame, items: Iterable[Item[Body]]) -> bytes:
@@ -123,7 +141,8 @@ def file_of_items(frame: Frame, items: Iterable[Item[Body]]) -> bytes:
         | {"derived_from": plain(one.derived_from), "body": plain(one.body)}
         for one in items
     ]
-    return encoded({"schema": SCHEMA, "frame": plain(frame), "objects": entries})
+    schema = schema_of(dumps(one["body"]) for one in entries if one["kind"] == Kind.SECTION)
+    return encoded({"schema": schema, "frame": plain(frame), "objects": entries})
 
 
 class Cut(NamedTuple):

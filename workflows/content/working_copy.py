@@ -24,8 +24,9 @@ from workflows.content.models import ContentChange, ContentObject
 from workflows.content.ownership.assigned_parts import assigned_parts, take_back_parts
 from workflows.content.ownership.budget_cuts import Cuts
 from workflows.content.ownership.office_shares import Share
-from workflows.content.rows import MOST_OBJECTS, STORED, Stored, as_file, entry_of, frame_of, in_order, item_of, rows_of
-from workflows.content.sealing import name_in_draft
+from workflows.content.rows import MOST_OBJECTS, STORED, Stored, entry_of, frame_of, in_order, item_of, rows_of
+from workflows.content.sealing import draft_file, name_in_draft
+from workflows.content.text_log import shortened
 from workflows.content.tree import Content, Item, by_parent, walk
 from workflows.content.typed_names import MEANT, matched_exactly, waits_for
 from workflows.content.values import Kind
@@ -250,7 +251,7 @@ class WorkingCopy:
         who = {"actor": actor.id, "capacity": actor.capacity, "at": now}
         where = {"document_id": self.document.id, "edition": draft.number}
         session.connection().execute(insert(ContentChange), [{**one, **where, **who} for one in self._log])
-        written = as_file(self.frame, in_order(self._rows.values())) if self._rows else None
+        written = draft_file(session, self.frame, in_order(self._rows.values())) if self._rows else None
         name_in_draft(session, draft, written, actor=actor, now=now)
         self._cuts.tell(self._uow, self.document.id, self.frame, self._rows)
         self.leaving.tell(self._uow, self.document, self._rows)
@@ -338,6 +339,8 @@ class WorkingCopy:
                 self._to_write(one).position = position
 
     def _note(self, row: ContentObject, act: Act, *, field: str = "", old: object = None, new: object = None) -> None:
+        if field == "blocks":
+            old, new = shortened(old, new)
         values = {name: None if value is None else dumps(value) for name, value in (("old", old), ("new", new))}
         if row.kind in MEANT and (act is Act.ADDED or field == "name"):
             self._named.add(row.uid)

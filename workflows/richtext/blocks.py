@@ -94,7 +94,7 @@ class Cell:
     colspan: Annotated[int, range(1, MAX_COLUMNS + 1)] = 1
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
+@dataclass(frozen=True, kw_only=True)  # without slots, for `walk.once_per_row`
 class Row:
     """The cells that begin in a row, in column order."""
 
@@ -126,6 +126,7 @@ class Live:
     query: str
     view: str = "table"  # any other view is numbered as a figure
     parameters: tuple[Parameter, ...] = ()
+    automatic_caption: bool = False  # resolving wrote the block's caption
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
-from typing import Literal, NamedTuple
+from typing import Literal, NamedTuple, TypeVar, cast
 
-from workflows.richtext.blocks import Block, Cell, Image, Table
+from workflows.richtext.blocks import Block, Cell, Image, Row, Table
+
+T = TypeVar("T")
 
 
 class Text(NamedTuple):
@@ -57,8 +59,7 @@ def texts(block: Block, row: str = "", column: str = "") -> Iterator[Text]:
         yield Text(block.image.alt, "alt", row, column)
     for one in block.table.rows if block.table else ():
         for cell in one.cells:
-            for inner in cell.blocks:
-                yield from texts(inner, one.id, cell.column)
+            yield from (found for inner in cell.blocks for found in texts(inner, one.id, cell.column))
     if block.source:
         yield Text(block.source, "source", row, column)
 
@@ -71,6 +72,19 @@ def full_text(block: Block) -> str:
 def has_content(block: Block) -> bool:
     """Return whether a block shows text, an image or live data."""
     return bool(block.live or any(one.text.strip() for one in texts(block)) or images([block]))
+
+
+def once_per_row(function: Callable[[Row], T]) -> Callable[[Row], T]:
+    """Cache a function's result on the row, so that saving a long table only works on the rows that changed."""
+    name = f"_{function.__module__}.{function.__name__}"
+
+    def cached(row: Row) -> T:
+        results = vars(row)
+        if name not in results:
+            results[name] = function(row)
+        return cast("T", results[name])
+
+    return cached
 
 
 def map_cells(table: Table, change: Callable[[Cell], Cell]) -> Table:

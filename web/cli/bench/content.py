@@ -79,6 +79,7 @@ def measure(run: Run) -> Iterator[Row]:
         watch, planner = _Watch(run, clock), Writer(browsers["planner"])
         _opening(run, watch, floor, planner, sized)
         _saving(run, watch, floor, planner, written)
+        _saving_table(run, watch, floor, planner, office.plan(content(usual)))
         _typing(run, watch, floor, planner, largest)
         _typing(run, watch, floor, Writer(browsers["ministry"]), None)
         floor.seal(last_year)
@@ -133,6 +134,17 @@ def _saving(run: Run, watch: _Watch, floor: ContentFloor, planner: Writer, plan:
         watch.take("save", planner.write(chapter), of_chapter)
         watch.take("save-project", planner.rename(project), of_project)
         watch.take("redline", planner.write_late(chapter, 5), of_chapter)
+
+
+def _saving_table(run: Run, watch: _Watch, floor: ContentFloor, planner: Writer, plan: str) -> None:
+    """Change one cell of a table with 200 rows and 10 columns, alone and after another window has changed one."""
+    chapter = _address(plan, "chapter")
+    bare = partial(floor.save, plan, chapter.rpartition("/")[2])
+    planner.add_table(chapter, run.size(200, 2), 10)
+    for _ in range(run.size(40, 1)):
+        first, second = planner.write_cells(chapter)
+        watch.take("save-table", first, bare)
+        watch.take("merge-table", second, bare)
 
 
 def _fixing(run: Run, watch: _Watch, floor: ContentFloor, planner: Writer, office: Office) -> None:

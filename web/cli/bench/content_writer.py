@@ -13,6 +13,9 @@ import orjson
 from web.cli.bench import content_plans as plans
 from web.cli.bench.served import Answer, Browser, NotServed
 from web.cli.bench.timing import Act
+from workflows.content.codec import dumps, plain
+from workflows.richtext.blocks import Block, BlockKind
+from workflows.richtext.grid import table_of
 
 
 class Writer:
@@ -63,6 +66,25 @@ class Writer:
         base = self.form(path)
         self._save(path, base, self._rewritten(base, paragraphs), '"clashes":""')
         return partial(self._save, path, base, self._rewritten(base, paragraphs + 1), "<mark>")
+
+    def add_table(self, path: str, rows: int, columns: int) -> None:
+        """Append a table of project names and amounts to a chapter."""
+        base = self.form(path)
+        cells = [
+            [plans.name(self.dice), *(f"{self.dice.randrange(10**7):,}" for _ in range(columns - 1))]
+            for _ in range(rows)
+        ]
+        table = plain(Block(id="table", kind=BlockKind.TABLE, table=table_of(cells)))
+        self._save(path, base, {"blocks": dumps([*orjson.loads(base["blocks"]), table])}, '"clashes":""')
+
+    def write_cells(self, path: str) -> list[Act]:
+        """Type into different cells of that table in two windows."""
+        base, saves = self.form(path), list[Act]()
+        for column in (1, 2):
+            blocks = orjson.loads(base["blocks"])
+            self.dice.choice(blocks[-1]["table"]["rows"])["cells"][column]["blocks"][0]["runs"][0]["text"] += "0"
+            saves.append(partial(self._save, path, base, {"blocks": dumps(blocks)}, '"clashes":""'))
+        return saves
 
     def _rewritten(self, base: Mapping[str, str], paragraphs: int) -> dict[str, str]:
         blocks = orjson.loads(base["blocks"])

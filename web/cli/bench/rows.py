@@ -99,6 +99,7 @@ _BARS: Final = {
     ("opinions/gate/miscounted", ""): Bar(0, 0, of_ratio=False),
     ("content", ""): Bar(100, 50, of_ratio=False),
     ("content/save", ""): Bar(100, 50, of_ratio=False),
+    ("content/save-table", ""): Bar(100, 50, of_ratio=False),
     ("content/save-project", ""): Bar(100, 50, of_ratio=False),
     ("content/redline", ""): Bar(100, 50, of_ratio=False),
     ("content/similar-unit", ""): Bar(20, 10, of_ratio=False),

@@ -2,105 +2,102 @@
 
 from __future__ import annotations
 
-import hashlib
-import re
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
-from difflib import SequenceMatcher
 from functools import lru_cache
 from itertools import groupby
+from operator import attrgetter
 from typing import Final
 
 import orjson
 
 from engine import mended
-from workflows.content.codec import checked, clean, dumps, plain, read
+from workflows.content.codec import MAX_BYTES, checked_blocks, clean, dumps, plain, read
 from workflows.content.diff.word_diff import redline
-from workflows.content.errors import ContentRefused
+from workflows.content.errors import ChapterTooLarge, ContentRefused
 from workflows.content.kinds import Section
-from workflows.content.values import Block, BlockKind, Run
+from workflows.richtext.blocks import Block, Cell, Row, Run
+from workflows.richtext.lines import as_lines, describe, read_lines
+from workflows.richtext.validation import is_safe_link
+from workflows.richtext.walk import once_per_row
 
-_BEGINS: Final = {BlockKind.HEADING: "# ", BlockKind.BULLET: "- ", BlockKind.NUMBERED: "+ "}
-_BOLD, _ITALIC = "**", "__"
-_MARKED: Final = re.compile(r"\*\*([^*]+)\*\*|__([^_]+)__")
+Version = Block | tuple[Block, ...] | str | None
+_FORMAT: Final = attrgetter("bold", "italic", "underline", "superscript", "subscript", "link", "footnote")
+_EMPTY_CELL: Final = (Block(),)
 
 
 def as_json(blocks: Iterable[Block]) -> str:
-    """Return paragraphs as the editor gets them."""
+    """Return blocks as the editor gets them."""
     return dumps(plain(tuple(blocks)))
 
 
 def from_json(text: str) -> list[Block]:
-    """Return the tidied paragraphs that the editor has sent.
+    """Return the tidied blocks that the editor has sent.
 
     Raises:
-        ContentRefused: They are not of the schema of a chapter.
+        ContentRefused: They are not of the schema of a chapter, or exceed a limit.
     """
+    if len(text) > 3 * MAX_BYTES:  # escapes and default values make the sent text longer than the stored one
+        raise ChapterTooLarge(field="blocks")
     try:
         said = orjson.loads(text)
     except orjson.JSONDecodeError as error:
         raise ContentRefused("Expected paragraphs as JSON, but got another text.", field="blocks") from error
-    return tidied(checked(read(Section, {"blocks": said})).blocks)
+    return list(checked_blocks(tidied(read(Section, {"blocks": said}).blocks)))
 
 
 def tidied(blocks: Iterable[Block]) -> list[Block]:
-    """Return paragraphs written as they look, each look in one run."""
-    return [replace(block, runs=tuple(_joined(block.runs))) for block in blocks]
-
-
-def as_lines(blocks: Iterable[Block]) -> str:
-    """Return a paragraph a line."""
-    return "\n".join(map(_line, blocks))
+    """Normalise blocks, so that those which look the same are equal. An unsafe link becomes plain text."""
+    return list(map(_tidy_block, blocks))
 
 
 def from_lines(text: str, base: Sequence[Block]) -> list[Block]:
-    """Return the paragraphs of a plain field that began with `base`; those that stay or change keep their ids."""
-    lines = clean(text).rstrip().split("\n") if text.strip() else []
-    known = hashlib.sha256(" ".join(one.id for one in base).encode()).hexdigest()
-    blocks: list[Block] = []
-    for tag, start, end, first, last in SequenceMatcher(None, [*map(_line, base)], lines).get_opcodes():
-        if tag == "equal":
-            blocks += base[start:end]
-            continue
-        ids = (one.id for one in base[start:end])
-        for at, line in enumerate(lines[first:last], first):
-            if line.strip():
-                new = hashlib.sha256(f"{known} {at} {line}".encode()).hexdigest()[:12]  # sent twice, it is there once
-                blocks.append(_block(next(ids, new), line))
-    return tidied(blocks)
+    """Return the blocks of a plain field that began with `base`; those that stay or change keep their ids."""
+    text = clean(text).rstrip()
+    return tidied(base if text == as_lines(base).rstrip() else read_lines(text.split("\n") if text else [], base))
 
 
-def differences(version: Block | str, other: Block | str | None) -> list[tuple[str, bool]]:
+def as_text(version: Version) -> str:
+    """Return all text of some blocks, including their tables."""
+    if version is None or isinstance(version, str):
+        return version or ""
+    return "\n".join(line for one in (version if isinstance(version, tuple) else [version]) for line in describe(one))
+
+
+def differences(version: Version, other: Version) -> list[tuple[str, bool]]:
     """Return a version in pieces, each with whether its words differ from the other."""
-    own, others = (_line(one) if isinstance(one, Block) else one or "" for one in (version, other))
+    own, others = as_text(version), as_text(other)
     return _compared(own, others)[0] if own <= others else _compared(others, own)[1]
 
 
 _compared: Final = lru_cache(maxsize=1)(redline)  # a page shows both sides of one comparison in turn
 
 
+def _tidy_block(block: Block) -> Block:
+    if block.table:
+        return replace(block, table=replace(block.table, rows=tuple(map(_tidy_row, block.table.rows))))
+    runs = tuple(_joined(block.runs))
+    return block if runs == block.runs else replace(block, runs=runs)
+
+
+@once_per_row
+def _tidy_row(row: Row) -> Row:
+    cells = tuple(map(_tidy_cell, row.cells))
+    return row if cells == row.cells else replace(row, cells=cells)
+
+
+def _tidy_cell(cell: Cell) -> Cell:
+    blocks = tuple(_tidy_block(replace(one, id="") if one.id else one) for one in cell.blocks)
+    if blocks == _EMPTY_CELL:
+        return replace(cell, blocks=())
+    return cell if blocks == cell.blocks else replace(cell, blocks=blocks)
+
+
 def _joined(runs: Iterable[Run]) -> Iterator[Run]:
-    for look, same in groupby((one for one in runs if one.text or one.footnote), lambda one: replace(one, text="")):
-        if look.footnote:
-            yield from same
-        elif text := mended("".join(one.text for one in same)):
-            yield replace(look, text=text)
-
-
-def _line(block: Block) -> str:
-    marked = (f"{_BOLD * o.bold}{_ITALIC * o.italic}{o.text}{_ITALIC * o.italic}{_BOLD * o.bold}" for o in block.runs)
-    return _BEGINS.get(block.kind, "") + "".join(marked).replace("\n", " ")
-
-
-def _block(block_id: str, line: str) -> Block:
-    kind = next((kind for kind, mark in _BEGINS.items() if line.startswith(mark)), BlockKind.PARAGRAPH)
-    return Block(id=block_id, kind=kind, runs=tuple(_runs(line.removeprefix(_BEGINS.get(kind, "")), Run())))
-
-
-def _runs(text: str, look: Run) -> Iterator[Run]:
-    at = 0
-    for found in _MARKED.finditer(text):
-        yield replace(look, text=text[at : found.start()])
-        yield from _runs(found[1] or found[2], replace(look, bold=True) if found[1] else replace(look, italic=True))
-        at = found.end()
-    yield replace(look, text=text[at:])
+    safe = (replace(one, link="") if one.link and not is_safe_link(one.link) else one for one in runs)
+    for _format, group in groupby((one for one in safe if one.text or one.footnote), _FORMAT):
+        same = list(group)
+        if same[0].footnote:
+            yield from (Run(text=one.text, footnote=one.footnote) for one in same)
+        elif text := mended("".join([one.text for one in same])):
+            yield same[0] if text == same[0].text else replace(same[0], text=text)

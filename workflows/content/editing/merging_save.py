@@ -15,8 +15,9 @@ from workflows.content.editing.form_fields import BLOCKS
 from workflows.content.errors import ContentRefused
 from workflows.content.kinds import Body, Indicator, Section
 from workflows.content.matching import Surroundings
-from workflows.content.merging import Clash, by_id, merge, merged_order
-from workflows.content.values import Block, Kind
+from workflows.content.merging import Clash, merge
+from workflows.content.text_merge import merge_text
+from workflows.content.values import Kind
 from workflows.content.working_copy import WorkingCopy, writing_parts
 
 if TYPE_CHECKING:
@@ -113,19 +114,14 @@ def _with_fields(uow: UnitOfWork, copy: WorkingCopy, body: Body, sent: Sent, out
 
 
 def _with_text(body: Section, sent: Sent, outcome: Outcome) -> Section:
-    base, yours = (by_id(chapter_text.from_json(side[BLOCKS])) for side in (sent.base, sent.values))
-    theirs = by_id(chapter_text.tidied(body.blocks))
-    merged, order = merge(base, yours, theirs, sent.chosen), merged_order([*base], [*yours], [*theirs])
-
-    def ordered(blocks: Mapping[str, Block], ids: Sequence[str] = order) -> tuple[Block, ...]:
-        return tuple(blocks[one] for one in dict.fromkeys((*ids, *blocks)) if one in blocks)
-
-    outcome.values[BLOCKS] = chapter_text.as_json(ordered(but(merged.kept, yours, merged.clashes)))
-    outcome.base[BLOCKS] = chapter_text.as_json(ordered(but(merged.kept, base, merged.clashes)))
-    outcome.behind[BLOCKS] = chapter_text.as_json(ordered(but(yours, base, merged.clashes), [*yours]))
+    base, yours = (chapter_text.from_json(side[BLOCKS]) for side in (sent.base, sent.values))
+    theirs = tuple(chapter_text.tidied(body.blocks))
+    merged = merge_text(base, yours, theirs, sent.chosen)
+    shown = outcome.values[BLOCKS] = chapter_text.as_json(merged.shown)
+    for side, blocks in ((outcome.base, merged.base), (outcome.behind, merged.behind)):
+        side[BLOCKS] = shown if blocks == merged.shown else chapter_text.as_json(blocks)
     outcome.clashes += merged.clashes
-    kept = ordered(merged.kept)
-    return body if kept == tuple(theirs.values()) else replace(body, blocks=kept)
+    return body if merged.kept == theirs else replace(body, blocks=merged.kept)
 
 
 def but(usual: Mapping[str, T], instead: Mapping[str, T], clashes: Sequence[Clash[T]]) -> dict[str, T]:

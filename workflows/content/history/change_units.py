@@ -6,10 +6,11 @@ from collections import Counter
 from collections.abc import Mapping
 from typing import Any, Final
 
-from workflows.content.codec import read
+from workflows.content.codec import plain, read
 from workflows.content.kinds import BODIES, Body
 from workflows.content.merging import Clash, merge, merged_order
-from workflows.content.values import Kind
+from workflows.content.text_merge import candidates
+from workflows.content.values import Block, Kind
 
 Pieces = dict[str, Any]
 """By `field`, or by `field/which` where a field lists; the values are as JSON has them."""
@@ -45,10 +46,34 @@ def body_of(kind: Kind, pieces: Mapping[str, Any]) -> Body:
     return read(BODIES[kind], said)
 
 
+def changed_cells(old: Any, new: Any) -> set[str]:
+    """Return the cells that differ between two versions of a piece, if it is a table."""
+    if not all(isinstance(one, dict) and "table" in one for one in (old, new)):
+        return set()
+    before, after = ({row["id"]: row.get("cells", ()) for row in one["table"]["rows"]} for one in (old, new))
+    return {
+        f"{old['id']}/{row}/{cell['column']}"
+        for one, other in ((before, after), (after, before))
+        for row, cells in one.items()
+        if cells != other.get(row)
+        for cell in cells
+        if cell not in other.get(row, ())
+    }
+
+
 def taken_back(old: Pieces, new: Pieces, present: Pieces) -> tuple[Pieces, Pieces, list[Clash[Any]]]:
     """Return what stands without a change from `old` to `new`: sparing later ones, over them, and where they are."""
     spared = merge(new, old, present)
     over = merge(new, old, present, {one.choice("yours") for one in spared.clashes})
+    clashes = []
+    for clash in spared.clashes:
+        versions = new.get(clash.key), clash.yours, clash.theirs
+        if clash.key.startswith("blocks/") and all(versions):
+            both = candidates(*(read(Block, one) for one in versions))
+            over.kept[clash.key], spared.kept[clash.key] = plain(both.yours), plain(both.theirs)
+            if both.yours == both.theirs:
+                continue
+        clashes.append(clash)
     order = merged_order([*new], [*old], [*present])
     first, second = ({key: side.kept[key] for key in order if key in side.kept} for side in (spared, over))
-    return first, second, spared.clashes
+    return first, second, clashes

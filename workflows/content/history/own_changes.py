@@ -11,7 +11,7 @@ from sqlalchemy import ColumnElement, func, select
 from sqlalchemy.orm import Session
 
 from engine import Actor
-from workflows.content.history.change_units import Pieces, pieces_of
+from workflows.content.history.change_units import Pieces, changed_cells, pieces_of
 from workflows.content.log import Entry, Log
 from workflows.content.models import ContentChange
 from workflows.content.working_copy import Act
@@ -31,6 +31,7 @@ class Touched:
     whole: Any = None  # as the log has an object that was added or removed
     old: Pieces = field(default_factory=dict)  # only what differs
     new: Pieces = field(default_factory=dict)
+    cells: set[str] = field(default_factory=set)  # of tables
 
 
 @dataclass(slots=True)
@@ -47,7 +48,9 @@ class Step:
     def pieces(self) -> set[tuple[str, str]]:
         """What it has changed; nothing where it has done more than that."""
         is_plain = len(self.touched) == self.objects and all(one.act is Act.CHANGED for one in self.touched)
-        return {(one.uid, key) for one in self.touched for key in (*one.old, *one.new)} if is_plain else set()
+        return (
+            {(one.uid, key) for one in self.touched for key in (*one.old, *one.new, *one.cells)} if is_plain else set()
+        )
 
 
 def is_own(document: Document, actor: Actor) -> ColumnElement[bool]:
@@ -89,6 +92,7 @@ def _touched(entries: Sequence[Entry]) -> list[Touched]:
             differing = [key for key in old | new if old.get(key) != new.get(key)]
             one.old = {key: old.get(key) for key in differing} | one.old
             one.new |= {key: new.get(key) for key in differing}
+            one.cells.update(*(changed_cells(old.get(key), new.get(key)) for key in differing))
         elif entry.act is not Act.MOVED:
             one.whole = entry.old or entry.new
     return list(found.values())

@@ -12,7 +12,8 @@ from sqlalchemy.orm import Session
 from workflows.content.codec import dumps
 from workflows.content.log import Log
 from workflows.content.models import ContentChange, ContentObject
-from workflows.content.rows import STORED, Stored, as_file, frame_of, in_order
+from workflows.content.rows import STORED, Stored, frame_of, in_order
+from workflows.content.sealing import draft_file
 from workflows.content.working_copy import Act
 from workflows.plans.models import Document
 
@@ -23,7 +24,7 @@ def as_it_stood(session: Session, document: Document, moment: dt.datetime) -> by
     copy = _Rewound(in_order(map(Stored._make, connection.execute(STORED, {"plan": document.id}))))
     for one in Log(session, document.id).latest(ContentChange.at > moment, ContentChange.field != "answers"):
         copy.take_back(one.uid, one.act, one.field, one.old)
-    return as_file(frame, cast("list[ContentObject]", copy.rows()))
+    return draft_file(session, frame, cast("list[ContentObject]", copy.rows()), moment)
 
 
 class _Rewound:

@@ -12,6 +12,7 @@ import orjson
 from sqlalchemy.orm import Session
 
 from engine import Cache
+from workflows.content.codec import read
 from workflows.content.errors import SealBroken
 from workflows.content.kinds import Activity, Body, Project, ProjectSet
 from workflows.content.projects.project_issues import issues_of
@@ -20,6 +21,8 @@ from workflows.content.sealing import bytes_of
 from workflows.content.tree import Content, Item
 from workflows.content.values import Kind, Stage
 from workflows.plans.models import PlanFile
+from workflows.richtext.blocks import Block
+from workflows.richtext.walk import has_content
 
 _MOST_KNOWN: Final = 2_000
 _OF_A_YEAR: Final = "money."
@@ -42,6 +45,10 @@ class Totals:
 _known: Final = Cache[str, Totals](_MOST_KNOWN)
 
 
+def _is_written(chapter: Mapping[str, Any]) -> bool:
+    return any(has_content(read(Block, block)) for block in chapter.get("blocks", ()))
+
+
 def totals_of(session: Session, file_id: int, sha256: str) -> Totals | None:
     """Return the totals of a file of content, which is read once for its hash; None where it cannot be read."""
     if (totals := _known.get(sha256)) is not None:
@@ -57,11 +64,7 @@ def totals_of(session: Session, file_id: int, sha256: str) -> Totals | None:
     totals = Totals(
         projects=sum(one["kind"] == Kind.PROJECT for one in objects),
         satang=asked_in(objects).total(),
-        chapters=sum(
-            any(run.get("text", "").strip() for block in one["body"].get("blocks", ()) for run in block.get("runs", ()))
-            for one in objects
-            if one["kind"] == Kind.SECTION
-        ),
+        chapters=sum(_is_written(one["body"]) for one in objects if one["kind"] == Kind.SECTION),
         unread=unread_in_file(written).total(),
     )
     _known.put(hashlib.sha256(written).hexdigest(), totals)  # a draft may have changed since it was listed
