@@ -16,13 +16,17 @@ from sqlalchemy import delete, select
 from tests.support.command import Command
 from tests.support.drafting import LAMPANG as PLAN
 from tests.support.product import Product
+from tests.support.rich_chapter import paragraph, rich_blocks
+from tests.support.word_chapter import map_png
 from tests.unit.papers.test_layout import NEXT_YEAR
 from tests.web.test_plan_files import files_of, send
 from tests.web.test_plan_pages import LAMPANG, PLANNER
 from web.core.composition import EXTENSION
 from web.privacy.retention import rules
 from workflows.content import commands
-from workflows.content.kinds import Project
+from workflows.content.images import add_image
+from workflows.content.kinds import Project, Section
+from workflows.files.reencoding import reencode
 from workflows.papers import forms, manuscripts
 from workflows.papers.books import Bindery
 from workflows.papers.errors import NotPrinted, Trouble
@@ -50,7 +54,7 @@ def test_a_book_is_made_when_asked_for_and_that_of_a_draft_is_not_the_editions(
     def shown(path: str) -> list[str]:
         return html.fromstring(planner.get(f"{papers}/book/progress").text).xpath(path)
 
-    def set_pages(book, _style, _file) -> tuple[bytes, list[int]]:
+    def set_pages(book, _style, _file, _warn) -> tuple[bytes, list[int]]:
         steps.extend(shown("//progress/@value"))
         if len(steps) == 1:
             raise NotPrinted(Trouble.TIME, "")
@@ -104,3 +108,25 @@ def test_a_book_is_made_when_asked_for_and_that_of_a_draft_is_not_the_editions(
         "[เล่มแผน]"
         in drafting.browser(drafting.holder("system_admin@TH").actor.id).get("/forms").text.split("</textarea>")[0]
     )
+
+
+def test_the_job_prints_stored_images_and_the_page_names_characters_without_a_font(drafting: Product) -> None:
+    planner, store, encoded = drafting.browser(PLANNER), drafting.app.extensions[EXTENSION].files, reencode(map_png())
+    send(planner)
+    with drafting.engine.unit_of_work() as uow:
+        blocks = (*rich_blocks(add_image(uow, store, PLAN, encoded)), paragraph("中", "china"))
+        commands.add(uow, PLAN, Section(name="การค้า", blocks=blocks))
+    papers = f"{LAMPANG}/files/{files_of(drafting)[1].id}/papers"
+
+    def printed() -> tuple[list[str], str]:
+        planner.post(f"{papers}/book", {})
+        planner.post(f"{papers}/book", {"act": "now"})
+        page = html.fromstring(planner.get(f"{papers}/book/progress").text)
+        return page.xpath("//@data-book"), page.xpath("string(//*[@data-trouble])")
+
+    state, warning = printed()
+    assert (state, "中 [U+4E2D]" in warning, "การค้า" in warning) == (["ready"], True, True)
+    with planner.get(f"{papers}/book-docx") as word, zipfile.ZipFile(io.BytesIO(word.data)) as file:
+        assert file.read("word/media/image1.png") == encoded.data
+    store.path_of(encoded.sha256).unlink()
+    assert printed()[0] == ["failed"]

@@ -251,6 +251,7 @@ def _paper(plan: str, edition: int | None, form: str) -> bytes:
 
 def _book(plan: str, edition: int | None, form: str) -> bytes:
     from web.cli.context import opened, read_settings
+    from web.core.composition import file_store
     from workflows.content.queries import content_file
     from workflows.papers.books import book_manuscript, kept_book
     from workflows.papers.forms import BookFormat
@@ -259,17 +260,18 @@ def _book(plan: str, edition: int | None, form: str) -> bytes:
         file, site = content_file(read, plan, edition)[1], read_settings().site_on_paper
         manuscript = book_manuscript(read.session, file, site=site, now=read.now)
         kept = kept_book(read.session, file, BookFormat(form)) if manuscript.imprint.code else None
-    return kept or manuscript.print_book(_tell_failed)[0][BookFormat(form)]
+    return kept or manuscript.print_book(_tell_failed, files=file_store(read_settings()))[0][BookFormat(form)]
 
 
 def _tell_failed(version: str, error: NotPrinted) -> None:
-    click.echo(f"{version}: {error.message}", err=True)
+    click.echo(f"{version}: {error.message}" if version else error.message, err=True)
 
 
 def _import_text(content: bytes, file: Path, plan: str, *, dry_run: bool) -> TextProposal:
-    from web.cli.context import opened
+    from web.cli.context import opened, read_settings
     from web.cli.imports import begin_import
-    from web.projects.import_store import apply_text
+    from web.core.composition import file_store
+    from web.projects.import_store import apply_text, store_images
     from web.text.documents import refusal_words
     from workflows.content.imports import chapters
     from workflows.content.imports.taking import preview_text
@@ -287,6 +289,8 @@ def _import_text(content: bytes, file: Path, plan: str, *, dry_run: bool) -> Tex
         if dry_run:
             return preview_text(unit, plan, text, chapters.Choices())
         stored = begin_import(unit, ImportKind.TEXT, str(writable(unit, plan).id), file, Parsed())
+        if text.images:
+            store_images(unit, file_store(read_settings()), plan, text)
         proposal = apply_text(unit, stored, plan, text, chapters.Choices())
         if proposal.changes:
             unit.session.add(stored)

@@ -65,7 +65,10 @@ def command(*, with_parent: bool) -> None:
         threading.Thread(target=end_with_parent, daemon=True).start()
     with opened(duties=duties, tell=lambda url: log.info("working", database=shown(url))) as engine:
         sign, jobs = LifeSign(engine), _runners(engine, settings)
-        sweep, seals = DailySweep(engine, settings, file_store(settings)), seal_watch.SealWatch(engine)
+        sweep, seals = (
+            DailySweep(engine, settings, file_store(settings)),
+            seal_watch.SealWatch(engine, file_store(settings)),
+        )
         app = cache(lambda: create_app(pages, engine=engine, people=OrganizationDirectory()))
         courier = Courier(engine, transports_of(settings), app, site=settings.site_url)
         teller, reminder = (
@@ -99,6 +102,7 @@ def command(*, with_parent: bool) -> None:
 def _runners(engine: ProcessEngine, settings: Settings) -> list[Runner]:
     from web.audit.anchors.delivery import Deliveries
     from web.audit.verification import Verifier
+    from web.core.composition import file_store
     from web.data.subscriptions.transport import CheckedTransport
     from workflows.content.similarity.duplicate_search import Seeker
     from workflows.data.imports.jobs import ImportRunner
@@ -108,7 +112,7 @@ def _runners(engine: ProcessEngine, settings: Settings) -> list[Runner]:
 
     return [
         Deliveries(engine, settings),
-        *presses_of(engine, site=settings.site_on_paper),
+        *presses_of(engine, site=settings.site_on_paper, files=file_store(settings)),
         Seeker(engine),
         Comparer(engine),
         ImportRunner(engine),

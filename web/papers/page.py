@@ -32,6 +32,7 @@ FORMATS: Final[Mapping[str, str | LazyString]] = {
     Format.DOCX: "Word",
     Format.XLSX: "Excel",
 }
+_WITH_DETAILS: Final = frozenset({Trouble.TEMPLATE, Trouble.CHARACTER, Trouble.NOT_ARCHIVAL})
 _TROUBLES: Final[Mapping[str, LazyString]] = {
     Trouble.TEMPLATE: _l("The template has an error."),
     Trouble.IMPORTS: _l("A template must not import anything."),
@@ -43,6 +44,15 @@ _TROUBLES: Final[Mapping[str, LazyString]] = {
     Trouble.MEMORY: _l("Printing needed too much memory."),
     Trouble.SEAL: _l("This content is no longer the one that was submitted. Ask the operator to restore a backup."),
     Trouble.MACHINE: _l("The server could not finish the printing."),
+    Trouble.CHARACTER: _l(
+        "The PDF shows a code for these characters, because no font has them. The Word file keeps them."
+    ),
+    Trouble.OLD_TEMPLATE: _l(
+        "The built-in PDF template was used, because your office's template cannot print this book's formatting."
+    ),
+    Trouble.NOT_ARCHIVAL: _l(
+        "The PDF is not in the archival format PDF/A. Ask an administrator to check the template and font."
+    ),
 }
 
 
@@ -98,7 +108,7 @@ def trouble_words(trouble: str, said: str, line: int | None, *, of_letters: bool
         where = in_letters if of_letters else _("Line %(number)s of the layout:", number=line)
         return f"{where} {_TROUBLES[trouble]} {said}"
     where = _("Line %(number)s of the template:", number=line) if line else ""
-    return " ".join(filter(None, (where, str(_TROUBLES[trouble]), f"({said})" if trouble == Trouble.TEMPLATE else "")))
+    return " ".join(filter(None, (where, str(_TROUBLES[trouble]), f"({said})" if trouble in _WITH_DETAILS else "")))
 
 
 def waiting_slots(read: Reading, task: Task) -> Contribution | None:

@@ -95,5 +95,8 @@ def _of_content(style: Style, plan: str, form: Format | BookFormat) -> Response 
         if isinstance(form, Format):
             name, made = paper_name(document.level, form), tried.print(form)[0]
         else:
-            name, made = form.file_name, tried.print_book(lambda _version, _error: None)[0][form]
+            name, made = (
+                form.file_name,
+                tried.print_book(lambda _version, _error: None, files=composition().files)[0][form],
+            )
     return answer_paper(file, f"ตัวอย่าง {name}", form.suffix, made)

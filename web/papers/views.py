@@ -134,7 +134,8 @@ def ask_book(cycle: str, unit: str, file_id: int) -> Response:
         back = shelf_of(read.session, cycle, unit, file_id).address(_anchor="book")
     if request.form.get("act") == "now":
         with ONE_AT_A_TIME:
-            Bindery(composition().engine, site=composition().settings.site_on_paper).print_due(file_id)
+            app = composition()
+            Bindery(app.engine, site=app.settings.site_on_paper, files=app.files).print_due(file_id)
     else:
         transact(lambda uow: ask_for_book(uow, file))
     return redirect(back, code=303)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Final
@@ -12,17 +13,21 @@ from workflows.content.tree import Item
 from workflows.content.values import Run
 from workflows.lists.formats.docx import marks
 from workflows.papers import layout as keys
+from workflows.papers.chapters.blocks import is_plain, passages_of, without_stranded_lines
+from workflows.papers.chapters.text import numbered
 from workflows.papers.fields import Subject, is_yearly, told, worded
 from workflows.papers.layout import Layout
 from workflows.papers.pages import by_issue, left_out, subjects
-from workflows.papers.passages import Appendix, Book, Paragraph, Passage, heading, numbered, passages_of
-from workflows.papers.sheets import NOTHING, Forms, Sheet, Table
+from workflows.papers.paragraphs import Paragraph
+from workflows.papers.passages import Appendix, Book, Passage, heading
+from workflows.papers.sheets import NOTHING, SMALL, Forms, Sheet, Table
 from workflows.papers.tables import table_of
 from workflows.papers.wording import Wording, target_of
+from workflows.richtext.numbering import Numbers, number_book
 
+_TYPED_NUMBER: Final = re.compile(r"^\s*บทที่\s*\d+[\s.:]+(?=[^\s\d.:])")  # the layout adds its own
 _LETTERS: Final = "กข"
 _YEARS_AT_ONCE: Final = (5, 3)
-_LEGIBLE: Final = 0.8
 _ITS_PROJECTS: Final = "ประเด็นการพัฒนานี้มีโครงการ {จำนวนโครงการ} โครงการ\nงบประมาณรวม {งบรวม} {บาท}"
 _WITHOUT_ISSUE: Final = "โครงการที่ยังไม่อยู่ในประเด็นการพัฒนาข้างต้น"
 _OTHER_PROJECTS: Final = "มีโครงการ {จำนวนโครงการ} โครงการ\nงบประมาณรวม {งบรวม} {บาท}"
@@ -40,7 +45,8 @@ class _Chapter:
 def book_of(words: Wording, layout: Layout, forms: Forms) -> Book:
     """Return the book of a plan whose forms are filled in."""
     page, plan, imprint = layout[keys.BOOK], Subject(words), forms.imprint
-    chapters = _written(words, None)
+    sections = [(one.uid, one.body.blocks) for one in _sections(words, None)]
+    chapters = _written(words, None, number_book(sections))
     written = list(_walk(chapters))
     for part, name, within in page[keys.PART]:
         made = _PARTS[part](words, layout)
@@ -59,7 +65,8 @@ def book_of(words: Wording, layout: Layout, forms: Forms) -> Book:
             *([f"รหัสตรวจสอบ {imprint.code}"] if imprint.code else []),
         ],
         contents=worded(page[keys.CONTENTS][0][0], plan),
-        passages=list(_passages(chapters, page, plan, ())),
+        passages=without_stranded_lines(_passages(chapters, page, plan, ())),
+        is_plain=all(is_plain(block) for _uid, blocks in sections for block in blocks),
         appendices=[
             Appendix(worded(title, Subject(words, number=letter)), some)
             for letter, (title, some) in zip(_LETTERS, appendices, strict=False)
@@ -73,9 +80,20 @@ def with_annex(book: Book, answers: Sequence[Sheet]) -> Book:
     return replace(book, appendices=[*book.appendices, annex]) if answers else book
 
 
-def _written(words: Wording, parent: str | None) -> list[_Chapter]:
+def _sections(words: Wording, parent: str | None) -> Iterator[Item[Section]]:
+    for one in words.content.parts(parent, Section):
+        yield one
+        yield from _sections(words, one.uid)
+
+
+def _written(words: Wording, parent: str | None, numbers: Numbers) -> list[_Chapter]:
     return [
-        _Chapter(one.body.name, passages_of(one.body.blocks, words.style), _written(words, one.uid), written=one)
+        _Chapter(
+            _TYPED_NUMBER.sub("", one.body.name),
+            passages_of(one.body.blocks, words.style, numbers, one.uid),
+            _written(words, one.uid, numbers),
+            written=one,
+        )
         for one in words.content.parts(parent, Section)
     ]
 
@@ -196,7 +214,7 @@ def _by_years(section: keys.Section, rows: Sequence[Subject], years: Sequence[in
     for most in _YEARS_AT_ONCE:
         parts = (years[first : first + most] for first in range(0, len(years), most))
         tables = [table_of(section, Subject(rows[0].words), rows, some).fitted(wide=False) for some in parts]
-        if all(cell.shrink >= _LEGIBLE for table in tables for row in table.rows for cell in row):
+        if all(table.scale >= SMALL for table in tables):
             break
     return tables
 

@@ -12,6 +12,7 @@ from typing_extensions import override
 
 from workflows.content.errors import SealBroken
 from workflows.files.intact import Damage
+from workflows.files.store import FileStore
 from workflows.jobs.leases import Lease
 from workflows.papers.answers import annexed_to, sheet_of
 from workflows.papers.forms import BookFormat
@@ -94,23 +95,29 @@ class Bindery(Press):
 
     table = BookPrinting
 
+    def __init__(self, engine: ProcessEngine, *, site: str, files: FileStore | None = None) -> None:
+        super().__init__(engine, site=site)
+        self._files = files
+
     @override
     def _make(self, lease: Lease, failed: Failed) -> None:
         with self._engine.reading() as read:
             file = read.session.get_one(PlanFile, lease.job_id)
             manuscript = book_manuscript(read.session, file, site=self._site, now=read.now)
-        files, style = manuscript.print_book(failed, lambda steps: self._renew(lease, made=steps))
+            content_sha256 = file.sha256  # of a draft, this does not cover the data of its live blocks
+        files, style = manuscript.print_book(failed, lambda steps: self._renew(lease, made=steps), files=self._files)
         made = {form.suffix: body for form, body in files.items()}
-        hashed = {f"{name}_sha256": body for name, body in (*made.items(), ("content", manuscript.file))}
+        hashed = {f"{name}_sha256": body for name, body in made.items()}
         self._finish(
             lease, state=PrintState.READY, of_draft=not manuscript.imprint.code, version=style.version,
+            content_sha256=content_sha256,
             **made, **{name: hashlib.sha256(body).hexdigest() for name, body in hashed.items()},
         )  # fmt: skip
 
 
-def presses_of(engine: ProcessEngine, *, site: str) -> tuple[Press, Bindery]:
+def presses_of(engine: ProcessEngine, *, site: str, files: FileStore) -> tuple[Press, Bindery]:
     """Return all that prints for a worker."""
-    return Press(engine, site=site), Bindery(engine, site=site)
+    return Press(engine, site=site), Bindery(engine, site=site, files=files)
 
 
 def _is_draft(session: Session, file: PlanFile) -> bool:

@@ -19,12 +19,14 @@ _COUNTED: Final = rf"(?<![\d,.])\d[\d,.]{{0,20}} (?:(?:ล้าน)?บาท|{
 _WHOLE: Final = rf"{_PLACE}|{_PHRASE}|{_COUNTED}|พ\.ศ\.(?: \d{{4}}(?:–\d{{4}})?)?|(?:ฉบับ|ครั้ง)ที่ \d+(?:/\d+)?"
 _WITH_PLACES: Final = re.compile(rf"({_WHOLE})|(?:(?!{_WHOLE}){_THAI})+")
 _PROVINCE: Final = re.compile("|".join(one.name_th for one in provinces().values()))
+_ENDLESS: Final = re.compile(r"[A-Za-z0-9_]{24}(?=[A-Za-z0-9_])|[.…]{12}(?=[.…])")  # such as a hash or a dotted line
 _FOLLOWS: Final = frozenset("ๆฯ")
 
 
 def marked(text: str, *, places: bool = False) -> str:
     """Return a text with EDGE before and behind each Thai word; with `places`, each place and year is one."""
-    return (_WITH_PLACES if places else _STRETCH).sub(_mark, text.replace(EDGE, ""))
+    text = _ENDLESS.sub(lambda found: found[0] + 2 * EDGE, text.replace(EDGE, ""))
+    return (_WITH_PLACES if places else _STRETCH).sub(_mark, text)
 
 
 def _mark(found: re.Match[str]) -> str:

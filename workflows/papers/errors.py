@@ -21,6 +21,9 @@ class Trouble(StrEnum):
     MEMORY = "memory"
     SEAL = "seal"
     MACHINE = "machine"
+    CHARACTER = "character"  # this one and the next two are warnings about a book that was printed
+    OLD_TEMPLATE = "old_template"
+    NOT_ARCHIVAL = "not_archival"
 
 
 OF_LAYOUT: Final = {
@@ -30,6 +33,11 @@ OF_LAYOUT: Final = {
     Trouble.TOO_OFTEN: "it takes at most ",
 }
 """The troubles of a layout, each with what leads to the words that are said."""
+_WARNINGS: Final = {
+    Trouble.CHARACTER: "No font has these characters, so the PDF shows their codes: ",
+    Trouble.OLD_TEMPLATE: "The built-in PDF template was used, because this version cannot print rich chapters: ",
+    Trouble.NOT_ARCHIVAL: "The PDF does not conform to PDF/A: ",
+}
 
 
 class NotPrinted(DomainError):
@@ -40,7 +48,10 @@ class NotPrinted(DomainError):
     def __init__(self, trouble: Trouble, said: str, line: int | None = None) -> None:
         where = f" in line {line} of its {'layout' if trouble in OF_LAYOUT else 'template'}" if line else ""
         why = f"{where}: {OF_LAYOUT.get(trouble, '')}{said}"
-        super().__init__(f"Expected a form, but printing it failed{why}.", trouble=str(trouble), line=line)
+        message = (
+            _WARNINGS[trouble] + said if trouble in _WARNINGS else f"Expected a form, but printing it failed{why}."
+        )
+        super().__init__(message, trouble=str(trouble), line=line)
         self.trouble, self.said, self.line = trouble, said, line
 
 

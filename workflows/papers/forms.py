@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
 from enum import StrEnum
 from typing import Final
 
@@ -13,7 +14,7 @@ from workflows.papers.layout import layout_of
 from workflows.papers.letter_layout import Facts, letter_of
 from workflows.papers.pages import brief_of, by_issue, summary_of
 from workflows.papers.passages import Book
-from workflows.papers.pdf import as_pdf, as_pdf_book, as_pdf_letter
+from workflows.papers.pdf import Warn, as_pdf, as_pdf_book, as_pdf_letter
 from workflows.papers.sheets import DRAFT, Forms, Imprint, Sheet
 from workflows.papers.style import Style
 from workflows.papers.word import as_word
@@ -129,26 +130,33 @@ def printed_letter(suffix: str, facts: Facts, style: Style) -> bytes:
     return (as_pdf_letter if suffix == Format.PDF else as_word_letter)(letter_of(facts, style), style)
 
 
-def laid_out(file: bytes, imprint: Imprint, style: Style) -> Book:
-    """Return the plan book of a file of content.
+def laid_out(file: bytes, imprint: Imprint, style: Style, images: Mapping[str, bytes] | None = None) -> Book:
+    """Return the plan book of a file of content, whose `images` are given by hash.
 
     Raises:
         NotPrinted: The layout has a fault.
     """
     words = _wording(file, imprint, style)
-    return book_of(words, layout_of(style.layout), _filled(words, imprint))
+    return replace(book_of(words, layout_of(style.layout), _filled(words, imprint)), images=images or {})
 
 
 def printed_book(
-    file: bytes, imprint: Imprint, style: Style, done: Done = lambda _steps: None, annex: Sequence[Sheet] = ()
+    file: bytes,
+    imprint: Imprint,
+    style: Style,
+    done: Done = lambda _steps: None,
+    annex: Sequence[Sheet] = (),
+    *,
+    images: Mapping[str, bytes] | None = None,
+    warn: Warn = lambda _warning: None,
 ) -> BookFiles:
     """Return both files of the plan book; `done` hears when it is laid out (1) and when the PDF is set (2).
 
     Raises:
         NotPrinted: The layout or the template fails, or needs too much time or memory.
     """
-    book = with_annex(laid_out(file, imprint, style), annex)
+    book = with_annex(laid_out(file, imprint, style, images), annex)
     done(1)
-    pdf, pages = as_pdf_book(book, style, file)
+    pdf, pages = as_pdf_book(book, style, file, warn)
     done(2)
     return {BookFormat.PDF: pdf, BookFormat.DOCX: as_word_book(book, style, pages)}

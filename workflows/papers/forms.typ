@@ -1,6 +1,6 @@
 // The forms จ.1 and จ.1-1 (of a cluster กจ.1 and กจ.1-1), the plan book and letters, in Typst.
 // sys.inputs.forms has them filled in as the layout says: sheets with form, title, lines, tables and notes.
-// Of a plan book it has `book` instead, with title, cover, contents, passages and appendices.
+// Of a plan book it has `book` instead, with title, cover, contents, lists, passages and appendices.
 // Of a letter it has `letter`, with blocks and emblem.
 // sys.inputs.content is the plan's content as it is sealed, for columns that they lack.
 #let forms = json(bytes(sys.inputs.forms))
@@ -17,6 +17,12 @@
 #set par(leading: 5.3pt, spacing: 5.3pt)
 
 #let in-digits(number) = str(number).replace(regex("[0-9]"), it => digits.at(int(it.text)))
+#set super(typographic: false, size: 0.65em)
+#set sub(typographic: false, size: 0.65em)
+#show selector.or(super, sub): set text(top-edge: 0pt, bottom-edge: 0pt)
+#set footnote(numbering: in-digits)
+#set footnote.entry(indent: 0pt, gap: 2pt)
+#show footnote.entry: it => scaled(0.8, it)
 #let qr = if forms.qr != none { image(bytes(forms.qr), format: "png", scaling: "pixelated", width: 17mm) }
 #set page(
   paper: "a4",
@@ -40,17 +46,60 @@
   for line in said.split("\n") { if line.starts-with("\t") { pad(left: 7mm, kept(line.trim("\t"))) } else { pad(other(kept(line))) } }
 }
 
+#let accent = rgb("1f3864")
+#let sides = (left: left, center: center, right: right, justify: left)
+
+// Sarabun comes without italics, so words are slanted.
+#let slanted(body) = {
+  show regex("[^\s/-]+"): it => box(skew(ax: -12deg, it))
+  body
+}
+// Thai has few spaces, so a justified line also stretches between its words.
+#let stretchy(words) = {
+  let parts = words.split("\u{200b}")
+  for (at, part) in parts.enumerate() {
+    if calc.odd(at) { word(part) } else if part != "" { part } else if 0 < at and at < parts.len() - 1 { text(spacing: 0pt, " ") }
+  }
+}
+#let runs(some, justify: false) = for one in some {
+  let said = [#if justify { stretchy(one.text) } else { kept(one.text) }]
+  if one.italic { said = slanted(said) }
+  if one.bold { said = strong(said) }
+  if one.superscript { said = super(said) } else if one.subscript { said = sub(said) }
+  if one.underline or one.link != "" { said = underline(offset: 2pt, said) }
+  if one.link != "" { said = link(one.link, text(fill: accent, said)) }
+  if one.footnote != "" { footnote(kept(one.footnote)) } else { said }
+}
+
+// A paragraph, list item or picture of a chapter or of one of its cells. sys.inputs has each image as SVG, by its hash.
+#let paragraph(one, indent: 0pt) = if one.picture != none {
+  let (sha256, svg, width, height, alt) = one.picture
+  let picture = image(bytes(if svg == "" { sys.inputs.at(sha256) } else { svg }), format: "svg", width: width * 1pt, height: height * 1pt, fit: "stretch", alt: alt)
+  block(sticky: one.stays, width: 100%, above: 9pt, below: 7pt, align(center, picture))
+} else {
+  set align(sides.at(one.align)) if one.align != "left"
+  set align(center) if one.role == "caption"
+  let justify = one.align == "justify"
+  let start = if one.marker != "" {
+    h(-one.hanging * 1pt) + box(width: one.hanging * 1pt, one.marker)
+  } else if one.align in ("left", "justify") { h(indent) }
+  let body = par(justify: justify, linebreaks: "simple", [#start#runs(one.runs, justify: justify)])
+  block(sticky: one.stays, width: 100%, inset: (left: one.indent * 1pt), body)
+}
+
 #let cell(one, head: false, wide: false, long: false) = table.cell(
   colspan: one.across,
   rowspan: one.down,
-  align: if head { center + horizon } else { (left: left, center: center, right: right).at(one.align) },
+  align: if head { center + horizon } else { sides.at(one.align) },
   fill: if head { luma(235) } else if one.bold and wide { luma(247) },
-  breakable: long,
+  breakable: long or (one.down > 1 and not head),
   {
     set text(weight: "bold") if head or one.bold
     if one.leads > 1 { h(10pt * (one.leads - 1)) }
-    if one.shrink < 1 {
-      text(1em * one.shrink, one.text)
+    if one.parts != () {
+      for part in one.parts { paragraph(part) }
+    } else if one.text == "" {
+      v(12pt)
     } else if one.words == "" { one.text } else if one.outlined { lines(one.words, other: strong) } else { lines(one.words) }
   },
 )
@@ -58,15 +107,15 @@
 // The name of a group is not left alone at the foot of a page.
 #let row(cells, wide: false) = {
   // One cell that stays whole keeps its row whole, and what the page has no room for would be lost.
-  let long = cells.any(one => one.text.len() > 900 or one.text.split("\n").len() > 15)
+  let long = cells.any(one => one.long or one.text.len() > 900 or one.text.split("\n").len() > 15)
   let made = cells.map(cell.with(wide: wide, long: long))
-  if cells.first().leads > 0 { table.header(level: 1 + cells.first().leads, repeat: false, ..made) } else { made }
+  if cells != () and cells.first().leads > 0 { table.header(level: 1 + cells.first().leads, repeat: false, ..made) } else { made }
 }
 
 // Nor does a total stand alone at the head of one: a last row that cannot break stays with it.
 #let rows(some, wide: false) = {
   let made = some.map(row.with(wide: wide))
-  if some.len() > 1 {
+  if some.len() > 1 and () not in some.slice(-2) {
     let (last, total) = (some.at(-2), some.last().first())
     let is-whole = last.first().leads == 0 and last.map(one => one.text.len()).sum() <= 900
     if total.bold and total.align == "right" and is-whole { made.at(-2) = table.header(level: 9, repeat: false, ..made.at(-2)) }
@@ -78,7 +127,10 @@
   columns: one.widths.map(share => share * 1fr),
   stroke: 0.5pt,
   inset: (x: inset, y: 3pt),
-  table.header(..one.head.flatten().map(cell.with(head: true))),
+  ..{
+    let head = one.head.flatten().map(cell.with(head: true, long: not one.repeats))
+    if one.repeats and head != () { (table.header(..head),) } else { head }
+  },
   ..rows(one.rows, wide: wide),
 ))
 
@@ -98,58 +150,83 @@
 #sheets(forms.sheets)
 
 // The plan book. Its contents are the outlined headings: those of the first three levels, and the appendices.
-// Sarabun comes without italics, so words are slanted.
-#let slanted(body) = {
-  show regex("[^\s/-]+"): it => box(skew(ax: -12deg, it))
-  body
-}
-#let runs(some) = for one in some {
-  let said = if one.italic { slanted(kept(one.text)) } else { kept(one.text) }
-  if one.bold { strong(said) } else { said }
-}
-
 #let passage(one) = if "rows" in one {
-  block(above: 4mm, below: 4mm, tabled(one))
+  block(above: 3mm, below: 3mm, tabled(one))
 } else if one.level > 0 {
   if one.level == 1 { pagebreak(weak: true) }
+  set align(sides.at(one.align))
   heading(level: one.level, outlined: one.level <= 3, runs(one.runs))
-} else if one.marker != "" {
-  block(sticky: one.stays, inset: (left: 20mm), par(h(-10mm) + box(width: 10mm, one.marker) + runs(one.runs)))
-} else {
-  block(sticky: one.stays, par(h(10mm) + runs(one.runs)))
+} else if one.role in ("table", "figure") {
+  block(sticky: one.stays, width: 100%, above: 10pt, breakable: false, {
+    [#metadata(runs(one.runs))#label(one.role)]
+    align(if one.role == "table" { left } else { center }, strong(runs(one.runs)))
+  })
+} else if one.role == "source" {
+  block(width: 100%, below: 11pt, scaled(0.85, paragraph(one)))
+} else { paragraph(one, indent: 10mm) }
+
+// Consecutive passages with the same orientation share their pages.
+#let passages(some) = {
+  let start = 0
+  for end in range(1, some.len() + 1) {
+    let wide = some.at(start).landscape != ""
+    if end == some.len() or (some.at(end).landscape != "") != wide {
+      set page(flipped: true, margin: (x: 12mm, top: 18mm, bottom: 26mm)) if wide
+      for one in some.slice(start, end) { passage(one) }
+      start = end
+    }
+  }
 }
+
+#let entry(target, body) = link(target, grid(
+  columns: (1fr, 9mm),
+  align: (left, right + bottom),
+  body + " " + box(width: 1fr, repeat(".")),
+  in-digits(target.page()),
+))
 
 #if forms.book != none {
   let book = forms.book
   // The contents of the Word file take their pages from these keywords.
   context {
-    let pages = query(heading.where(outlined: true)).map(it => str(it.location().page()))
+    let captions = query(<table>) + query(<figure>)
+    let pages = (query(heading.where(outlined: true)) + captions).map(it => str(it.location().page()))
     set document(keywords: ("contents", ..pages).join(" "))
   }
   show heading: it => block(
     sticky: true,
     width: 100%,
-    above: (0pt, 17pt, 13pt, 11pt).at(it.level - 1),
+    above: (0pt, 17pt, 13pt).at(it.level - 1, default: 11pt),
+    inset: if it.level == 1 { (top: 4pt, bottom: 9pt) } else { (left: 5mm * calc.max(it.level - 4, 0)) },
+    stroke: if it.level == 1 { (bottom: 1pt + accent) },
     below: (17pt, 8pt).at(it.level - 1, default: 5.3pt),
     {
       set text(size * (1.375, 1.125).at(it.level - 1, default: 1), weight: "bold")
       set par(leading: 12pt) if it.level == 1
-      align(if it.level == 1 { center } else { left }, it.body)
+      set text(fill: accent) if it.level <= 3
+      if it.level == 1 { align(center, it.body) } else { it.body }
     },
   )
-  show outline.entry: it => block(inset: (left: 10mm * (it.level - 1)), link(it.element.location(), {
+  show outline.entry: it => block(inset: (left: 10mm * (it.level - 1)), {
     set text(weight: "bold") if it.level == 1
-    let number = in-digits(it.element.location().page())
-    grid(columns: (1fr, 9mm), align: (left, right + bottom), it.body() + " " + box(width: 1fr, repeat(".")), number)
-  }))
+    entry(it.element.location(), it.body())
+  })
   page(header: none, align(center, {
-    v(70mm)
-    par(leading: 26pt, text(size * 1.75, strong(kept(book.title))))
-    v(14mm)
-    par(leading: 16pt, text(size * 1.125, book.cover.map(kept).join("\n")))
+    v(60mm)
+    let title = par(leading: 26pt, text(size * 2, fill: accent, strong(kept(book.title))))
+    block(width: 100%, inset: (y: 13mm), stroke: (y: 2pt + accent), title)
+    v(16mm)
+    let (first, ..others) = book.cover.map(kept)
+    par(leading: 16pt, text(size * 1.125, (text(size * 1.5, strong[#first]), ..others).join("\n")))
   }))
   outline(title: book.contents)
-  for one in book.passages { passage(one) }
+  if book.lists != () { pagebreak() }
+  for (role, title) in book.lists {
+    heading(outlined: false, bookmarked: true, title)
+    context for caption in query(label(role)) { block(entry(caption.location(), caption.value)) }
+    v(10mm, weak: true)
+  }
+  passages(book.passages)
   for one in book.appendices {
     page(v(88mm) + heading(kept(one.title)))
     sheets(one.sheets, level: 2)

@@ -5,12 +5,17 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
+from functools import partial
 from typing import TypeVar
 
 from sqlalchemy.orm import Session
 
 from workflows.calendar import day_of
+from workflows.content.images import image_bytes
+from workflows.content.kinds import Section
+from workflows.content.rows import from_file
 from workflows.content.sealing import bytes_of
+from workflows.files.store import FileStore
 from workflows.organization.models import Unit
 from workflows.papers.errors import NotPrinted
 from workflows.papers.forms import BookFiles, Done, Format, printed, printed_book
@@ -20,6 +25,7 @@ from workflows.papers.style import Style
 from workflows.papers.versions import styles_for
 from workflows.plans.models import Document, Edition, PlanFile
 from workflows.plans.states import EditionState
+from workflows.richtext.walk import images
 
 T = TypeVar("T")
 Failed = Callable[[str, NotPrinted], None]
@@ -44,11 +50,20 @@ class Manuscript:
         """
         return in_first_of(self.styles, lambda style: printed(form, self.file, self.imprint, style), failed)
 
-    def print_book(self, failed: Failed, done: Done = lambda _steps: None) -> tuple[BookFiles, Style]:
-        """Return the plan book in the same way."""
-        return in_first_of(
-            self.styles, lambda style: printed_book(self.file, self.imprint, style, done, self.annex), failed
+    def print_book(
+        self, failed: Failed, done: Done = lambda _steps: None, *, files: FileStore | None = None
+    ) -> tuple[BookFiles, Style]:
+        """Return the plan book in the same way. `failed` also receives warnings, which have no version.
+
+        Raises:
+            SealBroken: An image is missing from `files`, or has been altered.
+        """
+        hashes = {image.sha256 for one in from_file(self.file).every(Section) for image in images(one.body.blocks)}
+        stored = {sha256: image_bytes(files, sha256) for sha256 in hashes} if files else {}
+        make = partial(
+            printed_book, self.file, self.imprint, done=done, annex=self.annex, images=stored, warn=partial(failed, "")
         )
+        return in_first_of(self.styles, make, failed)
 
 
 def in_first_of(

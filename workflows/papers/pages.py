@@ -27,6 +27,11 @@ _NO_ISSUE: Final = "ยังไม่ระบุประเด็นการ
 _OPTIONAL: Final = "{แผนงานย่อย}"
 """A plan need have none, so its line is left out; in other lines a dash shows what lacks."""
 _ACTIVITY: Final = re.compile(r"^(?=กิจกรรมที่ (\d+):)", re.MULTILINE)
+_TYPED_NUMBER: Final = re.compile(
+    r"^\s*(?:(?:ประเด็น(?:การพัฒนา|ยุทธศาสตร์)?|ยุทธศาสตร์)(?:(?:กลุ่ม)?จังหวัด)?\s*(?:ที่)?\s*\d{1,2}|\(?\d{1,2}(?=[.)]))"
+    r"(?!\.?\d|\s*ปี)[\s.:)–-]*(?=[^\s.:)–-])"
+)
+"""The number with which an imported issue's name starts. The layout adds its own."""
 _ROW_NUMBER: Final = re.compile(r"\d+\.")
 
 
@@ -34,7 +39,8 @@ def by_issue(words: Wording, layout: Layout) -> Issues:
     """Return each project once, under the first issue that it serves, numbered in the order in which it is printed."""
     content, number = words.content, words.style.number
     issues = {
-        one.uid: Subject(words, one.body.name, number(n), item=one) for n, one in enumerate(content.every(Issue), 1)
+        one.uid: Subject(words, _TYPED_NUMBER.sub("", one.body.name), number(n), item=one)
+        for n, one in enumerate(content.every(Issue), 1)
     }
     found: defaultdict[str, list[Subject]] = defaultdict(list)
     for project in content.every(Project):

@@ -10,22 +10,26 @@ import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import lru_cache
 from importlib.util import find_spec
+from itertools import islice
 from pathlib import Path
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
 import orjson
 
 from workflows.papers.breaks import marked
+from workflows.papers.chapters.pdf_images import svg_images
 from workflows.papers.errors import FontRefused, NotPrinted, Trouble
 from workflows.papers.letter_layout import Letter
-from workflows.papers.passages import Appendix, Book, Passage
-from workflows.papers.sheets import DRAFT, Forms, Row, Sheet, Table
+from workflows.papers.paragraphs import Paragraph, encoded_url
+from workflows.papers.passages import CAPTION_LISTS, Appendix, Book, Passage
+from workflows.papers.sheets import DRAFT, Cell, Forms, Row, Sheet, Table
 from workflows.papers.style import BUNDLED_FONT, Style, points_of, shipped_source
+from workflows.richtext.blocks import Run
 
 SECONDS: Final = 30
 """Of the processor, for every 500 projects and for a book's chapters; by the clock four times as long."""
@@ -39,6 +43,19 @@ _LINE: Final = re.compile(r"┌─ .*?:(\d+):\d+")
 _LONGEST_SAID: Final = 300
 _PAGES: Final = re.compile(rb"<pdf:Keywords>contents([ 0-9]*)</pdf:Keywords>")
 """How the template of a book tells them; asking Typst afterwards would set all pages again."""
+_CHARTS: Final = """#set page(width: auto, height: auto, margin: 0pt)
+#for svg in json(bytes(sys.inputs.charts)) { page(image(bytes(svg), format: "svg", width: 17cm)) }"""
+_CHART_PPI: Final = 220
+_MOST_REPORTED: Final = 20
+
+Warn = Callable[[NotPrinted], None]
+"""Receives a warning about a book that is printed nevertheless."""
+
+
+class _Output(NamedTuple):
+    files: list[bytes]
+    missing: frozenset[str]  # the characters that no font has
+    not_archival: str  # why the file is not PDF/A
 
 
 def as_pdf(forms: Forms, style: Style, content: bytes) -> bytes:
@@ -48,10 +65,12 @@ def as_pdf(forms: Forms, style: Style, content: bytes) -> bytes:
         NotPrinted: The template fails, or needs too much time or memory.
     """
     sheets = [_with_words(one) for one in (*forms.summary, *forms.briefs)]
-    return _set(forms, style, content, {"sheets": sheets}, SECONDS)
+    return _set(forms, style, content, {"sheets": sheets}, SECONDS).files[0]
 
 
-def as_pdf_book(book: Book, style: Style, content: bytes) -> tuple[bytes, list[int]]:
+def as_pdf_book(
+    book: Book, style: Style, content: bytes, warn: Warn = lambda _warning: None
+) -> tuple[bytes, list[int]]:
     """Return a plan book, and the page of each entry of its contents.
 
     Raises:
@@ -61,15 +80,35 @@ def as_pdf_book(book: Book, style: Style, content: bytes) -> tuple[bytes, list[i
         "title": marked(book.title),
         "cover": [*map(marked, book.cover)],
         "contents": book.contents,
+        "lists": [(role, title) for role, title in CAPTION_LISTS.items() if book.captions(role)],
         "passages": [*map(_passage, book.passages)],
         "appendices": [Appendix(marked(one.title), [*map(_with_words, one.sheets)]) for one in book.appendices],
     }
-    style = style if style.sets_books else replace(style, source=shipped_source())
-    made = _set(book.forms, style, content, {"book": said}, 2 * SECONDS)
+    if not (style.sets_books if book.is_plain else style.sets_rich_books):
+        if style.sets_books:
+            warn(NotPrinted(Trouble.OLD_TEMPLATE, style.version))
+        style = replace(style, source=shipped_source())
+    images = svg_images(book)
+    seconds = 2 * SECONDS + len(images)
+    (made,), missing, not_archival = _set(book.forms, style, content, {"book": said}, seconds, images=images)
     pages = [int(one) for found in _PAGES.findall(made)[-1:] for one in found.split()]
     if len(pages) != len(book.entries):
         raise NotPrinted(Trouble.TEMPLATE, f"its keywords name {len(pages)} pages of {len(book.entries)}")
+    if missing and (places := _places_of(missing, book)):
+        warn(NotPrinted(Trouble.CHARACTER, places))
+    if not_archival:
+        warn(NotPrinted(Trouble.NOT_ARCHIVAL, not_archival[:_LONGEST_SAID]))
     return made, pages
+
+
+def _places_of(characters: frozenset[str], book: Book) -> str:
+    found = dict.fromkeys(
+        f"{one} [U+{ord(one):04X}] {place}"
+        for place, text in book.texts()
+        for one in sorted(characters.intersection(text))
+        if not one.isspace()
+    )
+    return "; ".join(islice(found, _MOST_REPORTED)) + " …" * (len(found) > _MOST_REPORTED)
 
 
 def as_pdf_letter(letter: Letter, style: Style) -> bytes:
@@ -85,10 +124,20 @@ def as_pdf_letter(letter: Letter, style: Style) -> bytes:
         for one in letter.blocks
     ]
     style = style if style.sets_letters else replace(style, source=shipped_source())
-    return _set(letter.forms, style, b"{}", {"letter": {"blocks": blocks, "emblem": list(letter.emblem)}}, SECONDS)
+    return _set(
+        letter.forms, style, b"{}", {"letter": {"blocks": blocks, "emblem": list(letter.emblem)}}, SECONDS
+    ).files[0]
 
 
-def _set(forms: Forms, style: Style, content: bytes, pages: Mapping[str, object], seconds: int) -> bytes:
+def _set(
+    forms: Forms,
+    style: Style,
+    content: bytes,
+    pages: Mapping[str, object],
+    seconds: int,
+    *,
+    images: Mapping[str, bytes] | None = None,
+) -> _Output:
     if found := _IMPORTS.search(style.source):
         line = style.source.count("\n", 0, found.start()) + 1
         raise NotPrinted(Trouble.IMPORTS, "a template imports nothing", line)
@@ -110,7 +159,7 @@ def _set(forms: Forms, style: Style, content: bytes, pages: Mapping[str, object]
         "inputs": {"forms": orjson.dumps(data, default=str).decode(), "content": content.decode()},
         "at": calendar.timegm(forms.imprint.day.timetuple()),
     }
-    return _made(order, style.font_files, seconds + SECONDS * (len(forms.briefs) // _PROJECTS_AT_ONCE))
+    return _made(order, style.font_files, seconds + SECONDS * (len(forms.briefs) // _PROJECTS_AT_ONCE), images)
 
 
 def as_own_page(source: str, said: Mapping[str, object], suffix: str) -> bytes:
@@ -120,16 +169,26 @@ def as_own_page(source: str, said: Mapping[str, object], suffix: str) -> bytes:
         NotPrinted: It fails, or needs too much time or memory.
     """
     order = {"source": source, "inputs": {"said": orjson.dumps(said).decode()}, "at": 0, "format": suffix}
-    return _made(order, (), SECONDS)
+    return _made(order, (), SECONDS).files[0]
 
 
-def _made(order: Mapping[str, object], own_fonts: Sequence[bytes], seconds: int) -> bytes:
+def as_pngs(charts: Sequence[str]) -> list[bytes]:
+    """Return SVG drawings as PNG files, or raise `NotPrinted`."""
+    inputs = {"charts": orjson.dumps(charts).decode()}
+    order = {"source": _CHARTS, "inputs": inputs, "at": 0, "format": "png", "ppi": _CHART_PPI}
+    return _made(order, (), SECONDS + len(charts)).files if charts else []
+
+
+def _made(
+    order: Mapping[str, object], own_fonts: Sequence[bytes], seconds: int, images: Mapping[str, bytes] | None = None
+) -> _Output:
     fonts = [*own_fonts, *(path.read_bytes() for path in sorted(_HERE.glob("fonts/*.ttf")))]
-    said, made = _typeset(order, fonts, seconds)
+    said, made = _typeset(order, fonts, seconds, images)
     if "error" in said:
         where = _LINE.search(said["where"])
         raise NotPrinted(Trouble.TEMPLATE, said["error"][:_LONGEST_SAID], int(where[1]) if where else None)
-    return made
+    files = [*map(io.BytesIO(made).read, said["sizes"])]
+    return _Output(files, frozenset(said["missing"]), said.get("not_archival", ""))
 
 
 def family_of(font: bytes) -> str:
@@ -158,20 +217,32 @@ def qr_code(address: str) -> bytes:
 
 
 def _passage(one: Passage) -> Passage:
-    if isinstance(one, Table):
-        return _table_with_words(one)
-    return replace(one, runs=[replace(run, text=marked(run.text, places=True)) for run in one.runs])
+    return _table_with_words(one) if isinstance(one, Table) else _paragraph_with_words(one, places=True)
+
+
+def _paragraph_with_words(one: Paragraph, *, places: bool = False) -> Paragraph:
+    runs = [
+        replace(
+            run,
+            text=marked(run.text.replace("\t", " "), places=places),
+            footnote=marked(run.footnote),
+            link=encoded_url(run.link),
+        )
+        for run in one.runs
+    ]
+    return replace(one, runs=runs)
+
+
+def _cell_with_words(one: Cell) -> Cell:
+    if one.parts:
+        is_plain = one.parts == [Paragraph((Run(text=one.text),))] and "\t" not in one.text  # quicker to set
+        one = replace(one, parts=() if is_plain else [*map(_paragraph_with_words, one.parts)])
+    return replace(one, words=said) if (said := marked(one.text, places=one.places)) != one.text else one
 
 
 def _table_with_words(table: Table) -> Table:
     def rows(some: Sequence[Row]) -> list[Row]:
-        return [
-            [
-                replace(one, words=said) if (said := marked(one.text, places=one.places)) != one.text else one
-                for one in row
-            ]
-            for row in some
-        ]
+        return [[*map(_cell_with_words, row)] for row in some]
 
     return replace(table, head=rows(table.head), rows=rows(table.rows))
 
@@ -187,13 +258,18 @@ def _packages() -> str:
     return str(Path(spec.origin).parents[1]) if spec is not None and spec.origin else ""
 
 
-def _typeset(order: Mapping[str, object], fonts: Sequence[bytes], seconds: int) -> tuple[dict[str, Any], bytes]:
+def _typeset(
+    order: Mapping[str, object], fonts: Sequence[bytes], seconds: int, images: Mapping[str, bytes] | None = None
+) -> tuple[dict[str, Any], bytes]:
     try:
         with tempfile.TemporaryDirectory(prefix="saanphaen-forms-") as name:
             folder = Path(name)
             (folder / "fonts").mkdir()
             for number, font in enumerate(fonts):
                 (folder / "fonts" / f"{number}.ttf").write_bytes(font)
+            (folder / "images").mkdir()
+            for sha256, image in (images or {}).items():
+                (folder / "images" / sha256).write_bytes(image)
             (folder / "order.json").write_bytes(orjson.dumps(order))
             ran = _run_typesetter(folder, seconds)
     except OSError as error:

@@ -8,12 +8,15 @@ from dataclasses import dataclass, replace
 from decimal import Decimal
 from typing import Final, Literal
 
+from workflows.papers.paragraphs import Paragraph
+from workflows.papers.widths import INSETS, column_widths, fitting_scale, text_width, word_width
+
 DRAFT: Final = "ร่าง"
 NOTHING: Final = "-"
 SMALL: Final = 0.8
 """The size of text in a table of more than two columns, as a share of the usual one."""
 ROOM: Final = {True: 774, False: 482}  # points between the margins, by whether the page lies wide
-DIGIT, INSETS = 7.6, 6  # points of a wide digit at the usual size, and beside a number in its cell
+_NARROWED: Final = 0.65  # the share of its width that a column of text keeps when amounts need more
 
 
 @dataclass(frozen=True, slots=True)
@@ -29,8 +32,10 @@ class Cell:
     places: bool = False  # it names places, within which no line is broken
     outlined: bool = False  # its lines that are not set in are headings
     leads: int = 0  # it names a group of this depth, from 1, and stays with the row below
-    shrink: float = 1  # a number that is too long for its column is set smaller, not broken
+    shrink: float = 1  # always 1; offices' own templates read it
     words: str = ""  # for the PDF: the text with what stays on one line marked (breaks.marked)
+    long: bool = False  # its row may break over pages
+    parts: Sequence[Paragraph] = ()  # in a chapter: the text with its formats, lists and images
 
 
 Row = Sequence[Cell]
@@ -44,16 +49,27 @@ class Table:
     head: Sequence[Row]
     rows: Sequence[Row]
     scale: float = 1  # the size of its text
+    repeats: bool = True  # false if the head is too tall, or merged with the rows below it
+    landscape: Literal["", "chosen", "automatic"] = ""
+    live: str = ""  # the bookmark of the live block that it belongs to
 
     def fitted(self, *, wide: bool) -> Table:
-        """Return it with the sizes at which its text and each of its numbers fit a page."""
-        scale = SMALL if self.widths[2:] else 1
-        signs = [max(ROOM[wide] * one / sum(self.widths) - INSETS, DIGIT) / (DIGIT * scale) for one in self.widths]
-        rows: list[list[Cell]] = [[] for _row in self.rows]
-        for row, column, cell in Table(self.widths, (), self.rows).placed():
-            needs = 0 if cell.value is None else sum(1 if sign.isdigit() else 0.4 for sign in cell.text)
-            rows[row].append(replace(cell, shrink=round(signs[column] / needs, 2)) if needs > signs[column] else cell)
-        return replace(self, rows=rows, scale=scale)
+        """Widen the columns whose numbers would not fit. If that is not enough, all text gets one smaller size."""
+        scale, room = SMALL if self.widths[2:] else 1, ROOM[wide]
+        available = [(room * one / sum(self.widths) - INSETS) / scale for one in self.widths]
+        numbers, headings = [0.0] * len(available), []
+        for row, column, cell in self.placed():
+            if cell.value is not None:
+                numbers[column] = max(numbers[column], text_width(cell.text))
+            elif row < len(self.head) and cell.across == 1:
+                headings.append((column, cell.text))
+        if all(need <= has for need, has in zip(numbers, available, strict=True)):
+            return replace(self, scale=scale)
+        needs = [need or max(has * _NARROWED, text_width("๐๐๐")) for need, has in zip(numbers, available, strict=True)]
+        for column, text in headings:
+            needs[column] = max(needs[column], word_width(text))
+        scale = min(scale, fitting_scale(needs, room))
+        return replace(self, widths=column_widths(self.widths, needs, scale, room), scale=scale)
 
     def placed(self) -> Iterator[tuple[int, int, Cell]]:
         """Yield each cell with its row and column, from 0; those of the head come first."""
@@ -63,7 +79,8 @@ class Table:
             for cell in row:
                 while (number, column) in covered:
                     column += 1
-                covered.update((number + below, column) for below in range(1, cell.down))
+                for below in range(1, cell.down):
+                    covered.update((number + below, column + beside) for beside in range(cell.across))
                 yield number, column, cell
                 column += cell.across
 

@@ -11,7 +11,7 @@ from typing import Final
 
 from workflows.thai import BUDDHIST_ERA, MONTHS
 
-SHIPPED: Final = "2571.10"
+SHIPPED: Final = "2571.11"
 """The version that comes with the product; it changes with its layouts, `forms.typ` and what the forms say."""
 BUNDLED_FONT: Final = "Sarabun"
 _THAI: Final = str.maketrans("0123456789", "๐๑๒๓๔๕๖๗๘๙")
@@ -68,6 +68,11 @@ class Style:
     def sets_books(self) -> bool:
         """Whether its template knows the plan book; else the one of the product sets that."""
         return "forms.book" in self.source
+
+    @property
+    def sets_rich_books(self) -> bool:
+        """Whether its template also prints the tables, figures and footnotes of content schema 2."""
+        return self.sets_books and "book.lists" in self.source
 
     @property
     def sets_letters(self) -> bool:

@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import io
+import re
 import zipfile
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
 from html import escape
 from itertools import groupby
 from typing import Final
@@ -19,22 +21,50 @@ USUAL_FONT: Final = "TH SarabunPSK"
 
 _OPEN: Final = "http://schemas.openxmlformats.org"
 _RELATED: Final = f"{_OPEN}/officeDocument/2006/relationships"
-_NAMES: Final = (
+NAMESPACES: Final = (
     f'xmlns:w="{_OPEN}/wordprocessingml/2006/main" xmlns:r="{_RELATED}" xmlns:v="urn:schemas-microsoft-com:vml"'
 )
 _KINDS: Final = {"cover": "header"}  # of the parts that are not called after theirs
 _SETTINGS: Final = (
-    f'<w:settings {_NAMES}><w:updateFields w:val="true"/><w:compat><w:compatSetting w:name="compatibilityMode" '
+    f'<w:settings {NAMESPACES}>{{}}<w:compat><w:compatSetting w:name="compatibilityMode" '
     'w:uri="http://schemas.microsoft.com/office/word" w:val="15"/></w:compat></w:settings>'
 )
+_SEPARATORS: Final = '<w:footnotePr><w:footnote w:id="-1"/><w:footnote w:id="0"/></w:footnotePr>'
+_DRAWING: Final = f"{_OPEN}/drawingml/2006"
+_DRAWING_UNITS: Final = 635  # in a twentieth of a point
+_NOT_XML: Final = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\ufffe\uffff]")
 _SHORT, _LONG = 11906, 16838  # A4, in twentieths of a point
 LINE: Final = 426  # 21.3 points, whatever the font says
 _UNBROKEN: Final = 300  # signs of a row that is kept on one page
 _MARGINS: Final = {True: 680, False: 1134}
-ALIGNED: Final = {"left": "", "center": '<w:jc w:val="center"/>', "right": '<w:jc w:val="right"/>'}
+ALIGNED: Final = {
+    "left": "",
+    "center": '<w:jc w:val="center"/>',
+    "right": '<w:jc w:val="right"/>',
+    "justify": '<w:jc w:val="thaiDistribute"/>',
+}
 _BORDERS: Final = "".join(
     f'<w:{side} w:val="single" w:sz="4"/>' for side in ("top", "left", "bottom", "right", "insideH", "insideV")
 )
+
+
+CellWriter = Callable[[Cell, int, str, bool], str]
+"""Writes a cell's `parts`, given the text size, the line spacing and whether it is a header."""
+
+
+@dataclass(frozen=True, slots=True)
+class BookParts:
+    """What a book adds to a Word file. The keys are relationship IDs."""
+
+    styles: str
+    xml: Mapping[str, str]
+    pictures: Mapping[str, bytes]
+    links: Mapping[str, str]
+
+
+def escaped(text: str) -> str:
+    """Return text for an XML element or attribute."""
+    return escape(_NOT_XML.sub(" ", text))
 
 
 def named_font(style: Style) -> str:
@@ -58,8 +88,10 @@ def as_word(forms: Forms, style: Style) -> bytes:
     return packed("".join(sheets(every, style)) + section_end(style, wide=every[-1].wide, is_last=True), forms, style)
 
 
-def packed(body: str, forms: Forms, style: Style, *, book_styles: str = "", emblem: bytes | None = None) -> bytes:
-    """Return the file of a body; a book lets Word count its pages anew, a letter has an `emblem`, be it empty.
+def packed(
+    body: str, forms: Forms, style: Style, *, book: BookParts | None = None, emblem: bytes | None = None
+) -> bytes:
+    """Return the file of a body; a `book` has more parts, a letter has an `emblem`, be it empty.
 
     The first page of either has no number.
     """
@@ -67,20 +99,23 @@ def packed(body: str, forms: Forms, style: Style, *, book_styles: str = "", embl
     page = f'<w:fldSimple w:instr="PAGE">{run(style.number(1), size)}</w:fldSimple>'
     is_letter = emblem is not None
     own = {
-        "styles": _styles(font, size, book_styles),
+        "styles": _styles(font, size, book.styles if book else ""),
         "header": _header(forms, font, run("- ", size) + page + run(" -\n", size) if is_letter else page),
         "footer": _footer(forms, size),
-        **({"cover": _header(forms, font, "")} if book_styles or is_letter else {}),
-        **({"settings": _SETTINGS} if book_styles else {}),
+        **({"cover": _header(forms, font, "")} if book or is_letter else {}),
+        "settings": _SETTINGS.format(_SEPARATORS if book else ""),
+        **(book.xml if book else {}),
     }
-    pictures = {f"emblem.{'png' if emblem.startswith(PNG_START) else 'jpeg'}": emblem} if emblem else {}
+    targets = {name: f"{name}.xml" for name in own} | dict(book.links if book else {})
+    pictures = {}
+    for name, picture in (book.pictures if book else {"image": emblem} if emblem else {}).items():
+        targets[name] = f"{f'media/{name}' if book else 'emblem'}.{'png' if picture.startswith(PNG_START) else 'jpeg'}"
+        pictures[targets[name]] = picture
     parts = {
         "[Content_Types].xml": _types(own),
         "_rels/.rels": _relations({"officeDocument": "word/document.xml"}),
-        "word/_rels/document.xml.rels": _relations(
-            {name: f"{name}.xml" for name in own} | {"image": name for name in pictures}  # noqa: B035 (one at most)
-        ),
-        "word/document.xml": f"<w:document {_NAMES}><w:body>{body}</w:body></w:document>",
+        "word/_rels/document.xml.rels": _relations(targets),
+        "word/document.xml": f"<w:document {NAMESPACES}><w:body>{body}</w:body></w:document>",
         **{f"word/{name}.xml": xml for name, xml in own.items()},
     }
     if forms.has_qr:
@@ -105,7 +140,9 @@ def sheets(some: Sequence[Sheet], style: Style) -> Iterator[str]:
             yield from _sheet(sheet, size_of(style), breaks=number > 0)
 
 
-def section_end(style: Style, *, wide: bool, has_cover: bool = False, is_last: bool = False, margins: str = "") -> str:
+def section_end(
+    style: Style, *, wide: bool, has_cover: bool = False, is_last: bool = False, margins: str = "", looks: str = ""
+) -> str:
     """Return what ends a section and describes its pages."""
     margins = margins or f'w:top="1020" w:right="{_MARGINS[wide]}" w:bottom="1470" w:left="{_MARGINS[wide]}"'
     digits = "thaiNumbers" if style.digits is Digits.THAI else "decimal"
@@ -113,11 +150,13 @@ def section_end(style: Style, *, wide: bool, has_cover: bool = False, is_last: b
     cover = '<w:headerReference w:type="first" r:id="cover"/><w:footerReference w:type="first" r:id="footer"/>'
     section = (
         f'<w:sectPr>{cover * has_cover}<w:headerReference w:type="default" r:id="header"/>'
-        f'<w:footerReference w:type="default" r:id="footer"/><w:pgSz {page}/>'
+        f'<w:footerReference w:type="default" r:id="footer"/>'
+        f'<w:footnotePr><w:numFmt w:val="{digits}"/></w:footnotePr><w:pgSz {page}/>'
         f'<w:pgMar {margins} w:header="450" w:footer="400" w:gutter="0"/><w:pgNumType w:fmt="{digits}"/>'
         f"{'<w:titlePg/>' * has_cover}</w:sectPr>"
     )
-    return paragraph("", spacing(0.05)) + section if is_last else paragraph("", spacing(0.05) + section)
+    looks += spacing(0.05)
+    return paragraph("", looks) + section if is_last else paragraph("", looks + section)
 
 
 def _sheet(sheet: Sheet, size: int, *, breaks: bool) -> Iterator[str]:
@@ -133,7 +172,7 @@ def _sheet(sheet: Sheet, size: int, *, breaks: bool) -> Iterator[str]:
         yield paragraph(run(note, size), '<w:spacing w:before="160"/>')
 
 
-def tabled(table: Table, room: int, size: int) -> Iterator[str]:
+def tabled(table: Table, room: int, size: int, write: CellWriter | None = None) -> Iterator[str]:
     """Yield a table of this width."""
     widths = [room * share // sum(table.widths) for share in table.widths]
     yield (
@@ -150,28 +189,31 @@ def tabled(table: Table, room: int, size: int) -> Iterator[str]:
         stays = "<w:keepNext/>" if row < len(table.head) or said[row][0].leads else ""
         width = sum(widths[column : column + cell.across])
         span = f'<w:tcW w:w="{width}" w:type="dxa"/><w:gridSpan w:val="{cell.across}"/>'
-        rows[row][column] = _cell(cell, span, size, stays + lines, head=row < len(table.head))
+        head = row < len(table.head)
+        content = (
+            write(cell, size, lines, head) if write and cell.parts else _lines(cell, size, stays + lines, head=head)
+        )
+        merged = '<w:vMerge w:val="restart"/>' if cell.down > 1 else ""
+        shaded = '<w:shd w:val="clear" w:fill="EBEBEB"/><w:vAlign w:val="center"/>' if head else ""
+        rows[row][column] = f"<w:tc><w:tcPr>{span}{merged}{shaded}</w:tcPr>{content}</w:tc>"
         for below in range(1, cell.down):
-            rows[row + below][column] = f"<w:tc><w:tcPr>{span}<w:vMerge/></w:tcPr><w:p/></w:tc>"
+            rows[row + below][column] = f"<w:tc><w:tcPr>{span}<w:vMerge/></w:tcPr>{paragraph('', lines)}</w:tc>"
     for number, cells in enumerate(rows):
-        whole = "<w:cantSplit/>" if all(len(one.text) <= _UNBROKEN for one in said[number]) else ""
+        whole = "<w:cantSplit/>" if all(len(one.text) <= _UNBROKEN and not one.long for one in said[number]) else ""
         repeats = "<w:tblHeader/>" if number < len(table.head) else ""
         yield f"<w:tr><w:trPr>{whole}{repeats}</w:trPr>{''.join(cells[column] for column in sorted(cells))}</w:tr>"
     yield "</w:tbl>"
 
 
-def _cell(cell: Cell, span: str, size: int, looks: str, *, head: bool) -> str:
-    merged = '<w:vMerge w:val="restart"/>' if cell.down > 1 else ""
-    shaded = '<w:shd w:val="clear" w:fill="EBEBEB"/><w:vAlign w:val="center"/>' if head else ""
-    size, indent = max(int(size * cell.shrink), 2), 200 * max(cell.leads - 1, 0)
-    lines = (
+def _lines(cell: Cell, size: int, looks: str, *, head: bool) -> str:
+    indent = 200 * max(cell.leads - 1, 0)
+    return "".join(
         paragraph(
             run(line.lstrip("\t"), size, bold=head or cell.bold or (cell.outlined and not line.startswith("\t"))),
             looks + _indent(400 if line.startswith("\t") else indent) + ALIGNED["center" if head else cell.align],
         )
         for line in cell.text.split("\n")
     )
-    return f"<w:tc><w:tcPr>{span}{merged}{shaded}</w:tcPr>{''.join(lines)}</w:tc>"
 
 
 def _indent(width: int) -> str:
@@ -195,9 +237,28 @@ def letters(size: int, *, bold: bool = False, italic: bool = False) -> str:
 
 
 def run(text: str, size: int, *, bold: bool = False, italic: bool = False) -> str:
+    """Return a text in one size and weight."""
+    return formatted_run(text, letters(size, bold=bold, italic=italic))
+
+
+def formatted_run(text: str, properties: str) -> str:
     """Return a text; Word takes Thai for a complex script, and breaks it into words only where it is marked as one."""
-    lines = "<w:br/>".join(f'<w:t xml:space="preserve">{escape(line)}</w:t>' for line in text.split("\n"))
-    return f"<w:r><w:rPr>{letters(size, bold=bold, italic=italic)}<w:cs/></w:rPr>{lines}</w:r>"
+    lines = "<w:br/>".join(f'<w:t xml:space="preserve">{escaped(line)}</w:t>' for line in text.split("\n"))
+    return f"<w:r><w:rPr>{properties}<w:cs/></w:rPr>{lines}</w:r>"
+
+
+def drawing(relation: str, number: int, width: float, height: float, alt: str) -> str:
+    """Return a run with a picture. Its size is in twentieths of a point, and its `number` is unique in the file."""
+    extent = f'cx="{round(width * _DRAWING_UNITS)}" cy="{round(height * _DRAWING_UNITS)}"'
+    name = f'id="{number}" name="Picture {number}"'
+    return (
+        f'<w:r><w:drawing><wp:inline xmlns:wp="{_DRAWING}/wordprocessingDrawing" xmlns:a="{_DRAWING}/main" '
+        f'xmlns:pic="{_DRAWING}/picture"><wp:extent {extent}/><wp:docPr {name} descr="{escaped(alt)}"/><a:graphic>'
+        f'<a:graphicData uri="{_DRAWING}/picture"><pic:pic><pic:nvPicPr><pic:cNvPr {name}/><pic:cNvPicPr/>'
+        f'</pic:nvPicPr><pic:blipFill><a:blip r:embed="{relation}"/><a:stretch><a:fillRect/></a:stretch></pic:blipFill>'
+        f'<pic:spPr><a:xfrm><a:off x="0" y="0"/><a:ext {extent}/></a:xfrm><a:prstGeom prst="rect"><a:avLst/>'
+        "</a:prstGeom></pic:spPr></pic:pic></a:graphicData></a:graphic></wp:inline></w:drawing></w:r>"
+    )
 
 
 def _header(forms: Forms, font: str, page: str) -> str:
@@ -211,7 +272,7 @@ def _header(forms: Forms, font: str, page: str) -> str:
         f'mso-position-vertical-relative:margin"><v:fill opacity=".5"/><v:textpath style="font-family:&quot;{font}'
         f'&quot;;font-size:1pt" string="{DRAFT}"/></v:shape></w:pict></w:r>'
     )
-    return f"<w:hdr {_NAMES}>{paragraph(page + (mark if forms.is_draft else ''), ALIGNED['center'])}</w:hdr>"
+    return f"<w:hdr {NAMESPACES}>{paragraph(page + (mark if forms.is_draft else ''), ALIGNED['center'])}</w:hdr>"
 
 
 def _footer(forms: Forms, size: int) -> str:
@@ -222,12 +283,12 @@ def _footer(forms: Forms, size: int) -> str:
     )
     said = run("\n".join(forms.foot), round(size * 0.75))
     beside_code = '<w:ind w:right="1100"/>' * forms.has_qr
-    return f"<w:ftr {_NAMES}>{paragraph(code * forms.has_qr + said, spacing(0.7) + beside_code)}</w:ftr>"
+    return f"<w:ftr {NAMESPACES}>{paragraph(code * forms.has_qr + said, spacing(0.7) + beside_code)}</w:ftr>"
 
 
 def _styles(font: str, size: int, more: str) -> str:
     return (
-        f'<w:styles {_NAMES}><w:docDefaults><w:rPrDefault><w:rPr><w:rFonts w:ascii="{font}" w:hAnsi="{font}" '
+        f'<w:styles {NAMESPACES}><w:docDefaults><w:rPrDefault><w:rPr><w:rFonts w:ascii="{font}" w:hAnsi="{font}" '
         f'w:cs="{font}"/><w:sz w:val="{size}"/><w:szCs w:val="{size}"/><w:lang w:val="en-US" w:bidi="th-TH"/>'
         f"</w:rPr></w:rPrDefault><w:pPrDefault><w:pPr>{spacing(1)}</w:pPr></w:pPrDefault></w:docDefaults>"
         f"{more}</w:styles>"
@@ -236,7 +297,8 @@ def _styles(font: str, size: int, more: str) -> str:
 
 def _relations(targets: dict[str, str]) -> str:
     each = (
-        f'<Relationship Id="{name}" Type="{_RELATED}/{_KINDS.get(name, name)}" Target="{to}"/>'
+        f'<Relationship Id="{name}" Type="{_RELATED}/{_KINDS.get(name, name.rstrip("0123456789"))}" '
+        f'Target="{escaped(to)}"' + (' TargetMode="External"/>' if name.startswith("hyperlink") else "/>")
         for name, to in targets.items()
     )
     return f'<Relationships xmlns="{_OPEN}/package/2006/relationships">{"".join(each)}</Relationships>'

@@ -17,9 +17,7 @@ _CM: Final = 567
 _ROOM: Final = 16 * _CM
 _MARGINS: Final = f'w:top="{_CM * 3 // 2}" w:right="{2 * _CM}" w:bottom="{2 * _CM}" w:left="{3 * _CM}"'
 _EMBLEM: Final = (1928, 3 * _CM)  # the most that it takes of the width and the height
-_UNITS: Final = 635  # of a drawing in a twentieth of a point
 _LETTER: Final = 125  # a Thai letter's usual width
-_DRAWING: Final = "http://schemas.openxmlformats.org/drawingml/2006"
 _STAYS: Final = "<w:keepNext/>"
 _TAB: Final = "<w:r><w:tab/></w:r>"
 
@@ -88,17 +86,8 @@ def _picture(emblem: bytes) -> str:
     looks = f'<w:spacing w:line="{_EMBLEM[1]}" w:lineRule="atLeast"/>{ALIGNED["center"]}'
     if (pixels := size_of(emblem)) is None:
         return paragraph("", looks)
-    scale = _UNITS * min(most / count for most, count in zip(_EMBLEM, pixels, strict=True))
-    extent = f'cx="{int(pixels[0] * scale)}" cy="{int(pixels[1] * scale)}"'
-    return paragraph(
-        f'<w:r><w:drawing><wp:inline xmlns:wp="{_DRAWING}/wordprocessingDrawing" xmlns:a="{_DRAWING}/main" '
-        f'xmlns:pic="{_DRAWING}/picture"><wp:extent {extent}/><wp:docPr id="1" name="ตรา" descr="ตรา"/><a:graphic>'
-        f'<a:graphicData uri="{_DRAWING}/picture"><pic:pic><pic:nvPicPr><pic:cNvPr id="1" name="ตรา"/><pic:cNvPicPr/>'
-        '</pic:nvPicPr><pic:blipFill><a:blip r:embed="image"/><a:stretch><a:fillRect/></a:stretch></pic:blipFill>'
-        f'<pic:spPr><a:xfrm><a:off x="0" y="0"/><a:ext {extent}/></a:xfrm><a:prstGeom prst="rect"><a:avLst/>'
-        "</a:prstGeom></pic:spPr></pic:pic></a:graphicData></a:graphic></wp:inline></w:drawing></w:r>",
-        looks,
-    )
+    scale = min(most / count for most, count in zip(_EMBLEM, pixels, strict=True))
+    return paragraph(word.drawing("image", 1, pixels[0] * scale, pixels[1] * scale, "ตรา"), looks)
 
 
 def _above(room: int) -> str:

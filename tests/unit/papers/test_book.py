@@ -16,10 +16,11 @@ from tests.unit.papers.test_layout import NEXT_YEAR
 from workflows.content import kinds
 from workflows.content.tree import Item
 from workflows.content.values import Baseline, Block, BlockKind, Place, Run, YearValue
+from workflows.papers.chapters.blocks import passages_of
 from workflows.papers.errors import NotPrinted
 from workflows.papers.forms import BookFormat, laid_out, printed_book
 from workflows.papers.layout import fields_by_section, layout_of
-from workflows.papers.passages import Paragraph, passages_of
+from workflows.papers.paragraphs import Paragraph
 from workflows.papers.sheets import Table
 from workflows.papers.style import Digits, MoneyUnit, Style, shipped_layout, shipped_source
 
@@ -39,7 +40,7 @@ def said(passages) -> list:
     ]
 
 
-ACTUALS = tuple(YearValue(year=year, actual=Decimal(1_271_234_567)) for year in range(2022, 2026))
+ACTUALS = tuple(YearValue(year=year, actual=Decimal(1_271_234_567)) for year in range(2022, 2027))
 FILE = as_file(plan(
     Item(uid="empty", parent="chapter", body=kinds.Section(name=ODD)),
     Item(uid="issues", body=kinds.Section(name="ประเด็นการพัฒนา", blocks=blocks(*["ยาว"] * 40, ODD, "ก | ข", f"{ODD} | 2"))),
@@ -66,7 +67,7 @@ def test_the_objects_of_a_plan_stand_in_the_chapters_that_are_named_for_them_or_
     assert text[issue + 4][1:] == [["๒๕๗๑", "๒๕๗๒"], ["ผลผลิตข้าวอินทรีย์เพิ่มขึ้นร้อยละ 6", "ร้อยละ", "๐", "๒.๕", "๖"]]
     assert [one[1:] for one in text[data + 2 : data + 4]] == [
         [["๒๕๖๕", "๒๕๖๖", "๒๕๖๗"], ["รายได้", "บาท", *[figure] * 3]],
-        [["๒๕๖๘"], ["รายได้", "บาท", figure]],
+        [["๒๕๖๘", "๒๕๖๙"], ["รายได้", "บาท", figure, figure]],
     ], "long figures take fewer years at once"
     assert text[data + 5][1] == ["๑", "ราคาข้าวตกต่ำ", "-", "๑", "-"]
     assert (text[-2][1], text[-1]) == (["ชุดที่ ๑ ชุดโครงการข้าว", "๑,๐๐๐,๐๐๐.๕๐"], "ชุดใหม่ (ยังไม่มีเนื้อหา)")
@@ -100,9 +101,10 @@ def test_lists_count_and_pasted_lines_are_tables_that_fit_the_page() -> None:
 
     made = passages_of(blocks("#หัว", "+ก", "+ข", "-ค", "+ง", "จ | ฉ", " ", "ตารางที่ 1", *wide), Style())
 
-    assert said(made[:7]) == ["หัว", "๑.ก", "๒.ข", "•ค", "๑.ง", "จ | ฉ", "ตารางที่ 1"]
+    assert said(made[:7]) == ["หัว", "1.ก", "2.ข", "•ค", "1.ง", "จ | ฉ", "ตารางที่ 1"]
     assert [one.stays for one in made if isinstance(one, Paragraph)][-2:] == [False, True]
-    assert [one[1] for one in said(made[7:])] == [["เถิน", *["1,234,567"] * count] for count in (7, 5)]
+    assert [one[1] for one in said(made[7:])] == [["เถิน", *["1,234,567"] * 12]]
+    assert made[7].landscape == "automatic"
 
 
 def test_both_files_have_the_same_contents_and_what_people_typed_stays_text() -> None:

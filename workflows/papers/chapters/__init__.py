@@ -1,0 +1,1 @@
+"""Lays out the blocks of chapters for the PDF and the Word file of the plan book."""
