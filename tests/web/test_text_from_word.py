@@ -7,20 +7,23 @@ import json
 from pathlib import Path
 
 import pytest
+from lxml import html
 
 from engine import TaskFilter
 from tests.support.command import Command
 from tests.support.drafting import LAMPANG as PLAN
 from tests.support.list_files import rewritten, workbook
 from tests.support.product import Product
+from tests.support.word_chapter import map_png, thai_chapter
 from tests.support.word_files import BOLD, PICTURE, document, p, r, table
-from tests.support.writing import DESK, added, chapter, content_of, form_in, texts_of, typed
+from tests.support.writing import DESK, added, chapter, content_of, form_in, typed
 from tests.web.test_plan_pages import LAMPANG, PLANNER
 from tests.web.test_project_lists import HEADS, said
 from tests.web.test_project_lists import upload as upload_list
 from tests.web.test_projects_of_offices import AGRI, DUE
 from web.core.composition import EXTENSION
 from workflows.content.chapters import numbered
+from workflows.content.imports.paragraphs import text_of
 from workflows.papers import forms
 
 FORM = f"{LAMPANG}/import/text"
@@ -41,10 +44,14 @@ def outline(product: Product) -> dict[str, str]:
     return {f"{number} {one.body.name}": one.uid for number, one in numbered(content_of(product))}
 
 
+def texts_of(product: Product, uid: str) -> list[str]:
+    return list(map(text_of, content_of(product).items[uid].body.blocks))
+
+
 def plan_text(rain: str = "ฝนตก ๑,๖๓๑ มม.") -> list[str]:
     return [
         p("หน้าปก"), p("บทที่ ๑ ข้อมูลเพื่อการพัฒนา", style=1), p("๑.๑ ประวัติ", style=2), p("เมืองเก่า ", r("&lt;b>", BOLD)),
-        p("๑.๒ สภาพทั่วไปของจังหวัดลำปาง", style=2), p("๑.๒.๑ ที่ตั้ง", style=3), p("ภาคเหนือ\nตอนบน"), p(PICTURE), p(rain),
+        p("๑.๒ สภาพทั่วไปของจังหวัดลำปาง", style=2), p("๑.๒.๑ ที่ตั้ง", style=3), p("ภาคเหนือ"), p("ตอนบน"), p(PICTURE), p(rain),
         table(("อำเภอ", "ปี"), ("งาว", "1")), p("ภาคผนวก", style=1), p("รายชื่อ"),
     ]  # fmt: skip
 
@@ -64,14 +71,14 @@ def test_a_document_is_previewed_taken_and_taken_anew_around_what_was_typed(draf
         "1 ข้อมูลเพื่อการพัฒนา", "1.1 ประวัติ", "1.2 สภาพทั่วไปของจังหวัด", "3 ภาคผนวก",
     ]  # fmt: skip
     assert [("หน้าปก" in one, "รูปภาพ" in one) for one in said(shown, "//*[@data-notices]//li")] == [(1, 0), (0, 1)]
-    assert (outline(drafting), said(shown, "//*[@data-added]/p")[0]) == (began, "เมืองเก่า <b>")
+    assert (outline(drafting), said(shown, "//*[@data-added]//p")[0]) == (began, "เมืองเก่า <b>")
 
     typed(planner, general, {"lines": "พิมพ์เอง"})
-    stale = take(planner, address, shown, skip="10")
+    stale = take(planner, address, shown, skip="11")
     assert "มีผู้แก้ไขแผน" in stale.text
     assert said(stale, "//*[@checked]/../label/span") == [": ภาคผนวก"]
-    take(planner, address, skip="10")
-    lines = ["พิมพ์เอง", "๑.๒.๑ ที่ตั้ง", "ภาคเหนือ", "ตอนบน", "ฝนตก ๑,๖๓๑ มม.", "อำเภอ | ปี", "งาว | 1"]
+    take(planner, address, skip="11")
+    lines = ["พิมพ์เอง", "๑.๒.๑ ที่ตั้ง", "ภาคเหนือ", "ตอนบน", "ฝนตก ๑,๖๓๑ มม.", "อำเภอ | ปี\nงาว | 1"]
     assert texts_of(drafting, general) == lines
     assert [name for name, uid in outline(drafting).items() if uid not in began.values()] == ["1.1 ประวัติ"]
 
@@ -180,3 +187,26 @@ def test_the_book_comes_back_edited_after_the_plan_has_gone_on(
     assert "“ข้อมูล”" in said(take(planner, address), "//*[@data-chapter='changed']")[0]
     assert outline(drafting) == {"1 สภาพ": uid}
     assert texts_of(drafting, uid) == ["ฝนแล้ง", "ดินทราย", "อำเภอ | ไร่", "งาว | 12"]
+
+
+def test_a_chapter_with_a_map_and_a_table_is_previewed_imported_once_and_undone(
+    drafting: Product, tmp_path: Path
+) -> None:
+    uid, planner = added(drafting, chapter("การบริหารจัดการน้ำ", "พิมพ์เอง")), drafting.browser(PLANNER)
+    run, file = Command(drafting.app.extensions[EXTENSION].settings.database_url, tmp_path), tmp_path / "a.docx"
+    file.write_bytes(thai_chapter())
+
+    address = upload(planner, file=thai_chapter()).location
+    shown = planner.get(address)
+    with planner.get(html.fromstring(shown.text).xpath("//*[@data-added]//img/@src")[0]) as image:
+        assert image.data == map_png()
+    assert said(shown, "//*[@data-added]//td[@colspan=2]") == ["5,000,000"]
+    take(planner, address)
+    imported = content_of(drafting).items[uid].body
+    assert {"image", "table", "section_break"} < {one.kind for one in imported.blocks}
+    assert said(planner.get(upload(planner, file=thai_chapter()).location), "//*[@data-nothing]")
+
+    run("imports", "undo", address.rpartition("/")[2])
+    assert texts_of(drafting, uid) == ["พิมพ์เอง"]
+    run("content", "import", str(file), "--plan", PLAN)
+    assert content_of(drafting).items[uid].body == imported

@@ -6,7 +6,9 @@ from collections.abc import Mapping
 
 from web.cli.output import say
 from web.text.documents import note_words, notices_of
+from workflows.lists.formats.docx.grid import one_line
 from workflows.lists.formats.docx.passages import Note, Passage, Shape, Text
+from workflows.richtext.walk import texts
 from workflows.thai import canonical
 
 
@@ -15,7 +17,11 @@ def show_text(text: Text) -> None:
     for one in text.passages:
         mark = "#" * one.level or one.label or "-" * (one.shape is Shape.ITEM)
         for line in one.lines or [" ".join(f"{mark} {one.text}".split())]:
-            say(line)
+            say("  " * one.form.level + line)
+        for footnote in _texts(one, "footnote"):
+            say(f"  ^ {footnote}")
+        for link in _texts(one, "link"):
+            say(f"  → {link}")
     for words in notices_of(text):
         say(f"! {words}")
 
@@ -28,13 +34,20 @@ def as_compared(text: Text) -> Mapping[str, object]:
 def note_as_json(note: Note) -> Mapping[str, object]:
     """Return what is odd about a document, for machines."""
     at = {"block": note.block} if note.table is None else {"table": note.table, "row": note.row}
-    told = {"text": note.text, "difference": note.difference}
+    told = {"text": note.text, "difference": note.difference, "column": note.column, "count": note.count}
     return {"code": note.code, "at": at, **{key: one for key, one in told.items() if one}, "what": note_words(note)}
 
 
 def _row(one: Passage) -> Mapping[str, object]:
+    extras = {f"{role}s": found for role in ("footnote", "link") if (found := _texts(one, role))}
     if one.shape is Shape.TABLE:
-        cells = [list(map(canonical, row)) for row in one.cells]
-        return {"kind": one.shape, "header_rows": one.header_rows, "cells": cells}
-    told = {"level": one.level, "label": canonical(one.label)}
+        cells = [[canonical(one_line(cell)) for cell in row] for row in one.cells]
+        return {"kind": one.shape, "header_rows": one.header_rows, "cells": cells, **extras}
+    told = {"level": one.level, "label": canonical(one.label), "depth": one.form.level, **extras}
     return {"kind": one.shape, **{key: value for key, value in told.items() if value}, "text": canonical(one.text)}
+
+
+def _texts(one: Passage, role: str) -> list[str]:
+    return list(
+        dict.fromkeys(text.text for block, _label in one.blocks() for text in texts(block) if text.role == role)
+    )

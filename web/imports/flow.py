@@ -88,7 +88,12 @@ def store_file(importer: Importer, file: tuple[str, IO[bytes]] | None) -> int:
     if parsed.refusal is not None and not _is_correctable(content, parsed, parsed.refusal):
         raise ReadingRefused(*importer.refusal(parsed.refusal, name))
     parsed = replace(_checked(importer, parsed), sha256=hashlib.sha256(content).hexdigest())
-    return transact(lambda uow: add_import(uow, importer.kind, importer.scope, name, parsed).id)
+
+    def store(uow: UnitOfWork) -> int:
+        importer.store_files(uow)
+        return add_import(uow, importer.kind, importer.scope, name, parsed).id
+
+    return transact(store)
 
 
 def read_again(

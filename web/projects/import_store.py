@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Sequence
-from dataclasses import replace
+from dataclasses import fields, replace
+from typing import Any
 
 import orjson
 from typing_extensions import override
@@ -11,6 +12,8 @@ from typing_extensions import override
 from engine import UnitOfWork
 from web.projects import text_page
 from web.projects.import_page import Review
+from workflows.content.codec import plain, read
+from workflows.content.images import add_image
 from workflows.content.imports import chapters
 from workflows.content.imports.lines import Line, Listed, ListKind, State
 from workflows.content.imports.proposal import Proposal
@@ -18,6 +21,7 @@ from workflows.content.imports.reading import no_list, read_as, read_list
 from workflows.content.imports.taking import take, take_text
 from workflows.content.imports.workbook import is_ours
 from workflows.content.tree import Frame
+from workflows.files.store import FileStore
 from workflows.imports.codec import build, dump, parse
 from workflows.imports.models import StoredImport
 from workflows.imports.reading import TableReader
@@ -27,6 +31,7 @@ from workflows.lists.findings import Place
 from workflows.lists.formats.docx.passages import Note, Odd, Passage, Piece, Shape, Text
 from workflows.lists.interpretation.choices import Choices
 from workflows.lists.sheets import Opened
+from workflows.richtext.blocks import Block
 from workflows.undo.content import recording_content
 
 
@@ -96,18 +101,32 @@ def rejected_lines(listed: Listed, review: Review, *, also: State) -> list[tuple
 
 
 def dump_text(text: Text) -> str:
-    """Return a document as the content of an import."""
-    return orjson.dumps({"text": text}, default=list).decode()
+    """Return a document as the content of an import. Its images are stored separately, with `store_images`."""
+    passages = [{field.name: plain(getattr(one, field.name)) for field in fields(one)} for one in text.passages]
+    return orjson.dumps({"text": {"passages": passages, "notes": text.notes, "leading": plain(text.leading)}}).decode()
 
 
 def load_text(content: str) -> Text:
     """Return the document in the content of an import."""
     stored = orjson.loads(content)["text"]
-    passages = [
-        Passage(**one | {"shape": Shape(one["shape"]), "pieces": [Piece(*each) for each in one["pieces"]]})
-        for one in stored["passages"]
-    ]
-    return Text(passages, [Note(**one | {"code": Odd(one["code"])}) for one in stored["notes"]])
+    notes = [Note(**one | {"code": Odd(one["code"])}) for one in stored["notes"]]
+    return Text(list(map(_passage, stored["passages"])), notes, [read(Block, one) for one in stored.get("leading", ())])
+
+
+def _passage(stored: dict[str, Any]) -> Passage:
+    built: dict[str, Any] = {
+        "shape": Shape(stored["shape"]),
+        "pieces": [Piece(*one) for one in stored["pieces"]],
+        "form": read(Block, stored.get("form", {})),
+        "attached": [read(Block, one) for one in stored.get("attached", ())],
+    }
+    return Passage(**stored | built)
+
+
+def store_images(uow: UnitOfWork, store: FileStore, plan_key: str, text: Text) -> None:
+    """Store the images of a document that has just been read, so that the plan's chapters may hold them."""
+    for image in text.images.values():
+        add_image(uow, store, plan_key, image)
 
 
 def apply_text(

@@ -11,14 +11,14 @@ from typing_extensions import override
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
-from web.core.composition import Reading
+from web.core.composition import Reading, composition
 from web.core.http.request_limits import takes_files
 from web.core.route_guards import signed_in
 from web.imports import flow, pages
 from web.imports.importer import Page
 from web.projects import text_page
 from web.projects.blueprint import blueprint
-from web.projects.import_store import apply_text, dump_text, load_text
+from web.projects.import_store import apply_text, dump_text, load_text, store_images
 from web.projects.plan_importer import PlanImporter
 from web.text.documents import refusal_words
 from workflows.content.imports.chapters import Choices
@@ -28,7 +28,7 @@ from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.store import Parsed, outcome_of
 from workflows.lists.documents.reading import read_text
 from workflows.lists.errors import FileUnreadable
-from workflows.lists.formats.docx.passages import MOST_PARAGRAPHS
+from workflows.lists.formats.docx.passages import MOST_PARAGRAPHS, Text
 
 
 class TextImporter(PlanImporter):
@@ -39,6 +39,7 @@ class TextImporter(PlanImporter):
     outdated = _l("The plan has changed in the meantime. Review the chapters again, then import them.")
     endings = (".docx", ".docm")
     _skipped: Sequence[str] = ()
+    _uploaded = Text((), ())
 
     @override
     def url(self, import_id: int | None = None, /) -> str:
@@ -54,7 +55,12 @@ class TextImporter(PlanImporter):
 
     @override
     def read(self, _read: Reading, _name: str, file: bytes, /) -> Parsed:
-        return Parsed(dump_text(read_text(file)))
+        self._uploaded = read_text(file)
+        return Parsed(dump_text(self._uploaded))
+
+    @override
+    def store_files(self, uow: UnitOfWork, /) -> None:
+        store_images(uow, composition().files, self.plan_key, self._uploaded)
 
     @override
     def refusal(self, error: FileUnreadable, name: str, /) -> list[str]:
@@ -64,7 +70,8 @@ class TextImporter(PlanImporter):
     def preview(self, read: Reading, stored: StoredImport, /) -> Page:
         choices = Choices(into=request.args.get("into"))
         proposal = preview_text(read, self.plan_key, load_text(stored.content), choices, actor=current_user.actor)
-        return self._page(told=text_page.told_of(proposal), proposal=proposal)
+        texts = {one.at: one.text for one in proposal.chapters}
+        return self._page(told=text_page.told_of(proposal), proposal=proposal, texts=texts)
 
     @override
     def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 from typing import Any, Final
 
 from flask_babel import LazyString
@@ -13,7 +14,12 @@ from web.text.content import STATES
 from web.text.documents import notices_of
 from workflows.content.imports.chapters import Chapter, TextProposal
 from workflows.content.imports.lines import State
-from workflows.content.imports.paragraphs import text_of
+from workflows.content.imports.paragraphs import Rewritten, text_of
+from workflows.lists.documents.captions import CAPTION
+from workflows.lists.formats.docx.passages import Passage
+from workflows.richtext.blocks import Block, BlockKind
+from workflows.richtext.numbering import list_labels
+from workflows.richtext.walk import images, run_text
 from workflows.thai import shortened
 
 CHAPTER_STATES: Final[Mapping[State, LazyString]] = {
@@ -30,7 +36,7 @@ def told_of(proposal: TextProposal) -> dict[str, Any]:
     """Return the chapters, the text before the first, and the notes on the file."""
     return {
         "chapters": list(map(_chapter, proposal.chapters)),
-        "opening": [line for one in proposal.opening for line in one.lines or [one.text]],
+        "opening": [line for one in proposal.opening for line in _lines(one)],
         "notices": notices_of(proposal.text),
     }
 
@@ -41,6 +47,12 @@ def shown_and_folded(chapters: Sequence[Mapping[str, Any]]) -> tuple[Sequence[ob
     if len(same) <= _MOST_UNFOLDED:
         return chapters, ()
     return [one for one in chapters if one["at"] not in same], list(same.values())
+
+
+def added_blocks(text: Rewritten) -> list[Block]:
+    """Return the new and changed blocks. List items show the labels that they have in the whole chapter."""
+    added, labelled = {one.id for one in text.added}, zip(text.blocks, list_labels(text.blocks), strict=True)
+    return [replace(one, pattern=label) for one, label in labelled if one.id in added]
 
 
 def chapter_words(told: Mapping[str, Any]) -> Iterator[str]:
@@ -59,7 +71,14 @@ def chapter_words(told: Mapping[str, Any]) -> Iterator[str]:
         if count:
             yield words
     if told["tables"] and told["added"]:
-        yield _("Tables become lines of text")
+        yield _("Tables: %(count)s", count=told["tables"])
+    if told.get("images"):
+        yield _("Images: %(count)s", count=told["images"])
+    if told.get("references"):
+        yield _(
+            "Tables and figures get new numbers. Check where the text mentions %(numbers)s.",
+            numbers=", ".join(told["references"]),
+        )
 
 
 def opening_words(opening: Sequence[str]) -> list[str]:
@@ -76,8 +95,20 @@ def opening_words(opening: Sequence[str]) -> list[str]:
     ]
 
 
+def _lines(passage: Passage) -> Iterator[str]:
+    yield from filter(None, passage.lines or [passage.text])
+    yield from (_summary(one) for one in passage.attached if one.image or one.table or one.runs)
+
+
+def _summary(block: Block) -> str:
+    if block.kind is BlockKind.SECTION_BREAK:
+        return _("Landscape pages") if block.landscape else _("Portrait pages")
+    return text_of(block) or (_("Live data") if block.live else _("Table") if block.table else _("Image"))
+
+
 def _chapter(one: Chapter) -> dict[str, Any]:
     replaced = {block.id for block in one.text.replaced}
+    mentions = (found for block in one.text.added for found in CAPTION.finditer(run_text(block)))
     return {
         "at": one.at,
         "heading": one.heading,
@@ -86,10 +117,12 @@ def _chapter(one: Chapter) -> dict[str, Any]:
         "number": one.number,
         "name": one.item.body.name if one.item else "",
         "old_name": one.old_name,
-        "added": list(map(text_of, one.text.added)),
-        "replaced": list(map(text_of, one.text.replaced)),
-        "spared": [text_of(block) for block in one.text.typed if block.id not in replaced],
+        "added": list(map(_summary, one.text.added)),
+        "replaced": list(map(_summary, one.text.replaced)),
+        "spared": [_summary(block) for block in one.text.typed if block.id not in replaced],
         "tables": sum(bool(passage.cells) for passage in one.passages),
+        "images": len(images(one.text.added)),
+        "references": list(dict.fromkeys(found[0].strip(" .:–-") for found in mentions if "ที่" in found[0])),
         "is_too_long": one.is_too_long,
         "is_of_others": one.item is None,
     }

@@ -7,6 +7,7 @@ import io
 import re
 import struct
 import zlib
+from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
@@ -52,8 +53,10 @@ def media_type_of(data: bytes) -> str:
     return PNG if data.startswith(PNG_START) else JPEG
 
 
-def reencode(data: bytes) -> EncodedImage:
+def reencode(data: bytes, *, edit: Callable[[Image], Image] | None = None) -> EncodedImage:
     """Return an image as it is stored. A file that already has that form keeps its bytes, and so its hash.
+
+    `edit` crops or turns the pixels as they are in the file, in place of the camera's orientation.
 
     Raises:
         ImageRefused: It is past a limit, which is checked before decoding, or is damaged or of another format.
@@ -66,7 +69,7 @@ def reencode(data: bytes) -> EncodedImage:
         with Pillow.open(io.BytesIO(data), formats=_FORMATS) as image:
             if image.width * image.height > MAX_PIXELS:
                 raise ImageRefused(reason="too_many_pixels")
-            return _converted(image, data)
+            return _converted(image, data, edit)
     except (Pillow.DecompressionBombError, Pillow.DecompressionBombWarning) as error:
         raise ImageRefused(reason="too_many_pixels") from error
     except Pillow.UnidentifiedImageError as error:
@@ -75,17 +78,20 @@ def reencode(data: bytes) -> EncodedImage:
         raise ImageRefused(reason="broken") from error
 
 
-def _converted(image: Image, data: bytes) -> EncodedImage:
+def _converted(image: Image, data: bytes, edit: Callable[[Image], Image] | None) -> EncodedImage:
     from PIL import ImageOps
 
     is_lossy = data.startswith(JPEG_START) or (image.format == "WEBP" and b"VP8L" not in data[:4096])
     media_type = JPEG if is_lossy and not image.has_transparency_data else PNG
     image.load()
     fits = image.mode in _PLAIN_MODES and max(image.size) <= LONGEST_SIDE[media_type]
-    if fits and (_is_bare_png(data) or _is_bare_jpeg(data)):
+    if fits and not edit and (_is_bare_png(data) or _is_bare_jpeg(data)):
         return EncodedImage(data, media_type, *image.size)
-    with suppress(*_DAMAGED):  # damaged metadata does not spoil the pixels
-        ImageOps.exif_transpose(image, in_place=True)
+    if edit:
+        image = edit(image)
+    else:
+        with suppress(*_DAMAGED):  # damaged metadata does not spoil the pixels
+            ImageOps.exif_transpose(image, in_place=True)
     image = _in_srgb(image)
     encoded = _encoded(image, media_type)
     if len(encoded.data) > MAX_BYTES and not image.has_transparency_data:

@@ -3,21 +3,27 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from functools import cache
 
 from tests.support.list_files import rewritten
-from tests.support.word_files import p
+from tests.support.rich_chapter import MAP, frozen_blocks, paragraph, rich_blocks
+from tests.support.word_chapter import map_png
+from tests.support.word_files import p, table
 from tests.unit.content.plans import FRAME, plan
 from tests.unit.papers.test_book import blocks
 from tests.unit.papers.test_forms import ODD, SEALED, as_file
 from workflows.content.imports.chapters import Choices, TextProposal, propose_text
 from workflows.content.imports.paragraphs import text_of
+from workflows.content.imports.returned_book import printed
 from workflows.content.kinds import Section
 from workflows.content.tree import Content, Item
 from workflows.content.values import Block, Run
+from workflows.files.reencoding import reencode
 from workflows.lists.documents.reading import read_text
 from workflows.papers.forms import laid_out
 from workflows.papers.style import Style
 from workflows.papers.word_book import as_word_book
+from workflows.richtext.walk import map_blocks
 
 WIDE = [" | ".join([name, *[cell] * 12]) for name, cell in (("อำเภอ", "ปี"), ("เถิน", "1,234,567"))]
 TEXT = ("#หัวข้อ", "ฝนดี", "+หนึ่ง", "+สอง", "+สาม", "-ข้าว", "1. พิมพ์เลขเอง", " ", *WIDE, "ที่มา", "ก | ข", "งาว | ")
@@ -39,9 +45,9 @@ LAID_OUT = laid_out(as_file(plan(*CHAPTERS, without="chapter")), SEALED, Style()
 BOOK = as_word_book(LAID_OUT, Style(), [1] * len(LAID_OUT.entries))
 
 
-def back(*edits: tuple[str, str], into=CHAPTERS, **choices) -> TextProposal:
-    text = read_text(rewritten(BOOK, *((old.encode(), new.encode()) for old, new in edits)))
-    was = {one.uid: one.body.blocks for one in CHAPTERS}
+def back(*edits: tuple[str, str], into=CHAPTERS, book=BOOK, source=CHAPTERS, **choices) -> TextProposal:
+    text = read_text(rewritten(book, *((old.encode(), new.encode()) for old, new in edits)))
+    was = {one.uid: one.body.blocks for one in source}
     return propose_text(
         Content(FRAME, into), text, Choices(**choices), share=None, as_printed=lambda one, _noted: was[one.uid]
     )
@@ -60,13 +66,15 @@ def test_as_it_was_printed_it_changes_nothing_and_gives_an_empty_plan_its_chapte
         "บทที่ ๔ ชุดโครงการสำคัญ", *(one.title for one in LAID_OUT.appendices),
     ]  # fmt: skip
     assert list(texts(anew)) == ["1 ข้อมูล", "1.1 ว่าง", "1.1.1 ชั้นสาม", "2 ประเด็นการพัฒนา"]
-    wanted = blocks(*(one for one in TEXT[:-1] if one.strip()), "งาว | -")
-    assert [(one.kind, one.runs) for one in anew.chapters[0].text.blocks] == [(one.kind, one.runs) for one in wanted]
+    assert texts(anew)["1 ข้อมูล"][6:] == [TEXT[6], "\n".join(WIDE), "ที่มา", "ก | ข\nงาว | "]
+    assert [(one.kind, one.runs) for one in anew.chapters[0].text.blocks[:7]] == [
+        (one.kind, one.runs) for one in blocks(*TEXT[:7])
+    ]
 
 
 def test_changed_paragraphs_cells_and_names_replace_the_printed_ones() -> None:
     edited = back(
-        (">ฝนดี<", ">ฝนแล้ง<"), (">สอง<", "><"), (">๒.<", "><"), (">เถิน<", ">แม่พริก<"), (">๑.๑ ว่าง<", ">๑.๑ น้ำ<"), (">เกริ่น<", "><"),
+        (">ฝนดี<", ">ฝนแล้ง<"), (">สอง<", "><"), (">เถิน<", ">แม่พริก<"), (">๑.๑ ว่าง<", ">๑.๑ น้ำ<"), (">เกริ่น<", "><"),
         (">ลึก</w:t></w:r></w:p>", f">ลึก</w:t></w:r></w:p>{p('ป่า', style='Heading2')}{p('มีมาก')}"),
     )  # fmt: skip
 
@@ -92,3 +100,54 @@ def test_what_the_plan_has_got_since_stays_and_of_one_paragraph_both_versions() 
     assert texts(joined) == {"1 ข้อมูลใหม่": ["หัวใหม่", "ฝนมาก", "ฝนแล้ง", "หนึ่ง", "๒", "สาม", "แหล่ง", "เพิ่ม"]}
     assert not back(*edits, into=(replace(joined.chapters[0].item, revision=2), *CHAPTERS[1:])).changes
     assert texts(back(*edits, into=since, overriding=[1]))["1 ข้อมูลใหม่"][:2] == ["หัวข้อ", "ฝนแล้ง"]
+
+
+PNG = reencode(map_png())
+TYPED = (*rich_blocks(replace(MAP, sha256=PNG.sha256)), paragraph("ตารางที่ 9 พิมพ์เอง", "typed"))
+FROZEN = chapter("rich", None, "น้ำ", *TYPED, *frozen_blocks(), replace(TYPED[-4], id="automatic", caption=""))
+RICH = chapter(
+    "rich",
+    None,
+    "น้ำ",
+    *(replace(one, table=None, chart="", caption="") if one.live else one for one in FROZEN.body.blocks),
+)
+
+
+@cache
+def rich_book() -> bytes:
+    book = laid_out(as_file(plan(FROZEN, without="chapter")), SEALED, Style(), images={PNG.sha256: PNG.data})
+    return as_word_book(book, Style(), [1] * len(book.entries))
+
+
+def rich_back(*edits: tuple[str, str], into=RICH) -> Item[Section]:
+    return back(*edits, into=(into,), book=rich_book(), source=(RICH,)).chapters[0].item
+
+
+def with_cell(item: Item[Section], old: str, new: str) -> Item[Section]:
+    changed = (map_blocks(one, lambda it: paragraph(new) if it == paragraph(old) else it) for one in item.body.blocks)
+    return chapter(item.uid, None, item.body.name, *changed)
+
+
+def test_tables_images_lists_and_live_blocks_come_back_unchanged() -> None:
+    assert printed(FROZEN, "น้ำ") == printed(RICH, "น้ำ")
+    assert rich_back() == RICH
+    assert rich_back((">7,500,000<", ">1<")) == RICH, "live data cannot be edited in Word"
+
+
+def test_a_cell_edited_in_word_merges_with_one_edited_in_the_plan() -> None:
+    since, edit = with_cell(RICH, "800,000", "1"), (">990,000<", ">2<")
+    merged = rich_back(edit, into=since)
+
+    assert merged == with_cell(since, "990,000", "2")
+    assert rich_back(edit, into=merged) == merged
+    both = [text_of(one) for one in rich_back((">800,000<", ">2<"), into=since).body.blocks if one.table]
+    assert ("| 1 |" in both[0], "| 2 |" in both[1]) == (True, True)
+
+
+def test_a_row_added_in_word_leaves_the_other_rows_as_they_are() -> None:
+    edit = ("</w:tbl>", table(("ใหม่",) * 9).removeprefix("<w:tbl>"))
+    longer = rich_back(edit)
+    before, after = (next(one.table for one in item.body.blocks if one.id == "budget") for item in (RICH, longer))
+
+    assert (after.columns, after.rows[:-1]) == (before.columns, before.rows)
+    assert rich_back(edit, into=longer) == longer

@@ -12,6 +12,7 @@ import re
 import time
 from zipfile import ZIP_DEFLATED, ZipFile
 
+from tests.support.word_chapter import thai_chapter
 from tests.support.word_files import BOLD, PICTURE, document, p, r, table
 from tests.unit.content.plans import FRAME
 from tests.unit.papers.test_book_back import BOOK, CHAPTERS
@@ -41,6 +42,7 @@ OF_AN_OFFICE = document(
     numbering=f'<w:abstractNum w:abstractNumId="1">{LEVELS}</w:abstractNum><w:num w:numId="1"><w:abstractNumId w:val="1"/></w:num>',
     footnotes=f'<w:footnote w:id="2">{TEXT}</w:footnote>',
 )  # fmt: skip
+RICH = thai_chapter()
 ODD = (
     "",
     "0",
@@ -78,14 +80,14 @@ def changed(xml: str, chance: random.Random) -> str:
 
 
 def damaged_file(chance: random.Random) -> bytes:
-    content, way = chance.choice((OF_AN_OFFICE, OF_AN_OFFICE, BOOK)), chance.random()
+    content, way = chance.choice((OF_AN_OFFICE, RICH, BOOK)), chance.random()
     if way < 0.05:
         return damaged(content, chance)
     written = io.BytesIO()
     with ZipFile(io.BytesIO(content)) as old, ZipFile(written, "w", ZIP_DEFLATED) as new:
         names = [name for name in old.namelist() if not name.endswith("png")]
         unlucky = chance.choice((chance.choice(names), "word/document.xml", "word/document.xml"))
-        for name in names:
+        for name in old.namelist():
             part = old.read(name)
             if name == unlucky:
                 part = damaged(part, chance) if way < 0.15 else changed(part.decode(), chance).encode()

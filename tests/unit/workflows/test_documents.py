@@ -100,8 +100,9 @@ def test_runs_are_whole_words_with_their_looks() -> None:
     sign = '<w:r><w:sym w:font="Symbol" w:char="F0B3"/></w:r>'
     body = p(" แหล่ง", r("น้", BOLD), r("\u0e4d", BOLD), "า  เ", "เห้ง ", sign, " 5 กม.", raised, r(" ", BOLD))
 
+    assert lines(body) == ["แหล่งน้ำ แห้ง ≥ 5 กม.²"]
     assert read_text(document(body)).passages[0].pieces == [
-        Piece("แหล่ง"), Piece("น้ำ", bold=True), Piece(" แห้ง ≥ 5 กม.²")
+        Piece("แหล่ง"), Piece("น้ำ", bold=True), Piece(" แห้ง ≥ 5 กม."), Piece("2", superscript=True)
     ]  # fmt: skip
 
 
@@ -145,9 +146,9 @@ def test_boxes_are_read_once_and_all_that_is_left_out_is_named() -> None:
     )  # fmt: skip
     parts = {f"{name}s": f'<w:{name} w:id="2">{p(name)}</w:{name}>' for name in ("footnote", "comment")}
 
-    assert lines(*body, **parts) == ["ก", "วิสัยทัศน์", "ข", "ในกรอบ"]
+    assert lines(*body, **parts) == ["ก", "วิสัยทัศน์", "ขx", "ในกรอบ"]
     assert notes(*body, **parts) == [
-        ("text_box", 2, "วิสัยทัศน์"), ("picture", 3, ""), ("footnote", 3, "footnote"), ("comment", 3, "comment"),
+        ("text_box", 2, "วิสัยทัศน์"), ("picture", 3, ""), ("comment", 3, "comment"),
         ("symbol", 3, ""), ("hidden_text", 3, "ลับ"), ("struck", 3, "ผิด"), ("formula", 3, "x"), ("embedded", 4, ""),
         ("picture", 5, ""),
     ]  # fmt: skip
@@ -164,12 +165,12 @@ def test_merged_cells_stand_once_and_totals_are_checked() -> None:
 
     found = text.passages[1]
     assert (found.header_rows, found.cells[:2]) == (2, [["อำเภอ", "งบ", "", "ร้อยละ"], ["", "2567", "2568", ""]])
-    assert found.lines[:2] == ["อำเภอ | งบ | งบ | ร้อยละ", "อำเภอ | 2567 | 2568 | ร้อยละ"]
+    assert found.lines[:2] == ["อำเภอ | งบ | - | ร้อยละ", "- | 2567 | 2568 | -"]
     assert text.notes == [Note(code=Odd.TOTAL_MISMATCH, block=2, text="2", table=1, row=7, difference=200_000_000)]
     assert not notes(table(("อำเภอ", "งบ"), ("อำเภอ", "2567"), ("งาว", "1"), ("เถิน", "2"), ("รวม", "3")))
     for digits in (18, 40):
         assert not notes(table(("อำเภอ", "งบ"), ("งาว", "9" * digits), ("เถิน", "2"), ("รวม", "3")))
-    assert lines(table((">กลุ่ม",), ("ก | ข", ""))) == ["กลุ่ม | -", "ก|ข | -"], "the book prints them as one table"
+    assert lines(table((">กลุ่ม",), ("ก | ข", ""))) == ["กลุ่ม | -", "ก|ข | -"]
 
 
 def test_numbers_of_persons_stay_and_are_named() -> None:

@@ -21,11 +21,12 @@ from workflows.content.imports.returned_book import blocks_of_book, printed, rev
 from workflows.content.kinds import Section
 from workflows.content.ownership.office_shares import Share
 from workflows.content.tree import Content, Item, by_parent, walk
-from workflows.content.values import Block
 from workflows.content.working_copy import uid_of
 from workflows.lists.documents.headings import title_of
 from workflows.lists.formats.docx.marks import DEEPEST_CHAPTER, Printed, digest, printed_as
-from workflows.lists.formats.docx.passages import LOSSES, Passage, Text
+from workflows.lists.formats.docx.passages import LOSSES, NOTHING, Passage, Piece, Text
+from workflows.richtext.blocks import Block, BlockKind
+from workflows.richtext.walk import has_content
 
 _DEEPEST_NEW: Final = 2
 """Headings further down stay in the text, unless the plan has them as chapters."""
@@ -104,12 +105,14 @@ def propose_text(
     homes = [] if text.is_book else [(number, one) for number, one in numbered(content) if one.uid in own]
     into = own.get(choices.into or "") if homes else None
     places = _Places(content, text, _within(content, [into.uid]) if into else own, is_office=share is not None)
-    chapters = list(_chapters(text.passages, places, into))
+    chapters = list(_chapters(text, places, into))
     for one in chapters:
         if one.item is not None:
             _write(one, one.item, choices, as_printed)
     _arrange(content, chapters)
     opening = [] if into else list(takewhile(lambda one: not places.heads(one), text.passages))
+    if not into and any(map(has_content, text.leading)):
+        opening.insert(0, replace(NOTHING, attached=text.leading))
     return TextProposal(text, chapters, opening, homes, into.uid if into else None)
 
 
@@ -176,26 +179,39 @@ class _Places:
                 yield from (one for one in self._named[name] if one.parent == parent or (one.parent and not parent))
 
 
-def _chapters(passages: Sequence[Passage], places: _Places, into: Item[Section] | None) -> Iterator[Chapter]:
+def _chapters(text: Text, places: _Places, into: Item[Section] | None) -> Iterator[Chapter]:
     above: list[tuple[int, Chapter]] = []  # the level of each open heading, and where its text goes
     if into is not None:
-        above.append((0, Chapter(at=0, heading=into.body.name, item=into)))
+        leading = replace(NOTHING, attached=text.leading)
+        above.append((0, Chapter(at=0, heading=into.body.name, item=into, passages=[leading])))
         yield above[0][1]
-    for at, one in enumerate(passages, 1):
+    last_break: list[Block] = []  # a landscape section may span several chapters
+    for at, one in enumerate(text.passages, 1):
+        before = text.passages[at - 2].attached if at > 1 else text.leading
+        last_break = [block for block in (*last_break, *before) if block.kind is BlockKind.SECTION_BREAK][-1:]
         if places.heads(one):
             above = [each for each in above if each[0] < one.level]
             outer = above[-1][1] if above else None
             if into and outer and outer.at == 0 and _key(one.text) == _key(into.body.name):
                 above.append((one.level, outer))
+                outer.passages += _after_title(one, last_break)
                 continue
             item = places.of(one, outer.item.uid if outer and outer.item else None)
             if item is not None or outer is None or outer.item is None:
                 above.append((one.level, Chapter(at=at, heading=one.text, mark=one.mark, item=item)))
+                above[-1][1].passages += _after_title(one, last_break)
                 yield above[-1][1]
                 continue
             above.append((one.level, outer))
         if above:
             above[-1][1].passages.append(one)
+
+
+def _after_title(heading: Passage, last_break: Sequence[Block]) -> list[Passage]:
+    """A chapter's name is plain text, so the footnotes and links of its heading become its first paragraph."""
+    extras = dict.fromkeys(filter(None, (piece.footnote or piece.link for piece in heading.pieces)))
+    pieces = [Piece("\n".join(extras))] if extras else []
+    return [replace(NOTHING, attached=last_break), replace(NOTHING, pieces=pieces, attached=heading.attached)]
 
 
 def _write(chapter: Chapter, item: Item[Section], choices: Choices, as_printed: AsPrinted) -> None:
@@ -222,10 +238,8 @@ def _text(
     """Only in a book does a heading without text empty its chapter."""
     if before is not None:
         return revised(before, present, chapter.passages, overrides=overrides)
-    if not chapter.passages:
-        return Rewritten(present)
     new = blocks_of_book(chapter.passages, present) if chapter.mark else blocks_of(chapter.passages)
-    return rewritten(present, new, overrides=overrides)
+    return rewritten(present, new, overrides=overrides) if new else Rewritten(present)
 
 
 def _arrange(content: Content, chapters: Sequence[Chapter]) -> None:

@@ -4,15 +4,17 @@ from __future__ import annotations
 
 import hashlib
 from collections import Counter, defaultdict, deque
-from collections.abc import Iterator, Sequence
+from collections.abc import Hashable, Iterable, Sequence
 from dataclasses import dataclass, replace
 
 import orjson
 
-from workflows.content.codec import clean
+from workflows.content.codec import encoded, plain, read
 from workflows.content.merging import by_id, merged_order
-from workflows.content.values import Block, BlockKind, Run
-from workflows.lists.formats.docx.passages import Passage, Shape
+from workflows.lists.documents.blocks import chapter_blocks
+from workflows.lists.formats.docx.passages import Passage
+from workflows.richtext.blocks import TEXT_KINDS, Block, BlockKind, Run
+from workflows.richtext.walk import cell_text, full_text, has_content, images, run_text
 from workflows.thai import canonical
 
 
@@ -27,31 +29,32 @@ class Rewritten:
 
 
 def blocks_of(passages: Sequence[Passage]) -> list[Block]:
-    """Return passages as a chapter holds them. An id is made of what its paragraph says, so a later change shows."""
-    blocks: list[Block] = []
+    """Return passages as a chapter holds them."""
+    return with_ids(one for one in chapter_blocks(passages) if one.kind is not BlockKind.LIVE)
+
+
+def with_ids(blocks: Iterable[Block]) -> list[Block]:
+    """Give imported blocks IDs that are made from their content, so that a later change shows."""
+    found: list[Block] = []
     times: Counter[str] = Counter()
-    count = 0  # a chapter numbers its lists itself; other numbers stay as text
-    for one in passages:
-        counts_on = canonical(one.label) == f"{count + 1}."
-        count = count + 1 if counts_on and "\n" not in one.text else 0
-        for block in _as_blocks(one, counts_on=counts_on):
-            mark = _mark(block)
-            times[mark] += 1
-            blocks.append(replace(block, id=f"{mark}-{times[mark]}"))
-    return blocks
+    for block in (read(Block, plain(one)) for one in blocks):
+        mark = _mark(block)
+        times[mark] += 1
+        found.append(block if block.live else replace(block, id=f"{mark}-{times[mark]}"))
+    return found
 
 
 def rewritten(present: Sequence[Block], new: Sequence[Block], *, overrides: bool) -> Rewritten:
     """Return a text with the paragraphs of a document; what people typed keeps its place, unless it `overrides`."""
     had, coming = said_in(present), by_id(new)
     typed = {key: one for key, one in had.items() if not key.startswith(_mark(one))}
-    alike: defaultdict[str, deque[Block]] = defaultdict(deque)
+    alike: defaultdict[Hashable, deque[Block]] = defaultdict(deque)
     for one in typed.values():
-        if one.id not in coming or canonical(text_of(one)) == canonical(text_of(coming[one.id])):
-            alike[canonical(text_of(one))].append(one)
+        if one.id not in coming or _wording(one) == _wording(coming[one.id]):
+            alike[_wording(one)].append(one)
     meant: dict[str, Block] = {}
     for one in new:
-        twins = alike[canonical(text_of(one))]
+        twins = alike[_wording(one)]
         if twins and (one.id not in had or one.id == twins[0].id):
             twin = typed.pop(twins.popleft().id)
             meant[twin.id] = twin
@@ -74,36 +77,27 @@ def with_blocks(present: Sequence[Block], blocks: tuple[Block, ...], typed: Sequ
 
 
 def said_in(blocks: Sequence[Block]) -> dict[str, Block]:
-    """Return the paragraphs that say something, by their ids."""
-    return by_id(one for one in blocks if text_of(one).strip())
+    """Return all blocks except empty paragraphs, by their ids."""
+    return by_id(one for one in blocks if one.kind not in TEXT_KINDS or has_content(one))
 
 
 def text_of(block: Block) -> str:
-    """Return what a paragraph says."""
-    return "".join(run.text for run in block.runs)
+    """Return what a block says, with a line for each table row."""
+    rows = (" | ".join(map(cell_text, row.cells)) for row in block.table.rows) if block.table else ()
+    alt = block.image.alt if block.image else ""
+    return "\n".join(filter(None, (run_text(block), block.caption or alt, *rows, block.source)))
 
 
-def _as_blocks(one: Passage, *, counts_on: bool) -> Iterator[Block]:
-    """A chapter has neither tables nor breaks of lines: each row and each line is a paragraph, as when pasted."""
-    kind = BlockKind.NUMBERED if counts_on else BlockKind.HEADING if one.level else BlockKind.PARAGRAPH
-    kind = BlockKind.BULLET if one.shape is Shape.ITEM and not one.label else kind
-    lines = [[Run(text=line)] for line in one.lines] or [
-        [Run(text=f"{one.label} ")] * bool(one.label and not counts_on)
-    ]
-    for piece in one.pieces:
-        first, *further = (Run(text=text, bold=piece.bold, italic=piece.italic) for text in piece.text.split("\n"))
-        lines[-1].append(first)
-        lines += [[run] for run in further]
-    for line in lines:
-        runs: list[Run] = []
-        for run in (replace(run, text=clean(run.text)) for run in line if run.text):
-            is_alike = runs and (runs[-1].bold, runs[-1].italic) == (run.bold, run.italic)
-            runs.append(replace(run, text=runs.pop().text + run.text) if is_alike else run)
-        if any(run.text.strip() for run in runs):
-            yield Block(id="", kind=kind, runs=tuple(runs))
-            kind = BlockKind.PARAGRAPH
+def _wording(block: Block) -> Hashable:
+    kind = None if block.kind in TEXT_KINDS else block.kind
+    return kind, block.landscape, block.live, canonical(full_text(block)), *(one.sha256 for one in images([block]))
 
 
 def _mark(block: Block) -> str:
-    said = (str(block.kind), [(run.text, run.bold, run.italic) for run in block.runs])
-    return hashlib.sha256(orjson.dumps(said)).hexdigest()[:12]
+    """A block of content schema 1 keeps the mark that earlier imports gave it."""
+    runs = tuple(Run(text=run.text, bold=run.bold, italic=run.italic) for run in block.runs)
+    if block == Block(id=block.id, kind=block.kind, runs=runs):
+        said = orjson.dumps((str(block.kind), [(run.text, run.bold, run.italic) for run in runs]))
+    else:
+        said = encoded(plain(replace(block, id="")))
+    return hashlib.sha256(said).hexdigest()[:12]

@@ -6,23 +6,25 @@ from collections import defaultdict, deque
 from collections.abc import Collection, Hashable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from difflib import SequenceMatcher
+from typing import Any
 
-import orjson
-from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.content.codec import dumps, plain, read
-from workflows.content.imports.paragraphs import Rewritten, blocks_of, said_in, text_of, with_blocks
+from workflows.content.imports.book_edits import edited, printed_form, row_form
+from workflows.content.imports.paragraphs import Rewritten, said_in, with_blocks, with_ids
 from workflows.content.kinds import Section
 from workflows.content.merging import by_id, merge, merged_order
-from workflows.content.models import ContentChange
+from workflows.content.text_log import text_changes
+from workflows.content.text_merge import candidates
 from workflows.content.tree import Item
-from workflows.content.values import Block, BlockKind
+from workflows.lists.documents.blocks import chapter_blocks
 from workflows.lists.documents.headings import title_of
 from workflows.lists.formats.docx.grid import line_of
-from workflows.lists.formats.docx.marks import Printed, digest
-from workflows.lists.formats.docx.passages import Passage, Piece
-from workflows.lists.formats.docx.runs import joined
+from workflows.lists.formats.docx.marks import DEEPEST_CHAPTER, Printed, digest, of_live
+from workflows.lists.formats.docx.passages import Passage
+from workflows.richtext.blocks import TEXT_KINDS, Block, BlockKind
+from workflows.richtext.walk import run_text
 from workflows.thai import tidy
 
 
@@ -36,10 +38,9 @@ def text_as_printed(session: Session, document_id: int, item: Item[Section], not
     for blocks in (item.body.blocks, ()):
         if _digest(blocks) == noted.text:
             return blocks
-    changes = select(ContentChange.old).filter_by(document_id=document_id, uid=item.uid, field="blocks")
-    with session.scalars(changes.order_by(ContentChange.id.desc()).execution_options(yield_per=20)) as texts:
-        found = next((text for text in texts if text and digest(text) == noted.text), None)
-    return None if found is None else read(Section, {"blocks": orjson.loads(found)}).blocks
+    texts = (old for _line, old, _new in text_changes(session, document_id, item.uid))
+    found = next((text for text in texts if text and _digest_of_json(text) == noted.text), None)
+    return None if found is None else read(Section, {"blocks": found}).blocks
 
 
 def revised(
@@ -47,18 +48,22 @@ def revised(
 ) -> Rewritten:
     """Return a text with the changes of a book that was printed from `before`.
 
-    Of a paragraph that both have changed, both versions stand, unless the book `overrides` the plan.
+    Tables merge by cell. Where both have changed the same text, both versions stand, unless the book `overrides`.
     """
     base, theirs = said_in(before), said_in(present)
     since = {key: one for key, one in theirs.items() if base.get(key) != one}
-    yours = by_id(_as_edited(base, since, blocks_of_book(passages, before)))
+    yours = _with_unprinted(base, by_id(_as_edited(base, since, blocks_of_book(passages, before))))
     typed = [one for key, one in since.items() if yours.get(key) != one]
     if overrides:
         return with_blocks(present, tuple(yours.values()), typed)
     merged = merge(base, yours, theirs)
     kept, second = merged.kept, dict[str, list[str]]()
     for clash in merged.clashes:
-        if clash.yours is not None:
+        was = base.get(clash.key)
+        both = candidates(was, clash.yours, clash.theirs) if was and clash.yours and clash.theirs else None
+        if both and both.yours == both.theirs:
+            kept[clash.key] = both.yours
+        elif clash.yours is not None:
             key = clash.key if clash.theirs is None else digest(repr(clash.yours))
             kept[key], second[clash.key] = replace(clash.yours, id=key), [key]
     own = dict.fromkeys(each for key in yours for each in (key, *second.get(key, ())))
@@ -67,17 +72,41 @@ def revised(
 
 
 def blocks_of_book(passages: Sequence[Passage], before: Sequence[Block]) -> list[Block]:
-    """Return passages as a chapter holds them; a table that was too wide for the page is one again."""
-    known, whole = {_key(one) for one in before}, list[Passage]()
+    """Return passages as a chapter holds them, with the chapter's own live blocks."""
+    paragraphs = {tidy(run_text(one)) for one in before}
+    live = {of_live(one.id): one for one in before if one.live}
+    blocks = chapter_blocks(_with_text_rows(passages, before), top_level=DEEPEST_CHAPTER + 1, paragraphs=paragraphs)
+    if any(one.kind is BlockKind.SECTION_BREAK for one in before):
+        blocks = [one for one in blocks if one.kind is not BlockKind.SECTION_BREAK]
+    return with_ids(filter(None, (live.pop(one.id, None) if one.kind is BlockKind.LIVE else one for one in blocks)))
+
+
+def _with_text_rows(passages: Sequence[Passage], before: Sequence[Block]) -> list[Passage]:
+    """A table that was printed from lines of text becomes lines again. Earlier releases split a wide one."""
+    known, whole = set(map(printed_form, before)), list[Passage]()
+    tables = {printed_form(Block(kind=one.kind, table=one.table)) for one in before if one.table}
+    starts = {f"{one}|" for one in known if isinstance(one, str)}
     for one in passages:
-        above = whole[-1].cells if whole else ()
-        goes_on = one.cells and [row[0] for row in one.cells] == [row[0] for row in above]
-        if goes_on and _cells(one.lines[0]) not in known:
-            cells = [[*left, *right[1:]] for left, right in zip(above, one.cells, strict=True)]
-            whole[-1] = replace(one, cells=cells, lines=list(map(line_of, cells)))
-        else:
+        above = whole[-1].cells if whole and not whole[-1].form.table else ()
+        if not (starts and one.cells) or printed_form(one.form) in tables:
             whole.append(one)
-    return blocks_of(whole)
+        elif [row[0] for row in one.cells] == [row[0] for row in above] and row_form(one.lines[0]) not in known:
+            cells = [[*left, *right[1:]] for left, right in zip(above, one.cells, strict=True)]
+            whole[-1] = replace(one, cells=cells, lines=list(map(line_of, cells)), form=Block())
+        else:
+            ends = (f"{row_form(one.lines[0])}|", f"{row_form(one.lines[-1])}|")
+            whole.append(replace(one, form=Block()) if any(line.startswith(ends) for line in starts) else one)
+    return whole
+
+
+def _is_unprinted(block: Block) -> bool:
+    """Word cannot edit these, so a book that lacks them does not remove them."""
+    return block.live is not None or block.kind is BlockKind.SECTION_BREAK
+
+
+def _with_unprinted(base: Mapping[str, Block], yours: Mapping[str, Block]) -> dict[str, Block]:
+    kept = {key: one for key, one in base.items() if _is_unprinted(one)} | dict(yours)
+    return {key: kept[key] for key in merged_order((), [key for key in base if key in kept], list(yours))}
 
 
 def _as_edited(base: Mapping[str, Block], since: Mapping[str, Block], new: Sequence[Block]) -> Iterator[Block]:
@@ -89,8 +118,8 @@ def _as_edited(base: Mapping[str, Block], since: Mapping[str, Block], new: Seque
         if one.id in same:
             last = same[one.id].id if same[one.id].id in base else last
             yield same[one.id]
-        elif gone[last]:
-            yield replace(one, id=gone[last].popleft())
+        elif replaced := gone[last, _family(one)]:
+            yield edited(replaced.popleft(), one)
         else:
             key = digest(salt + one.id)
             while key in used:
@@ -100,7 +129,7 @@ def _as_edited(base: Mapping[str, Block], since: Mapping[str, Block], new: Seque
 
 def _same(base: Sequence[Block], since: Sequence[Block], new: Sequence[Block]) -> dict[str, Block]:
     """Return the plan's paragraphs by the ids of new ones: first in order, since lines repeat, then moved ones."""
-    had, keys = list(map(_key, (*base, *since))), list(map(_key, new))
+    had, keys = list(map(printed_form, (*base, *since))), list(map(printed_form, new))
     stretches = SequenceMatcher(None, had[: len(base)], keys).get_matching_blocks()
     same = {new[at + step].id: base[start + step] for start, at, size in stretches for step in range(size)}
     used = {one.id for one in same.values()}
@@ -114,30 +143,25 @@ def _same(base: Sequence[Block], since: Sequence[Block], new: Sequence[Block]) -
     return same
 
 
-def _gone_after(base: Collection[str], used: Collection[str]) -> defaultdict[str | None, deque[str]]:
-    gone: defaultdict[str | None, deque[str]] = defaultdict(deque)
+def _gone_after(base: Mapping[str, Block], used: Collection[str]) -> defaultdict[Hashable, deque[Block]]:
+    gone: defaultdict[Hashable, deque[Block]] = defaultdict(deque)
     last = None
-    for key in base:
+    for key, one in base.items():
         if key in used:
             last = key
-        else:
-            gone[last].append(key)
+        elif not _is_unprinted(one):
+            gone[last, _family(one)].append(one)
     return gone
 
 
-def _key(block: Block) -> Hashable:
-    """What of a paragraph survives printing and reading: cells and headings have no looks of their own."""
-    text = text_of(block)
-    if block.kind is BlockKind.PARAGRAPH and "|" in text:
-        return _cells(text)
-    pieces = [] if block.kind is BlockKind.HEADING else [Piece(one.text, one.bold, one.italic) for one in block.runs]
-    return block.kind, tidy(text), *((tidy(one.text), *one[1:]) for one in joined(pieces) if one.bold or one.italic)
-
-
-def _cells(line: str) -> Hashable:
-    return "|".join(tidy(cell) or "-" for cell in line.split("|"))
+def _family(block: Block) -> BlockKind:
+    return BlockKind.PARAGRAPH if block.kind in TEXT_KINDS else block.kind
 
 
 def _digest(blocks: Sequence[Block]) -> str:
-    """Of the same JSON that the log has."""
-    return digest(dumps(plain(blocks)))
+    return _digest_of_json(plain(blocks))
+
+
+def _digest_of_json(blocks: Sequence[Mapping[str, Any]]) -> str:
+    """A live block counts by its ID alone, because the book has its data and the working copy does not."""
+    return digest(dumps([one["id"] if one.get("live") else one for one in blocks]))

@@ -8,13 +8,17 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Final
 
+from workflows.lists.documents.captions import CAPTION
 from workflows.lists.formats.docx.passages import Passage, Piece, Seen, Shape
+from workflows.lists.formats.docx.runs import joined
 from workflows.lists.formats.docx.styles import LEVELS
+from workflows.richtext.blocks import Block
 from workflows.thai import tidy
 
 _NUMBER: Final = re.compile(
     r"(?:(?P<word>บท|ส่วน|ตอน|หมวด|ภาค)ที่ ?|(?P<english>chapter|part) )(?P<count>\d{1,2})(?!\.?\d)[.:]? ?[:–-]? ?"
     r"|(?P<dotted>\d{1,2}(?:\.\d{1,2}){1,5})(?![\d,]|\.\d)[.)]? ?"
+    r"|(?P<opening>\()?(?P<bracketed>\d{1,2})\) ?"
     r"|(?P<single>\d{1,2})(?:\.(?!\d) ?| )",
     re.IGNORECASE,
 )
@@ -22,7 +26,8 @@ _MEASURE: Final = re.compile(r"%|(?:ล้าน|แสน|พัน)?บาท|
 _UNNUMBERED: Final = re.compile(
     r"คำนำ|บทนำ|บทสรุป(?:สำหรับ)?ผู้บริหาร|บรรณานุกรม|เอกสารอ้างอิง|ภาคผนวก(?: (?:[ก-ฮ]|\d{1,2})\.?(?: .*)?)?"
 )
-_CAPTION: Final = re.compile(r"(?:ตาราง|(?:รูป|แผน)?ภาพ|รูป|แผนภูมิ|แผนที่)(?:ที่)? ?\d")
+_LETTER: Final = re.compile(r"(?:\(?[ก-ฮ]\) ?|[ก-ฮ]\. )")
+_MOST_TITLE_LINES: Final = 4
 _LONGEST: Final = 150
 _LONGEST_PLAIN: Final = 80
 _LONGEST_BY_STYLE: Final = 300
@@ -37,12 +42,13 @@ class _Open:
     level: int
     number: tuple[int, ...] = ()
     word: str = ""
+    brackets: int = 0  # one of 1), two of (1)
 
 
 def title_of(heading: str) -> str:
     """Return a heading without its number, unless that is all of it."""
     text = tidy(heading)
-    found = _NUMBER.match(text)
+    found = _NUMBER.match(text) or _LETTER.match(text)
     return text if found is None or _MEASURE.match(text, found.end()) else text[found.end() :] or text
 
 
@@ -64,12 +70,12 @@ def with_headings(passages: Sequence[Seen]) -> list[Seen]:
         found = list(_numbered(passages, test))
         if any(one.passage.level for one in found):
             return list(_with_titles(found, stands_out))
-    return _by_size(list(_numbered(passages, stands_out)), usual)
+    return list(_with_titles(_by_size(list(_numbered(passages, stands_out)), usual), stands_out))
 
 
 def with_styled_headings(passages: Sequence[Seen]) -> list[Seen]:
     """Return passages in which only styles make headings."""
-    return [_as_heading(one, _line(one), one.passage.level) if one.passage.level else one for one in passages]
+    return [_as_heading(one, one.passage.level) if one.passage.level else one for one in passages]
 
 
 def _numbered(passages: Sequence[Seen], may_head: Callable[[Seen], bool]) -> Iterator[Seen]:
@@ -77,27 +83,32 @@ def _numbered(passages: Sequence[Seen], may_head: Callable[[Seen], bool]) -> Ite
     for one in passages:
         line, level = _line(one), one.passage.level
         said = _number_of(line)
-        if level and (len(line) > _LONGEST_BY_STYLE or _CAPTION.match(line)):
-            yield replace(one, passage=Passage(shape=Shape.PARAGRAPH, pieces=[Piece(line)]))
+        if level and (len(line) > _LONGEST_BY_STYLE or CAPTION.match(line)):
+            yield replace(one, passage=_reshaped(one.passage, 0))
+            continue
+        if said.brackets and not level and (one.passage.shape is Shape.ITEM or not above):
+            yield one
             continue
         if not level and len(line) <= _LONGEST and (said.number or _UNNUMBERED.fullmatch(line)) and may_head(one):
-            level = min(_level(said, above), LEVELS)
+            level = min(_level(said, above), LEVELS) if said.number else 1
         if level:
             above = [*(each for each in above if each.level < level), replace(said, level=level)]
-        yield _as_heading(one, line, level) if level else one
+        yield _as_heading(one, level) if level else one
 
 
 def _level(said: _Open, above: Sequence[_Open]) -> int:
     """Beside the heading whose number it follows, else below the one whose number it begins with."""
-    if not said.number:
-        return 1
     *before, last = said.number
-    alike = [one for one in reversed(above) if one.word == said.word and list(one.number[:-1]) == before and one.number]
+    alike = [one for one in reversed(above) if list(one.number[:-1]) == before and one.number]
+    alike = [one for one in alike if (one.word, one.brackets) == (said.word, said.brackets)]
     beside = [one for one in alike if one.number[-1] == last - 1] or [one for one in alike if one.number[-1] < last]
     if beside or (said.word and alike):
         return (beside or alike)[0].level
     if said.word:
         return 1 + max((one.level for one in above if one.word), default=0)
+    if said.brackets:
+        return alike[0].level if alike else above[-1].level + 1
+    above = [one for one in above if not one.brackets]
     if not before:
         return 1 + max((one.level for one in above if one.number and one not in alike), default=0)
     for one in reversed(above):
@@ -107,36 +118,58 @@ def _level(said: _Open, above: Sequence[_Open]) -> int:
 
 
 def _with_titles(passages: Sequence[Seen], stands_out: Callable[[Seen], bool]) -> Iterator[Seen]:
-    """บทที่ 1 alone on its line has its title on the next."""
-    used = None
-    for one, following in zip(passages, [*passages[1:], None], strict=True):
-        if one is used:
-            continue
-        is_bare = one.passage.level and _NUMBER.fullmatch(_line(one))
-        if is_bare and following and 0 < len(title := _line(following)) <= _LONGEST and not _number_of(title).number:
-            level = following.passage.level
-            if level == one.passage.level or (not level and (stands_out(following) or following.is_centred)):
-                used = following
-                both = replace(one, odd=[*one.odd, *following.odd])
-                yield _as_heading(both, f"{_line(one)} {title}", one.passage.level)
-                continue
+    """Join the lines of each title."""
+    index = 0
+    while index < len(passages):
+        one = last = passages[index]
+        index += 1
+        for following in passages[index : index + _MOST_TITLE_LINES - 1] if one.passage.level else ():
+            line, level = _line(following), following.passage.level
+            is_other = _number_of(line).number or CAPTION.match(line) or level not in {0, one.passage.level}
+            if is_other or not 0 < len(line) <= _LONGEST:
+                break
+            if _NUMBER.fullmatch(_line(one)):
+                if not (level or stands_out(following) or following.is_centred):
+                    break
+            elif not _goes_on(last, following):
+                break
+            pieces = [*one.passage.pieces, Piece(f" {following.passage.label} "), *following.passage.pieces]
+            both = replace(one.passage, pieces=pieces, attached=(*one.passage.attached, *following.passage.attached))
+            one = replace(one, passage=_reshaped(both, both.level), odd=[*one.odd, *following.odd])
+            last, index = following, index + 1
         yield one
+
+
+def _goes_on(line: Seen, following: Seen) -> bool:
+    """A centred title goes on in the very next line if that looks the same and stands out."""
+    is_next = not (following.follows_gap or following.has_page_break or _UNNUMBERED.fullmatch(_line(following)))
+    is_alike = line.is_centred and following.is_centred and line.size == following.size
+    return is_next and is_alike and bool(following.passage.level or _is_bold(following.passage))
 
 
 def _by_size(passages: Sequence[Seen], usual: int) -> list[Seen]:
     def heads(one: Seen) -> bool:
         line = _line(one)
-        return one.size > usual and _is_bold(one.passage) and len(line) <= _LONGEST_PLAIN and not _CAPTION.match(line)
+        return one.size > usual and _is_bold(one.passage) and len(line) <= _LONGEST_PLAIN and not CAPTION.match(line)
 
     sizes = sorted({one.size for one in passages if heads(one)}, reverse=True)[:LEVELS]
     return [
-        _as_heading(one, _line(one), sizes.index(one.size) + 1) if one.size in sizes and heads(one) else one
-        for one in passages
+        _as_heading(one, sizes.index(one.size) + 1) if one.size in sizes and heads(one) else one for one in passages
     ]
 
 
-def _as_heading(one: Seen, line: str, level: int) -> Seen:
-    return replace(one, passage=Passage(shape=Shape.HEADING, pieces=[Piece(line)], level=level, mark=one.passage.mark))
+def _as_heading(one: Seen, level: int) -> Seen:
+    return replace(one, passage=_reshaped(one.passage, level))
+
+
+def _reshaped(passage: Passage, level: int) -> Passage:
+    """Return a heading, or a paragraph for level 0, on one line with its number and without the style's emphasis."""
+    pieces = (Piece(f"{passage.label} "), *passage.pieces)
+    plain = [
+        one._replace(text=one.text.replace("\n", " "), bold=False, italic=False, underline=False) for one in pieces
+    ]
+    shape, form = Shape.HEADING if level else Shape.PARAGRAPH, Block(align=passage.form.align)
+    return replace(passage, shape=shape, pieces=joined(plain), level=level, label="", form=form)
 
 
 def _line(one: Seen) -> str:
@@ -147,6 +180,8 @@ def _number_of(line: str) -> _Open:
     found = _NUMBER.match(line)
     if found is None or (not found["count"] and (_MEASURE.match(line, found.end()) or found.end() == len(line))):
         return _Open(0)
+    if found["bracketed"]:
+        return _Open(0, (int(found["bracketed"]),), brackets=1 + bool(found["opening"]))
     digits = found["count"] or found["dotted"] or found["single"]
     return _Open(0, tuple(map(int, digits.split("."))), (found["word"] or found["english"] or "").lower())
 

@@ -8,10 +8,10 @@ from dataclasses import replace
 from typing import Final
 
 from workflows.lists.formats.docx.marks import PART, of_line, printed_as
-from workflows.lists.formats.docx.passages import NOTHING, Odd, Passage, Piece, Seen, Shape
+from workflows.lists.formats.docx.passages import NOTHING, Odd, Piece, Seen, Shape
+from workflows.richtext.blocks import Block, BlockKind
 
 _MARKER: Final = re.compile(r"(?:•|(\d{1,5}\.))\s+(?=\S)")
-_COUNTED: Final = re.compile(r"\d+\.")
 
 
 def without_printed(passages: Iterable[Seen]) -> Iterator[Seen]:
@@ -28,25 +28,29 @@ def without_printed(passages: Iterable[Seen]) -> Iterator[Seen]:
             within = said.level
             yield Seen(passage=NOTHING, odd=[*one.odd, (Odd.PRINTED, said.text)])
         elif within or (said.mark and said.mark == of_line(said.text)):
-            yield Seen(passage=NOTHING, odd=one.odd)
+            breaks = [block for block in said.attached if block.kind is BlockKind.SECTION_BREAK]
+            yield Seen(passage=replace(NOTHING, attached=breaks), odd=one.odd)
         else:
             yield replace(one, passage=replace(said, mark="")) if said.mark else one
 
 
 def with_lists(passages: Iterable[Seen]) -> Iterator[Seen]:
-    """Yield all; the book has the markers of its lists as text, and nobody counts them anew after a change."""
+    """Yield all; books of earlier releases have list markers as text, and nobody counts them anew after a change."""
     count = 0
     for one in passages:
         said = one.passage
-        if one.is_listed and said.shape is Shape.PARAGRAPH and (marker := _MARKER.match(said.text)):
-            said = Passage(shape=Shape.ITEM, pieces=_after(said.pieces, marker.end()), label=marker[1] or "")
-        count = count + 1 if said.shape is Shape.ITEM and _COUNTED.fullmatch(said.label) else 0
-        yield replace(one, passage=replace(said, label=f"{count}.") if count else said)
+        marker = _MARKER.match(said.text) if one.is_listed and said.shape is Shape.PARAGRAPH else None
+        count = count + 1 if marker and marker[1] else 0
+        if marker:
+            form = Block(kind=BlockKind.NUMBERED, start=count) if count else Block(kind=BlockKind.BULLET)
+            pieces = _after(said.pieces, marker.end())
+            said = replace(said, shape=Shape.ITEM, pieces=pieces, label=f"{count}." * bool(count), form=form)
+        yield replace(one, passage=said)
 
 
 def _after(pieces: Sequence[Piece], signs: int) -> list[Piece]:
     found = []
     for one in pieces:
-        found += [one._replace(text=one.text[signs:])] if signs < len(one.text) else []
+        found += [one._replace(text=one.text[signs:])] if signs < len(one.text) or one.footnote else []
         signs = max(signs - len(one.text), 0)
     return found

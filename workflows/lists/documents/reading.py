@@ -2,26 +2,32 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
-from itertools import groupby, islice
+from functools import partial
+from itertools import groupby
 from typing import Final
 
 from workflows.lists.documents.contents import with_typed_contents
 from workflows.lists.documents.headings import with_headings, with_styled_headings
 from workflows.lists.documents.own_book import with_lists, without_printed
+from workflows.lists.documents.page_marks import without_page_marks
+from workflows.lists.documents.personal_data import personal_data
 from workflows.lists.documents.totals import wrong_totals
 from workflows.lists.errors import FileUnreadable, Reason
+from workflows.lists.formats.docx.asides import asides_of, links_of
 from workflows.lists.formats.docx.body import Body, open_body
-from workflows.lists.formats.docx.elements import tree_of
-from workflows.lists.formats.docx.passages import MOST_HEADINGS, Note, Odd, Seen, Shape, Text, too_long
+from workflows.lists.formats.docx.drawings import Drawings
+from workflows.lists.formats.docx.passages import LOST_PICTURES, MOST_HEADINGS, Note, Odd, Seen, Shape, Text, too_long
+from workflows.lists.formats.docx.runs import Runs
 from workflows.lists.formats.format_detection import is_xls, text_of
 from workflows.lists.formats.xlsx import related_parts
 from workflows.lists.formats.zip_archives import Package
-from workflows.lists.personal_numbers import find_number
+from workflows.richtext.blocks import Block
+from workflows.richtext.walk import images
 from workflows.thai import shortened, tidy
 
-_ASIDES: Final = ("footnote", "endnote", "comment")
+_TOLD_ONCE: Final = (Odd.TRACKED, Odd.PAGE_MARK)
 _OTHERS: Final = {"xl": "spreadsheet", "ppt": "slides", "visio": "picture"}
 _IN_PIECES: Final = (Odd.HIDDEN_TEXT, Odd.STRUCK)
 _LONGEST_QUOTE: Final = 300
@@ -35,19 +41,23 @@ def read_text(content: bytes) -> Text:
     """
     package = _opened(content)
     main = _main_part(package)
-    parts = dict(related_parts(package, main).values())
-    body, styles, numbering = open_body(package, main)
-    seen = Body(styles, numbering, dict(_asides(package, parts))).read(body)
-    kept, last = _with_text(without_printed(with_typed_contents(seen)))
+    element, styles, numbering = open_body(package, main)
+    new_runs = partial(Runs, styles, dict(asides_of(package, main, styles)), links_of(package, main))
+    drawings = Drawings(package, main)
+    body = Body(element, styles, numbering, drawings, new_runs)
+    seen = body.read() if body.is_book else without_page_marks(body.read())
+    leading, kept, last = _with_text(without_printed(with_typed_contents(seen)))
     if not kept:
-        is_scan = any(code is Odd.PICTURE for code, _text in last)
+        is_scan = bool(drawings.images) or any(code in LOST_PICTURES for code, _text in last)
         raise FileUnreadable("Expected a text, but there is none.", reason=Reason.EMPTY, kind="scan" * is_scan)
     is_book = any(one.passage.mark for one in kept)
     kept = with_styled_headings(list(with_lists(kept))) if is_book else with_headings(kept)
     if sum(one.passage.shape is Shape.HEADING for one in kept) > MOST_HEADINGS:
         raise too_long()
     notes = [*_left_out([*(one.odd for one in kept), last]), *_checked(kept, is_book=is_book)]
-    return Text([one.passage for one in kept], sorted(notes, key=lambda one: one.block))
+    used = images([*leading, *(block for one in kept for block in (one.passage.form, *one.passage.attached))])
+    files = {one.sha256: drawings.images[one.sha256] for one in used}
+    return Text([one.passage for one in kept], sorted(notes, key=lambda one: one.block), leading, files)
 
 
 def is_document(content: bytes, name: str) -> bool:
@@ -88,28 +98,29 @@ def _another(kind: str, reason: Reason = Reason.NOT_A_DOCUMENT) -> FileUnreadabl
     return FileUnreadable(f"Expected a document as .docx, but got another kind: {kind}.", reason=reason, kind=kind)
 
 
-def _asides(package: Package, parts: Mapping[str, str]) -> Iterator[tuple[tuple[str, str], str]]:
-    for name in _ASIDES:
-        for one in tree_of(package, parts.get(f"{name}s")).parts:
-            text = " ".join(paragraph.words() for paragraph in one.within(("p",)))
-            yield (f"{name}Reference", one.said("id")), shortened(text, _LONGEST_QUOTE)
+def _with_text(seen: Iterable[Seen]) -> tuple[list[Block], list[Seen], list[tuple[Odd, str]]]:
+    """Return the figures before all text, the passages with text, and the notes after the last of them.
 
-
-def _with_text(seen: Iterable[Seen]) -> tuple[list[Seen], list[tuple[Odd, str]]]:
-    """Return the passages that say something, each with the notes since the one before, and those after the last."""
+    Each passage gets the notes since the one before it, and the figures up to the next.
+    """
     kept: list[Seen] = []
+    leading: list[Block] = []
+    attached, follows_gap = leading, False
     odd: list[tuple[Odd, str]] = []
     for one in seen:
         odd += [note for note in one.odd if not one.is_contents or note[0] is not Odd.HIDDEN_TEXT]
         is_chapter = one.passage.level and one.passage.label  # Word writes บทที่ 1, and the title follows
         if not (one.passage.pieces or one.passage.cells or is_chapter):
+            attached += one.passage.attached
+            follows_gap = True
             continue
         if one.is_contents:
             odd.append((Odd.CONTENTS, one.passage.lines[-1] if one.passage.lines else one.passage.text))
         else:
-            kept.append(replace(one, odd=odd))
-            odd = []
-    return kept, odd
+            attached = []
+            kept.append(replace(one, passage=replace(one.passage, attached=attached), odd=odd, follows_gap=follows_gap))
+            odd, follows_gap = [], False
+    return leading, kept, odd
 
 
 def _left_out(places: Sequence[Sequence[tuple[Odd, str]]]) -> Iterator[Note]:
@@ -121,7 +132,7 @@ def _left_out(places: Sequence[Sequence[tuple[Odd, str]]]) -> Iterator[Note]:
             texts = ["".join(texts)] if code in _IN_PIECES else texts[-1:] if code is Odd.CONTENTS else texts
             found += [(code, text) for text in texts]
         for code, text in dict.fromkeys(found):
-            if code is not Odd.TRACKED or code not in told:
+            if code not in _TOLD_ONCE or code not in told:
                 told.add(code)
                 yield Note(code=code, block=block, text=shortened(tidy(text), _LONGEST_QUOTE))
 
@@ -130,8 +141,7 @@ def _checked(passages: Sequence[Seen], *, is_book: bool) -> Iterator[Note]:
     """The book gives all headings within a chapter its last level."""
     level, tables, before = 0, 0, ""
     for block, passage in enumerate((one.passage for one in passages), 1):
-        numbers = filter(None, map(find_number, passage.lines or [passage.text]))
-        yield from (Note(code=Odd.PERSONAL_DATA, block=block, text=found[1]) for found in islice(numbers, 1))
+        yield from personal_data(passage, block)
         if 0 < level < passage.level - 1 and not is_book:
             yield Note(code=Odd.LEVEL_SKIPPED, block=block, text=passage.text)
         if passage.shape is Shape.TABLE:

@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from decimal import Decimal
 from typing import Final
 
+from workflows.lists.formats.docx.grid import one_line
 from workflows.lists.formats.docx.passages import Passage
 from workflows.lists.other_rows import TOTAL
 from workflows.lists.values.amounts import SATANG, named_scale, read_number, says_nothing
@@ -28,9 +29,10 @@ class _Sum:
     is_known: bool = True
 
     def add(self, text: str) -> None:
-        number = _figure(text)
-        self.value, self.rows = self.value + (number or 0), self.rows + (number is not None)
-        self.is_known &= number is not None or says_nothing(text)
+        for line in one_line(text).split("; "):
+            number = _figure(line)
+            self.value, self.rows = self.value + (number or 0), self.rows + (number is not None)
+            self.is_known &= number is not None or says_nothing(line)
 
     def is_near(self, written: Decimal) -> bool:
         """Figures with decimals were rounded, each by up to half of its last place."""
@@ -42,7 +44,7 @@ class _Sum:
 def wrong_totals(table: Passage, caption: str) -> Iterator[tuple[int, Decimal, int]]:
     """Yield each wrong total: its row from 1, and written less computed in its last such column, also as satang."""
     heads = table.cells[: table.header_rows]
-    columns = [" ".join(row[at] for row in heads) for at in range(len(table.cells[0]))]
+    columns = [" ".join(one_line(row[at]) for row in heads) for at in range(len(table.cells[0]))]
     added = [at for at, heading in enumerate(columns) if at and not _NOT_ADDED.search(heading)]
     since, every, totals = ({at: _Sum() for at in added} for _kind in range(3))
     for number, row in enumerate(table.cells[table.header_rows :], table.header_rows + 1):
@@ -64,7 +66,7 @@ def wrong_totals(table: Passage, caption: str) -> Iterator[tuple[int, Decimal, i
 
 
 def _figure(text: str) -> Decimal | None:
-    number = read_number(text)
+    number = read_number(one_line(text))
     return number if number is not None and number.copy_abs() < _LARGEST else None
 
 

@@ -38,6 +38,17 @@ class Package:
         """Return the bytes that a part says it has; 0 where it lacks."""
         return self._entries[name.lower()].file_size if name in self else 0
 
+    def read(self, name: str) -> bytes:
+        """Return a part that the package contains.
+
+        Raises:
+            FileUnreadable: It is broken or too large.
+        """
+        try:
+            return b"".join(self._archive.content(self._entries[name.lower()]))
+        except FileRefused as error:
+            raise _unreadable(error) from error
+
     def parse(
         self,
         name: str,

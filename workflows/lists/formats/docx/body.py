@@ -1,26 +1,45 @@
-"""The body of a document in its order: paragraphs with their styles and numbers, text boxes, and tables."""
+"""The body of a document in its order: paragraphs with their styles and numbers, drawings and tables."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from typing import Final
 
+from workflows.lists.formats.docx.drawings import Drawings
 from workflows.lists.formats.docx.elements import NONE, Element, tree_of
-from workflows.lists.formats.docx.grid import Cell, Grid
-from workflows.lists.formats.docx.numbering import Numbering
-from workflows.lists.formats.docx.passages import MOST_CELLS, NOTHING, Odd, Passage, Seen, Shape, too_long
+from workflows.lists.formats.docx.grid import Grid, WordCell, as_paragraphs
+from workflows.lists.formats.docx.list_items import Labelled, counted
+from workflows.lists.formats.docx.live_ranges import collapse_live_ranges
+from workflows.lists.formats.docx.marks import mark_in, printed_as
+from workflows.lists.formats.docx.numbering import Nesting, Numbering
+from workflows.lists.formats.docx.passages import (
+    CAPTION_STYLE,
+    MISSING_FIGURE,
+    MOST_CELLS,
+    NOTHING,
+    Odd,
+    Passage,
+    Seen,
+    Shape,
+    too_long,
+)
 from workflows.lists.formats.docx.runs import COME, GONE, Gathered, Runs, joined
 from workflows.lists.formats.docx.styles import LEVELS, Styles, settings
 from workflows.lists.formats.xlsx import related_parts
 from workflows.lists.formats.zip_archives import Package, broken
 from workflows.lists.sheets import LARGEST
-from workflows.thai import tidy
+from workflows.richtext.blocks import CELL_KINDS, MAX_CELLS, MAX_COLUMNS, MAX_ROWS, Align, Block, BlockKind
 
-_BLOCKS: Final = ("p", "tbl", "sdt", "altChunk", *GONE)
+_BLOCKS: Final = ("p", "tbl", "sdt", "altChunk", "live", *GONE)
 _AFTER_TAB: Final = re.compile(r"\t *[^\s]{1,8}\s*$")
 _TAIL: Final = 30
+_TEXT_WIDTH: Final = 9_000  # in twips, where the document names none
+_ALIGNMENTS: Final = {
+    "center": Align.CENTER, "right": Align.RIGHT, "end": Align.RIGHT, "both": Align.JUSTIFY,
+    "distribute": Align.JUSTIFY, "thaiDistribute": Align.JUSTIFY,
+}  # fmt: skip
 
 
 def open_body(package: Package, main: str) -> tuple[Element, Styles, Numbering]:
@@ -40,84 +59,160 @@ def open_body(package: Package, main: str) -> tuple[Element, Styles, Numbering]:
 
 
 class Body:
-    """Reads one document once; a passage without text carries the notes of its place."""
+    """Reads one document once; a passage without text carries the notes and figures of its place."""
 
-    def __init__(self, styles: Styles, numbering: Numbering, asides: Mapping[tuple[str, str], str]) -> None:
-        self._styles, self._numbering, self._asides = styles, numbering, asides
-        self._cells = 0
+    def __init__(
+        self, body: Element, styles: Styles, numbering: Numbering, drawings: Drawings, new_runs: Callable[[], Runs]
+    ) -> None:
+        self._body, self._styles, self._numbering = body, styles, numbering
+        self._drawings, self._new_runs = drawings, new_runs
+        found = list(body.within(("sectPr", "bookmarkStart")))
+        sections = [one for one in found if one.name == "sectPr"]
+        self._next_section = dict(zip([body, *sections], sections, strict=False))  # Word describes one at its end
+        self.is_book = any(printed_as(mark_in(one.said("name"))) for one in found)
+        self._automatic = {  # the book turns the page for a wide table by itself
+            one["pPr"]["sectPr"] for one in body.parts if one["pPr"]["pStyle"].said() == "AutoLandscape"
+        }
+        self._cells, self._width, self._is_landscape = 0, _TEXT_WIDTH, False
 
-    def read(self, element: Element, runs: Runs | None = None) -> Iterator[Seen]:
+    def read(self) -> Iterator[Seen]:
+        """Yield everything in the document."""
+        if self.is_book:
+            collapse_live_ranges(self._body)
+        yield from self._section_after(self._body)
+        yield from self._flow(self._body, self._new_runs())
+
+    def _section_after(self, end: Element) -> Iterator[Seen]:
+        if section := self._next_section.get(end):
+            width, height = (section["pgSz"].number(side) or 0 for side in "wh")
+            margins = sum(section["pgMar"].number(side) or 0 for side in ("left", "right"))
+            self._width = width - margins if width > margins else _TEXT_WIDTH
+            is_landscape = width > height if height else section["pgSz"].said("orient") == "landscape"
+            is_landscape &= section not in self._automatic
+            if is_landscape != self._is_landscape:
+                self._is_landscape = is_landscape
+                yield _between([Block(kind=BlockKind.SECTION_BREAK, landscape=is_landscape)])
+
+    def _flow(self, element: Element, runs: Runs) -> Iterator[Seen]:
         """Yield what stands in the body, a cell or a box."""
-        runs, gathered = runs or Runs(self._styles, self._asides), Gathered()
+        gathered, nesting = Gathered(), Nesting(by_indent=not self.is_book)
         blocks = list(element.within(_BLOCKS))
         for block, following in zip(blocks, [*blocks[1:], NONE], strict=False):
             if block.name == "p":
-                style = block["pPr"]["pStyle"].said() or self._styles.usual
-                runs.gather(block, self._styles.usual_run | self._styles[style].run, gathered)
-                is_joined = any(block["pPr"]["rPr"][name] for name in GONE)  # its end was deleted
-                gathered.odd += [(Odd.TRACKED, "")] if is_joined else []
+                own = block["pPr"]
+                style = own["pStyle"].said() or self._styles.usual
+                looks = {} if self.is_book else self._styles.usual_run | self._styles[style].run
+                runs.gather(block, looks, gathered)  # the styles of the plan book are layout, not content
+                is_deleted = any(own["rPr"][name] for name in GONE)  # its end was
+                gathered.odd += [(Odd.TRACKED, "")] if is_deleted else []
+                is_joined = is_deleted or own["framePr"].said("dropCap") in {"drop", "margin"}
                 if not is_joined or following.name != "p":
-                    yield from self._paragraph(block["pPr"], style, gathered)
+                    is_gone = is_deleted and not gathered.pieces
+                    yield from self._paragraph(NONE if is_gone else own, "" if is_gone else style, gathered, nesting)
                     gathered = Gathered()
+                yield from self._section_after(own["sectPr"])
             elif block.name == "tbl":
                 yield from self._table(block, runs)
+            elif block.name == "live":
+                yield from self._live(block)
             elif block.name == "sdt" and not block["sdtPr"]["showingPlcHdr"].is_on:
                 is_contents = "contents" in block["sdtPr"]["docPartObj"]["docPartGallery"].said().lower()
-                for one in self.read(block["sdtContent"], runs):
+                for one in self._flow(block["sdtContent"], runs):
                     yield replace(one, is_contents=True) if is_contents else one
             elif block.name != "sdt":
-                yield Seen(passage=NOTHING, odd=[(Odd.TRACKED if block.name in GONE else Odd.EMBEDDED, "")])
+                yield _between(odd=[(Odd.TRACKED if block.name in GONE else Odd.EMBEDDED, "")])
 
-    def _paragraph(self, own: Element, key: str, gathered: Gathered) -> Iterator[Seen]:
+    def _live(self, printed: Element) -> Iterator[Seen]:
+        title = next(filter(None, (one.words() for one in printed.within(("p",)))), "")
+        yield _between([Block(id=printed.said(), kind=BlockKind.LIVE)], [(Odd.PRINTED, title)])
+        for section in printed.within(("sectPr",)):
+            yield from self._section_after(section)
+
+    def _paragraph(self, own: Element, key: str, gathered: Gathered, nesting: Nesting) -> Iterator[Seen]:
         style = self._styles[key]
         said = style.paragraph | settings(own)
         outline = said.get("outlineLvl", NONE).number()
         level = style.level if outline is None else outline + 1 if outline < LEVELS else 0
-        label = self._numbering.next_label(own["numPr"], key)
-        shape = Shape.HEADING if level else Shape.PARAGRAPH if label is None else Shape.ITEM
-        pieces = joined(gathered.pieces)
+        item = self._numbering.next_item(own["numPr"], key)
+        shape = Shape.HEADING if level else Shape.ITEM if item else Shape.PARAGRAPH
+        form = nesting.form_of(None if level else item, own["ind"])
+        align = _ALIGNMENTS.get((own["jc"] if self.is_book else said.get("jc", NONE)).said(), Align.LEFT)
+        form = replace(form, align=align, id=CAPTION_STYLE if style.name == "caption" else "")
+        pieces, label = joined(gathered.pieces), item.label if item else ""
+        drawings = [(self._drawings.read(one, self._width), first and not level) for one, first in gathered.drawings]
+        yield from (_between(one.blocks, one.odd) for one, is_first in drawings if is_first)
         yield Seen(
-            passage=Passage(shape=shape, pieces=pieces, level=level, label=tidy(label or ""), mark=gathered.mark),
+            passage=Passage(shape=shape, pieces=pieces, level=level, label=label, mark=gathered.mark, form=form),
             size=max(gathered.sizes, key=gathered.sizes.__getitem__, default=0),
-            is_centred=said.get("jc", NONE).said() == "center",
+            is_centred=align is Align.CENTER,
             is_contents=style.is_contents or gathered.is_contents,
-            is_listed=style.is_listed,
+            is_listed=style.name == "list",
             ends_in_tab=_AFTER_TAB.search("".join(one.text for one in gathered.pieces)[-_TAIL:]) is not None,
+            has_page_break=gathered.has_page_break or own["pageBreakBefore"].is_on or bool(own["sectPr"]),
             odd=gathered.odd,
         )
-        if gathered.pictures_after:
-            yield Seen(passage=NOTHING, odd=[(Odd.PICTURE, "")])
-        for box in gathered.boxes:
-            yield Seen(passage=NOTHING, odd=[(Odd.TEXT_BOX, box.words())] if box.words().strip() else [])
-            yield from self.read(box)
+        yield from (_between(one.blocks, one.odd) for one, is_first in drawings if not is_first)
+        for box in (box for one, _is_first in drawings for box in one.boxes):
+            yield _between(odd=[(Odd.TEXT_BOX, box.words())] if box.words().strip() else [])
+            yield from self._flow(box, self._new_runs())
 
     def _table(self, table: Element, runs: Runs) -> Iterator[Seen]:
         every = list(table.within(("tr",)))
         rows = [(row, list(row.within(("tc",)))) for row in every if not row["trPr"]["del"]]
         odd = [(Odd.TRACKED, "") for row in every if any(row["trPr"][name] for name in (*GONE, *COME))]
-        if len(rows) == 1 and len(rows[0][1]) == 1:  # a frame around some text
-            yield Seen(passage=NOTHING, odd=odd)
-            yield from self.read(rows[0][1][0], runs)
+        if len(rows) == 1 and len(rows[0][1]) == 1 and not self.is_book:  # a frame around some text
+            yield _between(odd=odd)
+            yield from self._flow(rows[0][1][0], runs)
             return
-        grid = Grid()
+        widths = [one.number("w") or 0 for one in table["tblGrid"].parts if one.name == "gridCol"]
+        grid, outer = Grid(widths), self._width
         for row, cells in rows:
-            within = [list(self.read(cell, runs)) for cell in cells]
-            odd += [note for seen in within for one in seen for note in one.odd]
-            grid.add(
-                [_cell(cell["tcPr"], seen) for cell, seen in zip(cells, within, strict=True)],
-                before=row["trPr"]["gridBefore"].number() or 0,
-                is_header=row["trPr"]["tblHeader"].is_on,
-            )
+            column = before = row["trPr"]["gridBefore"].number() or 0
+            read = []
+            for cell in cells:
+                span = cell["tcPr"]["gridSpan"].number() or 1
+                self._width, column = sum(widths[column : column + span]) or outer, column + span
+                within = list(self._flow(NONE if cell["tcPr"]["cellDel"] else cell, runs))
+                read.append(_cell(cell["tcPr"], within, odd))
+            grid.add(read, before=before, is_header=row["trPr"]["tblHeader"].is_on)
             self._cells += grid.width
             if self._cells > MOST_CELLS:
                 raise too_long()
-        yield Seen(passage=grid.passage() or NOTHING, odd=odd)
+        self._width = outer
+        passage = grid.passage(is_exact=self.is_book)
+        if is_too_large(passage.form):
+            odd.append((Odd.TABLE_AS_TEXT, ""))
+        yield Seen(passage=passage, odd=odd) if passage.cells else _between([one for one, _ in passage.blocks()], odd)
 
 
-def _cell(said: Element, within: Sequence[Seen]) -> Cell:
-    texts = (text for one in within for text in (one.passage.label, one.passage.text, "; ".join(one.passage.lines)))
-    return Cell(
-        text=" ".join(" ".join(texts).split()),
+def is_too_large(block: Block) -> bool:
+    """Tell whether a block is a table past the limits of a chapter."""
+    rows, columns = (len(block.table.rows), len(block.table.columns)) if block.table else (0, 0)
+    return rows > MAX_ROWS or columns > MAX_COLUMNS or rows * columns > MAX_CELLS
+
+
+def _between(blocks: Sequence[Block] = (), odd: Sequence[tuple[Odd, str]] = ()) -> Seen:
+    return Seen(passage=replace(NOTHING, attached=blocks), odd=odd)
+
+
+def _cell(said: Element, within: Sequence[Seen], odd: list[tuple[Odd, str]]) -> WordCell:
+    """Return a cell, and add its notes to those of its table."""
+    odd += [(Odd.TRACKED, "")] if said["cellDel"] or said["cellIns"] else []
+    blocks: list[Labelled] = []
+    lines: list[str] = []
+    for one in within:
+        odd += one.odd
+        passage = replace(one.passage, shape=Shape.PARAGRAPH) if one.passage.level else one.passage
+        lines += f"{passage.label} {passage.text}{'; '.join(passage.lines)}".split("\n")
+        for block, label in passage.blocks():
+            if block.table:
+                odd.append((Odd.TABLE_AS_TEXT, ""))
+                blocks += [(line, "") for line in as_paragraphs(block)]
+            elif block.kind in CELL_KINDS and block != MISSING_FIGURE:
+                blocks.append((replace(block, id="") if block.id else block, label))
+    return WordCell(
+        text="\n".join(" ".join(line.split()) for line in lines if line.strip()),
+        blocks=counted(blocks),
         span=said["gridSpan"].number() or 1,
         goes_on_down=bool(said["vMerge"]) and said["vMerge"].said() != "restart",
         goes_on_across=bool(said["hMerge"]) and said["hMerge"].said() != "restart",

@@ -15,12 +15,14 @@ _MOST_WITH_EMPTY: Final = 250_000
 _DEEPEST: Final = 120
 _LONGEST_NUMBER: Final = 6
 _OFF: Final = frozenset({"0", "false", "off"})
-_WITH_TEXT: Final = frozenset({"t", "instrText"})
+_WITH_TEXT: Final = frozenset({"t", "instrText", "v", "formatCode"})
 _LOOKS: Final = frozenset({
-    "rFonts", "lang", "cs", "color", "spacing", "ind", "shd", "tcW", "vAlign", "top", "bottom", "left", "right",
+    "lang", "cs", "color", "spacing", "shd", "tcW", "vAlign", "top", "bottom", "left", "right",
     "proofErr", "noProof", "lsdException",
 })  # fmt: skip
 """Most elements of a document are these, and nothing asks for them."""
+_SHARED: Final = frozenset({"rFonts", "ind"})
+"""These repeat throughout a document, so equal ones are kept once."""
 
 
 class Element:
@@ -93,13 +95,18 @@ class _Builder:
     def __init__(self) -> None:
         self.open = [Element("", {})]
         self._names = LocalNames()
+        self._shared: dict[object, Element] = {}
         self._texts: list[str] = []
         self._elements = self._with_empty = self._paragraphs = self._cells = self._tables = 0
         self._has_text = False
 
     def start(self, full_name: str, said: Attributes) -> None:
         element = Element(self._names[full_name], said)
-        if element.name not in _LOOKS:
+        if element.name in _SHARED:
+            key = (element.name, *said.items())
+            self._elements += key not in self._shared
+            self.open[-1].parts.append(self._shared.setdefault(key, Element(element.name, said)))
+        elif element.name not in _LOOKS:
             self.open[-1].parts.append(element)
             self._elements += 1
         self._tables += element.name == "tbl"

@@ -3,21 +3,61 @@
 from __future__ import annotations
 
 import re
-from string import ascii_lowercase
-from typing import Final
+from dataclasses import replace
+from typing import Final, NamedTuple
 
 from workflows.lists.formats.docx.elements import NONE, Element
 from workflows.lists.formats.docx.styles import LEVELS, Styles
+from workflows.lists.formats.docx.symbols import in_font
+from workflows.richtext.blocks import Block, BlockKind, NumberFormat
+from workflows.richtext.numbering import BULLETS, format_number
+from workflows.richtext.validation import MAX_PATTERN
+from workflows.thai import tidy
 
-_THAI_DIGITS: Final = str.maketrans("0123456789", "๐๑๒๓๔๕๖๗๘๙")
-_LETTERS: Final = {
-    "thaiLetters": "กขคงจฉชซฌญฎฏฐฑฒณดตถทธนบปผฝพฟภมยรลวศษสหฬอฮ",
-    "lowerLetter": ascii_lowercase,
-    "upperLetter": ascii_lowercase.upper(),
+_FORMATS: Final = {
+    "thaiNumbers": NumberFormat.THAI_DIGITS,
+    "thaiCounting": NumberFormat.THAI_DIGITS,
+    "thaiLetters": NumberFormat.THAI_LETTERS,
+    "lowerLetter": NumberFormat.LOWER_LETTERS,
+    "upperLetter": NumberFormat.UPPER_LETTERS,
+    "lowerRoman": NumberFormat.LOWER_ROMAN,
+    "upperRoman": NumberFormat.UPPER_ROMAN,
 }
-_ONES: Final = ("", "i", "ii", "iii", "iv", "v", "vi", "vii", "viii", "ix")
-_MOST_SPELT: Final = 40
-_LONGEST_PATTERN: Final = 100
+_KEPT_BULLETS: Final = frozenset("•-–*✓✗☐☑☒")
+"""Other bullets are ornaments that the book's font may lack."""
+_LARGEST_NUMBER: Final = 99_999
+_INDENT_STEP: Final = 150
+
+
+class Item(NamedTuple):
+    """A list item. A bullet has no label."""
+
+    label: str
+    form: Block
+    list_id: str
+    indent: Element
+
+
+class Nesting:
+    """Finds the levels of adjacent items. People often nest a separate list only by indenting it."""
+
+    def __init__(self, *, by_indent: bool) -> None:
+        self._by_indent = by_indent
+        self._open: list[tuple[str, int, int]] = []  # the list, indent and level of each item above
+
+    def form_of(self, item: Item | None, indent: Element) -> Block:
+        """Return the block of the next paragraph, without its text."""
+        if item is None:
+            self._open.clear()
+            return Block()
+        left = next((n for one in (indent, item.indent) if (n := one.number("left") or one.number("start"))), 0)
+        self._open = [one for one in self._open if one[1] + _INDENT_STEP < left]
+        form, level = item.form, item.form.level
+        if self._by_indent and any(one[0] != item.list_id for one in self._open):
+            level = max(level, min(self._open[-1][2] + 1, LEVELS - 1))
+        self._open = [*self._open[-LEVELS:], (item.list_id, left, level)]
+        pattern = re.sub("%([1-9])", lambda n: f"%{min(int(n[1]) + level - form.level, level + 1)}", form.pattern)
+        return replace(form, level=level, pattern="" if pattern == BULLETS[level % 2] else pattern)
 
 
 class Numbering:
@@ -31,15 +71,15 @@ class Numbering:
         self._counts: dict[str, dict[int, int]] = {}  # lists of one kind count on
         self._restarts: dict[tuple[str, int | None], int] = {}
 
-    def next_label(self, own: Element, style: str) -> str | None:
-        """Count a paragraph by its `numPr` and its style; returns its number, "" of a bullet, None of no item."""
+    def next_item(self, own: Element, style: str) -> Item | None:
+        """Count a paragraph by its `numPr` and its style; returns None if it is in no list."""
         inherited = self._styles[style].paragraph.get("numPr", NONE)
         key = (own["numId"] or inherited["numId"]).said()
         if key not in self._lists:
             return None
         kind, levels = self._levels_of(key)
         of_style = (at for at, one in levels.items() if style and one["pStyle"].said() == style)
-        depth = (own["ilvl"] or inherited["ilvl"]).number() if own["ilvl"] or inherited["ilvl"] else next(of_style, 0)
+        depth = own["ilvl"].number() if own["ilvl"] else next(of_style, inherited["ilvl"].number() or 0)
         if depth is None or depth not in levels:
             return None
         counts = self._counts[kind] = {at: n for at, n in self._counts.get(kind, {}).items() if at <= depth}
@@ -47,15 +87,25 @@ class Numbering:
             counts.setdefault(at, _start(levels.get(at, NONE)))
         following = counts[depth] + 1 if depth in counts else _start(levels[depth])
         counts[depth] = self._restarts.pop((key, depth), following)
-        if levels[depth]["numFmt"].said() == "bullet":
-            return ""
+        level = levels[depth]
+        pattern, indent = tidy(level["lvlText"].said()[:MAX_PATTERN]), level["pPr"]["ind"]
+        if level["numFmt"].said() == "bullet":
+            sign = in_font(level["lvlText"].said()[:1], level["rPr"]["rFonts"])
+            return Item(
+                "", Block(kind=BlockKind.BULLET, level=depth, pattern=sign * (sign in _KEPT_BULLETS)), key, indent
+            )
 
-        def spelt(found: re.Match[str]) -> str:
-            at = int(found[1]) - 1
-            way = "decimal" if levels[depth]["isLgl"].is_on else levels.get(at, NONE)["numFmt"].said()
-            return _spelt(counts.get(at, 1), way)
+        def way(at: int) -> str:
+            name = next((one.said() for one in levels.get(at, NONE).within(("numFmt",))), "")
+            return "decimal" if level["isLgl"].is_on and name != "thaiNumbers" else name
 
-        return re.sub(r"%([1-9])", spelt, levels[depth]["lvlText"].said()[:_LONGEST_PATTERN]).strip() or None
+        label = tidy(re.sub("%([1-9])", lambda n: _spelt(counts.get(int(n[1]) - 1, 1), way(int(n[1]) - 1)), pattern))
+        form = Block(
+            kind=BlockKind.NUMBERED, level=depth, pattern=pattern, start=counts[depth],
+            number_format=_FORMATS.get(way(depth), NumberFormat.DECIMAL),
+        )  # fmt: skip
+        fits = counts[depth] <= _LARGEST_NUMBER and max(len(label), len(pattern)) < MAX_PATTERN
+        return Item(label, form if fits else Block(), key, indent) if label else None
 
     def _levels_of(self, key: str) -> tuple[str, dict[int | None, Element]]:
         if key not in self._levels:
@@ -78,11 +128,6 @@ def _start(level: Element) -> int:
 
 
 def _spelt(number: int, way: str) -> str:
-    if way in _LETTERS and 0 < number < _MOST_SPELT:
-        times, letter = divmod(number - 1, len(_LETTERS[way]))
-        return _LETTERS[way][letter] * (times + 1)
-    if way.endswith("Roman") and 0 < number < _MOST_SPELT:
-        roman = "x" * (number // 10) + _ONES[number % 10]
-        return roman.upper() if way == "upperRoman" else roman
-    digits = "" if way == "none" else f"{number:02}" if way == "decimalZero" else str(number)
-    return digits.translate(_THAI_DIGITS) if way.startswith("thai") else digits
+    if way in {"none", "decimalZero"}:
+        return "" if way == "none" else f"{number:02}"
+    return format_number(number, _FORMATS.get(way, NumberFormat.DECIMAL))

@@ -12,26 +12,23 @@ from typing import Final
 from engine import mended
 from workflows.lists.formats.docx.elements import NONE, Element
 from workflows.lists.formats.docx.marks import mark_in
-from workflows.lists.formats.docx.passages import Odd, Piece
+from workflows.lists.formats.docx.passages import Odd, Piece, too_long
 from workflows.lists.formats.docx.styles import Settings, Styles, settings
+from workflows.lists.formats.docx.symbols import UNKNOWN, equation, form_value, in_font, symbol
 from workflows.lists.formats.formatting import Font
+from workflows.richtext.validation import is_safe_link
 
 GONE: Final = ("del", "moveFrom")
 COME: Final = ("ins", "moveTo")
 _SIGNS: Final = {"tab": "\t", "ptab": "\t", "br": "\n", "cr": "\n", "noBreakHyphen": "-"}
-_SYMBOLS: Final = {
-    "symbol": {"B3": "≥", "A3": "≤", "B1": "±", "B4": "×", "B0": "°", "B7": "•", "AE": "→", "6D": "μ", "2D": "−"},
-    "wingdings": {"FC": "✓", "FB": "✗", "FE": "☑", "A8": "☐", "6F": "☐", "E0": "→", "9F": "•", "A7": "▪"},
-    "wingdings 2": {"50": "✓", "4F": "✗", "52": "☑", "A3": "☐"},
-}
-_PLAIN: Final = "0123456789๐๑๒๓๔๕๖๗๘๙+-−=()n.,"
-_SHIFTED: Final = {
-    "superscript": (str.maketrans(_PLAIN, "⁰¹²³⁴⁵⁶⁷⁸⁹⁰¹²³⁴⁵⁶⁷⁸⁹⁺⁻⁻⁼⁽⁾ⁿ.,"), "^"),
-    "subscript": (str.maketrans(_PLAIN, "₀₁₂₃₄₅₆₇₈₉₀₁₂₃₄₅₆₇₈₉₊₋₋₌₍₎ₙ.,"), "_"),
-}
 _OF_THE_LETTER_BEFORE: Final = re.compile("[\u0e30-\u0e3a\u0e47-\u0e4e]*")
 _GAP: Final = re.compile(r"[^\S\n]+")
-_DRAWN: Final = ("blip", "imagedata", "chart", "relIds", "OLEObject")
+_HYPERLINK: Final = re.compile(r'HYPERLINK +(?:"([^"]+)"|([^\\" ]+))(?: +\\l +"([^"]+)")?', re.IGNORECASE)
+_LONGEST_INSTRUCTION: Final = 4_000
+_MOST_IN_NOTES: Final = 2_000_000
+
+Aside = tuple[str, Sequence[tuple[Odd, str]]]
+"""The text of a footnote or comment, and what it has lost."""
 
 
 @dataclass(slots=True)
@@ -42,8 +39,8 @@ class Gathered:
     runs: list[tuple[str, Settings]] = field(default_factory=list)  # including hidden and struck-out ones
     sizes: Counter[int] = field(default_factory=Counter)  # letters by their size
     odd: list[tuple[Odd, str]] = field(default_factory=list)
-    pictures_after: bool = False  # one follows the text
-    boxes: list[Element] = field(default_factory=list)
+    drawings: list[tuple[Element, bool]] = field(default_factory=list)  # each with whether it precedes all text
+    has_page_break: bool = False
     is_contents: bool = False
     mark: str = ""
 
@@ -51,103 +48,142 @@ class Gathered:
 class Runs:
     """Reads the paragraphs of one flow of text in their order: a field may go on through many."""
 
-    def __init__(self, styles: Styles, asides: Mapping[tuple[str, str], str]) -> None:
+    def __init__(self, styles: Styles, asides: Mapping[tuple[str, str], Aside], links: Mapping[str, str]) -> None:
         """`asides` has the texts of footnotes and comments, by the name and id of what refers to them."""
-        self._styles, self._asides = styles, asides
+        self._styles, self._asides, self._links = styles, asides, links
+        self._note_signs = 0
+        self._field_link = (0, "")  # how many fields are open while it applies, and its target
+        self._form_field: int | None = None  # which field has its value from its form data
         self._fields: list[str] = []  # the instructions of those that are open
         self._unsaid: list[int] = []  # which of them have not come to their result
         self._contents: int | None = None  # which is a table of contents
         self._marks: dict[str, str] = {}  # by the ids of bookmarks that have begun
 
-    def gather(self, element: Element, looks: Settings, into: Gathered) -> None:
+    def gather(self, element: Element, looks: Settings, into: Gathered, link: str = "") -> None:
         """Add what a paragraph, or anything in it, says."""
         for part in element.shown():
             if part.name in GONE or part.name in COME:
                 into.odd.append((Odd.TRACKED, ""))
             if part.name == "r":
-                self._run(part, looks, into)
+                self._run(part, looks, into, link)
             elif part.name == "bookmarkStart":
                 self._marks[part.said("id")] = mark_in(part.said("name"))
             elif part.name == "bookmarkEnd":  # paragraphs that are typed before a heading take its start with them
                 mark = self._marks.pop(part.said("id"), "")
                 into.mark = mark if mark and into.pieces else into.mark
             elif part.name in {"oMath", "oMathPara"}:
-                into.odd.append((Odd.FORMULA, part.words()))
+                into.pieces.append(Piece(equation(part)))
+                into.odd.append((Odd.FORMULA, into.pieces[-1].text))
             elif part.name not in {*GONE, "pPr"} and not part["sdtPr"]["showingPlcHdr"].is_on:
                 into.is_contents |= part.name == "fldSimple" and _is_contents(part.said("instr"))
-                self.gather(part, looks, into)
+                self.gather(part, looks, into, self._target(part) or link)
 
-    def _run(self, run: Element, looks: Settings, into: Gathered) -> None:
+    def _count(self, signs: int) -> None:
+        """Many references to one long note would multiply its text."""
+        self._note_signs += signs
+        if self._note_signs > _MOST_IN_NOTES:
+            raise too_long()
+
+    def _target(self, part: Element) -> str:
+        if part.name == "hyperlink" and (target := self._links.get(part.said("id"))):
+            return "#".join(filter(None, (target, part.said("anchor"))))
+        return _link_in(part.said("instr").lstrip())
+
+    def _run(self, run: Element, looks: Settings, into: Gathered, link: str) -> None:
         if own := run["rPr"]:
             looks = looks | (self._styles[own["rStyle"].said()].run if own["rStyle"] else {}) | settings(own)
-        texts = []
         for part in run.parts:
             if part.name in {"fldChar", "instrText"}:
-                self._field(part)
-            elif not self._unsaid:
-                texts.append(part.text or _SIGNS.get(part.name) or self._other(part, into))
-        if not (text := "".join(texts)):
-            return
+                text = self._field(part)
+            elif self._unsaid or self._form_field is not None or part.name == "rPr":
+                continue
+            elif part.text:
+                text = in_font(part.text, looks.get("rFonts", NONE))
+            else:
+                into.has_page_break |= part.name == "lastRenderedPageBreak" or part.said("type") == "page"
+                text = _SIGNS.get(part.name) or self._other(part, looks, into)
+            if UNKNOWN in text:
+                into.odd.append((Odd.SYMBOL, ""))
+            if text := text.replace(UNKNOWN, ""):
+                self._add(text, looks, into, link or self._field_link[1])
+            if part.name.endswith("noteReference") and part.said("customMarkFollows") in {"1", "true"}:
+                break
+
+    def _add(self, text: str, looks: Settings, into: Gathered, link: str) -> None:
         into.runs.append((text, looks))
         into.is_contents |= self._contents is not None
-        if code := Odd.HIDDEN_TEXT if _is(looks, "vanish") else Odd.STRUCK if _is(looks, "strike", "dstrike") else None:
+        if code := _removed(looks):
             into.odd += [(code, text)] if text.strip() else []
             return
-        if shifted := _SHIFTED.get(looks.get("vertAlign", NONE).said()):
-            signs, mark = shifted
-            text = re.sub(r"\S+", lambda w: f"{mark}({w[0]})" if w[0].strip(_PLAIN) else w[0].translate(signs), text)
-        into.pieces.append(Piece(text, _is(looks, "b", "bCs"), _is(looks, "i", "iCs")))
+        is_underlined = not link and "u" in looks and looks["u"].said() not in {"none", ""}
+        if link and not is_safe_link(link := link.strip().replace(" ", "%20")):
+            into.odd.append((Odd.LINK, link))
+            link = ""
+        shift = looks["vertAlign"].said() if "vertAlign" in looks else ""
+        bold, italic = _is(looks, "b", "bCs"), _is(looks, "i", "iCs")
+        into.pieces.append(Piece(text, bold, italic, is_underlined, shift == "superscript", shift == "subscript", link))
         into.sizes[max(looks.get(name, NONE).number() or 0 for name in ("sz", "szCs"))] += len(text.strip())
 
-    def _field(self, part: Element) -> None:
+    def _field(self, part: Element) -> str:
+        """Follow the steps of a field; returns the value of a form field."""
         step, last = part.said("fldCharType"), len(self._fields) - 1
         if step == "begin":
             self._fields.append("")
             self._unsaid.append(last + 1)
+            if value := form_value(part["ffData"]):
+                self._form_field = last + 1
+                return value
         elif self._fields and part.name == "instrText":
-            self._fields[last] = (self._fields[last] + part.text).lstrip()[: len("TOC ")]
+            self._fields[last] = (self._fields[last] + part.text).lstrip()[:_LONGEST_INSTRUCTION]
         elif self._fields:
             if self._unsaid[-1:] == [last]:
                 self._unsaid.pop()
             if step == "end":
                 self._fields.pop()
                 self._contents = None if self._contents == last else self._contents
+                self._form_field = None if self._form_field == last else self._form_field
+                self._field_link = (0, "") if self._field_link[0] > last else self._field_link
             elif self._contents is None and _is_contents(self._fields[last]):
                 self._contents = last
-
-    def _other(self, part: Element, into: Gathered) -> str:
-        """Note what is no plain text; returns the sign that stands for it, if any."""
-        if part.name == "sym":
-            sign = _SYMBOLS.get(part.said("font").lower(), {}).get(part.said("char")[-2:].upper(), "")
-            into.odd += [] if sign else [(Odd.SYMBOL, "")]
-            return sign
-        if part.name.endswith("Reference"):
-            code = Odd.COMMENT if part.name == "commentReference" else Odd.FOOTNOTE
-            into.odd.append((code, self._asides.get((part.name, part.said("id")), "")))
-        elif part.name in {"drawing", "pict", "object", "AlternateContent"}:
-            boxes = list(part.within(("txbxContent",)))
-            into.boxes += boxes
-            if not boxes or any(one.name in _DRAWN for one in part.within(("txbxContent", *_DRAWN))):
-                into.pictures_after |= into.sizes.total() > 0
-                into.odd += [] if into.pictures_after else [(Odd.PICTURE, "")]
-        elif part.name == "ruby":
-            return part["rubyBase"].words()
+            elif link := _link_in(self._fields[last]):
+                self._field_link = last + 1, link
         return ""
+
+    def _other(self, part: Element, looks: Settings, into: Gathered) -> str:
+        """Collect what is no plain text; returns the sign that stands for it, if any."""
+        if sign := part if part.name == "sym" else part["Choice"]["symEx"]:
+            return symbol(sign)
+        if part.name.endswith("Reference"):
+            text, odd = self._asides.get((part.name, part.said("id")), ("", ()))
+            if part.name == "commentReference" or not text or _removed(looks):
+                into.odd.append((Odd.COMMENT if part.name == "commentReference" else Odd.FOOTNOTE, text))
+            else:
+                into.pieces.append(Piece("", footnote=text))
+                into.odd += odd
+                self._count(len(text) + len(odd))
+        elif part.name in {"drawing", "pict", "object", "AlternateContent"}:
+            if _is(looks, "vanish"):
+                into.odd.append((Odd.PICTURE, ""))
+            else:
+                into.drawings.append((part, not into.sizes.total()))
+        return part["rubyBase"].words()
 
 
 def joined(pieces: Sequence[Piece]) -> list[Piece]:
     """Return each look in one mended piece, with one blank for each gap; Word cuts runs anywhere, also in a letter."""
     whole: list[Piece] = []
     for piece in pieces:
-        marks = _OF_THE_LETTER_BEFORE.match(piece.text) if whole else None
-        cut = len(piece.text) if whole and piece.text.isspace() else marks.end() if marks else 0
+        marks = _OF_THE_LETTER_BEFORE.match(piece.text) if whole and whole[-1].text else None
+        is_gap = marks and piece.text.isspace() and whole[-1][3:] == piece[3:]  # a blank shows neither bold nor italics
+        cut = len(piece.text) if is_gap else marks.end() if marks else 0
         whole += [whole[-1]._replace(text=piece.text[:cut])] if cut else []
-        whole += [piece._replace(text=piece.text[cut:])] if piece.text[cut:] else []
+        whole += [piece._replace(text=piece.text[cut:])] if piece.text[cut:] or piece.footnote else []
     found: list[Piece] = []
-    for look, same in groupby(whole, lambda one: one[1:]):
+    for look, same in groupby(whole, lambda one: one._replace(text="")):
         text = _GAP.sub(" ", mended("".join(one.text for one in same)))
-        if text := text.lstrip() if not found else text.lstrip(" ") if found[-1].text[-1].isspace() else text:
-            found.append(Piece(text, *look))
+        text = text.lstrip() if not found else text.lstrip(" ") if found[-1].text[-1:].isspace() else text
+        if text or look.footnote:
+            found.append(look._replace(text=text))
     while found and found[-1].text.isspace():
         found.pop()
     return [*found[:-1], found[-1]._replace(text=found[-1].text.rstrip())] if found else []
@@ -160,6 +196,15 @@ def font_of(looks: Settings) -> Font:
         is_superscript=looks.get("vertAlign", NONE).said() == "superscript",
         is_invisible=_is(looks, "vanish"),
     )
+
+
+def _removed(looks: Settings) -> Odd | None:
+    return Odd.HIDDEN_TEXT if _is(looks, "vanish") else Odd.STRUCK if _is(looks, "strike", "dstrike") else None
+
+
+def _link_in(instruction: str) -> str:
+    found = _HYPERLINK.match(instruction)
+    return "#".join(filter(None, found.groups())) if found else ""
 
 
 def _is(looks: Settings, *names: str) -> bool:

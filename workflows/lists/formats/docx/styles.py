@@ -27,7 +27,7 @@ class Style:
     run: Settings
     level: int = 0  # of the heading that its name makes it
     is_contents: bool = False
-    is_listed: bool = False
+    name: str = ""
 
 
 class Styles:
@@ -52,7 +52,10 @@ class Styles:
         names = [canonical(one["name"].said() or key).lower() for one in chain]
         level = next((int(found[1]) for name in names if (found := _HEADING.fullmatch(name))), 0)
         is_contents = _CONTENTS.fullmatch(names[0]) is not None
-        return Style(_inherited(chain, "pPr"), _inherited(chain, "rPr"), level, is_contents, names[0] == "list")
+        numbering = Element("numPr", {})  # a style may name only its level and inherit the list
+        numbering.parts = [part for one in chain for part in one["pPr"]["numPr"].parts]
+        paragraph = _inherited(chain, "pPr") | {"numPr": numbering}
+        return Style(paragraph, _inherited(chain, "rPr"), level, is_contents, names[0])
 
 
 def settings(element: Element) -> Settings:

@@ -5,18 +5,15 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import accumulate
-from typing import Final
 
 from workflows.lists.errors import too_large
 from workflows.lists.formats.docx.elements import NONE, Element
+from workflows.lists.formats.docx.grid import NARROWEST_COLUMN
 from workflows.lists.formats.docx.numbering import Numbering
 from workflows.lists.formats.docx.runs import GONE, Gathered, Runs, font_of
 from workflows.lists.formats.docx.styles import Styles
 from workflows.lists.formats.formatting import PLAIN, Run
 from workflows.lists.sheets import MOST_COLUMNS
-
-_NARROWEST_COLUMN: Final = 170
-"""In twentieths of a point (3 mm). Word adds a narrower column wherever the borders of two rows do not line up."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,7 +38,7 @@ class Blocks:
     """Reads one document from its start, because automatic numbers depend on the paragraphs before them."""
 
     def __init__(self, styles: Styles, numbering: Numbering) -> None:
-        self._styles, self._numbering, self._runs = styles, numbering, Runs(styles, {})
+        self._styles, self._numbering, self._runs = styles, numbering, Runs(styles, {}, {})
 
     def read(self, element: Element) -> Iterator[TableCell | WordTable]:
         """Yield the tables, and each non-empty paragraph as a single cell. Tracked changes count as accepted."""
@@ -59,12 +56,13 @@ class Blocks:
         self._runs.gather(paragraph, self._styles.usual_run | self._styles[style].run, gathered)
         runs = [(text, font_of(settings)) for text, settings in gathered.runs]
         is_deleted = any(properties["rPr"][name] for name in GONE)
-        if not is_deleted and (label := self._numbering.next_label(properties["numPr"], style)):
-            runs.insert(0, (f"{label} ", runs[0][1] if runs else PLAIN))
+        if not is_deleted and (item := self._numbering.next_item(properties["numPr"], style)) and item.label:
+            runs.insert(0, (f"{item.label} ", runs[0][1] if runs else PLAIN))
         if (cell := TableCell(runs)).text:
             yield cell
-        for box in gathered.boxes:
-            yield from self.read(box)
+        for drawing, _is_first in gathered.drawings:
+            for box in drawing.within(("txbxContent",)):
+                yield from self.read(box)
 
     def _table(self, table: Element) -> Iterator[TableCell | WordTable]:
         rows = [row for row in table.within(("tr",)) if not row["trPr"]["del"]]
@@ -103,7 +101,7 @@ def _continues(merge: Element) -> bool:
 def _aligned(rows: WordTable, widths: Sequence[int | None]) -> WordTable:
     """Renumber the columns as a person counts them: without slivers, and without those in which no cell begins."""
     cells = [cell for row in rows for cell in row]
-    slivers = {column for column, width in enumerate(widths) if width and width < _NARROWEST_COLUMN}
+    slivers = {column for column, width in enumerate(widths) if width and width < NARROWEST_COLUMN}
     starts = {next((one for one in range(cell.first, cell.end) if one not in slivers), cell.first) for cell in cells}
     number = [0, *accumulate(int(column in starts) for column in range(MOST_COLUMNS))]
     return [[replace(cell, first=number[cell.first], end=number[cell.end]) for cell in row] for row in rows]

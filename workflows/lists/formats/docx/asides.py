@@ -1,0 +1,38 @@
+"""Reads what the text of a document refers to: link targets, footnotes, endnotes and comments."""
+
+from __future__ import annotations
+
+import posixpath
+from collections.abc import Iterator
+
+from workflows.lists.formats.docx.elements import tree_of
+from workflows.lists.formats.docx.passages import Odd, Piece, flat_text
+from workflows.lists.formats.docx.runs import Aside, Gathered, Runs, joined
+from workflows.lists.formats.docx.styles import Styles
+from workflows.lists.formats.xlsx import related_parts
+from workflows.lists.formats.zip_archives import Package
+
+
+def links_of(package: Package, part: str) -> dict[str, str]:
+    """Return the link targets of a part by their IDs."""
+    folder, file = posixpath.split(part)
+    related = tree_of(package, posixpath.join(folder, "_rels", f"{file}.rels")).parts
+    return {one.said("Id"): one.said("Target") for one in related if one.said("Type").endswith("/hyperlink")}
+
+
+def asides_of(package: Package, main: str, styles: Styles) -> Iterator[tuple[tuple[str, str], Aside]]:
+    """Yield notes and comments as plain text, by the name and ID of the element that refers to them."""
+    parts = dict(related_parts(package, main, optional=True).values())
+    for name in ("footnote", "endnote", "comment"):
+        part = parts.get(f"{name}s")
+        links = links_of(package, part) if part else {}
+        for one in tree_of(package, part).parts:
+            runs, gathered = Runs(styles, {}, links), Gathered()
+            for paragraph in one.within(("p",)):
+                runs.gather(paragraph, {}, gathered)
+                gathered.pieces.append(Piece(" "))
+            text = flat_text(joined(gathered.pieces))
+            targets = dict.fromkeys(piece.link for piece in gathered.pieces)
+            text += "".join(f" ({link})" for link in targets if link.rstrip("/") not in text)
+            odd = gathered.odd + [(Odd.PICTURE, "")] * bool(gathered.drawings)
+            yield (f"{name}Reference", one.said("id")), (text, odd)
