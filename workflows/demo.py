@@ -21,7 +21,7 @@ from workflows.plans.models import Setting
 from workflows.plans.schedule.cycles import NewCycle, UnitOfCycle
 from workflows.plans.states import CycleKind
 from workflows.plans.steps import CALENDAR
-from workflows.replay import demo_data, fy2570, hearing, writing
+from workflows.replay import demo_book, demo_data, fy2570, hearing, writing
 from workflows.replay.cast import LOCAL, NU1, PROVINCES, agency_of, district_of, office_holder, seed
 from workflows.replay.clock import ScriptClock
 from workflows.replay.demo_history import last_year, with_claims
@@ -207,6 +207,7 @@ def _catalogue(today: dt.date) -> Iterator[Writing]:
     key = f"{CYCLE}/{demo_data.UNIT}"
     yield Writing(at=_moment(today, -3), key=key, act=partial(demo_data.fill_catalogue, today=today))
     yield Writing(at=_moment(today, -3), key=key, act=demo_data.link_indicators)
+    yield Writing(at=_moment(today, -3), key=key, act=demo_book.write_chapters)
     yield Writing(at=_moment(today, -1), key=key, act=partial(demo_data.revise, today=today))
 
 
@@ -251,8 +252,8 @@ def _until_survey(today: dt.date, unit: str, store: FileStore) -> Iterator[Scene
         else:
             yield Scene(at=moment, key=key, element="return_data", office=office, variables=data)
     if not late:
-        yield _scene(today, -19, unit, "analysis", summary="รายได้ครัวเรือนเพิ่มขึ้น แต่ฝุ่นละอองยังเป็นปัญหาหลัก")
-        yield _scene(today, -16, unit, "survey", respondents=412, summary="ประชาชนให้ความสำคัญกับน้ำและคุณภาพอากาศ")
+        yield _scene(today, -19, unit, "analysis", **demo_book.task_answers(unit, "analysis"))
+        yield _scene(today, -16, unit, "survey", **demo_book.task_answers(unit, "survey"))
 
 
 def _hearings(today: dt.date) -> Iterator[Scene]:

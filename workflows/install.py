@@ -33,8 +33,12 @@ from workflows.configuration.registry import register_configuration
 from workflows.content.assignments.ended_plans import PartsOfEndedPlans, leave_parts_of_stopped
 from workflows.content.assignments.submit_parts import hand_in
 from workflows.content.checks.blocking_rules import objections
+from workflows.content.live.following import follow_release, refresh_draft
+from workflows.content.live.resolving import resolve_rows
 from workflows.content.projects.project_index import seal_and_index
 from workflows.content.queries import changed_by
+from workflows.content.sealing import resolved_by
+from workflows.data.releases.listeners import on_release
 from workflows.data_requests.expiry_tasks import ExpiryTasks
 from workflows.data_requests.listener import follow_requests
 from workflows.definitions import ORDER, basis_of, bundle, messages, stage_of
@@ -71,7 +75,7 @@ from workflows.plans.access.masked_variables import masked_history
 from workflows.plans.added_returns import tell_of_returns
 from workflows.plans.consultation.organization_parties import KnownParties
 from workflows.plans.consultation.parties import Parties
-from workflows.plans.editions.generated_files import examined_by, written_by
+from workflows.plans.editions.generated_files import examined_by, refreshed_by, written_by
 from workflows.plans.editions.printed_documents import printed_by
 from workflows.plans.endings import wind_up_stopped
 from workflows.plans.handlers import Handlers
@@ -229,6 +233,9 @@ def open_with(
     register_configuration()
     written_by(FileRole.CONTENT, seal_and_index)
     examined_by(FileRole.CONTENT, objections)
+    refreshed_by(FileRole.CONTENT, refresh_draft)
+    resolved_by(resolve_rows)
+    on_release(follow_release)
     printed_by(Orders())
     handlers = _handlers(parties)
     ports = Ports(

@@ -138,7 +138,7 @@ def test_the_catalogue_is_marked_as_invented_and_gives_people_work(engine: Proce
         measures = read.session.scalars(select(Measure).filter_by(catalogue="TH-52")).all()
         assert [one.invented for one in measures] == [True] * 16
         assert all("สมมติ" in source for source in read.session.scalars(select(Batch.source)))
-        assert sum(find_release(read.session, one.id) is not None for one in measures) == 3
+        assert sum(find_release(read.session, one.id) is not None for one in measures) == 4
         assert sum(one.expires_on < TUESDAY.date() for one in measures) == 1
         request = read.session.scalars(select(DataRequest).filter_by(catalogue="TH-58", office="TH-58-AGRI")).one()
         assert (len(request.measure_ids), bool(request.task_id), request.closed_at) == (2, True, None)

@@ -22,6 +22,7 @@ from workflows.content.alignment import trees_of
 from workflows.content.baselines.findings import baseline_findings
 from workflows.content.checks.blocking_rules import blocking, rules_at, rules_on_the_way
 from workflows.content.checks.findings import OF_THE_PLAN, Finding, Gap, all_findings, by_weight
+from workflows.content.checks.live_findings import live_findings
 from workflows.content.offers.merged import strays_in
 from workflows.content.tree import Content
 from workflows.content.values import Kind
@@ -126,7 +127,8 @@ def of_working_copy(
     wanted = {gap for gap in Gap if with_projects or rules[gap].demand is not Demand.FREE}
     strays = strays_in(read.session, content) if Gap.LEFT_OF_OFFER in wanted else ()
     trees, baselines = trees_of(read.session, content), baseline_findings(read.session, content)
-    found = all_findings(content, trees, of_projects=wanted, among=among, strays=strays, baselines=baselines)
+    live = live_findings(read.session, content)
+    found = all_findings(content, trees, of_projects=wanted, among=among, strays=strays, baselines=baselines, live=live)
     return [one for one in shown(read, content, found, rules) if one.blocks or not one.finding.is_consequence]
 
 

@@ -8,6 +8,7 @@ from flask_login import current_user
 
 from web.core.composition import Reading
 from web.tasks.kept import FINISHED_STEPS
+from workflows.content.live.task_answers import SWOT
 from workflows.plans.access.edition_access import KNOWS_MATERIAL, READS, Reader, reached, reader_of
 from workflows.plans.models import Document
 from workflows.plans.queries import PlanPage
@@ -35,8 +36,9 @@ def findings_of(read: Reading, document: Document, page: PlanPage) -> Findings |
         mapping(next((line.details.get("variables") for line in done if line.element_id == step), None))
         for step in ("analysis", "survey", "consolidate")
     )
+    swot = (f"{title}\n{text(analysis, name)}" for name, title in SWOT.items() if text(analysis, name))
     return Findings(
-        text(analysis, "summary") if reader in KNOWS_MATERIAL else "",
+        "\n\n".join((text(analysis, "summary"), *swot)) if reader in KNOWS_MATERIAL else "",
         text(survey, "summary"),
         number(survey, "respondents"),
         text(merged, "duplicates"),

@@ -104,6 +104,11 @@ GAPS: Final[Mapping[Gap, LazyString]] = {
     Gap.GUIDELINE_WITHOUT_PROJECT: _l("No project serves this guideline."),
     Gap.INDICATOR_WITHOUT_PROJECT: _l("No project serves this indicator."),
     Gap.NO_BASELINE: _l("The indicator has no baseline."),
+    Gap.LIVE_UNRELEASED: _l("A chart or table uses data that is not released. Release the data, or remove the block."),
+    Gap.LIVE_BEHIND: _l(
+        "The data changed after its release. Until it is released again, editions show the old numbers."
+    ),
+    Gap.LIVE_BROKEN: _l("The data of a chart or table is no longer available. Change or remove the block."),
     Gap.BASELINE_NEWER: _l("The data catalogue has a newer value than the baseline."),
     Gap.BASELINE_REVISED: _l("The baseline's value has been revised in the data catalogue."),
     Gap.BASELINE_WITHDRAWN: _l("The baseline's value has been withdrawn from the data catalogue."),

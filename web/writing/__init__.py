@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from web.core.panels import Panels
-from web.writing import acts, baselines, changes, comments, images, members, presence  # noqa: F401  # each adds its routes
+from web.writing import acts, baselines, changes, comments, editor, images, members, presence  # noqa: F401  # each adds its routes
+from web.writing.live import views as live_views  # noqa: F401  # adds its routes
 from web.writing.offices import open_parts_slots, part_slots
 from web.writing.views import blueprint
 

@@ -39,7 +39,9 @@ _OF_READERS: Final = tuple(
 )
 """Of what the readers of a working copy do to something in it that is not there."""
 
-_UNKNOWN_IMAGE: Final = tuple(line(one.thing, NOBODY, Answer.UNKNOWN) for one in WORKING_COPY_LINES)
+_IMAGE_LINES: Final = tuple(
+    line(one.thing, one.answers.get(Answer.YES, NOBODY), Answer.UNKNOWN) for one in WORKING_COPY_LINES
+)
 
 ROUTES: Final = under(
     "plans",
@@ -55,11 +57,13 @@ ROUTES: Final = under(
     Route("POST", "writing.copy_project", _l("Copy a project of a province"), _written(Answer.UNKNOWN)),
     Route("POST", "writing.save", _l("Save a part of a plan"), _written(Answer.CONFLICT)),
     Route("POST", "writing.upload_image", _l("Upload an image for a chapter"), _written(Answer.CHECKED)),
-    Route("GET", "writing.image", _l("An image in a chapter"), _UNKNOWN_IMAGE),
+    Route("GET", "writing.image", _l("An image in a chapter"), _IMAGE_LINES),
     Route("POST", "writing.begin", _l("Start a plan with chapters, or with last year's"), _written()),
     Route("POST", "writing.add", _l("Add a part to a plan"), _written()),
     Route("GET", "writing.baseline_form", _l("Choose from the data catalogue"), WORKING_COPY_LINES),
     Route("POST", "writing.baseline", _l("Update the baseline"), _written(Answer.UNKNOWN)),
+    Route("GET", "writing.live_block", _l("Chart, map or table from data"), WORKING_COPY_LINES),
+    Route("POST", "writing.draft_chapters", _l("Draft the data chapter from the catalogue"), _written()),
     Route("POST", "writing.arrange", _l("Move a part of a plan"), _written(Answer.UNKNOWN)),
     Route("POST", "writing.remove", _l("Remove a part of a plan"), _written(Answer.UNKNOWN)),
     Route("POST", "writing.seen", _l("Mark a part of a plan as reviewed"), _written()),

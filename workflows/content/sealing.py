@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 import hashlib
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Final
 
 from sqlalchemy import LargeBinary, cast, select
@@ -12,8 +12,10 @@ from sqlalchemy.orm import Session
 
 from engine import Actor
 from workflows.content.errors import SealBroken
-from workflows.content.models import ContentFile
+from workflows.content.models import ContentFile, ContentObject
 from workflows.content.rows import as_file, frame_of, rows_of
+from workflows.content.tree import Frame
+from workflows.content.values import Kind
 from workflows.files.intact import Damage
 from workflows.plans.editions.documents import files_changed
 from workflows.plans.models import Document, Edition, PlanFile
@@ -21,6 +23,26 @@ from workflows.plans.states import EditionState, FileRole
 
 NAME: Final = "เนื้อหาแผน.json"
 MEDIA_TYPE: Final = "application/json"
+LIVE_MARK: Final = '"live":{'
+"""Occurs in a stored chapter only as the field of a live block, because texts escape their quotes."""
+
+Resolver = Callable[[Session, Frame, Sequence[ContentObject], dt.datetime | None], Sequence[ContentObject]]
+_resolver: Final[list[Resolver]] = []
+
+
+def resolved_by(resolver: Resolver) -> None:
+    """Register the function that fills live blocks. It depends on modules above this one."""
+    _resolver[:] = [resolver]
+
+
+def has_live_blocks(row: ContentObject) -> bool:
+    """Tell whether a row is a chapter with live blocks, without parsing it."""
+    return row.kind == Kind.SECTION and LIVE_MARK in row.body
+
+
+def draft_file(session: Session, frame: Frame, rows: Sequence[ContentObject], at: dt.datetime | None = None) -> bytes:
+    """Return ordered rows as sealing would keep them, now or at an earlier moment: with their live blocks filled."""
+    return as_file(frame, _resolver[0](session, frame, rows, at) if any(map(has_live_blocks, rows)) else rows)
 
 
 def file_of(session: Session, edition: Edition) -> PlanFile | None:
@@ -111,4 +133,4 @@ def sealed_bytes(session: Session, sha256: str) -> bytes:
 
 def _working_file(session: Session, file: PlanFile) -> bytes:
     document = session.get_one(Document, file.document_id)
-    return as_file(frame_of(session, document), rows_of(session, document))
+    return draft_file(session, frame_of(session, document), rows_of(session, document))

@@ -14,6 +14,7 @@ from sqlalchemy.orm import Session
 from workflows.content.at_hand import content_of
 from workflows.content.diff.comparison import changes_between
 from workflows.content.kinds import Project
+from workflows.content.live.resolving import resolve_content
 from workflows.content.tree import Content
 from workflows.errors import DomainError
 from workflows.opinions.changed_lines import Line, changed_lines, money_line
@@ -87,7 +88,7 @@ class Drafts:
     def new(self) -> Content | None:
         """What stands now."""
         if self.is_unsent:
-            return content_of(self._session, self._document)
+            return resolve_content(self._session, content_of(self._session, self._document))
         return find_sealed(self._session, self._document, self.edition)
 
     @cached_property

@@ -80,6 +80,11 @@ def revise(uow: UnitOfWork, _plan_key: str, *, today: dt.date) -> None:
             record(uow.session, UNIT, rows, _ORIGIN, actor=uow.actor, now=uow.now)
 
 
+def measure_id(session: Session, key: str) -> int:
+    """Return the id of the measure that has this key in `demo_data.toml`."""
+    return _measure(session, _specs()[key]).id
+
+
 @cache
 def _specs() -> Mapping[str, _Spec]:
     return tomllib.loads(Path(__file__).with_suffix(".toml").read_text("utf-8"), parse_float=Decimal)

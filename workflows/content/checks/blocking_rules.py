@@ -13,8 +13,10 @@ from engine import Actor, Prepared, UnitOfWork
 from workflows.content.alignment import trees_of
 from workflows.content.baselines.findings import baseline_findings
 from workflows.content.checks.findings import Finding, Gap, all_findings
+from workflows.content.checks.live_findings import live_findings
 from workflows.content.editing.comments import CommentsOpen, open_comments
-from workflows.content.errors import SealBroken
+from workflows.content.errors import ImageUnavailable, SealBroken
+from workflows.content.images import ensure_images_intact
 from workflows.content.models import FindingRule
 from workflows.content.offers.merged import strays_in
 from workflows.content.queries import EditionContent, content_file
@@ -43,7 +45,10 @@ MISPRINTS: Final = (
 _STRICTEST_FIRST: Final = (Demand.REQUIRED, Demand.REASON, Demand.FREE)
 _FREE: Final = Rule(Demand.FREE)
 _SHIPPED: Final = dict.fromkeys((*MISPRINTS, Gap.BASELINE_EXPIRED), Rule(Demand.REASON)) | {
-    Gap.OPEN_COMMENT: Rule(Demand.REQUIRED)
+    Gap.OPEN_COMMENT: Rule(Demand.REQUIRED),
+    Gap.LIVE_UNRELEASED: Rule(Demand.REQUIRED),
+    Gap.LIVE_BROKEN: Rule(Demand.REQUIRED),
+    Gap.LIVE_BEHIND: Rule(Demand.REASON),
 }
 _LATEST: Final = select(func.max(FindingRule.id)).group_by(
     FindingRule.process_id, FindingRule.element_id, FindingRule.code
@@ -141,7 +146,8 @@ def examined(session: Session, file: PlanFile, written: bytes | None = None) -> 
     strays = strays_in(session, content, sealed_at=sealed_at)
     baselines = baseline_findings(session, content, sealed=sealed_at is not None)
     trees = trees_of(session, content, sealed_at=sealed_at)
-    return content, all_findings(content, trees, strays=strays, baselines=baselines)
+    live = live_findings(session, content, sealed=sealed_at is not None)
+    return content, all_findings(content, trees, strays=strays, baselines=baselines, live=live)
 
 
 def open_findings(read: UnitOfWork, found: EditionContent) -> list[Finding]:
@@ -156,12 +162,13 @@ def objections(session: Session, file: PlanFile, step: SendingStep) -> Iterator[
     if comments_block(rules) and (waiting := open_comments(session, file.document_id)):
         yield CommentsOpen(count=len(waiting))
     try:
-        if all(rule.demand is Demand.FREE for rule in rules.values()):
-            bytes_of(session, file)
-        elif found := blocking(examined(session, file)[1], rules):
+        written = bytes_of(session, file)
+        ensure_images_intact(session, file, written)
+        may_block = any(rule.demand is not Demand.FREE for rule in rules.values())
+        if may_block and (found := blocking(examined(session, file, written)[1], rules)):
             codes = ", ".join(dict.fromkeys(one.code for one in found))
             yield FindingsBlock(
                 f"Expected no finding that blocks {step.element_id}, but got: {codes}.", count=len(found)
             )
-    except SealBroken as broken:
+    except (SealBroken, ImageUnavailable) as broken:
         yield broken

@@ -12,6 +12,7 @@ from workflows.calendar import BANGKOK
 from workflows.content.alignment import judgements_for, trees_of
 from workflows.content.baselines.findings import baseline_findings
 from workflows.content.checks.findings import Finding, all_findings
+from workflows.content.checks.live_findings import live_findings
 from workflows.content.kinds import Body
 from workflows.content.offers.merged import strays_in
 from workflows.content.values import Alignment, Answer, Likeness
@@ -104,7 +105,8 @@ def align(uow: UnitOfWork, plan_key: str, uid: str, *wanted: Alignment, serves: 
 def _finding(uow: UnitOfWork, copy: WorkingCopy, key: str) -> Finding:
     content = copy.content()
     strays, baselines = strays_in(uow.session, content), baseline_findings(uow.session, content)
-    every = all_findings(content, trees_of(uow.session, content), strays=strays, baselines=baselines)
+    live = live_findings(uow.session, content)
+    every = all_findings(content, trees_of(uow.session, content), strays=strays, baselines=baselines, live=live)
     found = next((one for one in every if one.key == key), None)
     if found is None:
         raise FindingGone

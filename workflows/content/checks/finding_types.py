@@ -21,6 +21,9 @@ class Gap(StrEnum):
     UNMATCHED = "unmatched"  # `text` names nothing that the plan, the register or the province has
     LINK_BROKEN = "link_broken"  # what it served was removed
     EMPTY_CHAPTER = "empty_chapter"  # it has neither text nor subchapters
+    LIVE_UNRELEASED = "live_unreleased"  # `text` names the measure
+    LIVE_BEHIND = "live_behind"  # the measure changed after its release
+    LIVE_BROKEN = "live_broken"
     PLAN_WITHOUT_TARGET = "plan_without_target"  # it stands at the first issue
     PLAN_WITHOUT_ISSUE = "plan_without_issue"  # it stands at the first target
     PLAN_ONLY_PROJECTS = "plan_only_projects"  # neither target nor issue; it stands at the first project

@@ -67,6 +67,7 @@ def findings_of(content: Content, trees: Trees | None = None) -> list[Finding]:
 def all_findings(
     content: Content, trees: Trees, *, of_projects: Collection[Gap] = frozenset(Gap),
     among: Collection[str] | None = None, strays: Collection[str] = (), baselines: Collection[Finding] = (),
+    live: Collection[Finding] = (),
 ) -> list[Finding]:  # fmt: skip
     """Return all findings with their answers, object by object; doubles come last.
 
@@ -86,7 +87,7 @@ def all_findings(
         for guideline in guidelines
     ]
     found += [Finding(Gap.LEFT_OF_OFFER, uid, "name") for uid in strays]
-    found += baselines
+    found += [*baselines, *live]
     found += [one for item in content.aligned for one in _above(item, trees)]
     for indicator in content.every(Indicator):
         found += _of_indicator(content, indicator, is_served=indicator.uid in served)

@@ -10,6 +10,7 @@ from workflows.data.models import Measure
 from workflows.data.permissions import access_of, readable_measure
 from workflows.data.releases.description import LONGEST_LINE, Terms
 from workflows.data.releases.errors import ReleaseOutdated
+from workflows.data.releases.listeners import notify
 from workflows.data.releases.models import Release, ReleasedValue
 from workflows.data.releases.preview import preview_release
 from workflows.data.releases.queries import find_release
@@ -42,6 +43,7 @@ def release(uow: UnitOfWork, measure_id: int, terms: Terms, *, seen: str | None 
     ]  # fmt: skip
     session.connection().execute(insert(ReleasedValue), values)
     session.flush()
+    notify(session, measure.catalogue, uow.now)
     return row
 
 
@@ -52,6 +54,7 @@ def withdraw(uow: UnitOfWork, measure_id: int, reason: str = "") -> None:
         raise InvalidField(field="reason")
     if last := find_release(uow.session, measure_id):
         _record(uow, measure, withdrawn=True, title=last.title, body=last.body, sha256=last.sha256, reason=reason)
+        notify(uow.session, measure.catalogue, uow.now)
 
 
 def _lock(uow: UnitOfWork, measure_id: int) -> Measure:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import datetime as dt
 from collections.abc import Callable, Iterable, Iterator
 from typing import Final
 
@@ -19,6 +20,10 @@ Writer = Callable[[Session, PlanFile], None]
 Examiner = Callable[[Session, PlanFile, SendingStep], Iterable[DomainError]]
 """Answers for what such a file does not pass a step."""
 
+Refresher = Callable[[Session, PlanFile, dt.datetime], None]
+"""Updates the hash of a file that a new draft copied from a sealed edition."""
+
+_REFRESHERS: Final[dict[str, Refresher]] = {}
 _WRITERS: Final[dict[str, Writer]] = {}
 _EXAMINERS: Final[dict[str, Examiner]] = {}
 
@@ -31,6 +36,18 @@ def written_by(role: FileRole, writer: Writer) -> None:
 def examined_by(role: FileRole, examiner: Examiner) -> None:
     """Say who looks into the files of a role before they go on or are decided on."""
     _EXAMINERS[role] = examiner
+
+
+def refreshed_by(role: FileRole, refresher: Refresher) -> None:
+    """Register the function that updates copied files of a role."""
+    _REFRESHERS[role] = refresher
+
+
+def refresh_copies(session: Session, files: Iterable[PlanFile], now: dt.datetime) -> None:
+    """Update the generated files of a new draft, whose data may have changed since the last edition."""
+    for file in files:
+        if file.role in _REFRESHERS:
+            _REFRESHERS[file.role](session, file, now)
 
 
 def objections_to(session: Session, files: Iterable[PlanFile], step: SendingStep) -> Iterator[DomainError]:

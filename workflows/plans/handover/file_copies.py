@@ -12,6 +12,7 @@ from sqlalchemy.orm import Session
 from engine import Actor
 from workflows.plans.access.edition_access import Reader, reads_file
 from workflows.plans.editions.documents import add_edition, files_changed, files_of
+from workflows.plans.editions.generated_files import refresh_copies
 from workflows.plans.editions.submission_package import ALSO_OF_THE_PLAN
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Cycle, Document, Edition, PlanFile
@@ -30,6 +31,7 @@ def working_edition(session: Session, document: Document, *, actor: Actor, now: 
     edition = add_edition(session, document, actor=actor, now=now)
     if last is not None:
         _copy(session, files_of(session, last), edition, now)
+        refresh_copies(session, files_of(session, edition), now)
     return edition
 
 

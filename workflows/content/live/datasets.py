@@ -1,0 +1,93 @@
+"""Reads a measure for live blocks, always in its public form, so that hidden counts stay hidden."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Callable, Collection, Iterable, Sequence
+from dataclasses import replace
+from typing import NamedTuple
+
+from sqlalchemy import ColumnElement, func, select
+from sqlalchemy.orm import Session
+
+from workflows.data.errors import InvalidField
+from workflows.data.models import Measure
+from workflows.data.releases.description import Description
+from workflows.data.releases.errors import NothingToRelease, ReleaseTooLarge
+from workflows.data.releases.models import Release, ReleasedSeries
+from workflows.data.releases.preview import MOST_VALUES, default_terms, preview_release
+from workflows.data.releases.queries import PublicValue, list_series, released_values
+from workflows.organization.geography import cluster_of
+
+
+class Dataset(NamedTuple):
+    """A measure with its series, the main one first."""
+
+    description: Description
+    series: Sequence[ReleasedSeries]
+    values: Callable[[Sequence[ReleasedSeries]], Iterable[PublicValue]]
+
+
+class Cited(NamedTuple):
+    """A measure that a plan may use, with its public release."""
+
+    measure: Measure
+    release: Release | None
+
+    @property
+    def is_current(self) -> bool:
+        """Whether the measure is released as it stands."""
+        return self.release is not None and not self.release.is_behind(self.measure)
+
+
+def usable_by(unit: str) -> ColumnElement[bool]:
+    """Return the condition that a measure is in the catalogue of this unit or of its cluster."""
+    return Measure.catalogue.in_([unit, cluster_of(unit) or unit])
+
+
+def cited_measures(
+    session: Session, unit: str, ids: Collection[int], at: dt.datetime | None = None
+) -> dict[int, Cited]:
+    """Return those of the measures that a unit may use, with the release that is public now or was public `at`."""
+    if not any(ids):
+        return {}
+    last = select(func.max(Release.id)).where(Release.measure_id == Measure.id).correlate(Measure)
+    last = last.where(Release.recorded_at <= at) if at else last
+    query = select(Measure, Release).outerjoin(Release, (Release.id == last.scalar_subquery()) & ~Release.withdrawn)
+    rows = session.execute(query.where(Measure.id.in_(ids), usable_by(unit)))
+    return {measure.id: Cited(measure, release) for measure, release in rows}
+
+
+def list_measures(session: Session, *where: ColumnElement[bool], limit: int) -> Sequence[Measure]:
+    """List measures that have numbers, beginning with those that were ever released."""
+    released = select(Release.id).where(Release.measure_id == Measure.id).exists()
+    query = select(Measure).where(Measure.archived_at.is_(None), Measure.latest_period.is_not(None), *where)
+    return session.scalars(query.order_by(released.desc(), Measure.id).limit(limit)).all()
+
+
+def released_dataset(session: Session, release: Release) -> Dataset:
+    """Return released data. Editions are made from nothing else."""
+    series = list_series(session, release, limit=MOST_VALUES)
+    return Dataset(release.description, series, lambda some: released_values(session, release, series=some))
+
+
+def current_dataset(session: Session, cited: Cited) -> Dataset | None:
+    """Return what a release would contain today. The caller checks that the person reads the catalogue."""
+    if not cited.is_current:
+        terms = default_terms(session, cited.measure)
+        # The owner has not yet chosen a contact, which no block shows.
+        terms = replace(terms, contact_email=terms.contact_email or "preview@example.org")
+        for provisional in dict.fromkeys((terms.provisional, True)):
+            try:
+                preview = preview_release(session, cited.measure, replace(terms, provisional=provisional))
+            except (InvalidField, NothingToRelease, ReleaseTooLarge):
+                continue
+            return _in_memory(preview.description, preview.values)
+    return released_dataset(session, cited.release) if cited.release else None
+
+
+def _in_memory(description: Description, values: Iterable[PublicValue]) -> Dataset:
+    by_series: dict[ReleasedSeries, list[PublicValue]] = {}
+    for value in values:
+        by_series.setdefault(value.series, []).append(value)
+    return Dataset(description, list(by_series), lambda some: [value for one in some for value in by_series[one]])

@@ -1,0 +1,102 @@
+"""Drafts chapters from the data catalogue and from task answers. It only appends, and skips what the plan has."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from sqlalchemy import ColumnElement
+
+from workflows.content.dated_tables import rows_for
+from workflows.content.kinds import Section
+from workflows.content.live.building import View, live_of
+from workflows.content.live.datasets import Dataset, cited_measures, current_dataset, list_measures
+from workflows.content.live.resolving import measure_of
+from workflows.content.live.series import main_series, offered
+from workflows.content.live.task_answers import waiting_answers
+from workflows.content.tree import Content, Frame, Item
+from workflows.content.working_copy import WorkingCopy, new_uid, uid_of, writing
+from workflows.data.models import Measure
+from workflows.richtext.blocks import Block, BlockKind
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+MAX_MEASURES: Final = 40
+_TREND_POINTS: Final = 3
+
+
+class Drafted(NamedTuple):
+    """The chapters that a draft changed, with their titles by id, and whether further measures remain."""
+
+    chapters: dict[str, str]
+    has_more: bool
+
+
+def draft_data_chapter(uow: UnitOfWork, plan_key: str) -> Drafted:
+    """Add live blocks for up to `MAX_MEASURES` measures that the plan does not show yet, released ones first."""
+    with writing(uow, plan_key) as copy:
+        session, unit = uow.session, copy.frame.unit
+        measures = list_measures(session, not_shown(copy.content()), limit=MAX_MEASURES + 1)
+        cited = cited_measures(session, unit, [one.id for one in measures])
+        blocks: dict[str, list[Block]] = {"profile": [], "comparison": []}
+        for measure in measures[:MAX_MEASURES]:
+            if dataset := current_dataset(session, cited[measure.id]):
+                for holds, block in _blocks(measure.id, dataset, unit):
+                    blocks[holds].append(block)
+        return Drafted(_append(copy, blocks), len(measures) > MAX_MEASURES)
+
+
+def add_task_answers(uow: UnitOfWork, plan_key: str) -> dict[str, str]:
+    """Copy the analysis and the survey into their chapters as ordinary text. Return the changed chapters."""
+    with writing(uow, plan_key) as copy:
+        return _append(copy, waiting_answers(uow, copy.document, copy.content()))
+
+
+def not_shown(content: Content) -> ColumnElement[bool]:
+    """Return the condition that a measure is in the unit's own catalogue and in no live block of its plan."""
+    shown = {measure_of(block.live) for one in content.every(Section) for block in one.body.blocks}
+    return (Measure.catalogue == content.frame.unit) & Measure.id.not_in(shown)
+
+
+def purpose_of(frame: Frame, chapter: Section) -> str:
+    """Return what a standard chapter holds according to `chapters.csv`, or an empty string."""
+    rows = rows_for("chapters.csv", frame, level=frame.level)
+    return next((row["holds"] for row in rows if row["holds"] and row["title"] in chapter.name), "")
+
+
+def _blocks(measure_id: int, dataset: Dataset, unit: str) -> Iterator[tuple[str, Block]]:
+    main = main_series(dataset, unit)
+    assert main is not None
+    views = {query: views[0] for query, views in offered(dataset, unit, main).items() if query != "provinces"}
+    if sum(one.number is not None for one in dataset.values([main])) < _TREND_POINTS:
+        views["trend"] = View.TABLE
+    if main.area != unit and views.keys() & {"districts", "nearby"}:
+        views = {query: view for query, view in views.items() if query in {"districts", "nearby"}}
+    elif "groups" in views:
+        del views["trend"]
+    for query, view in views.items():
+        live = live_of(query, view, measure=measure_id, series=main.series_id)
+        yield "comparison" if query == "nearby" else "profile", Block(id=new_uid(), kind=BlockKind.LIVE, live=live)
+
+
+def _append(copy: WorkingCopy, blocks: Mapping[str, Sequence[Block]]) -> dict[str, str]:
+    changed = {}
+    for holds in filter(blocks.get, blocks):
+        number = rows_for("chapters.csv", copy.frame, level=copy.frame.level, holds=holds)[0]["number"]
+        chapter = _chapter(copy, copy.content(), number)
+        copy.change(chapter.uid, replace(chapter.body, blocks=(*chapter.body.blocks, *blocks[holds])))
+        changed[chapter.uid] = chapter.body.name
+    return changed
+
+
+def _chapter(copy: WorkingCopy, content: Content, number: str) -> Item[Section]:
+    """Find a standard chapter by its title or its original id, or else add it."""
+    title = rows_for("chapters.csv", copy.frame, level=copy.frame.level, number=number)[0]["title"]
+    uid, above = uid_of(copy.frame.plan, number), number.rpartition(".")[0]
+    if found := [one for one in content.every(Section) if title in one.body.name or one.uid == uid]:
+        return min(found, key=lambda one: (title not in one.body.name, len(one.body.name)))
+    new = Item(uid=uid, body=Section(name=title), parent=_chapter(copy, content, above).uid if above else None)
+    copy.add(new)
+    return new

@@ -1,0 +1,190 @@
+"""Draws the plan's own projects and requested money. Each amount counts once, so every table adds up to the total."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, field
+from decimal import Decimal
+from typing import Final
+
+from workflows.charts import Area, AreaMap, Bar, BarChart, to_json
+from workflows.content.kinds import Activity, Issue, Project
+from workflows.content.live.building import (
+    MAX_BARS,
+    MAX_ROWS,
+    UNAVAILABLE,
+    Result,
+    View,
+    number_row,
+    number_table,
+    parameter,
+    span_text,
+    text_cell,
+)
+from workflows.content.projects.project_issues import issue_ids_of, issues_of
+from workflows.content.tree import Content, Item
+from workflows.content.values import Part, Stage
+from workflows.lists.values.areas import DISTRICT, PROVINCE, full_name
+from workflows.organization.geography import provinces
+from workflows.richtext.blocks import Align, Live, Table
+from workflows.richtext.grid import table_of
+from workflows.thai import BUDDHIST_ERA
+
+PLAN_QUERIES: Final[Mapping[str, tuple[View, ...]]] = {
+    "money_by_issue": (View.TABLE, View.BARS),
+    "money_by_year": (View.BARS, View.TABLE),
+    "money_by_office": (View.TABLE, View.BARS),
+    "money_by_district": (View.MAP, View.BARS, View.TABLE),
+    "projects": (View.TABLE,),
+}
+_HEADINGS: Final = {
+    "money_by_issue": "ประเด็นการพัฒนา",
+    "money_by_year": "ปีงบประมาณ",
+    "money_by_office": "หน่วยดำเนินการ",
+    "money_by_district": "อำเภอ",
+}
+_SOURCE: Final = "คำนวณจากโครงการในแผนฉบับนี้"
+_TOTAL: Final = "รวมทั้งสิ้น"
+
+
+@dataclass(slots=True)
+class _Group:
+    label: str = ""
+    area: str = ""
+    money: Counter[int] = field(default_factory=Counter)  # satang by year
+    projects: set[str] = field(default_factory=set)
+
+    @property
+    def baht(self) -> Decimal:
+        return Decimal(self.money.total()) / 100
+
+
+def plan_views(query: str, unit: str) -> list[View]:
+    """Return the views of a query. Only a province has a map of districts."""
+    return [view for view in PLAN_QUERIES[query] if view != View.MAP or unit in provinces()]
+
+
+def has_lost_issue(content: Content, live: Live) -> bool:
+    """Tell whether a query is limited to an issue that the plan no longer has."""
+    return parameter(live, "issue") not in {"", *(one.uid for one in content.every(Issue))}
+
+
+def plan_result(content: Content, live: Live) -> Result:
+    """Run a query on all projects, or on those of its `issue`."""
+    if has_lost_issue(content, live):
+        return UNAVAILABLE
+    issue, frame = parameter(live, "issue"), content.frame
+    projects = [one for one in content.every(Project) if not issue or issue in issue_ids_of(content, one)]
+    groups, heading = _groups(content, projects, live.query), _HEADINGS.get(live.query, "")
+    total = _sum(_TOTAL, groups)
+    years = sorted({*frame.years, *total.money})
+    subject = f"งบประมาณที่เสนอขอ จำแนกตาม{heading}" if heading else "บัญชีโครงการและงบประมาณ"
+    scope = f" ({content.items[issue].body.name})" if issue else ""
+    caption, source = f"{subject}{scope} {span_text(list(map(str, years)), 'year')}", _source(content, projects)
+    if live.view == View.TABLE or live.view not in plan_views(live.query, frame.unit):
+        rows = [*_at_most(groups, MAX_ROWS), total]
+        return Result(
+            caption, source, _by_year(rows) if live.query == "money_by_year" else _table(heading, rows, years)
+        )
+    if live.view == View.BARS:
+        bars = tuple(Bar(one.label, one.baht) for one in _at_most(groups, MAX_BARS))
+        return Result(caption, source, chart=to_json(BarChart(caption, bars, "บาท", heading)))
+    if rest := sum(one.money.total() for one in groups if not one.area):
+        source += f"; ไม่รวม {_baht(rest)} บาท ที่ดำเนินการหลายอำเภอ นอกจังหวัด หรือไม่ระบุอำเภอ"
+    return Result(caption, source, chart=to_json(AreaMap(caption, _districts(frame.unit, groups), "บาท", frame.unit)))
+
+
+def _source(content: Content, projects: Sequence[Item[Project]]) -> str:
+    typed = (one for project in projects for item in content.within(project.uid) for one in item.body.typed)
+    unread = sum(one.field.startswith("money") for one in typed)
+    return f"{_SOURCE}; ไม่รวมจำนวนเงินที่อ่านไม่ได้ {unread} รายการ" if unread else _SOURCE
+
+
+def _groups(content: Content, projects: Sequence[Item[Project]], query: str) -> list[_Group]:
+    if query == "projects":
+        return [_Group(one.body.name, "", Counter(content.money(one.uid)), {one.uid}) for one in projects]
+    if query == "money_by_year":
+        return _years(content, projects)
+    groups: defaultdict[str, _Group] = defaultdict(_Group)
+    for project in projects:
+        for activity in [one.body for one in content.parts(project.uid, Activity)] or [Activity()]:
+            names = _names(content, project, activity, query)
+            other = ("หลาย" if names else "ไม่ระบุ") + _HEADINGS[query]
+            key, label = names.popitem() if len(names) == 1 else (other, other)
+            group = groups[key]
+            group.label, group.area = group.label or label, key if f"TH-{key[:PROVINCE]}" == content.frame.unit else ""
+            group.projects.add(project.uid)
+            for amount in activity.money:
+                if amount.stage is Stage.ASKED:
+                    group.money[amount.year] += amount.satang
+    order = sorted(groups, key=lambda key: (content.places.get(key, len(content.items)), -groups[key].baht))
+    return [groups[key] for key in order]
+
+
+def _years(content: Content, projects: Sequence[Item[Project]]) -> list[_Group]:
+    groups = defaultdict(_Group, {year: _Group() for year in content.frame.years})
+    for project in projects:
+        for year, satang in content.money(project.uid).items():
+            groups[year].money[year] += satang
+            groups[year].projects.update([project.uid] if satang else [])
+    return [_sum(f"พ.ศ. {year + BUDDHIST_ERA}", [groups[year]]) for year in sorted(groups)]
+
+
+def _names(content: Content, project: Item[Project], activity: Activity, query: str) -> dict[str, str]:
+    """Return by key the issues, leading offices or districts of an activity, which default to its project's."""
+    if query == "money_by_issue":
+        issues = dict((it, it) if isinstance(it, str) else (it.uid, it.body.name) for it in issues_of(content, project))
+        return {" ".join(sorted(issues)): " + ".join(sorted(issues.values()))} if issues else {}
+    if query == "money_by_office":
+        own, inherited = ([it for it in body.parties if it.part is Part.LEADS] for body in (activity, project.body))
+        return {one.unit or one.name: one.name or one.unit or "" for one in own or inherited}
+    codes = {(one.area or "")[:DISTRICT] for one in activity.places or project.body.places}
+    return {code: full_name(code) for code in codes} if any(map(str.isdecimal, codes)) else {}
+
+
+def _districts(unit: str, groups: Iterable[_Group]) -> tuple[Area, ...]:
+    from geothai import districts
+
+    money = {one.area: one.baht for one in groups}
+    codes = sorted(one.code for one in districts(unit.removeprefix("TH-")))
+    return tuple(Area(code, full_name(code), money.get(code, Decimal(0))) for code in codes)
+
+
+def _sum(label: str, groups: Iterable[_Group]) -> _Group:
+    total = _Group(label)
+    for one in groups:
+        total.money.update(one.money)
+        total.projects |= one.projects
+    return total
+
+
+def _at_most(groups: list[_Group], limit: int) -> list[_Group]:
+    rest = groups[limit - 1 :]
+    return [*groups[: limit - 1], _sum(f"อื่น ๆ อีก {len(rest):,} รายการ", rest)] if len(rest) > 1 else groups
+
+
+def _table(heading: str, groups: Sequence[_Group], years: Sequence[int]) -> Table:
+    rows = []
+    for position, one in enumerate(groups, 1):
+        is_total = position == len(groups)
+        amounts = [*(_baht(one.money[year]) for year in years), _baht(one.money.total())]
+        if heading:
+            rows.append(number_row([one.label], [f"{len(one.projects):,}", *amounts], bold=is_total))
+        else:
+            rows.append(number_row(["" if is_total else str(position), one.label], amounts, bold=is_total))
+    columns = [*(str(year + BUDDHIST_ERA) for year in years), "รวม"]
+    return number_table([heading, "จำนวนโครงการ"] if heading else ["ที่", "โครงการ"], "งบประมาณ (บาท)", columns, rows)
+
+
+def _by_year(groups: Sequence[_Group]) -> Table:
+    header = [text_cell(one, Align.CENTER) for one in ("ปีงบประมาณ", "จำนวนโครงการ", "งบประมาณ (บาท)")]
+    rows = (
+        number_row([one.label], [f"{len(one.projects):,}", _baht(one.money.total())], bold=one is groups[-1])
+        for one in groups
+    )
+    return table_of([header, *rows], header_rows=1)
+
+
+def _baht(satang: int) -> str:
+    return f"{Decimal(satang) / 100:,.2f}".removesuffix(".00") if satang else "–"
