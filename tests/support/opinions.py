@@ -34,6 +34,11 @@ def open_hearing(database_url, folder, **settings) -> Product:
 
 
 def to_the_hearing(product: Product) -> None:
+    write_draft(product)
+    publish_draft(product)
+
+
+def write_draft(product: Product) -> None:
     product.open_cycle(["TH-52"])
     product.act(LAMPANG, "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})
     product.act(LAMPANG, "close_collection", {"comment": "ปิดรับตามกำหนด"})
@@ -44,6 +49,9 @@ def to_the_hearing(product: Product) -> None:
     for name in (WEIR, ROAD):
         money = (Money(year=2028, satang=200_000_000),)
         added(product, Activity(name="ก่อสร้าง", money=money), added(product, Project(name=name)))
+
+
+def publish_draft(product: Product) -> None:
     product.act(LAMPANG, "draft", {"edition": 1})
     invited = product.engine.task(product.task(LAMPANG, "plan_meeting").id).variables["suggested"]
     meeting = {"meeting_date": product.day(10), "place": "หอประชุม", "channel": "onsite", "invitations": invited}

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import hashlib
 import io
 from collections.abc import Iterator, Mapping
 from typing import Any, Final
 
 from engine import new_decision
 from tests.support.identities import Identity, person_of
+from tests.support.images import picture
 from tests.support.walls import (
     A_FORM,
     A_PROCESS,
@@ -154,6 +156,8 @@ def _parts(world: Walls, who: Identity, address: str, thing: str) -> Iterator[tu
         found = {"own_record": who.name, "foreign_record": another(who)}.get(thing, "")
         yield "<int:message_id>", world.messages.get(found, UNKNOWN_ID)
     yield "<int:clock_id>", world.deadlines.get(PLANS.get(thing, ""), UNKNOWN_ID)
+    if "/images/<sha256>" in address:
+        yield "<sha256>", hashlib.sha256(picture()).hexdigest()
     yield "<int:sent_id>", UNKNOWN_ID
     yield "<int:import_id>", UNKNOWN_ID
     yield "/data/requests/<int:request_id>", f"/data/requests/{1 if known else UNKNOWN_ID}"

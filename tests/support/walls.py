@@ -19,6 +19,7 @@ from engine import SYSTEM, Actor, RepairAct, RepairPlan, RepairStep, Task, sqlit
 from tests.support.bpmn import process
 from tests.support.data import record_values
 from tests.support.identities import FAR, HOME, NO_POSITION, identities, office_of, person_of
+from tests.support.images import picture
 from tests.support.product import Product, leave_to_one
 from tests.support.web import token_of
 from web.accounts import service
@@ -32,6 +33,7 @@ from workflows.approvals.requests import submit
 from workflows.clocks.models import Clock
 from workflows.configuration.step_rules import ChangeRequiredFiles, RuleChange
 from workflows.content import sealing
+from workflows.content.image_uses import inherit_uses
 from workflows.content.rows import as_file, frame_of
 from workflows.data.releases.commands import release
 from workflows.data.releases.description import Terms
@@ -301,6 +303,9 @@ def _plans(world: Walls) -> None:
         finished = session.scalars(select(Document).where(Document.plan_key == FINISHED)).one()
         finished.state, finished.submitted_at = DocumentState.ANNOUNCED, now
         kept = store.put(io.BytesIO(PDF))
+        image = store.put_opaque(io.BytesIO(picture()))
+        for document_id in session.scalars(select(Document.id)).all():
+            inherit_uses(session, document_id, "chapter", [image.sha256])
         for name, key, frozen in (
             ("draft", LAMPANG, False), ("neighbour", LAMPHUN, False), ("far", KRABI, False), ("decided", FINISHED, True),
         ):  # fmt: skip

@@ -23,7 +23,7 @@ from web.core.display.signers import decision_skipped_by
 from web.core.display.skipped_tasks import people_of, skipped_outcome
 from web.text import labels
 from web.text.formatting import date_time
-from workflows.content.sealing import damage_of_sealed
+from workflows.content.images import damage_with_images
 from workflows.files.intact import Damage, damage_of
 from workflows.plans.editions.required_files import SIGNINGS
 from workflows.plans.models import Document, LeftOutStep
@@ -242,7 +242,11 @@ def _damaged(read: Reading, page: PlanPage, uploaded: Collection[str]) -> Iterat
     }
     sealed = (file for edition in page.editions if edition.state != EditionState.DRAFT for file in edition.files)
     found = {sha256: damage_of(composition().files, sha256) for sha256 in uploaded}
-    found |= {file.sha256: damage_of_sealed(read.session, file.sha256) for file in sealed if file.role in WRITTEN}
+    found |= {
+        file.sha256: damage_with_images(read.session, composition().files, file.sha256)
+        for file in sealed
+        if file.role in WRITTEN
+    }
     yield from ((sha256, words[damage]) for sha256, damage in found.items() if damage)
 
 

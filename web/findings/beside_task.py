@@ -9,7 +9,7 @@ from functools import partial
 from flask import url_for
 
 from engine import Task
-from web.core.composition import Reading, reading_at_hand
+from web.core.composition import Reading, composition, reading_at_hand
 from web.core.panels import Panels
 from web.core.task_slots import Contribution
 from web.findings.blueprint import blueprint
@@ -37,11 +37,12 @@ from workflows.content.checks.blocking_rules import blocking, comments_block, ex
 from workflows.content.checks.findings import OF_THE_PLAN, Finding
 from workflows.content.editing.comments import open_comments
 from workflows.content.errors import SealBroken
+from workflows.content.images import damage_with_images
 from workflows.content.kinds import Project
 from workflows.content.old_books import old_books
 from workflows.content.projects.budget_totals import unread_amounts
 from workflows.content.queries import working_copy
-from workflows.content.sealing import damage_of_sealed, files_of_content
+from workflows.content.sealing import files_of_content
 from workflows.plans.editions.documents import find_document, find_edition, has_content
 from workflows.plans.editions.required_files import OPINING, SENDING_STEPS, SIGNING, STEPS, SendingStep, signing_of
 from workflows.plans.editions.task_edition import editions_before
@@ -220,7 +221,7 @@ def _compared(read: Reading, document: Document, file: PlanFile, seen: int | Non
 
 
 def _seal(read: Reading, file: PlanFile) -> dict[str, object]:
-    is_broken = damage_of_sealed(read.session, file.sha256) is not None
+    is_broken = damage_with_images(read.session, composition().files, file.sha256) is not None
     if is_broken:
         alarm(file)
     return {"is_broken": is_broken}

@@ -5,12 +5,11 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
-from difflib import SequenceMatcher
-from itertools import zip_longest
 from typing import NamedTuple
 
 from flask_babel import gettext as _
 
+from web.plans.block_words import titled_differences
 from web.plans.content_words import figures_of, name_of, told
 from web.text.content import KINDS
 from web.text.formatting import number
@@ -20,8 +19,8 @@ from workflows.content.diff.comparison import years_later
 from workflows.content.diff.word_diff import Edit, in_one
 from workflows.content.kinds import Activity, Body, Project, Section
 from workflows.content.tree import Content, Item
-from workflows.content.values import Block
 from workflows.content.working_copy import Act
+from workflows.richtext.blocks import Image
 
 
 class Line(NamedTuple):
@@ -29,6 +28,7 @@ class Line(NamedTuple):
 
     title: str
     pieces: Sequence[tuple[str, Edit]]
+    images: Sequence[tuple[Edit, str, Image]] = ()  # each with the key of its plan
 
 
 class Figure(NamedTuple):
@@ -79,8 +79,8 @@ def _redline(old: Content, was: Item[Body] | None, new: Content, now: Item[Body]
         for side in (before, after):
             side.pop(_("Location in the plan"), None)
     pairs = [(title, before.get(title, ""), after.get(title, "")) for title in {**after, **before}]
-    pairs += _paragraphs(*(one.body.blocks if one and isinstance(one.body, Section) else () for one in (was, now)))
-    lines = (Line(title, in_one(one, other)) for title, one, other in pairs if one != other)
+    lines = [Line(title, in_one(one, other)) for title, one, other in pairs if one != other]
+    lines += _chapter_lines(old, was, new, now)
     differing = [line for line in lines if any(edit is not Edit.KEPT for _text, edit in line.pieces)]
     return replace(found, lines=differing, figures=list(_figures(was, now)))
 
@@ -100,20 +100,13 @@ def _texts(content: Content, item: Item[Body] | None) -> dict[str, str]:
     return {title: "\n".join(some) for title, some in texts.items()}
 
 
-def _paragraphs(old: Sequence[Block], new: Sequence[Block]) -> Iterator[tuple[str, str, str]]:
-    """Yield them in pairs: by their ids, else by their texts, else as they follow one another."""
-    both = {one.id for one in old} & {one.id for one in new}
-    was, now = (["".join(run.text for run in one.runs) for one in side] for side in (old, new))
-    keys = (
-        [(one.id, "") if one.id in both else ("", text) for one, text in zip(side, texts, strict=True)]
-        for side, texts in ((old, was), (new, now))
-    )
-    for _tag, start, end, first, last in SequenceMatcher(None, next(keys), next(keys), autojunk=False).get_opcodes():
-        for at, to in zip_longest(range(start, end), range(first, last)):
-            if to is None:
-                yield _("Paragraph %(number)s, as it was", number=at + 1), was[at], ""
-            else:
-                yield _("Paragraph %(number)s", number=to + 1), "" if at is None else was[at], now[to]
+def _chapter_lines(old: Content, was: Item[Body] | None, new: Content, now: Item[Body] | None) -> Iterator[Line]:
+    blocks = (one.body.blocks if one and isinstance(one.body, Section) else () for one in (was, now))
+    for title, one in titled_differences(*blocks):
+        sides = zip((Edit.REMOVED, Edit.ADDED), (old, new), one.images, strict=True)
+        images = [(edit, content.frame.plan, image) for edit, content, some in sides for image in some]
+        whole = [(text, edit) for text, edit in ((one.old, Edit.REMOVED), (one.new, Edit.ADDED)) if text]
+        yield Line(title, whole if one.aspect in {"image", "link", "span"} else in_one(one.old, one.new), images)
 
 
 def _figures(was: Item[Body] | None, now: Item[Body] | None) -> Iterator[tuple[str, list[Figure]]]:

@@ -6,21 +6,26 @@ from flask import Blueprint, make_response, redirect, render_template, request
 from werkzeug.wrappers import Response as AnyResponse
 
 from web.core.composition import reading, reading_at_hand
+from web.core.richtext import install_richtext
 from web.core.route_guards import signed_in
 from web.plans.baselines import baseline_update, baseline_url, value_url
 from web.plans.content_page import address_in, page_of
 from web.plans.content_words import origin_words, province_words
 from web.plans.files import damaged, write_down
+from web.plans.images import send_archive
 from web.plans.readable import readable_content
 from web.text.lists import baht, year_words
 from workflows.content.chapters import numbered
 from workflows.content.checks.blocking_rules import examined
 from workflows.content.errors import SealBroken
+from workflows.content.image_uses import hashes_in
 from workflows.content.projects.budget_totals import Totals, totals_of, unread_amounts
+from workflows.content.sealing import bytes_of
 from workflows.plans.access.read_log import ReadingWay
 from workflows.plans.models import Edition
 
 contents = Blueprint("content", __name__)
+contents.record_once(lambda state: install_richtext(state.app))
 contents.add_app_template_filter(baht)
 contents.add_app_template_filter(year_words)
 contents.add_app_template_filter(origin_words)
@@ -39,15 +44,22 @@ def show(cycle: str, unit: str, file_id: int) -> AnyResponse:
         document, file = readable_content(read, cycle, unit, file_id)
         edition = read.session.get_one(Edition, file.edition_id)
         try:
-            content, findings = examined(read.session, file)
+            written = bytes_of(read.session, file)
+            content, findings = examined(read.session, file, written)
         except SealBroken:
             return damaged(file)
+    if request.args.get("part") == "archive":
+        write_down(file, ReadingWay.SAVED, goes_on=False)
+        return send_archive(written, f"{cycle}-{unit}-{edition.number}.zip")
     write_down(file, ReadingWay.SHOWN, goes_on=bool(request.args))
     if (uid := request.args.get("to", "")) in content.items:
         return redirect(address_in(content, file_id, uid))
     about = {"document": document, "edition": edition, "file": file, "cycle": cycle, "unit": unit}
     if request.args.get("part") == "chapters":
-        return make_response(render_template("plans/chapters.html", chapters=list(numbered(content)), **about))
+        return make_response(
+            render_template("plans/chapters.html", chapters=list(numbered(content)), book=content, **about)
+        )
+    about["has_images"] = bool(hashes_in(written.decode()))
     page = page_of(content, [one for one in findings if one.is_reported])
     return make_response(render_template("plans/content.html", page=page, unread=unread_amounts(content), **about))
 

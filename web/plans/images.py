@@ -6,10 +6,13 @@ import tempfile
 import zipfile
 from contextlib import ExitStack
 
-from flask import Response, request
+from flask import request
+from werkzeug.wrappers import Response
 
 from web.core.composition import composition
 from web.core.http.downloads import download
+from web.plans.files import not_as_hashed
+from workflows.content.errors import SealBroken
 from workflows.content.image_uses import hashes_in
 from workflows.content.images import image_bytes
 from workflows.files.kinds import KIND_OF_TYPE
@@ -17,8 +20,11 @@ from workflows.files.reencoding import media_type_of
 
 
 def send_image(sha256: str, cache_control: str) -> Response:
-    """Return an image to somebody who may see it; raises SealBroken if it is damaged."""
-    data = image_bytes(composition().files, sha256)
+    """Return an image to somebody who may see it."""
+    try:
+        data = image_bytes(composition().files, sha256)
+    except SealBroken:
+        return not_as_hashed(sha256)
     response = download(data, _name(sha256, data), media_type_of(data), inline=True)
     response.headers["Cache-Control"] = cache_control
     response.set_etag(sha256)
@@ -27,7 +33,7 @@ def send_image(sha256: str, cache_control: str) -> Response:
 
 
 def send_archive(content: bytes, name: str) -> Response:
-    """Return a content file and its images, named by their hashes, as a ZIP file; raises as `send_image` does."""
+    """Return a content file and its images, named by hash, as a ZIP file; raises SealBroken for a damaged one."""
     with ExitStack() as cleanup:
         file = cleanup.enter_context(tempfile.TemporaryFile())
         with zipfile.ZipFile(file, "w") as archive:

@@ -66,7 +66,7 @@ def attach(task_id: str) -> AnyResponse:
     sent = sent_files()
     if problems := Wanted().problems(sent):
         return _answer(task_id, wrong=[problem.message for problem in problems])
-    with receiving(composition().files, sent) as coming:
+    with receiving(composition().files, sent, photographs=True) as coming:
         if coming.problems:
             wrong = [problem.message for problem in coming.problems]
             return _answer(task_id, wrong=wrong, status=503 if coming.unavailable else 422)

@@ -16,7 +16,7 @@ from werkzeug.datastructures import FileStorage
 from web.core.composition import composition
 from web.text.formatting import file_size
 from workflows.files.errors import FileRefused, ScannerUnavailable, StoreFull
-from workflows.files.kinds import PHOTOGRAPHS, chosen_kinds
+from workflows.files.kinds import PHOTOGRAPHS, FileKind, chosen_kinds
 from workflows.files.store import FileStore, IncomingFile
 from workflows.plans.editions.submission_package import ALSO_OF_THE_PLAN
 from workflows.plans.states import NAMING_PEOPLE, UPLOADED, FileRole
@@ -25,8 +25,8 @@ log = structlog.get_logger("web.plans")
 
 OF_THE_PLAN = ALSO_OF_THE_PLAN | {FileRole.ATTACHMENT}
 """Roles that may be kept with the plan as a whole, for every edition."""
-PHOTOGRAPHED = frozenset({FileRole.ATTENDANCE, FileRole.OPINIONS})
-"""Roles of papers that are filled in by hand."""
+PHOTOGRAPHED = frozenset({FileRole.ATTENDANCE, FileRole.OPINIONS, FileRole.ATTACHMENT})
+"""Roles whose files may always be PNG or JPEG images."""
 
 _REASONS: dict[str, LazyString] = {
     "empty": _l("“%(name)s” is empty. Choose it again, or another file."),
@@ -179,9 +179,9 @@ def receiving(
         coming.end()
 
 
-def kinds_in_words() -> str:
+def kinds_in_words(*, photographs: bool = False) -> str:
     """Return what is accepted: "PDF, Word (.docx) or Excel (.xlsx)"."""
-    *others, last = (kind.called for kind in chosen_kinds(composition().settings.upload_types))
+    *others, last = (kind.called for kind in _accepted(photographs=photographs))
     return _("%(others)s or %(last)s", others=", ".join(others), last=last) if others else last
 
 
@@ -192,8 +192,11 @@ def largest_file() -> int:
 
 def accepted_endings(*, photographs: bool = False) -> str:
     """Return what the browser offers to choose from."""
-    kinds = chosen_kinds((*composition().settings.upload_types, *(PHOTOGRAPHS if photographs else ())))
-    return ",".join(ending for kind in kinds for ending in kind.endings)
+    return ",".join(ending for kind in _accepted(photographs=photographs) for ending in kind.endings)
+
+
+def _accepted(*, photographs: bool) -> tuple[FileKind, ...]:
+    return chosen_kinds((*composition().settings.upload_types, *(PHOTOGRAPHS if photographs else ())))
 
 
 def told_refusal(refused: FileRefused, name: str) -> str:

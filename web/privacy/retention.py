@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
-from sqlalchemy import ColumnElement, and_, delete, func, select
+from sqlalchemy import ColumnElement, and_, delete, func, select, tuple_
 from sqlalchemy.orm import Session
 
 from engine import SYSTEM, ProcessEngine, SystemClock
@@ -17,6 +17,8 @@ from web.core.config.settings import Settings
 from web.privacy.models import PrivacyAct
 from web.privacy.sections import sections
 from web.privacy.tables import table
+from workflows.content.image_uses import unused_images
+from workflows.content.images import UPLOADS_KEPT
 from workflows.files.store import DirectoryStore
 from workflows.imports.store import KEPT_FOR
 from workflows.opinions.contacts import over_their_time
@@ -60,6 +62,7 @@ def rules(settings: Settings, now: dt.datetime) -> list[Rule]:
         _rule("web_draft_presence", "seen_at", now - dt.timedelta(days=1)),
         _rule("content_presence", "seen_at", now - dt.timedelta(days=1)),
         _rule("content_duplicates", "changed_at", now - dt.timedelta(days=30)),
+        _rule("content_image", "uploaded_at", now - UPLOADS_KEPT),
         _ended_jobs(now - dt.timedelta(days=30)),
         _rule("trial_run", "changed_at", now - settings.keep_drafts),
         _ended_sessions(now - settings.keep_sessions),
@@ -134,13 +137,14 @@ def _count(session: Session, rule: Rule) -> int:
 
 def _remove(engine: ProcessEngine, rule: Rule) -> int:
     rows = table(rule.table)
-    (key,) = rows.primary_key.columns
+    key = rows.primary_key.columns
     with engine.unit_of_work(SYSTEM) as uow:
-        keys = uow.session.scalars(select(key).where(rule.over).limit(_AT_ONCE)).all()
+        keys = uow.session.execute(select(*key).where(rule.over).limit(_AT_ONCE)).all()
         if keys and rule.table == "plan_file_read":
             _announce(uow.session, rule, len(keys), uow.now)
         if keys:
-            uow.session.execute(delete(rows).where(key.in_(keys), rule.over))  # a row may be in use again by now
+            chosen = tuple_(*key).in_(keys) if len(key) > 1 else key[0].in_([one[0] for one in keys])
+            uow.session.execute(delete(rows).where(chosen, rule.over))  # a row may be in use again by now
         return len(keys)
 
 
@@ -175,7 +179,7 @@ def _unused(engine: ProcessEngine, store: DirectoryStore) -> Iterator[list[Path]
 
 def _without_plan(engine: ProcessEngine, paths: Sequence[Path]) -> list[Path]:
     with engine.reading() as read:
-        unused = unused_of(read.session, [path.name for path in paths])
+        unused = unused_images(read.session, unused_of(read.session, [path.name for path in paths]))
     return [path for path in paths if path.name in unused and path.stat().st_mtime < _before()]
 
 

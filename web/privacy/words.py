@@ -62,6 +62,7 @@ TABLE_WORDS: Final[dict[str, LazyString]] = {
     "content_offer": _l("Offers to the cluster"),
     "content_comment": _l("Comments on the content"),
     "content_presence": _l("Who is writing where in a plan"),
+    "content_image": _l("Image uploads"),
     "content_duplicates": _l("Likely duplicates"),
     "content_project": _l("Projects of editions that were submitted"),
     "paper_book": _l("Generated plan book"),

@@ -44,5 +44,6 @@ ROUTES: Final = under(
     Route("GET", "public.dataset_csv", _l("Download for Excel (CSV)"), _BY_CODE),
     Route("GET", "public.dataset_json", _l("Download released data as JSON"), _BY_CODE),
     Route("GET", "public.data_catalogue", _l("Catalogue for other systems (DCAT)"), page_lines(EVERYBODY)),
+    Route("GET", "public.image", _l("An image in a chapter"), _NOT_YET),
     Route("GET", "public.draft", _l("Read the draft of the plan"), _OPEN),
 )  # fmt: skip

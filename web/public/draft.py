@@ -4,10 +4,12 @@ from __future__ import annotations
 
 from flask import Response, abort, render_template, request
 from flask_babel import gettext as _
+from werkzeug.wrappers import Response as AnyResponse
 
 from web.core.composition import reading
 from web.core.route_guards import public
-from web.public.blueprint import ROUND, blueprint, shared
+from web.plans.images import send_image
+from web.public.blueprint import KEPT_SECONDS, ROUND, blueprint, shared
 from web.public.outline import Topic, outline_of
 from web.public.paging import paged
 from web.text.content import KINDS
@@ -30,6 +32,17 @@ def draft(unit: str, cycle: str, number: int) -> Response:
         page = paged(topic.entries, lambda one: len(one.said))
         said = seen.spoken_of(read.session, heard, {one.uid for one in page.rows})
         return shared(render_template("public/topic.html", heard=heard, topic=topic, page=page, said=said, kinds=KINDS))
+
+
+@blueprint.get(f"{ROUND}/images/<sha256>")
+@public
+def image(unit: str, cycle: str, number: int, sha256: str) -> AnyResponse:
+    """Serve an image of the edition that a round has put before the public."""
+    with reading() as read:
+        heard = seen.public_round(read.session, unit, cycle, number, now=read.now)
+        if not seen.shows_image(read.session, heard, sha256):
+            abort(404)
+    return send_image(sha256, f"public, max-age={KEPT_SECONDS}")
 
 
 @blueprint.get(f"{ROUND}/opinions")
@@ -56,7 +69,8 @@ def _chosen(content: Content) -> Topic | None:
         return Topic("", _("“%(words)s” in the draft", words=sought), outline.found(sought))
     if uid := asked.get("about"):
         entries = outline.entries(content.within(uid)) if uid in content.items else abort(404)
-        return Topic(uid, entries[0].text, entries)
+        chosen = [one for one in entries if one.uid == uid and one.view and one.view.block.id == asked.get("block")]
+        return Topic(uid, entries[0].text, chosen or entries)
     if key := asked.get("topic"):
         return next((one for one in (*outline.topics, *outline.chapters) if one.key == key), None) or abort(404)
     return None

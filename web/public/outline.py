@@ -15,16 +15,20 @@ from weakref import WeakKeyDictionary
 from flask_babel import gettext as _
 
 from engine import fold, sought_words
+from web.core.richtext import BlockView, block_name, block_views, book_numbers
 from web.public.plain_words import money_words
 from web.text.formatting import number
 from web.text.periods import period_label
+from workflows.content.diff.block_text import block_lines
 from workflows.content.diff.word_diff import words_of
 from workflows.content.kinds import Activity, Body, Indicator, Issue, Need, Project, ProjectSet, Section
 from workflows.content.projects.project_issues import issue_ids_of
 from workflows.content.tree import Content, Item
 from workflows.content.values import Kind
 from workflows.lists.values.areas import DISTRICT
-from workflows.opinions.public import passages_of, places_in_words
+from workflows.opinions.public import places_in_words
+from workflows.richtext.blocks import TEXT_KINDS
+from workflows.richtext.walk import run_text
 from workflows.thai import BUDDHIST_ERA, shortened
 
 Facts = tuple[tuple[str, str], ...]
@@ -35,7 +39,7 @@ _LONGEST_CUT: Final = 100
 
 @dataclass(frozen=True, slots=True)
 class Entry:
-    """An object or one of its paragraphs; lists show its `brief`, its own page the `details` too."""
+    """An object or a block of a chapter; lists show its `brief`, its own page the `details` too."""
 
     uid: str
     kind: Kind
@@ -46,11 +50,13 @@ class Entry:
     satang: int = 0
     districts: frozenset[str] = frozenset()
     undivided: int = 0  # a total without years, which no sum of the plan includes
+    view: BlockView | None = None
+    full_text: str = ""  # of a block, with its cells and footnotes
 
     @property
     def said(self) -> str:
         """All its words."""
-        return " ".join([self.text, *(text for _name, text in (*self.brief, *self.details))])
+        return " ".join([self.full_text or self.text, *(text for _name, text in (*self.brief, *self.details))])
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,6 +74,7 @@ class Outline:
 
     def __init__(self, content: Content) -> None:
         self._of = {uid: list(_entries(content, item)) for uid, item in content.items.items()}
+        self.numbers = book_numbers(content)
         self._folded: list[tuple[str, Entry]] = []
         self.projects = self.entries(content.every(Project))
         self.satang = sum(one.satang for one in self.projects)
@@ -140,9 +147,10 @@ def _entries(content: Content, item: Item[Body]) -> Iterator[Entry]:
         yield _work(content, item.uid, body, name)
         return
     yield Entry(item.uid, body.kind, name, brief=_filled(_brief(body)))
-    for at, text in enumerate(passages_of(body), 1):
-        if text.strip():
-            yield Entry(item.uid, body.kind, text, at)
+    for view in block_views(body.blocks, content, item.uid) if isinstance(body, Section) else ():
+        block, lines = view.block, " ".join(block_lines(view.block))
+        text = (run_text(block).strip() or lines) if block.kind in TEXT_KINDS else view.title or block_name(block)
+        yield Entry(item.uid, body.kind, text, view.position, view=view, full_text=f"{view.title} {lines}".strip())
 
 
 def _work(content: Content, uid: str, body: Project | Activity, name: str) -> Entry:

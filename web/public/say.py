@@ -32,6 +32,7 @@ from workflows.opinions.register import NewOpinion
 from workflows.opinions.rounds import Round
 from workflows.organization.units import members_at
 from workflows.plans.states import Level, Way
+from workflows.richtext.blocks import TEXT_KINDS
 from workflows.thai import shortened
 
 if TYPE_CHECKING:
@@ -110,7 +111,9 @@ def find_entry(session: Session, round_: Round, about: str | None, passage: int 
     if content is None or about is None or about not in content.items:
         return "", None
     whole, *passages = outline_of(content).entries([content.items[about]])
-    return shortened(whole.text, _LONGEST_NAME), next((one for one in passages if one.passage == passage), whole)
+    entry = next((one for one in passages if one.passage == passage), whole)
+    is_figure = entry.view is not None and entry.view.block.kind not in TEXT_KINDS
+    return shortened(f"{entry.text} · {whole.text}" if is_figure else whole.text, _LONGEST_NAME), entry
 
 
 def _keep(uow: UnitOfWork, heard: Round, form: Form) -> str | None:

@@ -11,12 +11,14 @@ from werkzeug.wrappers import Response
 from web.core.composition import Reading, directory, reading, transact
 from web.core.pagination import PAGE_SIZE, offset_page
 from web.core.route_guards import signed_in
+from web.plans.block_words import place_name
 from web.plans.workspace import workspace
 from web.task_forms.values import clean_text
 from web.writing.presence import office_share
 from web.writing.views import blueprint, id_asked
 from workflows.content.editing import comments as verbs
-from workflows.content.kinds import Section
+from workflows.content.editing.anchors import cell_anchor, figures_in, find_anchor
+from workflows.content.kinds import Body, Section
 from workflows.content.models import ContentComment
 from workflows.plans.states import FINAL_STATES
 from workflows.thai import shortened
@@ -48,6 +50,8 @@ def comments(cycle: str, unit: str) -> str:
             names=directory().names_of(read.session, people), is_office=share is not None, longest=verbs.LONGEST,
             settles={row.id for row in rows if verbs.may_settle(row, space.document, actor.id, actor.groups)},
             quote=shortened(clean_text(request.args.get("quote", "")), verbs.LONGEST_QUOTE),
+            places={row.id: _place(known[row.uid].body, row.anchor) for row in rows if row.uid in known},
+            anchors=_anchors(item.body) if item else {},
         )  # fmt: skip
 
 
@@ -59,8 +63,11 @@ def comment(cycle: str, unit: str) -> Response:
     position, _gap, owner = request.form.get("owner", "").partition(" ")
 
     def write(uow: Reading) -> None:
-        key = workspace(uow, cycle, unit, or_parts=True).key
-        verbs.comment(uow, key, uid, text, owner=owner, position=position, quote=quote)
+        space, anchor = workspace(uow, cycle, unit, or_parts=True), request.form.get("anchor", "")
+        if uid in space.content.items and (request.form.get("row") or request.form.get("column")):
+            body = space.content.items[uid].body
+            anchor = cell_anchor(body, anchor.partition("/")[0], id_asked("row"), id_asked("column"))
+        verbs.comment(uow, space.key, uid, text, owner=owner, position=position, quote=quote, anchor=anchor)
 
     transact(write)
     flash(_("The comment is saved, and its owner is notified."), "done")
@@ -76,3 +83,14 @@ def settle(cycle: str, unit: str) -> Response:
     transact(lambda uow: verbs.settle(uow, workspace(uow, cycle, unit, or_parts=True).key, number, answer))
     flash(_("The comment is resolved."), "done")
     return redirect(url_for(".comments", cycle=cycle, unit=unit, about=request.form.get("about") or None), code=303)
+
+
+def _place(body: Body, anchor: str) -> str:
+    found = find_anchor(body, anchor)
+    return place_name(*found) if found else ""
+
+
+def _anchors(body: Body) -> dict[str, str]:
+    """Return the choices of the form: the tables and figures, and the cell from which the editor came."""
+    names = {one: _place(body, one) for one in (*figures_in(body), request.args.get("anchor", ""))}
+    return {anchor: name for anchor, name in names.items() if name}

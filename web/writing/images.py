@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from http import HTTPStatus
 
-from flask import abort, jsonify, make_response, request, url_for
+from flask import abort, has_request_context, jsonify, make_response, request, url_for
 from flask_babel import gettext as _
 from flask_login import current_user
 from werkzeug.wrappers import Response
@@ -19,11 +19,20 @@ from web.plans.uploads import told_refusal
 from web.plans.workspace import reads_working_copy, written_plan
 from web.text.formatting import file_size
 from web.writing.views import blueprint, plan_of
-from workflows.content.images import MAX_UPLOADED_BYTES, UPLOADS_KEPT, add_image, is_in_editions, is_in_working_copy
+from workflows.content.images import (
+    MAX_UPLOADED_BYTES,
+    UPLOADS_KEPT,
+    add_image,
+    is_in_editions,
+    is_in_working_copy,
+    verify_images_in,
+)
 from workflows.content.queries import whole_and_parts
 from workflows.content.working_copy import writable_share
 from workflows.files.errors import FileRefused, ImageRefused
 from workflows.files.reencoding import MAX_BYTES, MAX_PIXELS, reencode
+
+verify_images_in(lambda: composition().files if has_request_context() else None)
 
 
 @blueprint.post("/images")
@@ -53,7 +62,7 @@ def image(cycle: str, unit: str, sha256: str) -> Response:
     with reading() as read:
         if not _may_see(read, cycle, unit, sha256):
             abort(HTTPStatus.NOT_FOUND)
-    return send_image(sha256, "private, no-cache")
+    return send_image(sha256, "no-store")
 
 
 def refusal_text(error: ImageRefused) -> str:

@@ -9,7 +9,8 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select
 
 from engine import DatabaseUnavailable
-from workflows.content.sealing import damage_of_sealed
+from workflows.content.images import damage_with_images
+from workflows.files.store import FileStore
 from workflows.notifications import MessageKind, Notice, notify
 from workflows.notifications.proposals import approvers
 from workflows.organization.roles import ADMIN
@@ -40,7 +41,8 @@ def tell_administrators(uow: UnitOfWork, file_id: int) -> None:
 class SealWatch:
     """Called after every look of the worker; goes through the sealed content of plans at work, a batch a look."""
 
-    def __init__(self, engine: ProcessEngine) -> None:
+    def __init__(self, engine: ProcessEngine, store: FileStore | None = None) -> None:
+        self._store = store
         self._engine = engine
         self._ended: dt.datetime | None = None
         self._after = 0
@@ -66,7 +68,7 @@ class SealWatch:
         )
         with self._engine.reading() as read:
             files = read.session.execute(wanted.order_by(PlanFile.id).limit(_BATCH)).all()
-            broken = [one for one in files if damage_of_sealed(read.session, one.sha256) is not None]
+            broken = [one for one in files if damage_with_images(read.session, self._store, one.sha256) is not None]
         for file in broken:
             log.error("seal_broken", extra={"sha256": file.sha256})
             with self._engine.unit_of_work() as uow:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import errno
 import fcntl
+import filecmp
 import hashlib
 import os
 import tempfile
@@ -223,7 +224,7 @@ class _Incoming(IncomingFile):
         final = self._store.path_of(self._stored.sha256)
         with self._store.locked():
             final.parent.mkdir(parents=True, exist_ok=True)
-            if final.exists() and final.stat().st_size == self._stored.size:
+            if final.exists() and filecmp.cmp(final, self._path, shallow=False):  # else the upload repairs it
                 os.utime(final)  # so that nobody takes it for unused while it is being referred to
                 self._path.unlink()
             else:

@@ -13,6 +13,8 @@ from sqlalchemy.orm import Session
 
 from engine import Cache
 from workflows.calendar import day_of
+from workflows.content.diff.block_text import block_lines
+from workflows.content.images import sealed_images
 from workflows.content.kinds import Body, Section
 from workflows.content.rows import from_file
 from workflows.content.sealing import sealed_bytes
@@ -270,6 +272,12 @@ def find_draft(session: Session, round_: Round) -> Content | None:
     return find_sealed(session, round_.document, _shown_edition(round_))
 
 
+def shows_image(session: Session, round_: Round, sha256: str) -> bool:
+    """Return whether that content holds an image."""
+    content_hash = sealed_hash(session, round_.document, _shown_edition(round_))
+    return content_hash is not None and sha256 in sealed_images(session, content_hash)
+
+
 def draft_books(session: Session, round_: Round) -> list[PlanFile]:
     """Return the uploaded plan books of that edition; none of its other files is public."""
     return _sealed_files(session, round_.document, _shown_edition(round_), FileRole.PLAN)
@@ -299,8 +307,8 @@ def find_sealed(session: Session, document: Document, number: int | None) -> Con
 
 
 def passages_of(body: Body) -> list[str]:
-    """Return the paragraphs of an object, empty ones too: an opinion's `passage` counts them from 1."""
-    return ["".join(run.text for run in block.runs) for block in body.blocks] if isinstance(body, Section) else []
+    """Return the text of a chapter, with a line for each paragraph, footnote, caption and table row."""
+    return [line for block in body.blocks for line in block_lines(block)] if isinstance(body, Section) else []
 
 
 def places_in_words(places: Iterable[Place]) -> str:

@@ -88,7 +88,7 @@ def test_paragraphs_are_paired_by_id_or_text_and_figures_tell_their_difference()
         (indicator,) = redlines(*one_of_both(*files, "issue"), "issue", below=True)
         assert redlines(old, new, "issue") == redlines(old, new, "none") == []
 
-    assert [(title, [text for text, edit in pieces if edit is not Edit.KEPT]) for title, pieces in chapter.lines] == [
+    assert [(one.title, [text for text, edit in one.pieces if edit is not Edit.KEPT]) for one in chapter.lines] == [
         ("ย่อหน้าที่ 1 เดิม", ["ตัดออก"]), ("ย่อหน้าที่ 1", ["8", "9"]), ("ย่อหน้าที่ 3", ["เพิ่ม"]),
     ]  # fmt: skip
     assert indicator.figures[0][1] == [("พ.ศ. 2572", "6", "4.5", "-1.5"), ("พ.ศ. 2573", "", "7", "")]

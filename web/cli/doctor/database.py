@@ -28,6 +28,7 @@ from web.audit.anchors.delivery import channels_of
 from web.audit.anchors.latest import is_anything_new, latest_anchor_at, undelivered
 from web.cli.doctor.database_access import shut_out
 from web.cli.doctor.findings import Finding, Status, failing, good, warning
+from web.cli.doctor.images import chapter_images
 from web.cli.doctor.providers import emergency_account, single_sign_on
 from web.cli.doctor.report_mail import addresses_of_administrators
 from web.core.config.databases import is_read_only, revision_at
@@ -100,6 +101,7 @@ def _look(settings: Settings, database: Engine) -> Iterator[Finding]:
             if settings.smtp_url:
                 yield _who_is_told(read.session, read.now)
             yield _second_person(read.session, read.now, settings)
+            yield from chapter_images(read.session, settings)
             yield from single_sign_on(read.session, settings)
             if settings.emergency_account:
                 yield emergency_account(read.session, settings)

@@ -156,7 +156,7 @@ RULES: Final[Mapping[str, LazyString]] = {
     "content_begun": _l("This plan has content already. Continue with that."),
     "stale_revision": _l("Somebody has changed this part in the meantime. Compare both texts, and save again."),
     "findings_block": _l("The content has findings that block this step. They are listed above the form."),
-    "anchor_not_found": _l("The chapter has no such table, figure or cell. Check the row and column, or clear them."),
+    "anchor_refused": _l("The chapter has no such table, figure or cell. Check the row and column, or clear them."),
     "comments_open": _l("Comments on the content are still open. Resolve them first; the link is above the form."),
     "comment_refused": _l("Enter a comment. Comments and replies can have at most 2,000 characters."),
     "owner_refused": _l("Choose an assignee for the comment from the list."),

@@ -101,6 +101,7 @@ TABLES: Final = (
         "plain:province,uid,sha256,provinces,state,into_uid text:name,note,reason,into_name person:sent_by,answered_by",
         ("what a province offered to its cluster, and the answer", OFFICE, "the province; its cluster", ARCHIVED),
     ),
+    table("content_image", Way.NONE, "plain:sha256,holder", NOTHING),
     table("content_assignment", Way.NONE, "plain:uid,position,run", NOTHING),
     table(
         "content_project",

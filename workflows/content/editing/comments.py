@@ -14,6 +14,7 @@ from sqlalchemy.orm import Session
 
 from engine import Actor, NotAuthorized
 from workflows.content.at_hand import content_of
+from workflows.content.editing.anchors import AnchorRefused, find_anchor
 from workflows.content.models import ContentComment, ContentObject
 from workflows.content.ownership.assigned_parts import assigned_parts
 from workflows.content.ownership.office_shares import Share
@@ -101,7 +102,9 @@ def owners_for(read: UnitOfWork, document: Document, whole: Content, uid: str, *
     return sorted(found.values(), key=lambda one: positions.index(one.position))
 
 
-def comment(uow: UnitOfWork, plan_key: str, uid: str, text: str, *, owner: str, position: str, quote: str = "") -> None:
+def comment(
+    uow: UnitOfWork, plan_key: str, uid: str, text: str, *, owner: str, position: str, quote: str = "", anchor: str = ""
+) -> None:
     """Comment on an object, and tell the owner; the same twice is one.
 
     Raises:
@@ -109,6 +112,7 @@ def comment(uow: UnitOfWork, plan_key: str, uid: str, text: str, *, owner: str, 
         PlanNotFound: They read no such object.
         PlanClosed: The plan has come to its end.
         CommentRefused: Nothing is said, or too much.
+        AnchorRefused: The `anchor` names no table, figure or cell of the object.
         OwnerRefused: The owner is none of `owners_for` in this position.
         TooManyComments: As many are open as can be.
     """
@@ -121,16 +125,19 @@ def comment(uow: UnitOfWork, plan_key: str, uid: str, text: str, *, owner: str, 
     ensure_at_work(document)
     if not 0 < len(text) <= LONGEST:
         raise CommentRefused(field="text")
+    if anchor and find_anchor(whole.items[uid].body, anchor) is None:
+        raise AnchorRefused(field="anchor")
     owners = owners_for(uow, document, whole, uid, of=uow.actor if share else None)
     if not any((one.person, one.position) == (owner, position) for one in owners):
         raise OwnerRefused(field="owner")
     waiting, quote = open_comments(session, document.id), shortened(quote, LONGEST_QUOTE)
-    if any((one.uid, one.text, one.owner, one.asked_by) == (uid, text, owner, uow.actor.id) for one in waiting):
+    said = (uid, anchor, text, owner, uow.actor.id)
+    if any((one.uid, one.anchor, one.text, one.owner, one.asked_by) == said for one in waiting):
         return
     if len(waiting) >= MOST_OPEN:
         raise TooManyComments
     row = ContentComment(
-        document_id=document.id, uid=uid, quote=quote, text=text, owner=owner, owner_position=position,
+        document_id=document.id, uid=uid, anchor=anchor, quote=quote, text=text, owner=owner, owner_position=position,
         asked_by=uow.actor.id, asked_as=uow.actor.capacity.partition("#")[0], asked_at=uow.now, answer="",
     )  # fmt: skip
     session.add(row)
