@@ -10,25 +10,20 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from tests.support.browser import Complaints, look, served, sign_in
+from tests.support.chapter_editor import paste
 from tests.support.drafting import open_drafting
 from tests.support.writing import DESK, WRITERS, added, chapter, content_of, save, texts_of, type_after
 from tests.web.test_writing_together import AGRI, two
 from workflows.content.kinds import Guideline, Indicator, Issue, Need
-from workflows.content.values import Baseline, BlockKind, Direction, YearValue
+from workflows.content.values import Baseline, Direction, YearValue
+from workflows.richtext.blocks import TEXT_KINDS
 
 pytestmark = pytest.mark.browser
 
 FROM_WORD = (
     "<style>p{color:red}</style><h1>หัวเรื่อง</h1><p style='color:red'><span style='font-weight:700'>กํานัน</span></p>"
     "<p style='mso-list:l0 level1'><span style='mso-list:Ignore'>1.</span>ข้อแรก</p><ul><li><p>จุด</p></li></ul>"
-    "<img src='data:,'><table><tr><td rowspan=2><p>ข้าว</p></td><td colspan=2>กม.<sup>2</sup></td></tr>"
-    "<tr><td>12</td><td>CO<sub>2</sub></td></tr></table>"
 )
-PASTE = """(editor, html) => {
-  const clipboardData = new DataTransfer();
-  clipboardData.setData("text/html", html);
-  editor.dispatchEvent(new ClipboardEvent("paste", { clipboardData, bubbles: true, cancelable: true }));
-}"""
 
 
 def test_two_see_where_the_other_writes_and_what_a_comment_is_about(
@@ -88,19 +83,17 @@ def test_nothing_is_lost_of_what_two_write(prepared: Path, tmp_path: Path, desk:
             page.wait_for_selector("#blocks[contenteditable]")
 
         type_after(desk, 1, " 25 แห่ง\n")
-        desk.locator("#blocks").evaluate(PASTE, FROM_WORD)
+        paste(desk, FROM_WORD)
         expect(desk.locator("[data-state]")).to_contain_text("บันทึกแล้ว")
-        pasted = ["หัวเรื่อง", "กำนัน", "ข้อแรก", "จุด", "ข้าว | กม.² | กม.²", "ข้าว | 12 | CO₂"]
+        pasted = ["หัวเรื่อง", "กำนัน", "ข้อแรก", "จุด"]
         assert texts_of(product, uid)[1:] == ["ชุมชนมีเครื่องมือครบ 25 แห่ง", *pasted]
         blocks = content_of(product).items[uid].body.blocks
-        assert ({one.kind for one in blocks}, blocks[3].runs[0].bold) == (set(BlockKind), True)
-        expect(desk.locator("[data-table-pasted]")).to_be_visible()
-        expect(desk.locator("[data-picture-pasted]")).to_be_visible()
+        assert ({one.kind for one in blocks}, blocks[3].runs[0].bold) == (TEXT_KINDS, True)
         look(desk, "writing-chapter")
 
         type_after(phone, 0, " ในปี 2568")
         save(phone)
-        expect(phone.locator("#blocks")).to_contain_text("ข้าว | 12")
+        expect(phone.locator("#blocks")).to_contain_text("ข้อแรก")
         assert texts_of(product, uid) == ["ฝุ่นเกินมาตรฐาน 68 วัน ในปี 2568", "ชุมชนมีเครื่องมือครบ 25 แห่ง", *pasted]
         assert complaints.lines == []
 

@@ -57,7 +57,7 @@ ALLOWED = {
     ): "cells of the heat map: every value goes through Markup.format, which escapes",
     ("web/frontend/build.py", "starts programs"): "node and npm, without a shell, while developing",
     ("web/frontend/src/app/copied-table.js", "raw markup"): "parses what was pasted apart from the page, for its text",
-    ("web/frontend/src/writing/paste.js", "raw markup"): "parses what was pasted apart from the page, for the schema",
+    ("web/frontend/src/writing/paste/styles.js", "raw markup"): "parses pasted HTML in an inert document",
     ("web/frontend/src/writing/part.js", "raw markup"): "both versions, made by a template, which has escaped them",
     ("web/frontend/src/writing/index.js", "raw markup"): "takes parts of the page itself, read anew",
     ("web/frontend/src/modeler/comments.js", "raw markup"): "a list made by a template, which has escaped it",

@@ -66,6 +66,7 @@ const result = await build({
     public: "src/css/public.css",
     diagram: "src/css/viewer.css",
     editor: "src/css/modeler.css",
+    chapter: "src/css/chapter-editor.css",
   },
   outdir: out,
   entryNames: "[name]-[hash]",
@@ -92,6 +93,7 @@ const logical = {
   public: "public.css",
   diagram: "viewer.css",
   editor: "modeler.css",
+  chapter: "chapter-editor.css",
 };
 for (const [path, output] of Object.entries(result.metafile.outputs)) {
   const file = basename(path);

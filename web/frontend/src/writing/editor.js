@@ -1,118 +1,139 @@
-// The editor of a chapter's text, in the place of its plain field; each paragraph has an id of its own.
-import { baseKeymap, chainCommands, setBlockType, splitBlockAs, toggleMark } from "prosemirror-commands";
-import { history, redo, undo } from "prosemirror-history";
+// The chapter editor, which replaces the plain text field.
+import { baseKeymap } from "prosemirror-commands";
+import { gapCursor } from "prosemirror-gapcursor";
+import { history } from "prosemirror-history";
 import { keymap } from "prosemirror-keymap";
-import { EditorState, Plugin, TextSelection } from "prosemirror-state";
+import { EditorState, Selection } from "prosemirror-state";
+import { tableEditing } from "prosemirror-tables";
 import { EditorView } from "prosemirror-view";
-import { ofOthers, spotOf } from "./marks.js";
-import { cleanHtml, cleanText } from "./paste.js";
-import { newId, schema, toDocument, toJson } from "./schema.js";
+import { insertBlocks } from "./commands.js";
+import { decorations, eachSpot, spotAt } from "./decorations.js";
+import { editBlock } from "./dialogs.js";
+import { uniqueIds } from "./ids.js";
+import { Uploads } from "./images.js";
+import { toBlock, toDocument, toJson, toNode } from "./json.js";
+import { pickLive } from "./live.js";
+import { pasting } from "./paste/index.js";
+import { startReport } from "./report.js";
+import { nodes } from "./schema.js";
+import { replaceChapter } from "./sync.js";
+import { createTools, shortcuts, startToolbar } from "./toolbar.js";
+import { nodeViews } from "./views.js";
 
-const { nodes, marks } = schema;
-const isItem = (node) => node.type === nodes.bullet || node.type === nodes.numbered;
+const CLEAR_OF_BARS = { top: 170, bottom: 90, left: 10, right: 10 };
 
-// Of two halves of a paragraph the one with text keeps its id: Enter before it is no change of it.
-const ownIds = new Plugin({
-  appendTransaction(changes, _before, state) {
-    if (!changes.some((one) => one.docChanged)) return null;
-    const keeps = new Map();
-    state.doc.forEach((node, at) => {
-      if (node.attrs.id && !keeps.get(node.attrs.id)?.hasText) keeps.set(node.attrs.id, { at, hasText: node.content.size > 0 });
+/** The form field `blocks`. */
+class Editor {
+  tracked = { at: 0 };
+
+  constructor(place, onChange) {
+    Object.assign(this, { place, onChange, words: JSON.parse(place.dataset.words) });
+    this.dialog = document.body.appendChild(place.querySelector("[data-editor-dialog]")); // its fields are not part of the form
+    this.report = startReport(this);
+    this.uploads = new Uploads(this);
+    const tools = createTools(this);
+    const plugins = [pasting(this), decorations, history(), keymap(shortcuts(tools, place)), gapCursor(), tableEditing(), keymap(baseKeymap), uniqueIds];
+    const edit = (at) => editBlock(this, at) ?? true;
+    this.view = new EditorView((element) => place.querySelector("textarea[data-plain]").after(element), {
+      state: EditorState.create({ doc: toDocument(place.dataset.editorOf), plugins }),
+      attributes: { id: "blocks", class: "editor-text", role: "textbox", "aria-multiline": "true", "aria-labelledby": "blocks-label", "aria-describedby": "blocks-keys" },
+      nodeViews: nodeViews(this),
+      scrollMargin: CLEAR_OF_BARS,
+      scrollThreshold: CLEAR_OF_BARS,
+      handleClickOn: (_view, _pos, node, at) => node.type === nodes.footnote && edit(at),
+      handleDoubleClickOn: (_view, _pos, node, at) => node.type === nodes.image && edit(at),
+      handleDOMEvents: { keydown: (_view, event) => this.leavesByTab(event) },
+      dispatchTransaction: (tr) => this.apply(tr),
     });
-    const { tr } = state;
-    state.doc.forEach((node, at) => keeps.get(node.attrs.id)?.at === at || tr.setNodeAttribute(at, "id", newId()));
-    return tr.docChanged ? tr.setStoredMarks(state.storedMarks) : null;
-  },
-});
+    const [tables, figures, footnotes] = JSON.parse(place.dataset.numbersBefore);
+    place.style.counterReset = `table ${tables} figure ${figures} footnote ${footnotes}`;
+    for (const part of place.querySelectorAll("[data-plain]")) part.remove();
+    place.querySelector("#blocks-keys").hidden = false;
+    place.querySelector("[data-image-file]").addEventListener("change", ({ target }) => {
+      this.uploads.insert(target.files);
+      target.value = "";
+    });
+    this.showTools = startToolbar(this, tools);
+    this.showTools();
+    this.goToAnchor();
+    window.addEventListener("hashchange", () => this.goToAnchor());
+  }
 
-const toKind = (type) => (state, dispatch) => {
-  const wanted = state.selection.$from.parent.type === type ? nodes.paragraph : type;
-  dispatch(state.tr.setBlockType(state.selection.from, state.selection.to, wanted, (node) => node.attrs));
-  return true;
-};
-const leaveList = (state, dispatch) => {
-  const { parent } = state.selection.$from;
-  return isItem(parent) && parent.content.size === 0 && setBlockType(nodes.paragraph, parent.attrs)(state, dispatch);
-};
-const enter = chainCommands(leaveList, splitBlockAs((node) => (isItem(node) ? { type: node.type } : null)));
-const keys = { Enter: enter, "Shift-Enter": enter, "Mod-z": undo, "Mod-y": redo, "Shift-Mod-z": redo, "Mod-b": toggleMark(marks.bold), "Mod-i": toggleMark(marks.italic) };
+  /** Put the cursor into the cell or on the figure that a comment links to. */
+  goToAnchor() {
+    const { view } = this;
+    if (!location.hash.startsWith("#at-")) return;
+    const wanted = `blocks:${location.hash.slice("#at-".length).replace(/%2F/gi, "/")}`;
+    eachSpot(view.state.doc, (name, _node, at) => {
+      if (name !== wanted) return;
+      view.dispatch(view.state.tr.setSelection(Selection.near(view.state.doc.resolve(at))));
+      view.focus();
+      view.nodeDOM(at).scrollIntoView({ block: "center", inline: "center" });
+    });
+  }
 
-/** Return the field `blocks`: what it says, and how it is given another text. */
-export function startEditor(place, onChange) {
-  const tools = place.querySelector(".writing-tools");
-  const plain = place.querySelector("textarea");
-  const isTypedIn = plain.value !== plain.defaultValue; // before this script had come
-  if (isTypedIn) return null;
-  const tell = (what) => {
-    const notice = place.querySelector(`[data-${what}-pasted]`);
-    notice.hidden = false;
-    // It stands below the text, which may be long; the editor scrolls to its caret first.
-    if (what === "picture") requestAnimationFrame(() => notice.parentElement.scrollIntoView({ block: "nearest" }));
-  };
-  // A picture by itself comes as a file, without any text.
-  const isOnlyFile = (data) => {
-    const only = data?.files.length > 0 && !data.getData("text/html") && !data.getData("text/plain");
-    if (only) tell("picture");
-    return only;
-  };
-  const view = new EditorView((editor) => plain.after(editor), {
-    state: EditorState.create({ doc: toDocument(place.dataset.editorOf), plugins: [ownIds, ofOthers, history(), keymap(keys), keymap(baseKeymap)] }),
-    attributes: { id: "blocks", class: "writing-text", role: "textbox", "aria-multiline": "true", "aria-labelledby": "blocks-label" },
-    transformPastedText: cleanText,
-    transformPastedHTML: (html) => cleanHtml(html, tell),
-    handlePaste: (_view, event) => isOnlyFile(event.clipboardData),
-    handleDrop: (_view, event) => isOnlyFile(event.dataTransfer),
-    dispatchTransaction(change) {
-      view.updateState(view.state.apply(change));
-      showTools(view.state, tools);
-      if (change.docChanged && change.getMeta("addToHistory") !== false) onChange();
-    },
-  });
-  for (const part of place.querySelectorAll("[data-plain]")) part.remove();
-  tools.hidden = false;
-  tools.addEventListener("mousedown", (event) => event.preventDefault());
-  tools.addEventListener("click", ({ target }) => {
-    const { tool } = target.dataset;
-    if (!tool) return;
-    (tool in marks ? toggleMark(marks[tool]) : toKind(nodes[tool]))(view.state, view.dispatch);
+  /** Return the key of the selected cell or figure, for a new comment. */
+  anchor() {
+    const { $from, node } = this.view.state.selection;
+    return $from.depth >= 3 || (node && "caption" in node.attrs) ? this.spot().slice("blocks:".length) : "";
+  }
+
+  apply(tr) {
+    this.view.updateState(this.view.state.apply(tr));
+    this.tracked.at = tr.mapping.map(this.tracked.at);
+    this.showTools();
+    if (!tr.docChanged || tr.getMeta("fromServer")) return;
+    if (tr.steps.some(({ slice }) => slice?.content.firstChild?.isBlock)) this.uploads.run();
+    this.onChange();
+  }
+
+  /** Follow a position through the changes that arrive while a dialog is open. */
+  track(at) {
+    return (this.tracked = { at });
+  }
+
+  // Tables and lists use Tab, so Escape followed by Tab moves the focus instead.
+  leavesByTab({ key }) {
+    const leaves = key === "Tab" && this.lastKey === "Escape";
+    if (key !== "Shift") this.lastKey = key;
+    return leaves;
+  }
+
+  /** Choose the data of the live block at a position, or of a new one if `at` is null. */
+  async changeLive(at) {
+    const [{ view }, position] = [this, this.track(at ?? 0)];
+    const old = at === null ? null : toBlock(view.state.doc.nodeAt(at));
+    const block = await pickLive(this.place, old);
     view.focus();
-  });
-  return {
-    get: () => toJson(view.state.doc),
-    set: (json) => replaceText(view, json),
-    isBusy: () => view.composing,
-    spot: () => spotOf(view.state.selection.$head.parent),
-    mark: (writers, quotes) => view.composing || view.dispatch(view.state.tr.setMeta(ofOthers, { writers, quotes })),
-  };
-}
+    if (!block) return;
+    const node = toNode({ ...block, kind: "live", id: old?.id });
+    if (old && view.state.doc.nodeAt(position.at)?.attrs.id === old.id) view.dispatch(view.state.tr.replaceWith(position.at, position.at + 1, node));
+    else insertBlocks(view, [node]);
+  }
 
-function showTools(state, tools) {
-  const { $from, $to, empty } = state.selection;
-  for (const button of tools.children) {
-    const { tool } = button.dataset;
-    const hasMark = (mark) => (empty ? mark.isInSet(state.storedMarks ?? $from.marks()) : state.doc.rangeHasMark($from.pos, $to.pos, mark));
-    button.ariaPressed = String(Boolean(tool in marks ? hasMark(marks[tool]) : $from.parent.type === nodes[tool]));
+  get() {
+    return toJson(this.view.state.doc);
+  }
+
+  set(json) {
+    replaceChapter(this.view, json);
+  }
+
+  isBusy() {
+    return this.view.composing || this.uploads.isBusy || this.dialog.open;
+  }
+
+  spot() {
+    return spotAt(this.view.state.selection.$from);
+  }
+
+  mark(writers, quotes) {
+    if (!this.view.composing) this.view.dispatch(this.view.state.tr.setMeta(decorations, { writers, quotes }));
   }
 }
 
-// Only paragraphs that differ are exchanged, so that the caret and what can be undone stay.
-function replaceText(view, json) {
-  const [{ doc, tr, selection }, wanted] = [view.state, toDocument(json)];
-  if (toJson(doc) === toJson(wanted)) return;
-  let at = 0;
-  wanted.forEach((node, _offset, index) => {
-    const ahead = tr.doc.children.slice(index);
-    const found = ahead.findIndex((one) => one.attrs.id === node.attrs.id);
-    const passed = ahead.slice(0, Math.max(found, 0)).reduce((size, one) => size + one.nodeSize, 0);
-    if (found >= 0 && node.eq(ahead[found])) tr.delete(at, at + passed);
-    else tr.replaceWith(at, at + passed + (ahead[found]?.nodeSize ?? 0), node);
-    at += node.nodeSize;
-  });
-  tr.delete(at, tr.doc.content.size);
-  const { parent, parentOffset } = selection.$head;
-  tr.doc.forEach((node, offset) => {
-    if (node.attrs.id !== parent.attrs.id || node.eq(parent)) return;
-    tr.setSelection(TextSelection.create(tr.doc, offset + 1 + Math.min(parentOffset, node.content.size)));
-  });
-  view.dispatch(tr.setMeta("addToHistory", false));
+/** Return null if the user typed in the plain field before this script loaded. */
+export function startEditor(place, onChange) {
+  const plain = place.querySelector("textarea[data-plain]");
+  return plain.value === plain.defaultValue ? new Editor(place, onChange) : null;
 }

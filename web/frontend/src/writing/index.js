@@ -1,4 +1,5 @@
 // The workspace of a plan: its forms save themselves, nothing leaves the page before them, and the findings follow.
+import { make } from "./dom.js";
 import { allKept, keep } from "./kept.js";
 import { startOthers } from "./others.js";
 import { inWords, Part } from "./part.js";
@@ -6,7 +7,6 @@ import { inWords, Part } from "./part.js";
 const desk = document.querySelector("[data-writing]");
 const state = desk.querySelector("[data-state]");
 const words = desk.dataset;
-const make = (tag, facts) => Object.assign(document.createElement(tag), facts);
 const parts = [...desk.querySelectorAll("form[data-part]")].map((form) => new Part(form, tell)).filter((part) => !part.isPlain);
 const saveAll = () => Promise.all(parts.map((part) => part.save()));
 let lastSaved = "";
@@ -94,7 +94,7 @@ window.addEventListener("hashchange", unfoldTarget);
 
 document.addEventListener("click", (event) => {
   const link = event.target.closest("a[href]");
-  const staysHere = link?.hash && link.pathname === location.pathname;
+  const staysHere = link?.isContentEditable || (link?.hash && link.pathname === location.pathname);
   if (link && !staysHere && !event.ctrlKey && !event.metaKey && !event.shiftKey) afterSaving(event, () => location.assign(link.href));
 });
 document.addEventListener("submit", (event) => event.target.matches("[data-part]") || afterSaving(event, () => event.target.requestSubmit(event.submitter)), true);

@@ -68,6 +68,9 @@ export function startOthers(desk, parts, freshen) {
     const words = (field.selectionEnd > field.selectionStart ? field.value.slice(field.selectionStart, field.selectionEnd) : String(getSelection())).trim();
     const address = new URL(link.href);
     address.searchParams.set("quote", words.split("\n")[0].slice(0, 300));
+    const anchor = field.id === "blocks" && parts.find(({ form }) => form.contains(field))?.fields.blocks.anchor();
+    if (anchor) address.searchParams.set("anchor", anchor);
+    else address.searchParams.delete("anchor");
     link.href = address;
   });
   for (const event of ["focusin", "keyup", "pointerup"]) document.addEventListener(event, moved);

@@ -1,10 +1,12 @@
 // One form that saves itself. With its texts it sends those that it began with, so that the server can merge.
 import { startEditor } from "./editor.js";
+import { plainText } from "./json.js";
 import { keep } from "./kept.js";
-import { newId, toDocument } from "./schema.js";
+import { newId } from "./schema.js";
 
 const AFTER_LAST_KEY = 2000;
 const AT_THE_LATEST = 15_000;
+const STORE_DELAY = 300; // a long chapter is too large to store on every key
 const TRIES_AGAIN = 5000;
 const LONGEST_WAIT = 30_000;
 const OF_THE_LINE = new Set([0, 502, 504]);
@@ -12,7 +14,7 @@ const OF_THE_LINE = new Set([0, 502, 504]);
 export const inWords = (values) =>
   Object.entries(values)
     .filter(([key, text]) => text && !key.startsWith("link."))
-    .map(([key, text]) => (key === "blocks" ? toDocument(text).children.map((node) => node.textContent).join("\n") : text))
+    .map(([key, text]) => (key === "blocks" ? plainText(JSON.parse(text)) : text))
     .join("\n");
 
 export class Part {
@@ -50,7 +52,7 @@ export class Part {
   }
 
   changed() {
-    this.store();
+    this.storing ??= setTimeout(() => this.store(), STORE_DELAY);
     this.since ??= Date.now();
     this.saveIn(Math.min(AFTER_LAST_KEY, this.since + AT_THE_LATEST - Date.now()));
     this.tell();
@@ -68,6 +70,8 @@ export class Part {
   }
 
   store() {
+    clearTimeout(this.storing);
+    this.storing = null;
     const open = Object.entries(this.values).filter(([key, text]) => text !== this.saved[key] || (this.hasClash && text !== this.base[key]));
     const base = Object.fromEntries(open.map(([key]) => [key, this.base[key]]));
     const record = { to: this.to, title: this.form.dataset.title, values: Object.fromEntries(open), base };
@@ -82,6 +86,7 @@ export class Part {
   /** Save after what is on its way. */
   save(choose = "") {
     clearTimeout(this.timer);
+    if (this.storing) this.store();
     this.since = null;
     this.queue = Promise.resolve(this.queue).then(async () => {
       if (this.unanswered && !(await this.send(this.unanswered))) return;

@@ -1,46 +1,72 @@
-// What a chapter may hold, as workflows/content/values.py has it, and its way to JSON and back.
+// The editor's schema. It mirrors workflows/richtext/blocks.py, and attributes have the names of the stored fields.
 import { Schema } from "prosemirror-model";
 
-const WORDS_LIST = /mso-list:\s*l\d/;
-const styleOf = (element) => element.getAttribute("data-look") ?? ""; // paste.js has moved it there
-const block = (kind, tag, ...parseDOM) => ({
-  content: "text*",
-  group: "block",
-  attrs: { id: { default: null } },
-  parseDOM: [{ tag: `${tag}.is-${kind}`, priority: 70 }, ...parseDOM],
-  toDOM: () => [tag, { class: `is-${kind}` }, 0],
-});
-const styled = (look) => ({ tag: "span", getAttrs: (element) => look.test(styleOf(element)) && null, consuming: false });
+export const MAX_LEVEL = 8;
+export const newId = () => Array.from(crypto.getRandomValues(new Uint8Array(6)), (byte) => byte.toString(16).padStart(2, "0")).join("");
+export const isSafeLink = (url) => /^(https?:\/\/|mailto:)[^\s/\\?#]\S*$/i.test(url) && url.length <= 4000;
+export const imagesUrl = () => document.querySelector("[data-images-url]").dataset.imagesUrl;
+
+const storedAttrs = (element) => JSON.parse(element.dataset.attrs);
+
+/** A node whose attributes survive copying within the editor. HTML from other programs goes through paste/. */
+function node(name, defaults, draw, spec, getAttrs = storedAttrs) {
+  return {
+    ...spec,
+    attrs: Object.fromEntries(Object.entries(defaults).map(([key, value]) => [key, { default: value }])),
+    parseDOM: [{ tag: `[data-chapter-node="${name}"]`, getAttrs, priority: 60 }],
+    toDOM({ attrs }) {
+      const [tag, own, ...content] = draw(attrs);
+      return [tag, { ...own, "data-chapter-node": name, "data-attrs": JSON.stringify(attrs) }, ...content];
+    },
+  };
+}
+
+const TEXT = { id: null, level: 0, align: "left", number_format: "decimal", pattern: "", start: null, continues: false };
+const CAPTIONED = { id: null, caption: "", source: "" };
+const ATOM = { group: "block", atom: true, draggable: true };
+
+function textBlock(kind) {
+  const draw = ({ level, align }) => [kind === "heading" ? `h${Math.min(level + 2, 6)}` : "p", { class: `is-${kind} is-${align}`, "data-level": level }, 0];
+  return node(kind, TEXT, draw, { content: "inline*", group: "block", defining: kind !== "paragraph" });
+}
+
+// A plan may only cite its own images, so one that was copied from another plan is uploaded again.
+function imageAttrs(element) {
+  const [attrs, url] = [storedAttrs(element), element.getAttribute("src")];
+  return !url || url.startsWith(`${imagesUrl()}/`) ? attrs : { ...attrs, pending: url };
+}
+
+const mark = (tag, spec) => ({ ...spec, parseDOM: [{ tag }], toDOM: () => [tag, 0] });
 
 export const schema = new Schema({
   nodes: {
     doc: { content: "block+" },
-    paragraph: block("paragraph", "p", { tag: "p" }),
-    heading: { ...block("heading", "h2", { tag: "h1, h2, h3, h4, h5, h6" }), defining: true },
-    bullet: { ...block("bullet", "p", { tag: "li" }), defining: true },
-    numbered: { ...block("numbered", "p", { tag: "ol > li", priority: 60 }), defining: true },
-    text: {},
+    ...Object.fromEntries(["paragraph", "heading", "bullet", "numbered"].map((kind) => [kind, textBlock(kind)])),
+    table: node("table", { ...CAPTIONED, columns: [] }, () => ["table", {}, ["tbody", 0]], { content: "row+", group: "block", tableRole: "table", isolating: true }),
+    row: node("row", { id: null, header: false }, ({ header }) => ["tr", { class: header ? "is-header" : null }, 0], { content: "cell*", tableRole: "row" }),
+    cell: node("cell", { colspan: 1, rowspan: 1, colwidth: null }, ({ colspan, rowspan }) => ["td", { colspan, rowspan }, 0], { content: "(paragraph | bullet | numbered | image)+", tableRole: "cell", isolating: true }),
+    image: node("image", { ...CAPTIONED, align: "left", image: null, pending: null }, ({ image, pending }) => ["img", { src: pending ? null : `${imagesUrl()}/${image.sha256}`, alt: image.alt }], ATOM, imageAttrs),
+    live: node("live", { ...CAPTIONED, live: null }, ({ caption }) => ["div", {}, caption], ATOM),
+    section_break: node("section_break", { id: null, landscape: false }, () => ["hr", {}], ATOM),
+    text: { group: "inline" },
+    line_break: { inline: true, group: "inline", selectable: false, leafText: () => "\n", parseDOM: [{ tag: "br" }], toDOM: () => ["br"] },
+    footnote: node("footnote", { text: "" }, ({ text }) => ["span", { class: "editor-footnote", title: text, role: "img", "aria-label": text }], { inline: true, group: "inline", atom: true }),
   },
   marks: {
-    bold: {
-      parseDOM: [{ tag: "strong, b", getAttrs: (element) => !/font-weight:\s*normal/.test(styleOf(element)) && null }, styled(/(^|[;\s])font-weight:\s*(bold|[6-9]00)/)],
-      toDOM: () => ["strong", 0],
+    link: {
+      attrs: { href: {} },
+      inclusive: false,
+      parseDOM: [{ tag: "a[href]", getAttrs: (element) => isSafeLink(element.getAttribute("href")) && { href: element.getAttribute("href") } }],
+      toDOM: ({ attrs }) => ["a", { href: attrs.href, title: attrs.href, rel: "noopener noreferrer" }, 0],
     },
-    italic: { parseDOM: [{ tag: "em, i" }, styled(/(^|[;\s])font-style:\s*italic/)], toDOM: () => ["em", 0] },
+    bold: mark("strong"),
+    italic: mark("em"),
+    underline: mark("u"),
+    superscript: mark("sup", { excludes: "superscript subscript" }),
+    subscript: mark("sub", { excludes: "superscript subscript" }),
   },
 });
 
-export const isWordsListItem = (element) => WORDS_LIST.test(styleOf(element));
-export const newId = () => Array.from(crypto.getRandomValues(new Uint8Array(6)), (byte) => byte.toString(16).padStart(2, "0")).join("");
-
-export function toDocument(json) {
-  const text = (run) => schema.text(run.text, Object.values(schema.marks).filter(({ name }) => run[name]).map((mark) => mark.create()));
-  const blocks = JSON.parse(json).map(({ id, kind = "paragraph", runs = [] }) => schema.node(kind, { id }, runs.filter((run) => run.text).map(text)));
-  return schema.node("doc", null, blocks.length > 0 ? blocks : [schema.node("paragraph", { id: newId() })]);
-}
-
-export function toJson(doc) {
-  if (doc.childCount === 1 && doc.textContent === "" && doc.firstChild.type === schema.nodes.paragraph) return "[]";
-  const run = ({ text, marks }) => ({ text, ...Object.fromEntries(marks.map(({ type }) => [type.name, true])) });
-  return JSON.stringify(doc.children.map((node) => ({ id: node.attrs.id, kind: node.type.name, runs: node.children.map(run) })));
-}
+export const { nodes, marks } = schema;
+export const isItem = ({ type }) => type === nodes.bullet || type === nodes.numbered;
+export const isBlank = ({ childCount, firstChild }) => childCount === 1 && firstChild.type === nodes.paragraph && firstChild.childCount === 0;

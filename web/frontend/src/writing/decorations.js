@@ -1,0 +1,67 @@
+// Draws what is not stored in the text: list labels, where colleagues are writing, and the words that comments quote.
+import { Plugin } from "prosemirror-state";
+import { TableMap } from "prosemirror-tables";
+import { Decoration, DecorationSet } from "prosemirror-view";
+import { columnIds } from "./json.js";
+import { ListCounter } from "./numbering.js";
+import { nodes } from "./schema.js";
+
+/** Return the name of the block or cell at a position. */
+export function spotAt($at) {
+  const block = $at.depth > 0 ? $at.node(1) : ($at.nodeAfter ?? $at.nodeBefore);
+  if ($at.depth < 3) return `blocks:${block.attrs.id}`;
+  const column = block.attrs.columns[TableMap.get(block).colCount($at.before(3) - $at.start(1))];
+  return `blocks:${block.attrs.id}/${$at.node(2).attrs.id}/${column?.id}`;
+}
+
+export function eachSpot(doc, visit) {
+  doc.forEach((block, at) => {
+    const name = `blocks:${block.attrs.id}`;
+    visit(name, block, at);
+    if (block.type !== nodes.table) return;
+    const columns = columnIds(block);
+    block.forEach((row, start, line) => row.forEach((cell, offset, index) => visit(`${name}/${row.attrs.id}/${columns[line][index]}`, cell, at + start + offset + 2)));
+  });
+}
+
+function draw(doc, { writers, quotes }) {
+  const found = [];
+  function drawBlocks(parent, start) {
+    const counter = new ListCounter();
+    parent.forEach((node, offset) => {
+      const [at, label] = [start + offset, counter.count(node.type.name, node.attrs)];
+      if (label) found.push(Decoration.node(at, at + node.nodeSize, { "data-label": label }));
+      for (const quote of node.isTextblock ? quotes : []) {
+        const from = node.textBetween(0, node.content.size, "", "\n").indexOf(quote);
+        if (from >= 0) found.push(Decoration.inline(at + 1 + from, at + 1 + from + quote.length, { class: "is-quoted" }));
+      }
+    });
+  }
+  drawBlocks(doc, 0);
+  eachSpot(doc, (name, node, at) => {
+    const words = writers.filter(({ spot }) => spot === name).map((one) => one.words);
+    if (words.length > 0) found.push(Decoration.node(at, at + node.nodeSize, { class: "is-written-in", "data-writer": words.join(" · ") }));
+    if (node.type === nodes.cell) drawBlocks(node, at + 1);
+  });
+  return DecorationSet.create(doc, found);
+}
+
+const isTyping = ({ steps, docs }) =>
+  steps.every(({ from, to, slice }, index) => {
+    const $from = slice && docs[index].resolve(from);
+    return $from?.parent.isTextblock && to <= $from.end() && !slice.content.firstChild?.isBlock;
+  });
+
+export const decorations = new Plugin({
+  state: {
+    init(_config, { doc }) {
+      const others = { writers: [], quotes: [] };
+      return { others, set: draw(doc, others) };
+    },
+    apply(tr, known) {
+      const others = tr.getMeta(decorations) ?? known.others;
+      return { others, set: others === known.others && isTyping(tr) ? known.set.map(tr.mapping, tr.doc) : draw(tr.doc, others) };
+    },
+  },
+  props: { decorations: (state) => decorations.getState(state).set },
+});

@@ -1,0 +1,35 @@
+// Gives every block, row and column a unique id. The server merges and compares by these ids.
+import { Plugin } from "prosemirror-state";
+import { TableMap } from "prosemirror-tables";
+import { newId, nodes } from "./schema.js";
+
+export function newColumn(columns) {
+  return { id: newId(), width: Math.round(columns.reduce((sum, { width }) => sum + width, 0) / columns.length) || 0 };
+}
+
+// When a paragraph is split, the first half that has text keeps the id.
+function identifyChildren(tr, parent, start) {
+  const owners = new Map();
+  parent.forEach(({ attrs, childCount, isAtom }, offset) => {
+    if (attrs.id && !owners.get(attrs.id)?.hasContent) owners.set(attrs.id, { offset, hasContent: isAtom || childCount > 0 });
+  });
+  parent.forEach(({ attrs }, offset) => owners.get(attrs.id)?.offset === offset || tr.setNodeAttribute(start + offset, "id", newId()));
+}
+
+function completeTable(tr, table, at) {
+  const [{ width }, { columns }] = [TableMap.get(table), table.attrs];
+  if (columns.length !== width) tr.setNodeAttribute(at, "columns", Array.from({ length: width }, (_, index) => columns[index] ?? newColumn(columns)));
+  identifyChildren(tr, table, at + 1);
+  const lastHeader = table.children.findLastIndex((row) => row.attrs.header);
+  table.forEach((row, offset, index) => index < lastHeader && !row.attrs.header && tr.setNodeAttribute(at + 1 + offset, "header", true));
+}
+
+export const uniqueIds = new Plugin({
+  appendTransaction(changes, before, { doc, tr, storedMarks }) {
+    if (!changes.some((one) => one.docChanged)) return null;
+    const unchanged = new Set(before.doc.children);
+    identifyChildren(tr, doc, 0);
+    doc.forEach((node, at) => node.type === nodes.table && !unchanged.has(node) && completeTable(tr, node, at));
+    return tr.docChanged ? tr.setStoredMarks(storedMarks) : null;
+  },
+});

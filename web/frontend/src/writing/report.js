@@ -1,0 +1,31 @@
+// Lists what a paste or an upload could not keep, each with its place. The list stays until the user closes it.
+import { make } from "./dom.js";
+
+const fill = (text, values) => text.replace(/\{(\w+)\}/g, (_, key) => values[key]);
+
+function lastWords(text) {
+  const words = [...(Intl.Segmenter ? new Intl.Segmenter("th", { granularity: "word" }).segment(text) : [{ index: 0 }])];
+  const from = words.find(({ index }) => index >= text.length - 40)?.index ?? 0;
+  return (from > 0 ? "…" : "") + text.slice(from);
+}
+
+export function startReport(editor) {
+  const { place, words } = editor;
+  const notice = place.querySelector("[data-not-kept]");
+  const list = notice.querySelector("ul");
+  notice.querySelector("button").addEventListener("click", () => {
+    notice.hidden = true;
+    list.replaceChildren();
+    editor.view.focus();
+  });
+  function line({ kind, message = words.losses[kind], detail, near, cell }) {
+    const where = [cell && fill(words.inCell, { row: cell[0], column: cell[1] }), near.trim() ? fill(words.after, { text: lastWords(near.trim()) }) : !cell && words.atStart];
+    return make("li", {}, make("strong", {}, where.filter(Boolean).join(" ")), `: ${message}`, detail ? ` (${detail.trim().slice(0, 120)})` : "");
+  }
+  return {
+    add(losses) {
+      for (const loss of losses) list.append(line(loss));
+      notice.hidden = list.childElementCount === 0;
+    },
+  };
+}
