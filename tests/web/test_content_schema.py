@@ -56,7 +56,7 @@ def test_an_old_edition_is_unchanged_until_edited_and_still_compares_and_prints(
     new = seal(drafting)
 
     assert (orjson.loads(new)["schema"], len(side_by_side(OLD, new).changes)) == (2, 1)
-    assert "จังหวัดมี 13 อำเภอ" in planner.get(f"{address}/chapters").text
+    assert "จังหวัดมี 13 อำเภอ" in planner.get(f"{address}?part=chapters").text
     command, book = Command(drafting.app.extensions[EXTENSION].settings.database_url, tmp_path), tmp_path / "book.pdf"
     command("content", "export", LAMPANG, "--edition", "1", "--format", "book-pdf", str(book))
     assert bare("58,000") in bare_text_of(book.read_bytes())

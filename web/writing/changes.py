@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from http import HTTPStatus
 from typing import Any, Final
+from urllib.parse import parse_qsl, urlencode
 
 from flask import flash, make_response, redirect, render_template, request, url_for
 from flask_babel import gettext as _
@@ -78,7 +79,10 @@ def undo(cycle: str, unit: str) -> Response:
             return make_response(
                 _asked(read, cycle, unit, done, first=first, last=last, back=back), HTTPStatus.CONFLICT
             )
-    if done:
+    if done and "grid" in request.form:  # the query string of the project grid
+        flash(_("The change is undone."), "done")
+        back = f"{url_for('projects.index', cycle=cycle, unit=unit)}?{urlencode(parse_qsl(request.form['grid']))}"
+    elif done:
         flash(_("The change is undone. The undo appears first in this list, and can be undone in turn."), "done")
     else:
         flash(_("Nothing of this change is left to undo."), "due")

@@ -11,6 +11,7 @@ from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, directory, reading, transact
+from web.core.error_pages.error_messages import RULES
 from web.core.http.request_limits import takes_long_form
 from web.core.pagination import offset_page
 from web.core.route_guards import signed_in
@@ -27,6 +28,7 @@ from web.writing.page import Desk
 from workflows.content.alignment import trees_of
 from workflows.content.copying import can_carry_over
 from workflows.content.editing import chapter_text, form_fields, merging_save
+from workflows.content.errors import ChapterTooLarge, ImageUnavailable
 from workflows.content.kinds import Body, Indicator, Issue, Need, Section, Target
 from workflows.content.offers.queries import held_in
 from workflows.content.queries import last_writer
@@ -81,8 +83,13 @@ def part(cycle: str, unit: str, uid: str) -> Response:
 def save(cycle: str, unit: str, uid: str) -> Response:
     """Save a form; the page's script is told how it goes on, a browser without one gets the page."""
     key, sent = plan_of(cycle, unit), merging_save.Sent.of(request.form)
-    outcome, now = transact(lambda uow: (merging_save.save(uow, key, uid, sent), uow.now))
     is_script = request.accept_mimetypes.best == "application/json"
+    try:
+        outcome, now = transact(lambda uow: (merging_save.save(uow, key, uid, sent), uow.now))
+    except (ChapterTooLarge, ImageUnavailable) as error:
+        if not is_script:
+            raise
+        return make_response(jsonify(title=str(RULES[error.code])), HTTPStatus.UNPROCESSABLE_ENTITY)
     if outcome is None:
         return gone(cycle, unit, sent, is_script=is_script)
     if not is_script and outcome.clashes:

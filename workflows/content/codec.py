@@ -56,22 +56,32 @@ def encoded(value: object) -> bytes:
 
 def plain(value: Any) -> Any:
     """Return an object or a value of it as what JSON can hold."""
+    return _plain(value, None)
+
+
+def to_json(value: object) -> bytes:
+    """Return `encoded(plain(value))`, without encoding any table row a second time."""
+    return encoded(_plain(value, lambda row: orjson.Fragment(_row_json(row) or encoded(plain(row)))))
+
+
+def _plain(value: Any, of_row: Callable[[Row], object] | None) -> Any:
     if isinstance(value, str | int) or value is None:
         return value
     if isinstance(value, tuple | list):
-        return [plain(one) for one in value]
+        return [_plain(one, of_row) for one in value]
     if isinstance(value, Decimal):
         return f"{value.normalize() + 0:f}" if is_figure(value) else str(value)
-    if isinstance(value, dt.date):
-        return value.isoformat()
-    if type(value) is Row and (written := _row_json(value)):
-        return orjson.loads(written)
-    return _plain_fields(value) if is_dataclass(value) else value
+    if of_row and type(value) is Row:
+        return of_row(value)
+    if not is_dataclass(value):
+        return value.isoformat() if isinstance(value, dt.date) else value
+    kind: Any = type(value)
+    return {name: _plain(one, of_row) for name, usual in _usual(kind) if (one := getattr(value, name)) != usual}
 
 
 @once_per_row
 def _row_json(row: Row) -> bytes:
-    return _encoded_or_empty(_plain_fields(row))
+    return _encoded_or_empty(plain(row))
 
 
 def _encoded_or_empty(value: object) -> bytes:
@@ -79,11 +89,6 @@ def _encoded_or_empty(value: object) -> bytes:
         return encoded(value)
     except orjson.JSONEncodeError:  # such as a lone surrogate, which reading removes
         return b""
-
-
-def _plain_fields(value: object) -> dict[str, Any]:
-    kind: Any = type(value)
-    return {name: plain(one) for name, usual in _usual(kind) if (one := getattr(value, name)) != usual}
 
 
 def read(kind: type[T], value: object) -> T:
@@ -104,7 +109,7 @@ def checked(body: B) -> B:
     Raises:
         ContentRefused: A field is of another type, a year stands twice, a block is invalid, or it is too large.
     """
-    said = plain(body)
+    said = _plain(body, lambda row: row)
     if isinstance(body, Indicator) and isinstance(said.get("values"), list):
         read(Indicator, said)
         said["values"].sort(key=lambda one: one["year"])
@@ -113,7 +118,7 @@ def checked(body: B) -> B:
         raise _refused("values", "each year once", "one twice")
     if isinstance(kept, Section):
         kept = cast("B", replace(kept, blocks=checked_blocks(kept.blocks)))
-    if len(encoded(plain(kept))) > MAX_BYTES:
+    if len(to_json(kept)) > MAX_BYTES:
         error = ChapterTooLarge if isinstance(kept, Section) else ContentRefused
         raise error(f"Expected at most {MAX_BYTES} bytes in an object, but got more.", field="")
     return cast("B", reconciled(kept)) if isinstance(kept, Indicator) else kept
@@ -205,10 +210,10 @@ def _record(kind: Any) -> _Reader:
 
 
 def _row(reader: _Reader, value: object) -> object:
-    key = _encoded_or_empty(value)
+    key = _row_json(value) if isinstance(value, Row) else _encoded_or_empty(value)
     if known := _rows.get(key):
         return known[0]
-    row = reader(value)
+    row = reader(plain(value))
     if key:
         _rows.put(key, (row, len(key)))
     return row

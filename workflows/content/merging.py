@@ -25,6 +25,10 @@ class Clash(Generic[T]):
         """Return the word that chooses `yours` or `theirs`; it holds only against the version that was seen."""
         return f"{side}.{hashlib.sha256(repr((self.key, self.theirs)).encode()).hexdigest()[:16]}"
 
+    def is_chosen(self, side: str, chosen: Collection[str]) -> bool:
+        """Return whether the answers choose a side. Without answers, no version needs to be hashed."""
+        return any(chosen) and self.choice(side) in chosen
+
 
 @dataclass(frozen=True, slots=True)
 class Merged(Generic[T]):
@@ -44,9 +48,9 @@ def merge(
         was, mine, value = base.get(key), yours.get(key), theirs.get(key)
         if mine not in (was, value):
             clash = Clash(key, mine, value)
-            if value == was or clash.choice("yours") in chosen:
+            if value == was or clash.is_chosen("yours", chosen):
                 value = mine
-            elif clash.choice("theirs") not in chosen:
+            elif not clash.is_chosen("theirs", chosen):
                 clashes.append(clash)
         if value is not None:
             kept[key] = value

@@ -7,10 +7,10 @@ from dataclasses import dataclass, fields, replace
 from typing import Any, NamedTuple
 
 from workflows.content.merging import Clash, by_id, merge, merged_order
-from workflows.richtext.blocks import TEXT_KINDS, Block, Run, Table
+from workflows.richtext.blocks import TEXT_KINDS, Block, Run
 from workflows.richtext.grid import cell_key
 from workflows.richtext.lines import describe
-from workflows.richtext.table_merge import Blocks, TableMerge, prefer, with_content
+from workflows.richtext.table_merge import Blocks, TableMerge, layout, merged_by_row, prefer, with_content
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,6 +69,8 @@ def candidates(base: Block, yours: Block, theirs: Block) -> Candidates:
     mine, other = _by_field(base, yours, theirs), _by_field(base, theirs, yours)
     if not (base.table and yours.table and theirs.table):
         return Candidates(mine, other)
+    if table := merged_by_row(base.table, yours.table, theirs.table):
+        return Candidates(replace(mine, table=table), replace(other, table=table))
     tables = TableMerge(base.table, yours.table, theirs.table)
     first = tables.table(tables.yours)
     second = tables.table(tables.theirs) if tables.cell_conflicts or tables.layout_conflicts else first
@@ -77,7 +79,7 @@ def candidates(base: Block, yours: Block, theirs: Block) -> Candidates:
     is_by_cell = (
         not tables.layout_conflicts
         and replace(mine, table=None) == replace(other, table=None)
-        and _layout(first) == _layout(second)
+        and layout(first) == layout(second)
     )
     return Candidates(replace(mine, table=first), replace(other, table=second), tables if is_by_cell else None)
 
@@ -88,7 +90,7 @@ def _merge_block(base: Block | None, clash: Clash[Any], chosen: Collection[str])
         both = candidates(base, yours, theirs)
         if both.cells:
             return _by_cell(both.theirs, yours, both.cells, chosen)
-        if base.table:
+        if base.table and both.yours != both.theirs:
             mine, other = describe(both.yours), describe(both.theirs)
             clash = TableClash(clash.key, _lines_only_in(mine, other), _lines_only_in(other, mine), theirs.caption)
         for name, block in (("yours", both.yours), ("theirs", both.theirs)):
@@ -122,10 +124,6 @@ def _by_cell(merged: Block, yours: Block, tables: TableMerge, chosen: Collection
 
 def _by_field(*versions: Block) -> Block:
     return Block(**{one.name: prefer(*(getattr(block, one.name) for block in versions)) for one in fields(Block)})
-
-
-def _layout(table: Table) -> list[tuple[str, str, int, int]]:
-    return [(row.id, cell.column, cell.rowspan, cell.colspan) for row in table.rows for cell in row.cells]
 
 
 def _lines_only_in(lines: Sequence[str], others: Sequence[str]) -> Blocks:

@@ -14,7 +14,7 @@ from sqlalchemy import insert
 from sqlalchemy.orm import make_transient_to_detached
 
 from engine import Actor, NotAuthorized
-from workflows.content.codec import checked, dumps, plain
+from workflows.content.codec import checked, dumps, plain, to_json
 from workflows.content.errors import ContentMisplaced, ContentRefused, ContentTooLarge, PartHandedIn
 from workflows.content.image_uses import hashes_in, record_uses
 from workflows.content.kinds import BODIES, Body
@@ -157,6 +157,10 @@ class WorkingCopy:
         """Return an object, None where the plan has none with this id."""
         return item_of(self._row(uid)) if uid in self._rows else None
 
+    def revision(self, uid: str) -> int:
+        """Return an object's revision without reading the object."""
+        return self._row(uid).revision
+
     def reaches(self, uid: str) -> bool:
         """Tell whether the plan has an object, and it may be changed here."""
         try:
@@ -178,7 +182,7 @@ class WorkingCopy:
             self._only.add(item.uid)
         row = ContentObject(
             document_id=self.document.id, uid=item.uid, kind=str(item.body.kind), revision=1, unseen=item.unseen,
-            body=dumps(plain(checked(item.body))),
+            body=to_json(checked(item.body)).decode(),
             derived_from=dumps(plain(item.derived_from)) if item.derived_from else None,
         )  # fmt: skip
         self._ensure_place(row, item.parent, before)
@@ -195,7 +199,7 @@ class WorkingCopy:
             raise ContentRefused(f"Expected a {row.kind} for {uid}, but got a {body.kind}.", field="kind")
         if self.share is not None:
             body = self.share.keeping(Item(uid=uid, parent=row.parent, body=body))
-        written = dumps(plain(checked(body)))
+        written = to_json(checked(body)).decode()
         if written == row.body:
             return
         self._record_images(row, hashes_in(written) - hashes_in(row.body))

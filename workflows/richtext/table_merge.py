@@ -8,9 +8,10 @@ from dataclasses import replace
 from itertools import product
 from typing import TypeVar
 
-from workflows.richtext.blocks import Block, Cell, Column, Table
+from workflows.richtext.blocks import Block, Cell, Column, Row, Table
 from workflows.richtext.grid import fitted, placed
 from workflows.richtext.ordering import merged_order
+from workflows.richtext.walk import once_per_row
 
 T = TypeVar("T")
 Position = tuple[str, str]  # row id, column id
@@ -23,7 +24,8 @@ class Version:
     def __init__(self, table: Table) -> None:
         self.header_rows = table.header_rows
         self.widths = {column.id: column.width for column in table.columns}
-        rows, columns = [row.id for row in table.rows], list(self.widths)
+        self.rows = {row.id: row for row in table.rows}
+        rows, columns = list(self.rows), list(self.widths)
         self.axes = dict.fromkeys(rows), dict.fromkeys(columns)
         self.content: dict[Position, Blocks] = {}
         self.spans: dict[Position, tuple[list[str], list[str]]] = {}
@@ -103,7 +105,9 @@ class TableMerge:
             Column(id=one, width=prefer(*(v.widths.get(one, self.base.widths.get(one, 0)) for v in self._versions)))
             for one in columns
         ]
-        return fitted(list(rows), widths, cells, self._header_rows(rows))
+        table = fitted(list(rows), widths, cells, self._header_rows(rows))
+        stored = self.theirs.rows  # unchanged rows keep their cached results
+        return replace(table, rows=tuple(stored[row.id] if stored.get(row.id) == row else row for row in table.rows))
 
     def _header_rows(self, rows: Mapping[str, int]) -> int:
         headers = _members(*(list(version.axes[0])[: version.header_rows] for version in self._versions))
@@ -141,6 +145,26 @@ class TableMerge:
                     restored[axis].add(one)
                     waiting += ((other, one) if axis else (one, other) for other in winner.axes[1 - axis])
         return region, restored
+
+
+def layout(table: Table) -> object:
+    """Return a value that is equal for tables which differ only in the content of their cells."""
+    return table.columns, table.header_rows, [_row_layout(row) for row in table.rows]
+
+
+@once_per_row
+def _row_layout(row: Row) -> object:
+    return row.id, [(cell.column, cell.rowspan, cell.colspan) for cell in row.cells]
+
+
+def merged_by_row(base: Table, yours: Table, theirs: Table) -> Table | None:
+    """Quickly merge the usual case, in which two people only typed in different rows. Otherwise return None."""
+    if not layout(base) == layout(yours) == layout(theirs):
+        return None
+    rows = list(zip(base.rows, yours.rows, theirs.rows, strict=True))
+    if any(was not in (mine, other) for was, mine, other in rows):
+        return None
+    return replace(base, rows=tuple(prefer(*versions) for versions in rows))
 
 
 def prefer(base: T, winner: T, loser: T) -> T:

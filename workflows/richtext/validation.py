@@ -85,6 +85,9 @@ def _validate_table(table: Table) -> None:
 def _is_grid(rows: Sequence[Row], columns: Sequence[str]) -> bool:
     free_from = [0] * len(columns)  # the first row of each column that no cell covers yet
     for index, row in enumerate(rows):
+        if _unmerged_columns(row) == columns and max(free_from) == index:
+            free_from = [index + 1] * len(columns)
+            continue
         cells = iter(row.cells)
         for at, column in enumerate(columns):
             if free_from[at] > index:
@@ -96,6 +99,11 @@ def _is_grid(rows: Sequence[Row], columns: Sequence[str]) -> bool:
         if next(cells, None):
             return False
     return set(free_from) == {len(rows)}
+
+
+@once_per_row
+def _unmerged_columns(row: Row) -> list[str | None]:
+    return [cell.column if cell.rowspan == cell.colspan == 1 else None for cell in row.cells]
 
 
 @once_per_row

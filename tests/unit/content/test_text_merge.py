@@ -115,6 +115,7 @@ def choosing(side, merged):
 @pytest.mark.parametrize(
     ("yours", "theirs", "expected"),
     [
+        (Editor().write(1, 0, "Y"), Editor().write(2, 1, "T"), "a|b|c Y|e|f g|T|i"),
         (Editor().write(1, 0, "Y"), Editor().write(1, 1, "T"), "a|b|c Y|T|f g|h|i"),
         (
             Editor().insert(ROW, 1, "y").write(1, 0, "Y"),

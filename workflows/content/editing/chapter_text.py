@@ -12,7 +12,7 @@ from typing import Final
 import orjson
 
 from engine import mended
-from workflows.content.codec import MAX_BYTES, checked_blocks, clean, dumps, plain, read
+from workflows.content.codec import MAX_BYTES, checked_blocks, clean, read, to_json
 from workflows.content.diff.word_diff import redline
 from workflows.content.errors import ChapterTooLarge, ContentRefused
 from workflows.content.kinds import Section
@@ -28,7 +28,7 @@ _EMPTY_CELL: Final = (Block(),)
 
 def as_json(blocks: Iterable[Block]) -> str:
     """Return blocks as the editor gets them."""
-    return dumps(plain(tuple(blocks)))
+    return to_json(tuple(blocks)).decode()
 
 
 def from_json(text: str) -> list[Block]:

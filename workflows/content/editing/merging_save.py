@@ -89,7 +89,7 @@ def save(uow: UnitOfWork, plan_key: str, uid: str, sent: Sent) -> Outcome | None
         if isinstance(body, Section) and BLOCKS in sent.base:
             body = _with_text(body, sent, outcome)
         copy.change(uid, body)
-        outcome.revision = (copy.find(uid) or item).revision
+        outcome.revision = copy.revision(uid)
     return outcome
 
 
