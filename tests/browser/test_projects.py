@@ -11,6 +11,7 @@ from tests.browser.test_plan_page import PLANNER, product, site  # noqa: F401
 from tests.support.browser import Complaints, flaws, sign_in
 from tests.support.drafting import LAMPANG
 from tests.support.list_files import workbook
+from tests.support.word_chapter import thai_chapter
 from tests.support.word_files import PICTURE, document, p
 
 pytestmark = pytest.mark.browser
@@ -69,3 +70,16 @@ def test_text_from_word_goes_into_the_chapter_that_is_chosen(site: str, phone: P
     expect(phone.locator("#take")).to_have_count(0)
     phone.locator("[data-chapter] a").click()
     expect(phone.locator(".ProseMirror")).to_have_text("ฝนดี")
+
+
+def test_the_preview_of_a_word_chapter_shows_its_map_and_table(site: str, phone: Page, tmp_path: Path) -> None:  # noqa: F811
+    file = tmp_path / "plan.docx"
+    file.write_bytes(thai_chapter())
+    sign_in(phone, site, PLANNER)
+    phone.goto(f"{site}/plans/{LAMPANG}/import/text")
+    phone.locator("#file").set_input_files(file)
+    phone.locator("main .btn-primary").click()
+    phone.locator("[data-added] img").scroll_into_view_if_needed()
+    expect(phone.locator("[data-added] img")).to_have_js_property("naturalWidth", 900)
+    expect(phone.locator("[data-added] thead tr")).to_have_count(2)
+    assert flaws(phone) == []

@@ -15,7 +15,7 @@ from web.projects.import_page import Review
 from workflows.content.codec import plain, read
 from workflows.content.images import add_image
 from workflows.content.imports import chapters
-from workflows.content.imports.lines import Line, Listed, ListKind, State
+from workflows.content.imports.lines import FILE_KINDS, Line, Listed, ListKind, State
 from workflows.content.imports.proposal import Proposal
 from workflows.content.imports.reading import no_list, read_as, read_list
 from workflows.content.imports.taking import take, take_text
@@ -39,8 +39,8 @@ class ListReader(TableReader):
     """Reads projects or indicators for a plan. Without a valid `kind`, it tries both."""
 
     def __init__(self, frame: Frame, kind: str | None) -> None:
-        self.frame, self.kind = frame, next((one for one in ListKind if one == kind), None)
-        self.kinds = [one.value for one in ListKind if self.kind in (None, one)]
+        self.frame, self.kind = frame, next((one for one in FILE_KINDS if one == kind), None)
+        self.kinds = [one.value for one in FILE_KINDS if self.kind in (None, one)]
 
     @override
     def read(self, opened: Opened, kind: str, choices: Choices, /) -> Parsed:

@@ -2,27 +2,33 @@
 
 from __future__ import annotations
 
+import io
+import re
 from dataclasses import replace
 from functools import cache
+from zipfile import ZipFile
+
+import pytest
 
 from tests.support.list_files import rewritten
 from tests.support.rich_chapter import MAP, frozen_blocks, paragraph, rich_blocks
-from tests.support.word_chapter import map_png
+from tests.support.word_chapter import map_png, thai_chapter
 from tests.support.word_files import p, table
 from tests.unit.content.plans import FRAME, plan
 from tests.unit.papers.test_book import blocks
 from tests.unit.papers.test_forms import ODD, SEALED, as_file
 from workflows.content.imports.chapters import Choices, TextProposal, propose_text
-from workflows.content.imports.paragraphs import text_of
+from workflows.content.imports.paragraphs import blocks_of, text_of
 from workflows.content.imports.returned_book import printed
 from workflows.content.kinds import Section
 from workflows.content.tree import Content, Item
-from workflows.content.values import Block, Run
 from workflows.files.reencoding import reencode
 from workflows.lists.documents.reading import read_text
 from workflows.papers.forms import laid_out
 from workflows.papers.style import Style
 from workflows.papers.word_book import as_word_book
+from workflows.richtext.blocks import Block, BlockKind, Run
+from workflows.richtext.grid import cell_of, table_of
 from workflows.richtext.walk import map_blocks
 
 WIDE = [" | ".join([name, *[cell] * 12]) for name, cell in (("อำเภอ", "ปี"), ("เถิน", "1,234,567"))]
@@ -151,3 +157,33 @@ def test_a_row_added_in_word_leaves_the_other_rows_as_they_are() -> None:
 
     assert (after.columns, after.rows[:-1]) == (before.columns, before.rows)
     assert rich_back(edit, into=longer) == longer
+
+
+def test_text_typed_below_a_live_chart_is_imported_and_an_unreadable_image_stays() -> None:
+    xml = ZipFile(io.BytesIO(rich_book())).read("word/document.xml").decode()
+    caption = re.findall(" ประชากร</w:t></w:r><w:bookmarkEnd.*?</w:p>", xml)[0]
+    after = rich_back((caption, caption + p("ลดลง", style="Caption"))).body.blocks
+
+    assert [text_of(one) for one in after if one not in RICH.body.blocks] == ["ลดลง"]
+    assert set(RICH.body.blocks) <= set(rich_back(("r:embed=", "r:link=")).body.blocks)
+
+
+@pytest.mark.parametrize("source", ["กรม", "ที่มา: กรม", "กรม\nกอง"])
+def test_an_imported_chapter_survives_the_book(source: str) -> None:
+    imported = [
+        replace(one, source=source) if one.source else one for one in blocks_of(read_text(thai_chapter()).passages[1:])
+    ]
+    photo = replace(imported[1], id="", caption="ฝาย")
+    photos = Block(id="photos", kind=BlockKind.TABLE, table=table_of([[cell_of([photo]), ""]]))
+    empty = Block(id="empty", kind=BlockKind.TABLE, table=table_of([[""]]))
+    chapters = (
+        chapter("a", None, "น้ำ", *imported, photos, empty),
+        chapter("b", "a", "งบ", *imported[-6:-4]),
+        chapter("c", "a", "ป่า", BOLD),
+    )
+    book = laid_out(as_file(plan(*chapters, without="chapter")), SEALED, Style(), images={PNG.sha256: PNG.data})
+
+    returned = back(into=chapters, source=chapters, book=as_word_book(book, Style(), [1] * len(book.entries)))
+
+    assert [text_of(block) for one in returned.changes for block in (*one.text.added, *one.text.replaced)] == []
+    assert tuple(one.item for one in returned.chapters) == chapters

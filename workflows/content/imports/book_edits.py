@@ -11,7 +11,7 @@ from urllib.parse import unquote
 from workflows.lists.formats.docx.marks import digest
 from workflows.lists.formats.docx.passages import Piece
 from workflows.lists.formats.docx.runs import joined
-from workflows.richtext.blocks import Block, BlockKind, Cell, Column, NumberFormat, Table
+from workflows.richtext.blocks import Align, Block, BlockKind, Cell, Column, NumberFormat, Table
 from workflows.richtext.grid import fitted, placed
 from workflows.richtext.walk import has_content, run_text
 from workflows.thai import tidy
@@ -26,7 +26,7 @@ def printed_form(block: Block) -> Hashable:
         return block.kind, block.landscape
     if block.live:
         return block.kind, block.id
-    titles = tidy(block.caption), tidy(block.source)
+    titles = tidy(block.caption), tidy(block.source).removeprefix("ที่มา").lstrip(" :")
     if block.table:
         cells = ((one.row, one.column, _cell_form(one.cell), one.cell.colspan) for one in placed(block.table))
         return block.kind, titles, tuple(cells)
@@ -41,7 +41,7 @@ def printed_form(block: Block) -> Hashable:
         level = min(level, _DEEPEST_HEADING)
     runs = joined([_comparable(one) for one in pieces])
     looks = ((tidy(one.text), *one[1:]) for one in runs if any(one[1:]))
-    return block.kind, level, block.align, _counting(block), tidy(text), *looks
+    return block.kind, level, _alignment(block), _counting(block), tidy(text), *looks
 
 
 def row_form(line: str) -> Hashable:
@@ -56,7 +56,7 @@ def edited(old: Block, new: Block) -> Block:
     if old.image and new.image and old.image.sha256 == new.image.sha256:
         return replace(old, caption=new.caption, source=new.source, image=replace(old.image, alt=new.image.alt))
     if new.runs and (old.kind, old.level, _counting(old)) == (new.kind, new.level, _counting(new)):
-        return replace(old, runs=new.runs, align=new.align)
+        return replace(old, runs=new.runs, align=old.align if _alignment(old) is _alignment(new) else new.align)
     return replace(new, id=old.id)
 
 
@@ -64,6 +64,11 @@ def _comparable(piece: Piece) -> Piece:
     if piece.footnote:
         return Piece("", footnote=tidy(piece.footnote))
     return piece._replace(link=unquote(piece.link).rstrip("/"), underline=piece.underline and not piece.link)
+
+
+def _alignment(block: Block) -> Align:
+    """LibreOffice saves Thai justification as left alignment."""
+    return Align.LEFT if block.align is Align.JUSTIFY else block.align
 
 
 def _counting(block: Block) -> NumberFormat | None:

@@ -22,9 +22,9 @@ from workflows.lists.documents.blocks import chapter_blocks
 from workflows.lists.documents.headings import title_of
 from workflows.lists.formats.docx.grid import line_of
 from workflows.lists.formats.docx.marks import DEEPEST_CHAPTER, Printed, digest, of_live
-from workflows.lists.formats.docx.passages import Passage
+from workflows.lists.formats.docx.passages import MISSING_FIGURE, Passage
 from workflows.richtext.blocks import TEXT_KINDS, Block, BlockKind
-from workflows.richtext.walk import run_text
+from workflows.richtext.walk import all_blocks, run_text
 from workflows.thai import tidy
 
 
@@ -52,7 +52,7 @@ def revised(
     """
     base, theirs = said_in(before), said_in(present)
     since = {key: one for key, one in theirs.items() if base.get(key) != one}
-    yours = _with_unprinted(base, by_id(_as_edited(base, since, blocks_of_book(passages, before))))
+    yours = _with_unprinted(base, by_id(_as_edited(base, since, blocks_of_book(passages, before))), passages)
     typed = [one for key, one in since.items() if yours.get(key) != one]
     if overrides:
         return with_blocks(present, tuple(yours.values()), typed)
@@ -73,7 +73,7 @@ def revised(
 
 def blocks_of_book(passages: Sequence[Passage], before: Sequence[Block]) -> list[Block]:
     """Return passages as a chapter holds them, with the chapter's own live blocks."""
-    paragraphs = {tidy(run_text(one)) for one in before}
+    paragraphs = {tidy(one.caption or run_text(one)) for one in all_blocks(before)}
     live = {of_live(one.id): one for one in before if one.live}
     blocks = chapter_blocks(_with_text_rows(passages, before), top_level=DEEPEST_CHAPTER + 1, paragraphs=paragraphs)
     if any(one.kind is BlockKind.SECTION_BREAK for one in before):
@@ -104,8 +104,11 @@ def _is_unprinted(block: Block) -> bool:
     return block.live is not None or block.kind is BlockKind.SECTION_BREAK
 
 
-def _with_unprinted(base: Mapping[str, Block], yours: Mapping[str, Block]) -> dict[str, Block]:
-    kept = {key: one for key, one in base.items() if _is_unprinted(one)} | dict(yours)
+def _with_unprinted(
+    base: Mapping[str, Block], yours: Mapping[str, Block], passages: Sequence[Passage]
+) -> dict[str, Block]:
+    has_unread = any(MISSING_FIGURE in one.attached for one in passages)  # an unreadable image is not a deleted one
+    kept = {key: one for key, one in base.items() if _is_unprinted(one) or (has_unread and one.image)} | dict(yours)
     return {key: kept[key] for key in merged_order((), [key for key in base if key in kept], list(yours))}
 
 

@@ -16,7 +16,7 @@ from workflows.richtext.blocks import Block, BlockKind
 def chapter_blocks(passages: Sequence[Passage], *, top_level: int = 0, paragraphs: Collection[str] = ()) -> list[Block]:
     """Return blocks with provisional IDs. By default, the highest of the headings gets the top level.
 
-    `paragraphs` are texts that only look like captions. A live block is a placeholder whose ID is its bookmark.
+    `paragraphs` are the texts already in the plan. A live block is a placeholder whose ID is its bookmark.
     """
     top_level = top_level or min((one.level for one in passages if one.level), default=1)
     blocks: list[Block] = []

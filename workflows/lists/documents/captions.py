@@ -10,13 +10,13 @@ from typing import Final
 
 from workflows.lists.formats.docx.chart_data import FROM_CHART
 from workflows.lists.formats.docx.passages import CAPTION_STYLE, MISSING_FIGURE, flat_text
-from workflows.richtext.blocks import Align, Block, BlockKind
-from workflows.richtext.walk import images, run_text
+from workflows.richtext.blocks import Align, Block, BlockKind, Cell
+from workflows.richtext.walk import images, map_cells, run_text
 from workflows.thai import tidy
 
 CAPTION: Final = re.compile(
     r"(?:(?P<table>ตาราง(?:ภาคผนวก|ผนวก)?|table)|(?:รูป|แผน)?ภาพ(?:ประกอบ)?|รูป|แผนภูมิ|แผนที่|แผนผัง|กราฟ|figure|fig\.)"
-    r" ?(?:ที่)? ?(?:[ก-ฮ][-.]?)?\d{1,3}(?:[-–.]\d{1,3})*(?![\d,]|:\d)\.? ?[:–-]? ?",
+    r"(?:ที่ [ก-ฮ](?= )| ?(?:ที่)? ?(?:[ก-ฮ][-.]?)?\d{1,3}(?:[-–.]\d{1,3})*(?![\d,]|:\d))\.? ?[:–-]? ?",
     re.IGNORECASE,
 )
 _SOURCE: Final = re.compile(r"(?:(?:แหล่ง)?ที่มา(?:ของข้อมูล|ข้อมูล)?|แหล่งข้อมูล|source)(?: ?: ?| )(?=[^\s:])", re.IGNORECASE)
@@ -25,7 +25,7 @@ _LONGEST: Final = 300
 
 
 def with_captions(blocks: Iterable[Block], paragraphs: Collection[str] = ()) -> list[Block]:
-    """Return a chapter's blocks. `paragraphs` are texts that are known to be neither captions nor sources."""
+    """Return a chapter's blocks. The texts in `paragraphs` are already in the plan, and keep their roles."""
     return _Captions(blocks, paragraphs).attach()
 
 
@@ -40,6 +40,8 @@ class _Captions:
             if block.kind not in {BlockKind.TABLE, BlockKind.IMAGE}:
                 self._done.append(block)
                 continue
+            if block.table and images([block]):
+                block = replace(block, table=map_cells(block.table, self._in_cell))
             caption, source = self._above(block), self._source()
             caption = caption or self._below(block)
             source = source or self._source()
@@ -47,7 +49,7 @@ class _Captions:
             title = title[found.end() :] if (found := CAPTION.match(title)) else title
             if block == MISSING_FIGURE:
                 self._done += [*caption, *source]
-            elif not title or title.endswith("(ต่อ)"):  # it must not get a number of its own
+            elif not title or (title.endswith("(ต่อ)") and title not in self._paragraphs):  # it gets no number
                 self._done += [*caption, replace(block, source=_source_text(source))]
             else:
                 title += f" ({block.caption})" if block.caption not in title else ""
@@ -55,9 +57,12 @@ class _Captions:
             self._free_from = len(self._done)
         return self._done
 
+    def _in_cell(self, cell: Cell) -> Cell:
+        return replace(cell, blocks=tuple(replace(one, id="") for one in with_captions(cell.blocks, self._paragraphs)))
+
     def _text(self, block: Block) -> str:
-        is_free = block.kind is BlockKind.PARAGRAPH and tidy(run_text(block)) not in self._paragraphs
-        return tidy(flat_text(block.runs)) if is_free else ""
+        is_free = block.id == CAPTION_STYLE or tidy(run_text(block)) not in self._paragraphs
+        return tidy(flat_text(block.runs)) if is_free and block.kind is BlockKind.PARAGRAPH else ""
 
     def _is_caption(self, line: Block, of: Block, *, is_above: bool) -> bool:
         text = self._text(line)

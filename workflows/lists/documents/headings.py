@@ -62,9 +62,12 @@ def with_headings(passages: Sequence[Seen]) -> list[Seen]:
     def stands_out(one: Seen) -> bool:
         return _is_bold(one.passage) or one.size > usual > 0 or (one.is_centred and bool(_number_of(_line(one)).word))
 
+    has_chapters = any(_number_of(_line(one)).word for one in passages)
+
     def is_short(one: Seen) -> bool:
         said = _number_of(_line(one))
-        return len(_line(one)) <= _LONGEST_PLAIN and (bool(said.word) or len(said.number) > 1)
+        is_section = len(said.number) > 1 and (has_chapters or one.passage.shape is not Shape.ITEM)
+        return len(_line(one)) <= _LONGEST_PLAIN and (bool(said.word) or is_section)
 
     for test in (stands_out, is_short):
         found = list(_numbered(passages, test))

@@ -78,7 +78,7 @@ class Body:
     def read(self) -> Iterator[Seen]:
         """Yield everything in the document."""
         if self.is_book:
-            collapse_live_ranges(self._body)
+            collapse_live_ranges(self._body, self._styles)
         yield from self._section_after(self._body)
         yield from self._flow(self._body, self._new_runs())
 
@@ -209,7 +209,8 @@ def _cell(said: Element, within: Sequence[Seen], odd: list[tuple[Odd, str]]) -> 
                 odd.append((Odd.TABLE_AS_TEXT, ""))
                 blocks += [(line, "") for line in as_paragraphs(block)]
             elif block.kind in CELL_KINDS and block != MISSING_FIGURE:
-                blocks.append((replace(block, id="") if block.id else block, label))
+                is_below_image = blocks and blocks[-1][0].image
+                blocks.append((replace(block, id="") if block.id and not is_below_image else block, label))
     return WordCell(
         text="\n".join(" ".join(line.split()) for line in lines if line.strip()),
         blocks=counted(blocks),

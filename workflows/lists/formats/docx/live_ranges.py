@@ -4,31 +4,39 @@ from __future__ import annotations
 
 from workflows.lists.formats.docx.elements import Element
 from workflows.lists.formats.docx.marks import is_live, mark_in
+from workflows.lists.formats.docx.styles import Styles
 
 
-def collapse_live_ranges(body: Element) -> None:
-    """Replace the content of each live block's bookmark with a `live` element. Text typed around it stays."""
+def collapse_live_ranges(body: Element, styles: Styles) -> None:
+    """Move each live block's figure or table, caption and source into a `live` element. Added paragraphs stay."""
     parts: list[Element] = []
-    begun: dict[str, tuple[int, Element]] = {}
-    for part in body.parts:
-        parts.append(part)
+    done = 0
+    for name, (first, last) in _ranges(body).items():
+        live, roles = Element("live", {"val": mark_in(name)}), {""}
+        parts += [*body.parts[done:first], live]
+        for part in body.parts[max(first, done) : last + 1]:
+            role = _role(part, styles)
+            (parts if role in roles else live.parts).append(part)
+            roles.add(role)
+        done = max(done, last + 1)
+    body.parts = [*parts, *body.parts[done:]]
+
+
+def _ranges(body: Element) -> dict[str, tuple[int, int]]:
+    """LibreOffice may save a bookmark as two of the same name, one at each end."""
+    names: dict[str, str] = {}
+    ranges: dict[str, tuple[int, int]] = {}
+    for index, part in enumerate(body.parts):
         for mark in (part, *part.within(("bookmarkStart", "bookmarkEnd"))):
             if mark.name == "bookmarkStart" and is_live(mark_in(mark.said("name"))):
-                begun[mark.said("id")] = len(parts) - 1, mark
-            elif mark.name == "bookmarkEnd" and mark.said("id") in begun:
-                first, start = begun.pop(mark.said("id"))
-                printed = parts[first:]
-                live = Element("live", {"val": mark_in(start.said("name"))})
-                live.parts = printed
-                parts[first:] = [_outside(printed[0], start), live, _outside(part, mark)]
-                begun = {key: (len(parts) - 1, other) for key, (_index, other) in begun.items()}
-    body.parts = parts
+                names[mark.said("id")] = mark.said("name")
+            if name := names.get(mark.said("id")):
+                ranges[name] = ranges.get(name, (index,))[0], index
+    return ranges
 
 
-def _outside(paragraph: Element, mark: Element) -> Element:
-    rest = Element("p", {})
-    if paragraph.name == "p" and mark in paragraph.parts:
-        at = paragraph.parts.index(mark)
-        runs = paragraph.parts[:at] if mark.name == "bookmarkStart" else paragraph.parts[at:]
-        rest.parts = [one for one in runs if one.words()]
-    return rest
+def _role(part: Element, styles: Styles) -> str:
+    if part.name == "tbl":
+        return "table"
+    style = styles[part["pPr"]["pStyle"].said()].name
+    return "figure" if any(part.within(("drawing", "pict"))) else style if style in {"caption", "source"} else ""
