@@ -120,7 +120,9 @@ def test_an_edition_is_returned_without_waiting(story: Story) -> None:
 def test_two_who_ask_get_one_book_which_goes_with_the_content_of_its_draft(
     story: Story, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(manuscripts, "printed_book", lambda *_given: {form: form.encode() for form in BookFormat})
+    monkeypatch.setattr(
+        manuscripts, "printed_book", lambda *_given, **_named: {form: form.encode() for form in BookFormat}
+    )
     story.open_cycle(LAMPANG)
     story.to_draft(LAMPANG)
     project = doing(story)(commands.add, Project(name="ฝาย"))

@@ -49,7 +49,7 @@ def blocks_of(chance, images):
 
     for years in (3, 5, 8):
         yield paragraph(text(4), kind=BlockKind.HEADING)
-        yield from (paragraph(text(100)) for _ in range(15))
+        yield from (paragraph(text(100)) for _ in range(17))
         yield Block(runs=(Run(text=text(20)), Run(footnote=text(10))))
         yield from (numbered(text(10), level=at % 3) for at in range(6))
         rows = [[text(4), *(f"{chance.randrange(10**8):,}" for _ in range(years))] for _ in range(25)]

@@ -194,7 +194,7 @@ def _measured(words: Wording, layout: Layout, items: Sequence[Item[Body]]) -> It
         if some:
             yield from (heading(worded(title, Subject(words))) for (title,) in layout[name][keys.TITLE])
             yield from _by_years(layout[name], subjects(words, some), its_years)
-    yield from _plain(_baseline_source(one.body) for one in items)
+    yield from (Paragraph([Run(text=text)], role="source") for one in items if (text := _baseline_source(one.body)))
 
 
 def _baseline_source(body: Body) -> str:

@@ -104,13 +104,11 @@ class Bindery(Press):
         with self._engine.reading() as read:
             file = read.session.get_one(PlanFile, lease.job_id)
             manuscript = book_manuscript(read.session, file, site=self._site, now=read.now)
-            content_sha256 = file.sha256  # of a draft, this does not cover the data of its live blocks
         files, style = manuscript.print_book(failed, lambda steps: self._renew(lease, made=steps), files=self._files)
         made = {form.suffix: body for form, body in files.items()}
-        hashed = {f"{name}_sha256": body for name, body in made.items()}
+        hashed = {f"{name}_sha256": body for name, body in (*made.items(), ("content", manuscript.file))}
         self._finish(
             lease, state=PrintState.READY, of_draft=not manuscript.imprint.code, version=style.version,
-            content_sha256=content_sha256,
             **made, **{name: hashlib.sha256(body).hexdigest() for name, body in hashed.items()},
         )  # fmt: skip
 

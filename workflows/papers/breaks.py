@@ -20,6 +20,7 @@ _WHOLE: Final = rf"{_PLACE}|{_PHRASE}|{_COUNTED}|พ\.ศ\.(?: \d{{4}}(?:–\d{{
 _WITH_PLACES: Final = re.compile(rf"({_WHOLE})|(?:(?!{_WHOLE}){_THAI})+")
 _PROVINCE: Final = re.compile("|".join(one.name_th for one in provinces().values()))
 _ENDLESS: Final = re.compile(r"[A-Za-z0-9_]{24}(?=[A-Za-z0-9_])|[.…]{12}(?=[.…])")  # such as a hash or a dotted line
+_ABBREVIATION: Final = 3  # letters, as in งปม.
 _FOLLOWS: Final = frozenset("ๆฯ")
 
 
@@ -30,7 +31,7 @@ def marked(text: str, *, places: bool = False) -> str:
 
 
 def _mark(found: re.Match[str]) -> str:
-    return f"{EDGE}{found[0]}{EDGE}" if found.lastindex else _in_words(found[0])
+    return f"{EDGE}{found[0]}{EDGE}" if found.lastindex or len(found[0]) <= _ABBREVIATION else _in_words(found[0])
 
 
 @lru_cache(maxsize=10_000)

@@ -1,7 +1,7 @@
 // A poster, a summary on one page, or the picture beside a link; sys.inputs.said has all texts (notices.py).
 #let said = json(bytes(sys.inputs.said))
 #let brand = rgb("#0f5c62")
-#set document(title: said.title.replace("\u{200b}", ""), date: none)
+#set document(title: said.title.replace("\u{200b}", ""))
 #set text(font: "Sarabun", lang: "th", size: 12pt, top-edge: 1em, bottom-edge: -0.3em)
 #set par(leading: 0.25em, spacing: 0.6em)
 

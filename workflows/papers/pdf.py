@@ -84,7 +84,8 @@ def as_pdf_book(
         "passages": [*map(_passage, book.passages)],
         "appendices": [Appendix(marked(one.title), [*map(_with_words, one.sheets)]) for one in book.appendices],
     }
-    if not (style.sets_books if book.is_plain else style.sets_rich_books):
+    is_plain = book.is_plain and not any(one.landscape for one in book.passages)
+    if not (style.sets_books if is_plain else style.sets_rich_books):
         if style.sets_books:
             warn(NotPrinted(Trouble.OLD_TEMPLATE, style.version))
         style = replace(style, source=shipped_source())

@@ -61,6 +61,8 @@ class Table:
         for row, column, cell in self.placed():
             if cell.value is not None:
                 numbers[column] = max(numbers[column], text_width(cell.text))
+            elif cell.align == "right" and cell.across == 1:  # such as a baseline with its year
+                numbers[column] = max(numbers[column], word_width(cell.text))
             elif row < len(self.head) and cell.across == 1:
                 headings.append((column, cell.text))
         if all(need <= has for need, has in zip(numbers, available, strict=True)):

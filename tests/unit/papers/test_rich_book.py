@@ -11,6 +11,7 @@ from decimal import Decimal
 
 import pytest
 from lxml import etree
+from PIL import Image
 
 from tests.support.rich_chapter import MAP, frozen_blocks, numbered, paragraph, rich_blocks
 from tests.support.word_chapter import map_png
@@ -21,6 +22,7 @@ from workflows.papers.chapters.blocks import passages_of, without_stranded_lines
 from workflows.papers.errors import Trouble
 from workflows.papers.forms import BookFormat, Format, laid_out, printed, printed_book, printed_letter
 from workflows.papers.letter_kinds import LetterKind
+from workflows.papers.notices import Notice, NoticeKind, printed_notice
 from workflows.papers.sheets import SMALL, Cell, Table
 from workflows.papers.style import Style, shipped_source
 from workflows.papers.versions import sample_facts
@@ -212,3 +214,24 @@ def test_a_template_that_prevents_pdf_a_still_prints() -> None:
     files = printed_book(file_with(), SEALED, Style(source=shipped_source() + "\n中"), warn=warnings.append)
 
     assert ([one.trouble for one in warnings], files[BookFormat.PDF][:4]) == ([Trouble.NOT_ARCHIVAL], b"%PDF")
+
+
+def test_forms_letters_and_notices_are_archival_whatever_their_characters() -> None:
+    files = (
+        printed(Format.PDF, file_with(issue={"name": "中\t😀"}), SEALED, Style()),
+        printed_letter("pdf", sample_facts(LetterKind.ANSWERS, SEALED.day), Style()),
+        printed_notice(Notice(NoticeKind.POSTER, "中", "ข", "ค", "https://example.org")),
+    )
+
+    assert [b"<pdfaid:part>2" in one for one in files] == [True] * 3
+
+
+@pytest.mark.parametrize(("kind", "mode"), [("jpeg", "RGB"), ("png", "P")])
+def test_only_the_pdf_reduces_an_image_to_print_resolution(kind: str, mode: str) -> None:
+    Image.new(mode, (800, 600)).save(image := io.BytesIO(), kind)
+    file = file_with(Block(id="i", kind=BlockKind.IMAGE, image=replace(MAP, width=10)))
+
+    files = printed_book(file, SEALED, Style(), images={MAP.sha256: image.getvalue()})
+
+    assert re.search(rb"/Width 167\b", files[BookFormat.PDF])
+    assert image.getvalue() in files[BookFormat.DOCX]

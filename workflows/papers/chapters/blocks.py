@@ -11,7 +11,7 @@ from workflows.lists.formats.docx.marks import of_live
 from workflows.papers.chapters.tables import laid_out_table
 from workflows.papers.chapters.text import is_blank, paragraphs_of, picture_of, source_of
 from workflows.papers.paragraphs import CAPTION_LABELS, Paragraph
-from workflows.papers.passages import Passage
+from workflows.papers.passages import LISTED, Passage
 from workflows.papers.sheets import ROOM, Table
 from workflows.papers.style import Style
 from workflows.richtext.blocks import TEXT_KINDS, Align, Block, BlockKind, Run
@@ -60,7 +60,9 @@ def without_stranded_lines(passages: Iterable[Passage]) -> list[Passage]:
             are_few = len(before) <= _FEW and all(map(_is_short, before))
             for at in reversed(range(page_start, len(made))):
                 above = made[at]
-                if not (are_few or (isinstance(above, Paragraph) and (above.level or above.stays))):
+                if not (isinstance(above, Paragraph) and (are_few or above.level or above.stays)):
+                    break
+                if one.landscape == "chosen" and not 0 < above.level <= LISTED:  # the author placed this break
                     break
                 made[at] = replace(above, landscape="automatic")
             page_start = len(made) + 1

@@ -90,7 +90,7 @@ def _needs(minimums: Sequence[float], cells: Iterable[tuple[Placed, float]]) -> 
 def _parts(cell: _Measured, room: float, scale: float, *, wide: bool) -> Iterator[Paragraph]:
     for block, one in zip(cell.place.cell.blocks, cell.paragraphs, strict=True):
         if block.image:
-            yield picture_of(block, room, wide=wide)
+            yield replace(picture_of(block, room, wide=wide), stays=False)
             if block.caption:
                 yield Paragraph([Run(text=block.caption)], role="caption")
             yield from source_of(block)

@@ -19,7 +19,7 @@ _FIRST_LINE: Final = 28.35  # a centimetre, in points
 _LABEL_GAP: Final = 4
 _DEEPEST_INDENT: Final = 280
 _TALLEST: Final = {True: 350, False: 580}  # by landscape; this leaves space for a heading, a caption and a source
-_POINTS_PER_PIXEL: Final = 0.75
+_POINTS_PER_PIXEL: Final = 0.62  # gives the labels of a chart about the size of table text
 _VIEW_BOX: Final = re.compile(r'viewBox="0 0 ([\d.]+) ([\d.]+)"')
 
 

@@ -31,7 +31,7 @@ class WordText:
     """Writes the paragraphs of one document in reading order. `pictures` are keyed by hash or by SVG source."""
 
     def __init__(self, style: Style, pictures: Mapping[str, bytes]) -> None:
-        self._digits = "ThaiArabic" if style.digits is Digits.THAI else "ARABIC"
+        self._digits = "THAIARABIC" if style.digits is Digits.THAI else "ARABIC"
         self._pictures, self._drawings, self._lists = pictures, count(1), WordLists()
         self._footnotes: list[str] = []
         self._picture_ids: dict[str, str] = {}
