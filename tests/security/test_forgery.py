@@ -59,6 +59,7 @@ NOT_IN_THE_WALLS: Final = {
     "imports.confirm_undo",
     "opinions.list_show",
     "public.answer",
+    "public.image",
     "public.report_file",
     "paper_records.record",
     "projects.show",

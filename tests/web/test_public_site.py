@@ -109,7 +109,7 @@ def test_the_sealed_draft_has_a_button_at_each_paragraph_and_nothing_of_the_work
     buttons = read(hearing, f"{ROUND}/draft?topic={chapter}", "//div[@class='say']//a/@href")
     assert buttons == [f"{ROUND}/say?about={chapter}{more}" for more in ("", "&passage=1", "&passage=2")]
     assert read(hearing, f"{ROUND}/draft?topic=projects", "//h2") == [f"โครงการ {WEIR}", f"โครงการ {ROAD}"]
-    assert read(hearing, f"{ROUND}/draft?q=ฝาย ๑๒", "//p[@id]") == ["จังหวัดมีฝาย 12 แห่ง"]
+    assert read(hearing, f"{ROUND}/draft?q=ฝาย ๑๒", "//*[@class='rich']/p") == ["จังหวัดมีฝาย 12 แห่ง"]
     assert get(hearing, f"{ROUND}/draft?about={later}").status_code == 404
     assert WEIR not in get(hearing, f"{YEAR}/projects").text
 

@@ -23,6 +23,7 @@ _TOOL: Final = "These cover tools that check the source code and are not shipped
 SHIPPED: Final[Mapping[str, str]] = {
     **dict.fromkeys(("MIT", "MIT-0", "BSD-2-Clause", "BSD-3-Clause", "ISC", "0BSD", "PSF-2.0", "Zlib"), _PERMISSIVE),
     "Apache-2.0": "This is Saanphaen's own licence",
+    "MIT-CMU": _PERMISSIVE,
     "ZPL-2.1": _PERMISSIVE,
     "OFL-1.1": "The fonts may be bundled with software, but not sold on their own",
     "CC-BY-4.0": "This covers data such as province outlines, whose source is credited next to them",
