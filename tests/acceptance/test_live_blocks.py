@@ -115,7 +115,7 @@ def test_results_cannot_be_forged_or_taken_from_another_province(plan):
 
 def test_every_view_draws_and_keeps_small_counts_hidden(plan):
     for area, number in {"TH-52": 902, "5201": 2, "5202": 300, "5203": 600, "TH-50": 950}.items():
-        measure = plan.data({"2023": number}, area=area)
+        measure = plan.data({"2023": number}, area=area, released=area == "TH-50")
     plan.write(*(live(query, view, measure=measure) for query, views in DATA_QUERIES.items() for view in views))
     blocks = {one.id: one for one in plan.blocks()}
     assert plan.findings() == []

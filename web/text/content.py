@@ -67,6 +67,10 @@ _DOUBTS: Final[Mapping[Doubt, LazyString]] = {
     ),
     Doubt.NO_POINT: _l("%(field)s: “%(new)s” is not imported. Write latitude and longitude, such as 18.29, 99.49."),
     Doubt.DIVIDED: _l("%(field)s: the plan has “%(old)s” in several parts, so “%(new)s” is not imported."),
+    Doubt.NO_PROJECT: _l(
+        "“%(new)s” does not identify one project. Check the name, or copy a row of that project's activities."
+    ),
+    Doubt.OTHER_SHEET: _l("%(field)s: this row says “%(new)s”, but the activity sheet gives “%(old)s”. Correct one."),
     Doubt.CONFLICT: _l("%(field)s: the file says “%(new)s”, but the plan was changed to “%(old)s” since the export."),
     Doubt.EDITED: _l(
         "%(field)s: %(other)s has changed it to “%(old)s” in the plan. That stays; the list says “%(new)s”."
@@ -246,6 +250,8 @@ def unknown_words(field: str, kind: ListKind, lines: int) -> str:
 
 def cell_title(field: str, kind: ListKind) -> str:
     """Return what a column of a list is called."""
+    if kind == ListKind.ACTIVITIES and field in ("name", "project"):
+        return str(KINDS[Kind.ACTIVITY if field == "name" else Kind.PROJECT])
     own = _OF_INDICATORS.get(field) if kind == ListKind.INDICATORS else None
     return str(own or field_title(field))
 

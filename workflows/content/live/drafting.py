@@ -16,7 +16,7 @@ from workflows.content.live.resolving import measure_of
 from workflows.content.live.series import main_series, offered
 from workflows.content.live.task_answers import waiting_answers
 from workflows.content.tree import Content, Frame, Item
-from workflows.content.working_copy import WorkingCopy, new_uid, uid_of, writing
+from workflows.content.working_copy import WorkingCopy, uid_of, writing
 from workflows.data.models import Measure
 from workflows.richtext.blocks import Block, BlockKind
 
@@ -78,7 +78,7 @@ def _blocks(measure_id: int, dataset: Dataset, unit: str) -> Iterator[tuple[str,
         del views["trend"]
     for query, view in views.items():
         live = live_of(query, view, measure=measure_id, series=main.series_id)
-        yield "comparison" if query == "nearby" else "profile", Block(id=new_uid(), kind=BlockKind.LIVE, live=live)
+        yield "comparison" if query == "nearby" else "profile", Block(kind=BlockKind.LIVE, live=live)
 
 
 def _append(copy: WorkingCopy, blocks: Mapping[str, Sequence[Block]]) -> dict[str, str]:
@@ -86,7 +86,9 @@ def _append(copy: WorkingCopy, blocks: Mapping[str, Sequence[Block]]) -> dict[st
     for holds in filter(blocks.get, blocks):
         number = rows_for("chapters.csv", copy.frame, level=copy.frame.level, holds=holds)[0]["number"]
         chapter = _chapter(copy, copy.content(), number)
-        copy.change(chapter.uid, replace(chapter.body, blocks=(*chapter.body.blocks, *blocks[holds])))
+        key = uid_of(chapter.uid, *(one.id for one in chapter.body.blocks))
+        added = (replace(one, id=one.id or uid_of(key, index)) for index, one in enumerate(blocks[holds]))
+        copy.change(chapter.uid, replace(chapter.body, blocks=(*chapter.body.blocks, *added)))
         changed[chapter.uid] = chapter.body.name
     return changed
 
