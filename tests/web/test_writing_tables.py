@@ -6,7 +6,7 @@ import pytest
 from lxml import html
 from sqlalchemy import func, select
 
-from tests.support.drafting import LAMPANG
+from tests.support.drafting import LAMPANG, bring_to_draft
 from tests.support.product import Product
 from tests.support.rich_chapter import paragraph, rich_blocks
 from tests.support.writing import DESK, WRITERS, added, content_of, form_in, typed
@@ -84,7 +84,10 @@ def test_undo_restores_one_cell_and_asks_only_if_that_cell_changed_again(chapter
     assert chapter.stored == chapter.began
 
 
-def test_the_log_stores_changed_rows_and_still_restores_every_version(drafting: Product, monkeypatch):
+def test_the_log_stores_changed_rows_and_still_restores_every_version(database_url, tmp_path, monkeypatch, request):
+    drafting = Product(database_url, tmp_path / "data")
+    request.addfinalizer(drafting.close)
+    bring_to_draft(drafting)
     monkeypatch.setattr("workflows.content.text_log._PAGE", 2)
     table = table_of([[f"({row}:{column})" for column in range(10)] for row in range(200)])
     chapter = Chapter(drafting, (paragraph("above", "p"), Block(id="t", kind=BlockKind.TABLE, table=table)))
