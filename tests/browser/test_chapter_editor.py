@@ -106,6 +106,8 @@ def test_a_table_is_built_and_keeps_its_ids(editor: Editor) -> None:
 
 def test_lists_links_footnotes_and_swot(editor: Editor) -> None:
     editor.open()
+    editor.page.select_option(".editor-formats select", "0")
+    editor.type("บทนำ\n")
     editor.page.select_option(".editor-formats select", "1")
     editor.type("แนวทาง\nเศรษฐกิจ")
     editor.use("numbering", number_format="thai_digits", start="3")
@@ -120,7 +122,7 @@ def test_lists_links_footnotes_and_swot(editor: Editor) -> None:
     editor.press("Enter", "Alt+F10", "ArrowDown", "ArrowDown", "Enter")
     editor.type("ทำเลดี")
     editor.use("landscape")
-    blocks = editor.saved()
+    blocks = editor.saved()[1:]
     assert list_labels(blocks)[:7] == ["", "๓.", "๓.๑", "(ก)", "(ข)", "๔.", ""]
     assert (blocks[0].kind, blocks[0].level, blocks[7].landscape, blocks[9].kind) == (
         "heading",
@@ -133,6 +135,7 @@ def test_lists_links_footnotes_and_swot(editor: Editor) -> None:
     assert blocks[8].table.rows[0].cells[0].blocks[1] == numbered("ทำเลดี")
     editor.page.click(".editor-footnote")
     expect(editor.page.locator("#editor-note")).to_have_value("โดยประมาณ")
+    look(editor.page, "editor-dialog")
     editor.press("Escape")
     editor.go_to("ทำเลดี")
     editor.press("Escape", "Tab")
@@ -187,6 +190,22 @@ def test_a_colleagues_changes_keep_the_cursor_and_undo(editor: Editor, phone: Pa
     expect(colleague.cell(0, 1)).to_have_text("a7")
 
 
+def test_undo_never_shifts_a_colleagues_row(editor: Editor, other_desk: Page) -> None:
+    editor.open([GRID])
+    editor.go_to("a1")
+    editor.use("columnLeft")
+    editor.saved()
+    colleague = replace(editor, page=other_desk)
+    colleague.open()
+    colleague.go_to("b2")
+    colleague.press("Tab", "Tab", "a")
+    colleague.saved()
+    editor.type("x")
+    editor.saved()
+    editor.press("Control+z", "Control+z")
+    assert cell_texts(editor.saved()[0]) == [["", "a1", "b1"], ["", "a2", "b2"], ["", "a", ""]]
+
+
 def test_a_comment_leads_back_to_its_cell(editor: Editor, phone: Page) -> None:
     added(editor.product, Section(name="บทนำ", blocks=(budget_table(),)))
     editor.open(rich_blocks(None))
@@ -194,6 +213,9 @@ def test_a_comment_leads_back_to_its_cell(editor: Editor, phone: Page) -> None:
     small = replace(editor, page=phone)
     small.open()
     for one in (small, editor):
+        merged = one.cell(0, 1)
+        merged.click(position={"x": 20, "y": merged.bounding_box()["height"] - 5})
+        expect(one.page.locator("[data-tool=split]")).to_be_enabled()
         one.go_to("850,000")
         look(one.page, "editor-table")
     editor.page.click("[data-to-comment]")

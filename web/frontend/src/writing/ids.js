@@ -1,4 +1,5 @@
 // Gives every block, row and column a unique id. The server merges and compares by these ids.
+import { isHistoryTransaction } from "prosemirror-history";
 import { Plugin } from "prosemirror-state";
 import { TableMap } from "prosemirror-tables";
 import { newId, nodes } from "./schema.js";
@@ -24,7 +25,11 @@ function completeTable(tr, table, at) {
   table.forEach((row, offset, index) => index < lastHeader && !row.attrs.header && tr.setNodeAttribute(at + 1 + offset, "header", true));
 }
 
+const isRagged = (node) => node.type === nodes.table && (TableMap.get(node).problems || TableMap.get(node).width !== node.attrs.columns.length);
+
 export const uniqueIds = new Plugin({
+  // Undoing a new column after a colleague added a row would shift that row's values into other columns.
+  filterTransaction: (tr) => !isHistoryTransaction(tr) || !tr.doc.children.some(isRagged),
   appendTransaction(changes, before, { doc, tr, storedMarks }) {
     if (!changes.some((one) => one.docChanged)) return null;
     const unchanged = new Set(before.doc.children);
