@@ -210,3 +210,15 @@ def test_a_chapter_with_a_map_and_a_table_is_previewed_imported_once_and_undone(
     assert texts_of(drafting, uid) == ["พิมพ์เอง"]
     run("content", "import", str(file), "--plan", PLAN)
     assert content_of(drafting).items[uid].body == imported
+
+
+def test_a_full_image_quota_keeps_the_text(drafting: Product, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("workflows.content.images.MAX_UPLOADED_BYTES", 10)
+    uid, planner = added(drafting, chapter("การบริหารจัดการน้ำ")), drafting.browser(PLANNER)
+
+    address = upload(planner, file=thai_chapter()).location
+    assert "แผนนี้อัปโหลดรูปภาพครบขีดจำกัดแล้ว" in planner.get(address).text
+    take(planner, address)
+
+    assert {one.kind for one in content_of(drafting).items[uid].body.blocks} & {"image", "table"} == {"table"}
+    assert any("แผนที่ลุ่มน้ำของจังหวัด" in text for text in texts_of(drafting, uid))

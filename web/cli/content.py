@@ -290,7 +290,7 @@ def _import_text(content: bytes, file: Path, plan: str, *, dry_run: bool) -> Tex
             return preview_text(unit, plan, text, chapters.Choices())
         stored = begin_import(unit, ImportKind.TEXT, str(writable(unit, plan).id), file, Parsed())
         if text.images:
-            store_images(unit, file_store(read_settings()), plan, text)
+            text = store_images(unit, file_store(read_settings()), plan, text)
         proposal = apply_text(unit, stored, plan, text, chapters.Choices())
         if proposal.changes:
             unit.session.add(stored)

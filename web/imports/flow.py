@@ -90,8 +90,7 @@ def store_file(importer: Importer, file: tuple[str, IO[bytes]] | None) -> int:
     parsed = replace(_checked(importer, parsed), sha256=hashlib.sha256(content).hexdigest())
 
     def store(uow: UnitOfWork) -> int:
-        importer.store_files(uow)
-        return add_import(uow, importer.kind, importer.scope, name, parsed).id
+        return add_import(uow, importer.kind, importer.scope, name, importer.store_files(uow, parsed)).id
 
     return transact(store)
 

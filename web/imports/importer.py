@@ -87,8 +87,9 @@ class Importer(ABC):
     def result(self, read: Reading, stored: StoredImport, /) -> Page:
         """Return the page that shows what an import has done."""
 
-    def store_files(self, _uow: UnitOfWork, /) -> None:  # noqa: B027 (optional)
-        """Store the files that `read` has found inside the upload, in the transaction that stores the preview."""
+    def store_files(self, _uow: UnitOfWork, parsed: Parsed, /) -> Parsed:
+        """Store the files that `read` has found inside the upload, and return the preview to store with them."""
+        return parsed
 
     def lock(self, _uow: UnitOfWork, /) -> None:  # noqa: B027 (optional)
         """Lock the target, unless the command that `apply` returns does so."""

@@ -21,11 +21,13 @@ from workflows.content.imports.reading import no_list, read_as, read_list
 from workflows.content.imports.taking import take, take_text
 from workflows.content.imports.workbook import is_ours
 from workflows.content.tree import Frame
+from workflows.files.errors import ImageRefused
 from workflows.files.store import FileStore
 from workflows.imports.codec import build, dump, parse
 from workflows.imports.models import StoredImport
 from workflows.imports.reading import TableReader
 from workflows.imports.store import Parsed, mark_applied
+from workflows.lists.documents.refused_images import without_images
 from workflows.lists.errors import FileUnreadable
 from workflows.lists.findings import Place
 from workflows.lists.formats.docx.passages import Note, Odd, Passage, Piece, Shape, Text
@@ -123,10 +125,15 @@ def _passage(stored: dict[str, Any]) -> Passage:
     return Passage(**stored | built)
 
 
-def store_images(uow: UnitOfWork, store: FileStore, plan_key: str, text: Text) -> None:
-    """Store the images of a document that has just been read, so that the plan's chapters may hold them."""
-    for image in text.images.values():
-        add_image(uow, store, plan_key, image)
+def store_images(uow: UnitOfWork, store: FileStore, plan_key: str, text: Text) -> Text:
+    """Store the images of a document that has just been read, and return it without those past the plan's limit."""
+    refused = set()
+    for sha256, image in text.images.items():
+        try:
+            add_image(uow, store, plan_key, image)
+        except ImageRefused:
+            refused.add(sha256)
+    return without_images(text, refused) if refused else text
 
 
 def apply_text(

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 
 from flask import request, url_for
 from flask_babel import lazy_gettext as _l
@@ -59,8 +60,9 @@ class TextImporter(PlanImporter):
         return Parsed(dump_text(self._uploaded))
 
     @override
-    def store_files(self, uow: UnitOfWork, /) -> None:
-        store_images(uow, composition().files, self.plan_key, self._uploaded)
+    def store_files(self, uow: UnitOfWork, parsed: Parsed, /) -> Parsed:
+        text = store_images(uow, composition().files, self.plan_key, self._uploaded)
+        return parsed if text is self._uploaded else replace(parsed, content=dump_text(text))
 
     @override
     def refusal(self, error: FileUnreadable, name: str, /) -> list[str]:

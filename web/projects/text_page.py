@@ -15,11 +15,10 @@ from web.text.documents import notices_of
 from workflows.content.imports.chapters import Chapter, TextProposal
 from workflows.content.imports.lines import State
 from workflows.content.imports.paragraphs import Rewritten, text_of
-from workflows.lists.documents.captions import CAPTION
 from workflows.lists.formats.docx.passages import Passage
 from workflows.richtext.blocks import Block, BlockKind
 from workflows.richtext.numbering import list_labels
-from workflows.richtext.walk import images, run_text
+from workflows.richtext.walk import images
 from workflows.thai import shortened
 
 CHAPTER_STATES: Final[Mapping[State, LazyString]] = {
@@ -74,6 +73,8 @@ def chapter_words(told: Mapping[str, Any]) -> Iterator[str]:
         yield _("Tables: %(count)s", count=told["tables"])
     if told.get("images"):
         yield _("Images: %(count)s", count=told["images"])
+    if told.get("renumbered"):
+        yield _("Captions, and mentions of them in the text, get the plan's numbers.")
     if told.get("references"):
         yield _(
             "Tables and figures get new numbers. Check where the text mentions %(numbers)s.",
@@ -108,7 +109,8 @@ def _summary(block: Block) -> str:
 
 def _chapter(one: Chapter) -> dict[str, Any]:
     replaced = {block.id for block in one.text.replaced}
-    mentions = (found for block in one.text.added for found in CAPTION.finditer(run_text(block)))
+    mentions = one.mentions() if one.text.added else {}
+    added = "\n".join(map(text_of, one.text.added))
     return {
         "at": one.at,
         "heading": one.heading,
@@ -122,7 +124,8 @@ def _chapter(one: Chapter) -> dict[str, Any]:
         "spared": [_summary(block) for block in one.text.typed if block.id not in replaced],
         "tables": sum(bool(passage.cells) for passage in one.passages),
         "images": len(images(one.text.added)),
-        "references": list(dict.fromkeys(found[0].strip(" .:–-") for found in mentions if "ที่" in found[0])),
+        "references": [words for words, label in mentions.items() if label not in one.captions and words in added],
+        "renumbered": any(label in one.captions for label in mentions.values()),
         "is_too_long": one.is_too_long,
         "is_of_others": one.item is None,
     }

@@ -72,12 +72,14 @@ _NOTES: Final[Mapping[Odd, LazyString]] = {
     Odd.FORMULA: _l("An equation was imported as a line of text; check it: %(text)s"),
     Odd.HIDDEN_TEXT: _l("Hidden text was left out: %(text)s"),
     Odd.IMAGE_FORMAT: _l("An image in a format such as EMF or WMF was left out. Insert it as PNG or JPEG."),
+    Odd.IMAGE_QUOTA: _l("An image was left out, because the plan has reached its upload limit. Add it later."),
     Odd.LARGE_IMAGE: _l(
         "An image was left out. The limits are %(megabytes)s MB and %(megapixels)s megapixels for an image, and "
         "%(images)s images and %(total)s MB for a document."
     ),
     Odd.LEVEL_SKIPPED: _l("This heading is two or more levels below the one before."),
     Odd.LINK: _l("A link that is not a web or email address was imported as plain text: %(text)s"),
+    Odd.PAGE_HEADER: _l("Page headers and footers were left out: %(text)s"),
     Odd.PAGE_MARK: _l("Typed page numbers and catchwords were left out, starting with “%(text)s”."),
     Odd.PERSONAL_DATA: _l("A telephone or ID number appears here, and plans are published: %(text)s"),
     Odd.PICTURE: _l("A picture, chart or shape was left out."),
@@ -111,5 +113,7 @@ def notices_of(text: Text) -> list[str]:
     for note in (one for one in text.notes if one.code is not Odd.PRINTED):
         near = text.passages[min(note.block, len(text.passages)) - 1]
         words = shortened(near.lines[0] if near.lines else near.text, _LONGEST_PLACE)
-        found.append(note_words(note) if note.code is Odd.CONTENTS else f"“{words}”: {note_words(note)}")
+        found.append(
+            note_words(note) if note.code in {Odd.CONTENTS, Odd.PAGE_HEADER} else f"“{words}”: {note_words(note)}"
+        )
     return found

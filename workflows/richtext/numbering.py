@@ -11,6 +11,7 @@ from typing import Final, Literal, NamedTuple
 from workflows.richtext.blocks import LIST_KINDS, Block, BlockKind, NumberFormat
 from workflows.richtext.walk import all_blocks, has_content
 
+CAPTION_LABELS: Final = {"table": "ตารางที่", "figure": "ภาพที่"}
 BULLETS: Final = "•–"
 _PLACEHOLDER: Final = re.compile("%([1-9])")
 _THAI_DIGITS: Final = str.maketrans(string.digits, "๐๑๒๓๔๕๖๗๘๙")

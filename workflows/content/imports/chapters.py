@@ -5,7 +5,7 @@ from __future__ import annotations
 import hashlib
 import re
 from collections import Counter, defaultdict
-from collections.abc import Callable, Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cache, partial
 from itertools import count, takewhile
@@ -15,6 +15,7 @@ from engine import fold
 from workflows.content.chapters import chapters_for, numbered
 from workflows.content.codec import checked, clean
 from workflows.content.errors import ContentRefused
+from workflows.content.imports.caption_numbers import caption_numbers
 from workflows.content.imports.lines import State
 from workflows.content.imports.paragraphs import Rewritten, blocks_of, rewritten
 from workflows.content.imports.returned_book import blocks_of_book, printed, revised
@@ -23,9 +24,11 @@ from workflows.content.ownership.office_shares import Share
 from workflows.content.tree import Content, Item, by_parent, walk
 from workflows.content.working_copy import uid_of
 from workflows.lists.documents.headings import title_of
+from workflows.lists.documents.mentions import Label, mentions_in
 from workflows.lists.formats.docx.marks import DEEPEST_CHAPTER, Printed, digest, printed_as
 from workflows.lists.formats.docx.passages import LOSSES, NOTHING, Passage, Piece, Text
 from workflows.richtext.blocks import Block, BlockKind
+from workflows.richtext.numbering import Caption
 from workflows.richtext.walk import has_content
 
 _DEEPEST_NEW: Final = 2
@@ -62,6 +65,12 @@ class Chapter:
     text: Rewritten = field(default_factory=lambda: Rewritten(()))
     old_name: str | None = None  # of one that was renamed in the plan book
     is_too_long: bool = False
+    captions: Mapping[Label, Caption] = field(default_factory=dict)  # by their labels in the document
+
+    def mentions(self) -> dict[str, Label]:
+        """Return the labels of tables and figures in its text and captions, by the words that were typed."""
+        texts = (text for one in self.passages for text in (one.text, *one.lines))
+        return {text[one.start : one.end]: one.label for text in texts for one in mentions_in(text)}
 
 
 @dataclass(frozen=True, slots=True)
@@ -106,10 +115,15 @@ def propose_text(
     into = own.get(choices.into or "") if homes else None
     places = _Places(content, text, _within(content, [into.uid]) if into else own, is_office=share is not None)
     chapters = list(_chapters(text, places, into))
-    for one in chapters:
-        if one.item is not None:
-            _write(one, one.item, choices, as_printed)
-    _arrange(content, chapters)
+    placed = [(one, one.item) for one in chapters if one.item is not None]
+    for one, item in placed:
+        _write(one, item, choices, as_printed)
+    sections = _arrange(content, chapters)
+    if not text.is_book and (mentioning := [(one, item) for one, item in placed if one.mentions()]):
+        captions = caption_numbers(sections, {item.uid: one.passages for one, item in mentioning})
+        for one, item in mentioning:  # the numbers are known only now that every chapter has its place
+            one.captions = captions[item.uid]
+            _write(one, item, choices, as_printed)
     opening = [] if into else list(takewhile(lambda one: not places.heads(one), text.passages))
     if not into and any(map(has_content, text.leading)):
         opening.insert(0, replace(NOTHING, attached=text.leading))
@@ -238,14 +252,15 @@ def _text(
     """Only in a book does a heading without text empty its chapter."""
     if before is not None:
         return revised(before, present, chapter.passages, overrides=overrides)
-    new = blocks_of_book(chapter.passages, present) if chapter.mark else blocks_of(chapter.passages)
+    new = blocks_of_book(chapter.passages, present) if chapter.mark else blocks_of(chapter.passages, chapter.captions)
     return rewritten(present, new, overrides=overrides) if new else Rewritten(present)
 
 
-def _arrange(content: Content, chapters: Sequence[Chapter]) -> None:
+def _arrange(content: Content, chapters: Sequence[Chapter]) -> list[Item[Section]]:
     """A new chapter stands before the next of the document that the plan has, else last; its parts bring it along.
 
     Within a chapter, last is before the parts at its end that are still empty, so the document's numbers stay.
+    Returns all chapters of the plan as they would be.
     """
     parts, meant = by_parent(content.every(Section)), {one.item.uid for one in chapters if one.item}
     following: dict[str | None, str] = {}
@@ -268,6 +283,8 @@ def _arrange(content: Content, chapters: Sequence[Chapter]) -> None:
     numbers = {one.uid: number for number, one in numbered(Content(content.frame, walk(parts, None)))}
     for one in chapters:
         one.number = numbers.get(one.item.uid, "") if one.item else ""
+    written = {one.item.uid: one.item for one in chapters if one.item}
+    return [written.get(one.uid, one) for one in walk(parts, None)]
 
 
 def _key(heading: str) -> str:

@@ -4,17 +4,20 @@ from __future__ import annotations
 
 import hashlib
 from collections import Counter, defaultdict, deque
-from collections.abc import Hashable, Iterable, Sequence
+from collections.abc import Hashable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
+from functools import partial
 
 import orjson
 
 from workflows.content.codec import encoded, plain, read
 from workflows.content.merging import by_id, merged_order
 from workflows.lists.documents.blocks import chapter_blocks
+from workflows.lists.documents.mentions import Label, renumbered
 from workflows.lists.formats.docx.passages import Passage
 from workflows.richtext.blocks import TEXT_KINDS, Block, BlockKind, Run
-from workflows.richtext.walk import cell_text, full_text, has_content, images, run_text
+from workflows.richtext.numbering import Caption
+from workflows.richtext.walk import cell_text, full_text, has_content, images, map_blocks, run_text
 from workflows.thai import canonical
 
 
@@ -28,9 +31,10 @@ class Rewritten:
     typed: Sequence[Block] = ()  # by people, and not in the document; among `replaced` only where that was asked for
 
 
-def blocks_of(passages: Sequence[Passage]) -> list[Block]:
-    """Return passages as a chapter holds them."""
-    return with_ids(one for one in chapter_blocks(passages) if one.kind is not BlockKind.LIVE)
+def blocks_of(passages: Sequence[Passage], captions: Mapping[Label, Caption] | None = None) -> list[Block]:
+    """Return passages as a chapter holds them. Mentions of the labels in `captions` get the plan's numbers."""
+    blocks = (one for one in chapter_blocks(passages) if one.kind is not BlockKind.LIVE)
+    return with_ids(map_blocks(one, partial(renumbered, captions=captions)) if captions else one for one in blocks)
 
 
 def with_ids(blocks: Iterable[Block]) -> list[Block]:

@@ -25,7 +25,10 @@ _LONGEST: Final = 300
 
 
 def with_captions(blocks: Iterable[Block], paragraphs: Collection[str] = ()) -> list[Block]:
-    """Return a chapter's blocks. The texts in `paragraphs` are already in the plan, and keep their roles."""
+    """Return a chapter's blocks. The texts in `paragraphs` are already in the plan, and keep their roles.
+
+    The provisional ID of a block with a caption is its typed label, such as "ตารางที่ 2.1".
+    """
     return _Captions(blocks, paragraphs).attach()
 
 
@@ -53,7 +56,8 @@ class _Captions:
                 self._done += [*caption, replace(block, source=_source_text(source))]
             else:
                 title += f" ({block.caption})" if block.caption not in title else ""
-                self._done.append(replace(block, caption=title, source=_source_text(source, caption)))
+                label = found[0] if found else ""
+                self._done.append(replace(block, id=label, caption=title, source=_source_text(source, caption)))
             self._free_from = len(self._done)
         return self._done
 

@@ -27,6 +27,7 @@ _UNNUMBERED: Final = re.compile(
     r"คำนำ|บทนำ|บทสรุป(?:สำหรับ)?ผู้บริหาร|บรรณานุกรม|เอกสารอ้างอิง|ภาคผนวก(?: (?:[ก-ฮ]|\d{1,2})\.?(?: .*)?)?"
 )
 _LETTER: Final = re.compile(r"(?:\(?[ก-ฮ]\) ?|[ก-ฮ]\. )")
+_JOINING: Final = ("และ", "หรือ", "เพื่อ", " ของ", " and", " of")
 _MOST_TITLE_LINES: Final = 4
 _LONGEST: Final = 150
 _LONGEST_PLAIN: Final = 80
@@ -129,7 +130,7 @@ def _with_titles(passages: Sequence[Seen], stands_out: Callable[[Seen], bool]) -
         for following in passages[index : index + _MOST_TITLE_LINES - 1] if one.passage.level else ():
             line, level = _line(following), following.passage.level
             is_other = _number_of(line).number or CAPTION.match(line) or level not in {0, one.passage.level}
-            if is_other or not 0 < len(line) <= _LONGEST:
+            if is_other or len(line) > _LONGEST or not any(map(str.isalnum, line)):
                 break
             if _NUMBER.fullmatch(_line(one)):
                 if not (level or stands_out(following) or following.is_centred):
@@ -144,10 +145,11 @@ def _with_titles(passages: Sequence[Seen], stands_out: Callable[[Seen], bool]) -
 
 
 def _goes_on(line: Seen, following: Seen) -> bool:
-    """A centred title goes on in the very next line if that looks the same and stands out."""
+    """A centred title goes on in the very next line if that looks the same; so does any that ends in "and" or "of"."""
     is_next = not (following.follows_gap or following.has_page_break or _UNNUMBERED.fullmatch(_line(following)))
     is_alike = line.is_centred and following.is_centred and line.size == following.size
-    return is_next and is_alike and bool(following.passage.level or _is_bold(following.passage))
+    is_open = _line(line).endswith(_JOINING) or _line(following).startswith("และ")
+    return is_next and (is_alike or is_open) and bool(following.passage.level or _is_bold(following.passage))
 
 
 def _by_size(passages: Sequence[Seen], usual: int) -> list[Seen]:

@@ -15,7 +15,7 @@ from workflows.lists.documents.page_marks import without_page_marks
 from workflows.lists.documents.personal_data import personal_data
 from workflows.lists.documents.totals import wrong_totals
 from workflows.lists.errors import FileUnreadable, Reason
-from workflows.lists.formats.docx.asides import asides_of, links_of
+from workflows.lists.formats.docx.asides import asides_of, links_of, page_headers
 from workflows.lists.formats.docx.body import Body, open_body
 from workflows.lists.formats.docx.drawings import Drawings
 from workflows.lists.formats.docx.passages import LOST_PICTURES, MOST_HEADINGS, Note, Odd, Seen, Shape, Text, too_long
@@ -55,6 +55,8 @@ def read_text(content: bytes) -> Text:
     if sum(one.passage.shape is Shape.HEADING for one in kept) > MOST_HEADINGS:
         raise too_long()
     notes = [*_left_out([*(one.odd for one in kept), last]), *_checked(kept, is_book=is_book)]
+    if not body.is_book and (headers := page_headers(package, main)):
+        notes.append(Note(code=Odd.PAGE_HEADER, block=1, text=shortened(tidy(headers), _LONGEST_QUOTE)))
     used = images([*leading, *(block for one in kept for block in (one.passage.form, *one.passage.attached))])
     files = {one.sha256: drawings.images[one.sha256] for one in used}
     return Text([one.passage for one in kept], sorted(notes, key=lambda one: one.block), leading, files)

@@ -1,9 +1,11 @@
-"""Reads what the text of a document refers to: link targets, footnotes, endnotes and comments."""
+"""Reads what the text of a document refers to: link targets, notes, comments and page headers."""
 
 from __future__ import annotations
 
 import posixpath
+import re
 from collections.abc import Iterator
+from typing import Final
 
 from workflows.lists.formats.docx.elements import tree_of
 from workflows.lists.formats.docx.passages import Odd, Piece, flat_text
@@ -11,6 +13,8 @@ from workflows.lists.formats.docx.runs import Aside, Gathered, Runs, joined
 from workflows.lists.formats.docx.styles import Styles
 from workflows.lists.formats.xlsx import related_parts
 from workflows.lists.formats.zip_archives import Package
+
+_PAGE_WORDS: Final = re.compile(r"หน้า(?:ที่)?|จาก|page|\b(?:of|[ivx]+|[ก-ฮ])\b", re.IGNORECASE)
 
 
 def links_of(package: Package, part: str) -> dict[str, str]:
@@ -36,3 +40,11 @@ def asides_of(package: Package, main: str, styles: Styles) -> Iterator[tuple[tup
             text += "".join(f" ({link})" for link in targets if link.rstrip("/") not in text)
             odd = gathered.odd + [(Odd.PICTURE, "")] * bool(gathered.drawings)
             yield (f"{name}Reference", one.said("id")), (text, odd)
+
+
+def page_headers(package: Package, main: str) -> str:
+    """Return the texts of the headers and footers that have more than a page number."""
+    related = related_parts(package, main, optional=True).values()
+    parts = sorted({name for kind, name in related if kind in {"header", "footer"}}, reverse=True)
+    texts = dict.fromkeys(one.words() for part in parts for one in tree_of(package, part).within(("p",)))
+    return " · ".join(text for text in texts if any(map(str.isalpha, _PAGE_WORDS.sub("", text))))

@@ -8,7 +8,7 @@ from dataclasses import replace
 from typing import Final
 
 from workflows.lists.formats.docx.drawings import Drawings
-from workflows.lists.formats.docx.elements import NONE, Element, tree_of
+from workflows.lists.formats.docx.elements import NONE, Element, cells_of, tree_of
 from workflows.lists.formats.docx.grid import Grid, WordCell, as_paragraphs
 from workflows.lists.formats.docx.list_items import Labelled, counted
 from workflows.lists.formats.docx.live_ranges import collapse_live_ranges
@@ -34,6 +34,7 @@ from workflows.richtext.blocks import CELL_KINDS, MAX_CELLS, MAX_COLUMNS, MAX_RO
 
 _BLOCKS: Final = ("p", "tbl", "sdt", "altChunk", "live", *GONE)
 _AFTER_TAB: Final = re.compile(r"\t *[^\s]{1,8}\s*$")
+_PUSHED: Final = re.compile(r"(?: *\t){4}|\s{30}")
 _TAIL: Final = 30
 _TEXT_WIDTH: Final = 9_000  # in twips, where the document names none
 _ALIGNMENTS: Final = {
@@ -139,6 +140,8 @@ class Body:
         align = _ALIGNMENTS.get((own["jc"] if self.is_book else said.get("jc", NONE)).said(), Align.LEFT)
         form = replace(form, align=align, id=CAPTION_STYLE if style.name == "caption" else "")
         pieces, label = joined(gathered.pieces), item.label if item else ""
+        typed = "".join(one.text for one in gathered.pieces)
+        indent = sum(own["ind"].number(side) or 0 for side in ("left", "firstLine"))
         drawings = [(self._drawings.read(one, self._width), first and not level) for one, first in gathered.drawings]
         yield from (_between(one.blocks, one.odd) for one, is_first in drawings if is_first)
         yield Seen(
@@ -147,7 +150,8 @@ class Body:
             is_centred=align is Align.CENTER,
             is_contents=style.is_contents or gathered.is_contents,
             is_listed=style.name == "list",
-            ends_in_tab=_AFTER_TAB.search("".join(one.text for one in gathered.pieces)[-_TAIL:]) is not None,
+            ends_in_tab=_AFTER_TAB.search(typed[-_TAIL:]) is not None,
+            is_pushed_right=indent > self._width / 3 or _PUSHED.match(typed.lstrip("\n")) is not None,
             has_page_break=gathered.has_page_break or own["pageBreakBefore"].is_on or bool(own["sectPr"]),
             odd=gathered.odd,
         )
@@ -158,7 +162,7 @@ class Body:
 
     def _table(self, table: Element, runs: Runs) -> Iterator[Seen]:
         every = list(table.within(("tr",)))
-        rows = [(row, list(row.within(("tc",)))) for row in every if not row["trPr"]["del"]]
+        rows = [(row, list(cells_of(row))) for row in every if not row["trPr"]["del"]]
         odd = [(Odd.TRACKED, "") for row in every if any(row["trPr"][name] for name in (*GONE, *COME))]
         if len(rows) == 1 and len(rows[0][1]) == 1 and not self.is_book:  # a frame around some text
             yield _between(odd=odd)

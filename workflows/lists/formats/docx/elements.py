@@ -17,11 +17,11 @@ _LONGEST_NUMBER: Final = 6
 _OFF: Final = frozenset({"0", "false", "off"})
 _WITH_TEXT: Final = frozenset({"t", "instrText", "v", "formatCode"})
 _LOOKS: Final = frozenset({
-    "lang", "cs", "color", "spacing", "shd", "tcW", "vAlign", "top", "bottom", "left", "right",
+    "lang", "color", "spacing", "shd", "tcW", "vAlign", "top", "bottom", "left", "right",
     "proofErr", "noProof", "lsdException",
 })  # fmt: skip
 """Most elements of a document are these, and nothing asks for them."""
-_SHARED: Final = frozenset({"rFonts", "ind"})
+_SHARED: Final = frozenset({"rFonts", "ind", "cs"})
 """These repeat throughout a document, so equal ones are kept once."""
 
 
@@ -76,6 +76,15 @@ class Element:
 
 
 NONE: Final = Element("", {})
+
+
+def cells_of(row: Element) -> Iterator[Element]:
+    """Yield the cells of a row. A cell that only shows the prompt of a content control is empty."""
+    for part in row.within(("tc", "sdt")):
+        for cell in [part] if part.name == "tc" else cells_of(part):
+            if part["sdtPr"]["showingPlcHdr"].is_on:
+                cell.parts = [cell["tcPr"]]
+            yield cell
 
 
 def tree_of(package: Package, part: str | None) -> Element:

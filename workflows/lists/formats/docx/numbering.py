@@ -82,7 +82,10 @@ class Numbering:
         depth = own["ilvl"].number() if own["ilvl"] else next(of_style, inherited["ilvl"].number() or 0)
         if depth is None or depth not in levels:
             return None
-        counts = self._counts[kind] = {at: n for at, n in self._counts.get(kind, {}).items() if at <= depth}
+        before = self._counts.get(kind, {}).items()
+        counts = self._counts[kind] = {
+            at: n for at, n in before if depth >= _restarting_levels(levels.get(at, NONE), at)
+        }
         for at in range(depth):
             counts.setdefault(at, _start(levels.get(at, NONE)))
         following = counts[depth] + 1 if depth in counts else _start(levels[depth])
@@ -120,6 +123,12 @@ class Numbering:
                     self._restarts[key, own.number("ilvl")] = start
             self._levels[key] = kind, {at: one for at, one in levels.items() if at in range(LEVELS)}
         return self._levels[key]
+
+
+def _restarting_levels(level: Element, depth: int) -> int:
+    """Return how many of the top levels restart a level. By default, all levels above it do."""
+    chosen = level["lvlRestart"].number()
+    return depth if chosen is None else min(chosen, depth)
 
 
 def _start(level: Element) -> int:

@@ -51,9 +51,11 @@ class Odd(StrEnum):
     FORMULA = "formula"  # kept as a line of text
     HIDDEN_TEXT = "hidden_text"
     IMAGE_FORMAT = "image_format"
+    IMAGE_QUOTA = "image_quota"  # the plan accepts no more images
     LARGE_IMAGE = "large_image"
     LEVEL_SKIPPED = "level_skipped"  # a heading two or more levels below the one before
     LINK = "link"  # to something other than a web page or an email address
+    PAGE_HEADER = "page_header"  # or footer
     PAGE_MARK = "page_mark"  # a typed page number or catchword
     PERSONAL_DATA = "personal_data"  # a telephone or ID number, which stays in the text
     PICTURE = "picture"  # also a chart or a shape
@@ -66,7 +68,7 @@ class Odd(StrEnum):
     TRACKED = "tracked"  # changes that nobody has accepted yet were read as accepted
 
 
-LOST_PICTURES: Final = frozenset({Odd.PICTURE, Odd.IMAGE_FORMAT, Odd.LARGE_IMAGE})
+LOST_PICTURES: Final = frozenset({Odd.PICTURE, Odd.IMAGE_FORMAT, Odd.IMAGE_QUOTA, Odd.LARGE_IMAGE})
 LOSSES: Final = LOST_PICTURES | {
     Odd.CHART, Odd.COMMENT, Odd.DIAGRAM, Odd.EMBEDDED, Odd.FOOTNOTE, Odd.FORMULA, Odd.HIDDEN_TEXT, Odd.LINK,
     Odd.STRUCK, Odd.SYMBOL,
@@ -176,6 +178,7 @@ class Seen:
     is_contents: bool = False
     is_listed: bool = False  # it has the style of the plan book's lists
     ends_in_tab: bool = False  # a tab stands before its last word, as before the number of a page
+    is_pushed_right: bool = False  # by tabs, blanks or a deep indent
     has_page_break: bool = False
     follows_gap: bool = False  # an empty paragraph or a figure is before it
     odd: Sequence[tuple[Odd, str]] = ()

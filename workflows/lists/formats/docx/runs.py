@@ -14,7 +14,7 @@ from workflows.lists.formats.docx.elements import NONE, Element
 from workflows.lists.formats.docx.marks import mark_in
 from workflows.lists.formats.docx.passages import Odd, Piece, too_long
 from workflows.lists.formats.docx.styles import Settings, Styles, settings
-from workflows.lists.formats.docx.symbols import UNKNOWN, equation, form_value, in_font, symbol
+from workflows.lists.formats.docx.symbols import UNKNOWN, equation, field_text, form_value, in_font, symbol
 from workflows.lists.formats.formatting import Font
 from workflows.richtext.validation import is_safe_link
 
@@ -74,6 +74,8 @@ class Runs:
             elif part.name in {"oMath", "oMathPara"}:
                 into.pieces.append(Piece(equation(part)))
                 into.odd.append((Odd.FORMULA, into.pieces[-1].text))
+            elif part.name == "fldSimple" and not part.parts:
+                self._add(_without_result(part.said("instr"), into), looks, into, link)
             elif part.name not in {*GONE, "pPr"} and not part["sdtPr"]["showingPlcHdr"].is_on:
                 into.is_contents |= part.name == "fldSimple" and _is_contents(part.said("instr"))
                 self.gather(part, looks, into, self._target(part) or link)
@@ -93,23 +95,24 @@ class Runs:
         if own := run["rPr"]:
             looks = looks | (self._styles[own["rStyle"].said()].run if own["rStyle"] else {}) | settings(own)
         for part in run.parts:
-            if part.name in {"fldChar", "instrText"}:
-                text = self._field(part)
+            if part.name in {"fldChar", "instrText"} or (part.name == "sym" and self._unsaid):
+                text = self._field(part, into)
             elif self._unsaid or self._form_field is not None or part.name == "rPr":
                 continue
             elif part.text:
-                text = in_font(part.text, looks.get("rFonts", NONE))
+                text = in_font(part.text, looks.get("rFonts", NONE), is_thai=_is(looks, "cs"))
             else:
                 into.has_page_break |= part.name == "lastRenderedPageBreak" or part.said("type") == "page"
                 text = _SIGNS.get(part.name) or self._other(part, looks, into)
-            if UNKNOWN in text:
-                into.odd.append((Odd.SYMBOL, ""))
-            if text := text.replace(UNKNOWN, ""):
-                self._add(text, looks, into, link or self._field_link[1])
+            self._add(text, looks, into, link or self._field_link[1])
             if part.name.endswith("noteReference") and part.said("customMarkFollows") in {"1", "true"}:
                 break
 
     def _add(self, text: str, looks: Settings, into: Gathered, link: str) -> None:
+        if UNKNOWN in text:
+            into.odd.append((Odd.SYMBOL, ""))
+        if not (text := text.replace(UNKNOWN, "")):
+            return
         into.runs.append((text, looks))
         into.is_contents |= self._contents is not None
         if code := _removed(looks):
@@ -124,17 +127,19 @@ class Runs:
         into.pieces.append(Piece(text, bold, italic, is_underlined, shift == "superscript", shift == "subscript", link))
         into.sizes[max(looks.get(name, NONE).number() or 0 for name in ("sz", "szCs"))] += len(text.strip())
 
-    def _field(self, part: Element) -> str:
-        """Follow the steps of a field; returns the value of a form field."""
+    def _field(self, part: Element, into: Gathered) -> str:
+        """Follow the steps of a field; returns the value of a form field, or of one that stores no result."""
         step, last = part.said("fldCharType"), len(self._fields) - 1
+        text = _without_result(self._fields[last], into) if step == "end" and self._unsaid == [last] else ""
         if step == "begin":
             self._fields.append("")
             self._unsaid.append(last + 1)
             if value := form_value(part["ffData"]):
                 self._form_field = last + 1
                 return value
-        elif self._fields and part.name == "instrText":
-            self._fields[last] = (self._fields[last] + part.text).lstrip()[:_LONGEST_INSTRUCTION]
+        elif self._fields and part.name != "fldChar":
+            more = symbol(part) if part.name == "sym" else part.text
+            self._fields[last] = (self._fields[last] + more).lstrip()[:_LONGEST_INSTRUCTION]
         elif self._fields:
             if self._unsaid[-1:] == [last]:
                 self._unsaid.pop()
@@ -147,7 +152,7 @@ class Runs:
                 self._contents = last
             elif link := _link_in(self._fields[last]):
                 self._field_link = last + 1, link
-        return ""
+        return text
 
     def _other(self, part: Element, looks: Settings, into: Gathered) -> str:
         """Collect what is no plain text; returns the sign that stands for it, if any."""
@@ -196,6 +201,13 @@ def font_of(looks: Settings) -> Font:
         is_superscript=looks.get("vertAlign", NONE).said() == "superscript",
         is_invisible=_is(looks, "vanish"),
     )
+
+
+def _without_result(instruction: str, into: Gathered) -> str:
+    text = field_text(instruction[:_LONGEST_INSTRUCTION])
+    if instruction.upper().split()[:1] == ["EQ"]:
+        into.odd.append((Odd.FORMULA, text))
+    return text
 
 
 def _removed(looks: Settings) -> Odd | None:

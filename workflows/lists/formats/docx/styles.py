@@ -12,6 +12,7 @@ from workflows.thai import canonical
 
 LEVELS: Final = 9
 _LONGEST_CHAIN: Final = 20
+_LATIN_FONTS: Final = ("ascii", "hAnsi", "asciiTheme")
 _HEADING: Final = re.compile(r"(?:heading|หัวเรื่อง|หัวข้อ) ?([1-9])")
 _CONTENTS: Final = re.compile(r"(?:toc|contents|สารบัญ) ?(?:\d|heading)|table ?of ?figures|หัวเรื่องสารบัญ")
 
@@ -59,9 +60,9 @@ class Styles:
 
 
 def settings(element: Element) -> Settings:
-    """Return what the properties of a paragraph or a run say."""
-    return {one.name: one for one in element.parts}
+    """Return what the properties of a paragraph or a run say. A font for Thai text alone leaves the Latin font."""
+    return {one.name: one for one in element.parts if one.name != "rFonts" or any(map(one.said, _LATIN_FONTS))}
 
 
 def _inherited(chain: Sequence[Element], name: str) -> Settings:
-    return {one.name: one for style in reversed(chain) for one in style[name].parts}
+    return {key: one for style in reversed(chain) for key, one in settings(style[name]).items()}

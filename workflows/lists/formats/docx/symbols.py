@@ -31,23 +31,42 @@ _FONTS: Final = {
     "wingdings 3": _table((0x21, "←→↑↓"), (0x70, "▲▼△▽◀▶")),
     "webdings": _table((0x33, "◀▶▲▼"), (0x61, "✓"), (0x63, "☐"), (0x72, "✗")),
 }  # fmt: skip
+_FONTS.update(dict.fromkeys(("symbolmt", "symbol mt"), _FONTS["symbol"]))
+_FONTS.update({name: _table((0x33, "✓✔✕✖✗✘"), (0x6C, "●○■☐☐☐☐▲▼◆")) for name in ("monotype sorts", "zapfdingbats")})
+_FONTS.update({name: _table() for name in ("marlett", "mt extra", "ms outlook", "bookshelf symbol 7")})
+_SYMBOL_FIELD: Final = re.compile(r'(?:0x([0-9a-f]{1,4})|([0-9]{1,5}))(?:.*\\f *"([^"]*)")?', re.IGNORECASE)
 _OPERATORS: Final = {"den": "/", "sup": "^", "sub": "_", "lim": "_"}
 
 
-def in_font(text: str, fonts: Element) -> str:
+def in_font(text: str, fonts: Element, *, is_thai: bool = False) -> str:
     """Return text as its font shows it, with `UNKNOWN` for each symbol that has no counterpart."""
     signs = _FONTS.get((fonts.said("ascii") or fonts.said("hAnsi")).lower()) if fonts else None
     if signs is None:
         return _PRIVATE.sub(UNKNOWN, text)
-    return _ONE_BYTE.sub(lambda found: signs.get(ord(found[0]) % 256, UNKNOWN), text)
+    has_thai_font = is_thai and fonts.said("cs").lower() not in _FONTS  # which also shows the run's digits
+    return (_PRIVATE if has_thai_font else _ONE_BYTE).sub(lambda found: signs.get(ord(found[0]) % 256, UNKNOWN), text)
 
 
 def symbol(element: Element) -> str:
     """Return an inserted symbol or emoji, or `UNKNOWN`."""
     if not re.fullmatch("0*[0-9A-Fa-f]{2,5}", element.said("char")):
         return UNKNOWN
-    code = int(element.said("char"), 16)
-    if signs := _FONTS.get(element.said("font").lower()):
+    return _character(int(element.said("char"), 16), element.said("font"))
+
+
+def field_text(instruction: str) -> str:
+    """Return what Word shows for the fields that store no result: symbols, buttons and old-style equations."""
+    name, _blank, rest = " ".join(instruction.split()).partition(" ")
+    if name.upper() == "SYMBOL":
+        found = _SYMBOL_FIELD.match(rest)
+        return _character(int(found[1], 16) if found[1] else int(found[2]), found[3] or "") if found else UNKNOWN
+    if name.upper() == "EQ":
+        return re.sub(r"\\[fF] ?\(([^(),;]*)[,;]([^(),;]*)\)", r"(\1)/(\2)", rest)
+    return rest.partition(" ")[2] if name.upper() in {"MACROBUTTON", "GOTOBUTTON"} else ""
+
+
+def _character(code: int, font: str) -> str:
+    if signs := _FONTS.get(font.lower()):
         return signs.get(code % 256, UNKNOWN)
     return chr(code) if chr(code).isprintable() else UNKNOWN
 

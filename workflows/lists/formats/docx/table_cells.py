@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 from itertools import accumulate
 
 from workflows.lists.errors import too_large
-from workflows.lists.formats.docx.elements import NONE, Element
+from workflows.lists.formats.docx.elements import NONE, Element, cells_of
 from workflows.lists.formats.docx.grid import NARROWEST_COLUMN
 from workflows.lists.formats.docx.numbering import Numbering
 from workflows.lists.formats.docx.runs import GONE, Gathered, Runs, font_of
@@ -74,7 +74,7 @@ class Blocks:
     def _row(self, row: Element) -> list[TableCell]:
         cells: list[TableCell] = []
         end = row["trPr"]["gridBefore"].number() or 0
-        for cell in row.within(("tc",)):
+        for cell in cells_of(row):
             properties = cell["tcPr"]
             first, end = end, end + (properties["gridSpan"].number() or 1)
             if end > MOST_COLUMNS:
