@@ -14,6 +14,7 @@ from web.projects import (  # noqa: F401  # each adds its pages
     views,
 )
 from web.projects.blueprint import blueprint, sealed
+from web.projects.grid import views as grid_views  # noqa: F401
 from web.projects.offer_panels import install_panels
 
 __all__ = ["blueprint", "install_panels", "sealed"]

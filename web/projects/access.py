@@ -58,6 +58,8 @@ ROUTES: Final = under(
     Route("GET", "projects.list_export", _l("Projects and indicators as Excel"), WORKING_COPY_LINES),
     Route("GET", "projects.show", _l("The page of a project"), _lines(Answer.UNKNOWN, writes=False)),
     Route("POST", "projects.save", _l("Save a project"), _lines(Answer.CONFLICT)),
+    Route("POST", "projects.save_grid", _l("Save the table"), _lines(Answer.YES)),
+    Route("POST", "projects.change_many", _l("Change several projects"), _lines(Answer.CHECKED)),
     Route("GET", "projects.remove_form", _l("Remove this project"), _lines(Answer.UNKNOWN)),
     Route("POST", "projects.remove", _l("Remove this project"), _lines(Answer.UNKNOWN)),
     Route("POST", "projects.add", _l("Add a project or a set"), _lines(Answer.YES)),

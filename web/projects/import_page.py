@@ -135,9 +135,9 @@ class Review:
 
     def on_total(self) -> list[tuple[str, list[Place]]]:
         """Return by kind what can change the total, each with its rows."""
-        lines = [line for line in self.proposal.lines if line.kind is ListKind.PROJECTS]
+        lines = [line for line in self.proposal.lines if line.kind is not ListKind.INDICATORS]
         found: list[tuple[str | None, Place]] = [(cell.doubt, line.at) for line in lines for cell in _to_mend(line)]
-        gone = {line.at for line in self.proposal.lines if not _to_mend(line) or line.kind is not ListKind.PROJECTS}
+        gone = {line.at for line in self.proposal.lines if not _to_mend(line) or line.kind is ListKind.INDICATORS}
         found += [(one.code, one.at) for one in self.proposal.findings if lines and one.at and one.at not in gone]
         rows = {kind: sorted({at for its, at in found if its == kind}) for kind in ON_A_LISTS_TOTAL}
         return [(str(ON_A_LISTS_TOTAL[kind]), places) for kind, places in rows.items() if places]
@@ -164,6 +164,8 @@ class Review:
 
     def satang(self) -> int:
         """Return the money that the list names in its years, but for rows that ask for removal."""
+        if any(line.kind is ListKind.ACTIVITIES for line in self.proposal.lines):
+            return 0  # Edited activities outdate the sums on the project sheet, so only the plan's total is shown.
         return sum(cell.new for cell in self._of_years() if isinstance(cell.new, int))
 
     def totals_without_year(self) -> list[int]:
@@ -179,7 +181,7 @@ class Review:
 
     def meant(self, *, or_asked_about: bool = False) -> list[str] | None:
         """Return the objects that a list of projects is, or may be, about; None for a list of indicators alone."""
-        has_projects = any(line.kind is ListKind.PROJECTS for line in self.proposal.lines)
+        has_projects = any(line.kind is not ListKind.INDICATORS for line in self.proposal.lines)
         asked = (
             one.uid for line in self.proposal.lines if or_asked_about and line.same_as is None for one in line.namesakes
         )

@@ -11,14 +11,17 @@ from flask import abort, flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork, sought_words
+from engine import UnitOfWork
 from web.core.composition import Reading, directory, reading, transact
-from web.core.pagination import offset_page
+from web.core.pagination import int_cursor, offset_page
 from web.core.route_guards import signed_in
 from web.findings.shown import waiting_in
 from web.plans.workspace import Workspace, workspace
 from web.projects.beyond_office import alike_elsewhere, done_words
 from web.projects.blueprint import blueprint
+from web.projects.grid.bulk_form import BulkForm
+from web.projects.grid.cells import Grid, Refused
+from web.projects.grid.listing import Listing, grid_url
 from web.projects.offer_page import in_cluster
 from web.projects.space import project_space
 from web.task_forms import BoundForm
@@ -30,53 +33,52 @@ from workflows.content.history.changes_by_others import done_by_others
 from workflows.content.kinds import Project, ProjectSet
 from workflows.content.models import ContentObject
 from workflows.content.ownership.assigned_parts import assigned_parts
+from workflows.content.projects.batches import Saved
 from workflows.content.projects.budget_totals import unread_by_project
-from workflows.content.projects.summaries import Summary, summary_of
+from workflows.content.projects.summaries import Summary
 from workflows.content.tree import Content
 from workflows.content.values import Kind
 from workflows.content.working_copy import writable
 
 _SETS = ContentObject.kind == Kind.PROJECT_SET
-_NONE = "none"
 
 
 @blueprint.get("/projects")
 @signed_in
 def index(cycle: str, unit: str) -> str:
-    """List the projects, of one set or with some words where that is asked; the sums are of those that are listed."""
-    return _listed(cycle, unit)
+    """Show the projects that match the filters in a grid, with their totals."""
+    return grid_page(cycle, unit, Refused())
 
 
-def _listed(cycle: str, unit: str, assignment: BoundForm | None = None) -> str:
+def grid_page(cycle: str, unit: str, refused: Refused, assignment: BoundForm | None = None) -> str:
+    """Render the grid. Edited and ticked projects stay on the page even if a colleague's change has moved them."""
     with reading() as read:
         space, office = project_space(read, cycle, unit)
         sets = {one.uid: one for one in space.content.every(ProjectSet)}
-        words, chosen = sought_words(request.args.get("q", "")), request.args.get("set", "")
-        found = list(space.whole.of_projects(summary_of).values())
-        if office is not None or chosen or words:
-            found = [
-                one
-                for one in found
-                if (office is None or one.uid in office.reads.projects)
-                and chosen in ("", one.parent or _NONE)
-                and all(word in one.words for word in words)
-            ]
+        listing, chosen = Listing(space, office), request.args.get("set", "")
+        found = listing.found
         by_year, by_set = _sums(found, space.content.frame.years)
         unread = unread_by_project(space.whole)
         left_out = sum(unread[one.uid] for one in found) if unread else 0
         part, of_sets = offset_page("page", len(found)), offset_page("sets", len(by_set))
         shares = [(sets[uid].body.name if uid in sets else None, satang) for uid, satang in by_set.most_common()]
         done = done_by_others(read.session, space.document, space.whole, office.reads) if office else []
-        lines = part.slice(found)
+        lines, grid = part.slice(found), Grid(space.content, list(by_year), refused)
+        ticked, first, last = set(request.form.getlist("uid")), int_cursor("first"), int_cursor("last")
+        moved = sorted((grid.edited | ticked) - {one.uid for one in lines})
+        lines += [listing.summaries[uid] for uid in moved if uid in listing.summaries]
         marks = _marks(space.content, [one.uid for one in lines if one.uid in space.content.items])
         return render_template(
             "projects/index.html", space=space, sets=sets, chosen=chosen, part=part, satang=by_year.total(),
-            lines=lines, is_narrowed=bool(words or chosen), of_sets=of_sets, unread=left_out, unread_by=unread,
+            lines=lines, is_narrowed=listing.is_filtered, of_sets=of_sets, unread=left_out, unread_by=unread,
+            listing=listing, grid=grid, grid_url=grid_url, ticked=ticked, bulk_error=refused.bulk_error,
+            bulk=BulkForm(read.session, space.content, is_office=office is not None) if space.may_write else None,
+            saved=Saved(first, last) if first and last else None,
             marks=marks, office=office, alike=alike_elsewhere(space, office),
             in_cluster={} if office else in_cluster(read, space.document),
             done=[(one, told) for one in done if (told := done_words(one, space.whole))],
             giving=None if office or chosen not in sets else _giving(read, space, chosen, assignment),
-            by_year=[(year_words(year), by_year[year]) for year in sorted(by_year)],
+            by_year=[(year_words(year), by_year[year]) for year in grid.years],
             by_set=of_sets.slice(shares) if sets and not chosen else (),
         )  # fmt: skip
 
@@ -166,5 +168,5 @@ def assign_set(cycle: str, unit: str) -> tuple[str, int] | Response:
     """Give a set to an office, which then writes its projects."""
     uid = request.args.get("set", "")
     if (refused := give_part(cycle, unit, uid)) is not None:
-        return _listed(cycle, unit, refused), 422
+        return grid_page(cycle, unit, Refused(), refused), 422
     return redirect(url_for("projects.index", cycle=cycle, unit=unit, set=uid), code=303)

@@ -21,7 +21,7 @@ from web.task_forms import TaskForm
 from web.text.names import translated
 from workflows.approvals.commands import Attachment
 from workflows.content.codec import clean
-from workflows.content.imports.lines import ListKind
+from workflows.content.imports.lines import FILE_KINDS
 from workflows.errors import DomainError
 from workflows.files.errors import FileGone, FileRefused, StoreFull
 from workflows.files.store import OPAQUE, StoredFile
@@ -87,7 +87,7 @@ def command_from(read: Reading, form: CommandForm) -> RegisterPlan | None:
     values, files = form.bound.values, {}
     unit = text(values, "unit")
     asked = {one.key: one.questions for one in form.files if isinstance(one, ListField) and one.questions}
-    for kind in ListKind:
+    for kind in FILE_KINDS:
         if (attached := form.file(kind)) is not None:
             with composition().files.open(attached.stored.sha256) as opened:
                 files[kind] = ListFile(attached.name, opened.read(), asked[kind].answers)
@@ -149,5 +149,8 @@ def _file_fields() -> list[FileField]:
     return [
         FileField("scan", _("Scan of the approval letter"), after="letter"),
         FileField("book", _("Book of the approved plan"), required=False, hint=book_hint, photographs=False),
-        *(ListField(kind, list_label(kind), required=False, hint=list_hint, accept=_LIST_ENDINGS) for kind in ListKind),
+        *(
+            ListField(kind, list_label(kind), required=False, hint=list_hint, accept=_LIST_ENDINGS)
+            for kind in FILE_KINDS
+        ),
     ]

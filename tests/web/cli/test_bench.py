@@ -71,6 +71,7 @@ def test_the_list_names_every_measure() -> None:
         "lists",
         "opinions",
         "data-grid",
+        "project-grid",
         "content",
     }
 

@@ -38,6 +38,7 @@ MEASURES: Final = {
     "public": "public site: page size with 1,000 projects, 50 opinions per second for 10 minutes, and a spam flood",
     "lists": "reading workbooks of staff, projects and indicators: 1,000 and 10,000 rows",
     "opinions": "pages, bulk answers and concurrent submissions in a consultation round with 5,000 opinions",
+    "project-grid": "a plan with 500 projects: opening its grid, saving a column, and cutting every budget",
     "data-grid": "opening, saving and sending a task with a grid of 60 series and 25 months",
     "content": "saving, copying, sealing, comparing, checking and printing the content of a plan",
 }

@@ -34,6 +34,11 @@ class ListKind(StrEnum):
 
     PROJECTS = "projects"
     INDICATORS = "indicators"
+    ACTIVITIES = "activities"  # only in an exported workbook, where they belong to the projects
+
+
+FILE_KINDS: Final = (ListKind.PROJECTS, ListKind.INDICATORS)
+"""What a file can be read as."""
 
 
 class State(StrEnum):
@@ -64,6 +69,8 @@ class Doubt(StrEnum):
     EDITED = "edited"  # somebody has changed it in the plan since a list wrote it
     REMOVED = "removed"  # somebody has taken the project out of the plan
     NAMELESS = "nameless"
+    NO_PROJECT = "no_project"  # an activity names no project, or a name that several have
+    OTHER_SHEET = "other_sheet"  # the file changes the project's activities to another value
     NO_REMOVAL = "no_removal"  # it is no word that removes, or its line is of no object
     NOT_YOURS = "not_yours"  # it lies outside of what the office that sends the list may change
     OTHER_SET = "other_set"  # so does its set; the project is taken without it
@@ -73,9 +80,10 @@ OF_PEOPLE: Final = frozenset({Doubt.EDITED, Doubt.REMOVED})
 """These are taken where the sender chooses so."""
 NOT_TO_MEND: Final = OF_PEOPLE | {Doubt.OTHER_SET}
 """These are no fault of the list: their lines do not come back."""
-NOT_TAKEN: Final = NOT_TO_MEND | frozenset(
-    {Doubt.NO_POINT, Doubt.DIVIDED, Doubt.CONFLICT, Doubt.GONE, Doubt.NAMELESS, Doubt.NO_REMOVAL, Doubt.NOT_YOURS}
-)
+NOT_TAKEN: Final = NOT_TO_MEND | {
+    Doubt.NO_POINT, Doubt.DIVIDED, Doubt.CONFLICT, Doubt.GONE, Doubt.NAMELESS, Doubt.NO_REMOVAL, Doubt.NOT_YOURS,
+    Doubt.NO_PROJECT, Doubt.OTHER_SHEET,
+}  # fmt: skip
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

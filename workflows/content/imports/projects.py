@@ -26,6 +26,7 @@ from workflows.lists.projects.duplicates import asked_by_year
 from workflows.lists.projects.headings import BRIEF, POINT
 
 T = TypeVar("T")
+B = TypeVar("B", Project, Activity)
 _Traits = tuple[Item[Project], str | None, frozenset[tuple[int, object]], int]
 """A project with its area, its money and the bits of its name."""
 
@@ -156,7 +157,7 @@ class ProjectLines:
                 outcome.changed.add(text)
         for name in _LINKED:
             body = self._linked(line, name, body, outcome)
-        body = _with_point(line, self._placed(line, self._led(line, body, outcome), outcome), outcome)
+        body = _with_point(line, self.with_office_and_place(line, body, outcome), outcome)
         activities = self._content.parts(project.uid, Activity)
         body, activity = with_money(line, body, activities, outcome)
         outcome.items.append(replace(project, body=body, parent=parent))
@@ -165,6 +166,10 @@ class ProjectLines:
         elif activity.money:
             outcome.items.append(Item(uid=new_uid(), body=activity, parent=project.uid))
         return outcome
+
+    def with_office_and_place(self, line: Line, body: B, outcome: Outcome) -> B:
+        """Return a project or an activity with the offices and places that a line names."""
+        return self._placed(line, self._led(line, body, outcome), outcome)
 
     def _linked(self, line: Line, name: Kind, body: Project, outcome: Outcome) -> Project:
         had = [link for link in body.links if link.kind is name]
@@ -194,7 +199,7 @@ class ProjectLines:
             body if links == had else replace(body, links=(*others, *(one for one in links if one.uid not in served)))
         )
 
-    def _led(self, line: Line, body: Project, outcome: Outcome) -> Project:
+    def _led(self, line: Line, body: B, outcome: Outcome) -> B:
         had = [party for party in body.parties if party.part is Part.LEADS]
 
         def party(typed: str, known: Party | None) -> Party:
@@ -209,7 +214,7 @@ class ProjectLines:
             body if leads == had else replace(body, parties=(*leads, *(one for one in body.parties if one not in had)))
         )
 
-    def _placed(self, line: Line, body: Project, outcome: Outcome) -> Project:
+    def _placed(self, line: Line, body: B, outcome: Outcome) -> B:
         def place(typed: str, known: Place | None) -> Place:
             if known is not None and known.area:
                 return known

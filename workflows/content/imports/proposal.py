@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from itertools import islice
 from typing import Any, Final, Protocol
 
+from workflows.content.imports.activities import ActivityLines, activity_cells, other_lines, remainders
 from workflows.content.imports.edits import Edits, sparing
 from workflows.content.imports.fence import fenced
 from workflows.content.imports.indicators import IndicatorLines, indicator_cells
@@ -28,16 +29,20 @@ from workflows.content.imports.lines import (
 )
 from workflows.content.imports.projects import ProjectLines, place_name, project_cells
 from workflows.content.imports.stamps import caught_up, changed_since, is_as_stamped
-from workflows.content.kinds import Body, Project
+from workflows.content.kinds import Activity, Body, Project
 from workflows.content.matching import Surroundings
 from workflows.content.ownership.office_shares import Share
 from workflows.content.tree import Content, Item
 from workflows.content.values import Kind
 from workflows.lists.findings import Code, Finding, Place
 
-NAMES: Final = {ListKind.PROJECTS: "name", ListKind.INDICATORS: "measure"}
+NAMES: Final = {ListKind.PROJECTS: "name", ListKind.INDICATORS: "measure", ListKind.ACTIVITIES: "name"}
 """The cell by which a line is called."""
-_KINDS: Final = {ListKind.PROJECTS: Kind.PROJECT, ListKind.INDICATORS: Kind.INDICATOR}
+_KINDS: Final = {
+    ListKind.PROJECTS: Kind.PROJECT,
+    ListKind.INDICATORS: Kind.INDICATOR,
+    ListKind.ACTIVITIES: Kind.ACTIVITY,
+}
 _OF_THE_TOTAL: Final = (Code.SUM_MISMATCH, Code.NO_MONEY)
 _MOST_COMPARED: Final = 30
 """Objects of one name in one place."""
@@ -121,6 +126,72 @@ def propose(
     What `edits` knows that people have changed stays, and so does a conflict, but in lines that are `overriding`.
     """
     content = share.to_choose_from(content) if share else content
+    rest = partial(
+        _projects_and_indicators, around=around, without=without, share=share, edits=edits, overriding=overriding
+    )
+    if all(line.kind is not ListKind.ACTIVITIES for line in listed.lines):
+        return rest(content, listed)
+    # Activities come first, so that project rows are compared with the new sums. Those of new projects come last.
+    activities = partial(_activities, listed=listed, around=around, without=without, overriding=overriding)
+    first = activities(content, None)
+    main = rest(first.after, replace(listed, lines=list(other_lines(listed.lines))))
+    budgets = {one.uid: one for one in main.after.every(Activity) if one.parent not in content.items}
+    last = activities(_after(main.after, (), budgets), {line.at for line in first.lines})
+    left = list(remainders(budgets.values(), last.after))
+    items = {one.uid: one for step in (first, main, last) for one in step.items if one.uid not in budgets}
+    lines = {one.at: one for one in (*first.lines, *last.lines)}
+    lines |= {one.at: _against_activities(one, content) for one in main.lines}
+    return replace(
+        main, lines=[lines[one.at] for one in listed.lines if one.at in lines], items=[*items.values(), *left],
+        after=_after(last.after, left, ()), removed=[*first.removed, *main.removed, *last.removed],
+    )  # fmt: skip
+
+
+def _activities(
+    content: Content, done: Collection[Place] | None, *, listed: Listed, around: Surroundings,
+    without: Collection[Place], overriding: Collection[Place],
+) -> Proposal:  # fmt: skip
+    """Propose the activity rows of existing projects or, once some are `done`, all the others."""
+    owners, claimed = _owners(content, listed.lines), set[str]()
+    rows = ActivityLines(content, ProjectLines(content, around, listed.confirmed), listed.lines, [*owners.values()])
+    lines, items, removed = [], list[Item[Body]](), []
+    for given in (one for one in listed.lines if one.kind is ListKind.ACTIVITIES and one.at not in without):
+        if rows.is_of_new_project(given) if done is None else given.at in done:
+            continue
+        if given.uid and owners[given.uid] is given:
+            line, outcome = _by_uid(given, rows, content, overrides=given.at in overriding)
+        else:
+            line = replace(given, uid=None)
+            outcome = _by_name(line, rows, claimed, owners)
+        claimed.add(outcome.uid)
+        items += [one for one in outcome.items if one != content.items.get(one.uid)]
+        removed += [outcome.uid] if outcome.removes else []
+        lines.append(_proposed(line, outcome, (), is_new=outcome.uid not in content.items))
+    after = _after(content, items, removed)
+    return Proposal(lines=lines, findings=(), items=items, after=after, meant=(), lacking=(), removed=removed)
+
+
+def _against_activities(line: ProposedLine, before: Content) -> ProposedLine:
+    """Name the activity sheet as the cause where it, and not a colleague, has changed a conflicting cell."""
+    if line.kind is not ListKind.PROJECTS or line.state is not State.CONFLICT:
+        return line
+    project: Item[Any] = before.items[line.uid or ""]
+    old = project_cells(before, project)
+    own = [one for one in line.cells if one.doubt is Doubt.CONFLICT and one.old != old.get(one.field)]
+    cells = [replace(one, doubt=Doubt.OTHER_SHEET) if one in own else one for one in line.cells]
+    return replace(line, cells=cells, state=State.LEFT) if own else line
+
+
+def _after(content: Content, items: Iterable[Item[Body]], removed: Iterable[str]) -> Content:
+    going = {one.uid for uid in removed for one in content.within(uid)}
+    merged = {**content.items, **{one.uid: one for one in items}}
+    return Content(content.frame, (one for uid, one in merged.items() if uid not in going))
+
+
+def _projects_and_indicators(
+    content: Content, listed: Listed, *, around: Surroundings, without: Collection[Place], share: Share | None,
+    edits: Edits | None, overriding: Collection[Place],
+) -> Proposal:  # fmt: skip
     projects = ProjectLines(content, around, listed.confirmed)
     former: dict[ListKind, _Lines] = (
         {
@@ -178,8 +249,7 @@ def propose(
         proposed = _proposed(line, outcome, odd[line.at], is_new=outcome.uid not in content.items)
         lines.append(replace(proposed, namesakes=free, is_renamed=bool(renamed), same_as=same_as) if free else proposed)
     removed = [outcome.uid for line, outcome in laid if outcome.removes and line.at not in without]
-    going = {one.uid for uid in removed for one in content.within(uid)}
-    after = Content(content.frame, (one for uid, one in {**content.items, **items}.items() if uid not in going))
+    after = _after(content, items.values(), removed)
     lacking = [kind for kind in projects.lacking if any(line.text(kind) for line, _outcome in laid)]
     return Proposal(
         lines=lines, findings=listed.findings, items=list(items.values()), after=after, meant=meant, lacking=lacking,
@@ -259,7 +329,8 @@ def _by_uid(line: Line, lines: _Lines, content: Content, *, overrides: bool) -> 
         return line, Outcome("", doubts={NAMES[line.kind]: (Doubt.GONE, "")})
     kept = (one for one in known.body.typed if compared(one.text) == compared(line.written.get(one.field)))
     line = replace(line, cells={**line.cells, **{one.field: one.text for one in kept}})  # it is not read anew
-    present = project_cells(content, known) if line.kind is ListKind.PROJECTS else indicator_cells(known)
+    cells_of = project_cells if line.kind is ListKind.PROJECTS else activity_cells
+    present = indicator_cells(known) if line.kind is ListKind.INDICATORS else cells_of(content, known)
     if is_as_stamped(line.cells, line.stamp):
         return line, Outcome(known.uid, present)
     if line.text(REMOVE):

@@ -9,7 +9,7 @@ from dataclasses import replace
 from decimal import Decimal
 from itertools import takewhile
 
-from workflows.content.imports.lines import MONEY, TARGETS, TOTAL, VALUES, Line, Listed, ListKind, Value
+from workflows.content.imports.lines import FILE_KINDS, MONEY, TARGETS, TOTAL, VALUES, Line, Listed, ListKind, Value
 from workflows.content.imports.workbook import is_ours, read_workbook
 from workflows.content.tree import Frame
 from workflows.lists.columns import Said
@@ -41,11 +41,11 @@ def read_list(
     opened = open_file(file) if isinstance(file, bytes) else file
     if is_ours(opened):
         own = read_workbook(opened)
-        return _check_province(
-            opened, replace(own, lines=[one for one in own.lines if kind in (None, one.kind)]), frame
-        )
+        kinds = {kind, ListKind.ACTIVITIES} if kind is ListKind.PROJECTS else {kind}
+        lines = [one for one in own.lines if kind is None or one.kind in kinds]
+        return _check_province(opened, replace(own, lines=lines), frame)
     errors = []
-    for one in [kind] if kind else ListKind:
+    for one in [kind] if kind else FILE_KINDS:
         try:
             return read_as(opened, frame, one, choices or {}, (said or {}).get(one))
         except FileUnreadable as error:

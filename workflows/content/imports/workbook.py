@@ -1,16 +1,18 @@
-"""The workbook in which projects and indicators go out and come back: its sheets and columns, in both directions.
+"""The workbook in which projects, indicators and activities are exported and imported again.
 
 Each line carries its uid and a stamp of its cells, by which it is known on return who has changed it.
 """
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from decimal import Decimal
 from itertools import zip_longest
 from typing import Final
 
+from workflows.content.imports.activities import PROJECT, activity_cells
 from workflows.content.imports.indicators import indicator_cells
 from workflows.content.imports.lines import (
     MONEY,
@@ -25,8 +27,8 @@ from workflows.content.imports.lines import (
     Value,
 )
 from workflows.content.imports.projects import project_cells
-from workflows.content.imports.stamps import stamp_of
-from workflows.content.kinds import Body, Guideline, Indicator, Issue, Programme, Project, ProjectSet
+from workflows.content.imports.stamps import is_as_stamped, stamp_of
+from workflows.content.kinds import Activity, Body, Guideline, Indicator, Issue, Programme, Project, ProjectSet
 from workflows.content.matching import is_of_the_plan
 from workflows.content.tree import Content
 from workflows.lists.cells.preparation import prepare_exported
@@ -40,7 +42,7 @@ from workflows.thai import BUDDHIST_ERA, canonical
 
 _UID, _STAMP = "uid", "stamp"
 _OURS: Final = {REMOVE: "ลบออกจากแผน (พิมพ์ ลบ)", _UID: "รหัสในระบบ (ห้ามแก้ไข)", _STAMP: "รุ่นของแถว (ห้ามแก้ไข)"}
-_SHEETS: Final = {ListKind.PROJECTS: "โครงการ", ListKind.INDICATORS: "ตัวชี้วัด"}
+_SHEETS: Final = {ListKind.PROJECTS: "โครงการ", ListKind.INDICATORS: "ตัวชี้วัด", ListKind.ACTIVITIES: "กิจกรรม"}
 _CHOICES: Final = "รายการให้เลือก"
 _CHOSEN: Final[Mapping[str, type[Body]]] = {
     "set": ProjectSet,
@@ -61,6 +63,10 @@ _HEADINGS: Final[Mapping[ListKind, Mapping[str, str]]] = {
         "measure": "ชื่อตัวชี้วัด", "unit": "หน่วยนับ", "place": "พื้นที่", VALUES: "ค่าจริง พ.ศ.",
         TARGETS: "ค่าเป้าหมาย พ.ศ.", **_OURS,
     },
+    ListKind.ACTIVITIES: {
+        PROJECT: "โครงการ", "name": "ชื่อกิจกรรม", "unit": "หน่วยงานรับผิดชอบ", "place": "พื้นที่ดำเนินการ",
+        "source": "แหล่งงบประมาณ", "expense": "งบรายจ่าย", MONEY: "งบประมาณ (บาท) พ.ศ.", **_OURS,
+    },
 }  # fmt: skip
 _YEARLY: Final = (MONEY, VALUES, TARGETS)
 _MOST_DIGITS: Final = 15
@@ -79,10 +85,11 @@ class Table:
 
 
 def tables_of(content: Content, *, only: Collection[str] | None = None, offices: Sequence[str] = ()) -> list[Table]:
-    """Return the projects and the indicators of a plan, or `only` some, and the names to choose from."""
+    """Return the projects, indicators and activities of a plan, or `only` some, and the names to choose from."""
     uids = content.items if only is None else only
     projects = {one.uid: project_cells(content, one) for one in content.every(Project) if one.uid in uids}
     indicators = {one.uid: indicator_cells(one) for one in content.every(Indicator) if one.uid in uids}
+    activities = {one.uid: activity_cells(content, one) for one in content.every(Activity) if one.parent in projects}
     names = {
         name: [one.body.name for one in content.every(kind) if one.body.name and is_of_the_plan(content, one)]
         for name, kind in _CHOSEN.items()
@@ -97,6 +104,7 @@ def tables_of(content: Content, *, only: Collection[str] | None = None, offices:
         _table(ListKind.PROJECTS, projects, content, lists),
         _table(ListKind.INDICATORS, indicators, content, {}),
         Table(_CHOICES, headings, list(zip_longest(*names.values())), locked=range(len(names))),
+        _table(ListKind.ACTIVITIES, activities, content, lists),
     ]
 
 
@@ -118,11 +126,15 @@ def is_ours(opened: Opened) -> bool:
 
 
 def read_workbook(opened: Opened) -> Listed:
-    """Return the lines of a workbook of ours."""
+    """Return the lines of an exported workbook, without the activities that nobody has edited or copied."""
     kinds = [(sheet, _kind_of(sheet)) for sheet in opened.sheets if sheet.rows and sheet.name != _CHOICES]
     findings = [Finding(code=Code.HIDDEN_SHEET, sheet=name) for name in opened.hidden]
     findings += [Finding(code=Code.SHEET_UNUSED, sheet=sheet.name) for sheet, kind in kinds if kind is None]
-    return Listed([line for sheet, kind in kinds if kind for line in _lines(sheet, kind, findings)], findings)
+    lines = [line for sheet, kind in kinds if kind for line in _lines(sheet, kind, findings)]
+    uses = Counter(line.uid for line in lines if line.uid and line.kind is ListKind.ACTIVITIES)
+    return Listed(
+        [one for one in lines if uses[one.uid or ""] != 1 or not is_as_stamped(one.cells, one.stamp)], findings
+    )
 
 
 def _table(
@@ -159,7 +171,7 @@ def _written(value: Value) -> Value:
 
 def _kind_of(sheet: Sheet) -> ListKind | None:
     said = {canonical(shown(value)) for value in sheet.rows[0].values}
-    named = {ListKind.PROJECTS: "name", ListKind.INDICATORS: "measure"}
+    named = {ListKind.PROJECTS: "name", ListKind.INDICATORS: "measure", ListKind.ACTIVITIES: "name"}
     return next((kind for kind, name in named.items() if {_OURS[_UID], _HEADINGS[kind][name]} <= said), None)
 
 
@@ -193,7 +205,7 @@ def _lines(sheet: Sheet, kind: ListKind, findings: list[Finding]) -> Iterator[Li
             if name.partition(".")[0] not in (*_YEARLY, TOTAL):
                 cells[name] = shown(value).strip()
             else:
-                number = read_money(value) if kind is ListKind.PROJECTS else read_number(value)
+                number = read_number(value) if kind is ListKind.INDICATORS else read_money(value)
                 written[name] = shown(value)
                 cells[name] = number if number is not None or says_nothing(value) else shown(value)
         uid, stamp = (str(cells.pop(name, "")) for name in (_UID, _STAMP))

@@ -1,1 +1,1 @@
-"""Summaries, totals and search of a plan's projects."""
+"""Summaries, totals, search and bulk editing of a plan's projects."""

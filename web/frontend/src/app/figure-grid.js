@@ -1,6 +1,7 @@
 // The grid of a data request: Enter and the arrow keys move between cells, and copied cells are pasted as a block.
+import { inputAt, linesOf, moveByKey } from "./grid-cells.js";
 
-const CELL = ".figure-grid input";
+const CELL = "[data-figures] .figure-grid input";
 const FIRST_ANSWER = { page: 2, workbook: 5 }; // the column of the first period
 const NOT_ASKED = "·";
 
@@ -9,12 +10,7 @@ export function startFigureGrids() {
     if (event.key === "Enter" && event.target.matches?.("form:has([data-figures]) input:not([type=file])")) {
       event.preventDefault(); // it would press "Load the file"
     }
-    if (!event.target.matches?.(CELL) || event.isComposing || event.altKey || event.ctrlKey || event.metaKey) return;
-    const next = neighbour(event);
-    if (!next) return;
-    event.preventDefault();
-    next.focus();
-    next.select();
+    if (event.target.matches?.(CELL)) moveByKey(event);
   });
 
   document.addEventListener("paste", (event) => {
@@ -35,26 +31,6 @@ export function startFigureGrids() {
   });
 }
 
-function neighbour({ key, shiftKey, target }) {
-  const cell = target.closest("td");
-  const down = key === "Enter" ? (shiftKey ? -1 : 1) : { ArrowDown: 1, ArrowUp: -1 }[key];
-  if (down) {
-    const column = [...cell.closest("tbody").rows].map((row) => inputAt(row, cell.cellIndex)).filter(Boolean);
-    return column[column.indexOf(target) + down];
-  }
-  const right = key === "ArrowRight" && target.selectionEnd === target.value.length;
-  const left = key === "ArrowLeft" && target.selectionStart === 0;
-  if (shiftKey || !(right || left)) return null;
-  const row = [...cell.parentElement.querySelectorAll("input")];
-  return row[row.indexOf(target) + (right ? 1 : -1)];
-}
-
-// Excel quotes a cell that contains a line break.
-function linesOf(text) {
-  const flat = text.replace(/(^|[\t\n])"((?:[^"\t]|"")*)"(?=[\t\r\n]|$)/g, (_all, before, cell) => before + cell.replace(/\s+/g, " "));
-  return flat.split(/\r?\n/).map((line) => line.split("\t").map((cell) => cell.trim()));
-}
-
 // Returns pairs of input and text. Whole rows of the workbook go to the row with their code.
 function place(lines, cell) {
   const rows = [...cell.closest("tbody").rows];
@@ -65,8 +41,4 @@ function place(lines, cell) {
   }
   const withoutHeadings = lines.filter((texts) => !texts[FIRST_ANSWER.workbook]?.endsWith("]"));
   return withoutHeadings.flatMap((texts) => fill(byCode.get(texts[0]), FIRST_ANSWER.page, texts.slice(FIRST_ANSWER.workbook)));
-}
-
-function inputAt(row, column) {
-  return row?.cells[column]?.querySelector("input");
 }

@@ -1,0 +1,1 @@
+"""The project grid: its rows, edited cells and bulk changes."""

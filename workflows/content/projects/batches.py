@@ -1,0 +1,53 @@
+"""Writes changes to many projects as one step that can be undone."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import TYPE_CHECKING, NamedTuple
+
+from sqlalchemy import func, select
+
+from workflows.content.at_hand import content_of
+from workflows.content.kinds import Body
+from workflows.content.models import ContentChange
+from workflows.content.tree import Item
+from workflows.content.working_copy import WorkingCopy, writable_share
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+
+class Saved(NamedTuple):
+    """The first and last log entry of a step, as `history.undo` takes them."""
+
+    first: int
+    last: int
+
+
+class Batch:
+    """A plan that is locked until the transaction ends. An office sees only the projects that it may change."""
+
+    def __init__(self, uow: UnitOfWork, plan_key: str) -> None:
+        self._uow = uow
+        self._document, self.share = writable_share(uow, plan_key, holds=True)
+        whole = content_of(uow.session, self._document)
+        self.content = self.share.to_choose_from(whole) if self.share else whole
+
+    def write(self, items: Iterable[Item[Body]]) -> Saved | None:
+        """Add, change and move objects. Return None if nothing differs."""
+        copy, before = WorkingCopy(self._uow, self._document, share=self.share), self._last_entry()
+        for item in items:
+            old = self.content.items.get(item.uid)
+            if old is None:
+                copy.add(item)
+            elif item != old:
+                copy.change(item.uid, item.body)
+                if item.parent != old.parent:
+                    copy.move(item.uid, item.parent)
+        copy.save()
+        last = self._last_entry()
+        return Saved(before + 1, last) if last > before else None
+
+    def _last_entry(self) -> int:
+        newest = select(func.max(ContentChange.id)).where(ContentChange.document_id == self._document.id)
+        return self._uow.session.scalar(newest) or 0
