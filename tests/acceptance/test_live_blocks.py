@@ -27,6 +27,7 @@ from workflows.content.live.series import DATA_QUERIES
 from workflows.content.models import ContentChange
 from workflows.content.values import Kind, Link, Money, Party, Place, Stage
 from workflows.data.releases.commands import withdraw
+from workflows.opinions.public import find_sealed
 from workflows.plans.commands import begin_edition
 from workflows.plans.editions.documents import get_document
 from workflows.richtext.blocks import Block, Run
@@ -92,6 +93,32 @@ def test_unreleased_numbers_block_the_edition_and_never_enter_it(plan):
     assert (plan.findings(), b"4,321" in plan.file()) == ([], True)
     plan.do(lambda uow, _key: withdraw(uow, measure))
     assert plan.file() == unreleased
+
+
+def test_data_withdrawn_after_sealing_is_hidden_from_the_public(plan):
+    def public():
+        content = plan.do(lambda uow, key: find_sealed(uow.session, get_document(uow.session, key), 1))
+        return repr(blocks_of(content))
+
+    measure = plan.data({"2023": 4321})
+    plan.write(live(measure=measure), live(view="line", measure=measure))
+    plan.submit()
+    sealed = plan.file(1)
+    assert all(one in public() for one in ("4,321", "4321", NAME))
+    plan.do(lambda uow, _key: withdraw(uow, measure))
+    plan.data({"2023": 5000})
+    assert not any(one in public() for one in ("4,321", "4321", NAME))
+    assert plan.file(1) == sealed
+
+
+def test_a_repeated_row_of_an_import_does_not_name_a_table(plan):
+    plan.data({"2023": 100}, dimensions={"ประเภท": "โรงแรม", "แถวซ้ำ": "(แถวซ้ำ 2)"})
+    measure = plan.data({"2023": 200}, dimensions={"ประเภท": "โรงแรม"})
+    plan.write(live("groups", measure=measure), live(measure=measure))
+    assert [one.caption for one in plan.blocks()] == [
+        f"{NAME} จังหวัดลำปาง จำแนกตามประเภท พ.ศ. 2566",
+        f"{NAME} โรงแรม จังหวัดลำปาง พ.ศ. 2566",
+    ]
 
 
 def test_sealing_older_numbers_needs_a_reason_after_each_change(plan):

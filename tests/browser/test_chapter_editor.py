@@ -305,3 +305,28 @@ def test_paste_from_google_docs_and_libreoffice(editor: Editor) -> None:
         900,
         "ลุ่มน้ำ",
     )
+
+
+def test_typed_rows_become_a_table(editor: Editor) -> None:
+    runs = (Run(text="5,000", bold=True), Run(footnote="บาท"))
+    row = Block(id="b", runs=(Run(text="ฝาย |  | "), *runs))
+    editor.open([paragraph("ก่อน", "p"), paragraph("ชื่อ | 2571 | 2572", "a"), row, paragraph("x\ty\n\tz", "c")])
+    editor.go_to("2571")
+    editor.use("textToTable")
+    _before, table = editor.saved()
+    assert cell_texts(table) == [["ชื่อ", "2571", "2572"], ["ฝาย", "", "5,000"], ["x", "y", ""], ["", "z", ""]]
+    assert (table.table.header_rows, table.table.rows[1].cells[2].blocks[0].runs) == (1, runs)
+
+
+def test_typing_keeps_a_selected_block_and_an_empty_item_does_not_count(editor: Editor) -> None:
+    first = Block(id="s", kind=BlockKind.SECTION_BREAK, landscape=True)
+    editor.open([first, *(paragraph(text, text, kind=BlockKind.NUMBERED) for text in ("one", "two"))])
+    editor.page.click("#blocks > :first-child")
+    editor.type("ab")
+    editor.go_to("one")
+    editor.press("Enter")
+    assert editor.labels()[-3:] == ["1.", "2.", "2."]
+    editor.type("c")
+    assert editor.labels()[-3:] == ["1.", "2.", "3."]
+    kept, *texts = editor.saved()
+    assert (kept, [run_text(one) for one in texts]) == (first, ["ab", "one", "c", "two"])

@@ -117,3 +117,11 @@ def test_a_comment_stays_with_its_cell_or_figure(drafting):
     assert said(planner.get(address), "//*[@data-anchor]") == [CELL, "ภาพประกอบ “แผนที่จังหวัด”"]
     rewrite(drafting, uid, rich_blocks(None))
     assert said(planner.get(address), "//*[@data-anchor]") == [CELL, "ตาราง ภาพ หรือช่องนี้ถูกลบแล้ว"]
+
+
+def test_lines_with_tabs_are_read_as_a_table(drafting):
+    rewrite(drafting, illustrated(drafting)[0], [Block(id="p", runs=(Run(text="a\t<b>\n1\t2"),))])
+
+    page = browser_of(drafting).get(f"{newest_file(drafting)}/content?part=chapters")
+
+    assert values(page, "//*[@role='cell']/text()") == ["a ", "<b> ", "1 ", "2 "]

@@ -2,17 +2,26 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Final
 
+from flask_babel import LazyString
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 
 from web.core.richtext import block_name
 from workflows.content.diff.block_text import SHORT_HASH
 from workflows.content.diff.blocks import Axis, Difference, block_changes
+from workflows.content.live.building import View
 from workflows.richtext.blocks import TEXT_KINDS, Block
 from workflows.thai import shortened
 
+LIVE_VIEWS: Final[Mapping[str, LazyString]] = {
+    View.LINE: _l("Line chart"),
+    View.BARS: _l("Bar chart"),
+    View.MAP: _l("Map"),
+    View.TABLE: _l("Table"),
+}
 _LONGEST_NAME: Final = 40
 
 
@@ -38,6 +47,8 @@ def titled_differences(old: Sequence[Block], new: Sequence[Block]) -> Iterator[t
                 place = _("Paragraph %(number)s", number=change.position)
             title = place if one.aspect == "text" else f"{place} · {_aspect_name(one.aspect)}"
             before, after = (" ".join(image.sha256[:SHORT_HASH] for image in side) for side in one.images)
+            if one.aspect == "view":
+                before, after = (str(LIVE_VIEWS.get(view, view)) for view in (one.old, one.new))
             yield title, one._replace(old=before, new=after) if before != after else one
 
 
@@ -49,5 +60,6 @@ def _aspect_name(aspect: str) -> str:
     names = {
         "footnote": _("Footnotes"), "link": _("Link address"), "caption": _("Caption"), "image": _("Image file"),
         "alt": _("Alternative text"), "source": _("Source"), "span": _("Merged rows × columns"),
+        "view": _("Kind of chart or table"),
     }  # fmt: skip
     return str(names[aspect])

@@ -62,6 +62,7 @@ def reencode(data: bytes, *, edit: Callable[[Image], Image] | None = None) -> En
         ImageRefused: It is past a limit, which is checked before decoding, or is damaged or of another format.
     """
     from PIL import Image as Pillow
+    from PIL import UnidentifiedImageError
 
     if len(data) > MAX_BYTES:
         raise ImageRefused(reason="too_large")
@@ -72,7 +73,7 @@ def reencode(data: bytes, *, edit: Callable[[Image], Image] | None = None) -> En
             return _converted(image, data, edit)
     except (Pillow.DecompressionBombError, Pillow.DecompressionBombWarning) as error:
         raise ImageRefused(reason="too_many_pixels") from error
-    except Pillow.UnidentifiedImageError as error:
+    except UnidentifiedImageError as error:
         raise ImageRefused(reason="broken" if data.startswith((PNG_START, JPEG_START)) else "other_type") from error
     except _DAMAGED as error:
         raise ImageRefused(reason="broken") from error

@@ -16,6 +16,7 @@ from workflows.calendar import day_of
 from workflows.content.diff.block_text import block_lines
 from workflows.content.images import sealed_images
 from workflows.content.kinds import Body, Section
+from workflows.content.live.withdrawals import without_withdrawn
 from workflows.content.rows import from_file
 from workflows.content.sealing import sealed_bytes
 from workflows.content.tree import Content
@@ -299,11 +300,12 @@ def sealed_hash(session: Session, document: Document, number: int | None) -> str
 
 
 def find_sealed(session: Session, document: Document, number: int | None) -> Content | None:
-    """Return the content of an edition if it is sealed; it is read once for many callers."""
+    """Return the content of an edition if it is sealed, without withdrawn data; it is read once for many callers."""
     file = next(iter(_sealed_files(session, document, number, FileRole.CONTENT)), None)
     if file is None:
         return None
-    return _contents.get_or_load(file.sha256, lambda: (file.size, from_file(sealed_bytes(session, file.sha256))))[1]
+    content = _contents.get_or_load(file.sha256, lambda: (file.size, from_file(sealed_bytes(session, file.sha256))))[1]
+    return without_withdrawn(session, file, content)
 
 
 def passages_of(body: Body) -> list[str]:

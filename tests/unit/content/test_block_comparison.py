@@ -7,6 +7,7 @@ from dataclasses import replace
 import pytest
 
 from tests.support.rich_chapter import MAP, frozen_blocks, paragraph, rich_blocks
+from web.plans.block_words import titled_differences
 from workflows.content.diff.block_text import block_lines
 from workflows.content.diff.blocks import block_changes
 from workflows.richtext.blocks import Block, BlockKind, Run
@@ -71,3 +72,10 @@ def test_new_ids_and_moved_figures_are_no_difference():
     new = sorted((replace(one, id=f"new-{one.id}") for one in rich_blocks()), key=lambda one: not one.caption)
 
     assert differences(rich_blocks(), new) == []
+
+
+def test_another_kind_of_chart_with_the_same_values_is_a_difference():
+    chart = frozen_blocks()[0]
+    old, new = ([replace(chart, live=replace(chart.live, view=view))] for view in ("bars", "map"))
+
+    assert [(one.old, one.new) for _title, one in titled_differences(old, new)] == [("Bar chart", "Map")]

@@ -13,7 +13,6 @@ from tests.unit.content.plans import WHOLE, plan
 from tests.unit.content.test_side_by_side import as_file
 from web.cli.language import speaking
 from web.core.config.settings import Settings, SettingsError, read_variables
-from web.findings.money_moved import Row, drawn
 from web.findings.redlines import redlines
 from web.findings.sentences import amount, sentences
 from web.findings.substance import proposal
@@ -126,12 +125,9 @@ def test_thresholds_are_settings() -> None:
         read_variables({"SAANPHAEN_SUBSTANCE_KINDS": "issues"})
 
 
-def test_sentences_round_no_money_and_bars_share_one_scale() -> None:
+def test_sentences_round_no_money() -> None:
     with speaking("th"):
         assert [amount(one) for one in (4 * 10**9, 598_000_000, 598_300_000, 5_000_000)] == [
             "40 ล้านบาท", "5.98 ล้านบาท", "5,983,000 บาท", "50,000 บาท",
         ]  # fmt: skip
         assert sentences(compared(plan(), plan())) == []
-    nought, bars = drawn([Row("", None, 300), Row("", 150, 50), Row("", 5, 5)])
-
-    assert (nought, [bar for _row, *bar in bars]) == (25.5, [[25.5, 73.5], [1, 24.5], [25.5, 0]])

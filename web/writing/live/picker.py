@@ -11,6 +11,7 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import Session
 
 from web.plans.baselines import usable_catalogues
+from web.plans.block_words import LIVE_VIEWS
 from web.plans.workspace import Workspace
 from web.text.periods import period_label
 from workflows.content.kinds import Issue
@@ -36,10 +37,7 @@ _LABELS: Final[Mapping[str, LazyString]] = {
     "money_by_office": _l("Budget by office"),
     "money_by_district": _l("Budget by district"),
     "projects": _l("List of projects"),
-    View.LINE: _l("Line chart"),
-    View.BARS: _l("Bar chart"),
-    View.MAP: _l("Map"),
-    View.TABLE: _l("Table"),
+    **LIVE_VIEWS,
 }
 
 

@@ -26,7 +26,7 @@ class Axis(NamedTuple):
 class Difference(NamedTuple):
     """What differs in a block, row or cell."""
 
-    aspect: str  # text, caption, source, footnote, link, alt, image or span
+    aspect: str  # text, caption, source, footnote, link, alt, image, view or span
     old: str
     new: str
     images: tuple[Sequence[Image], Sequence[Image]] = ((), ())
@@ -151,6 +151,9 @@ def _in_cells(old: Cell | None, new: Cell | None) -> Iterator[Difference]:
 def _differences(old: Sequence[Block], new: Sequence[Block]) -> Iterator[Difference]:
     was, now = _aspects(old), _aspects(new)
     before, after = ([one.image for one in side if one.image] for side in (old, new))
+    before_view, after_view = ("".join(one.live.view for one in side if one.live) for side in (old, new))
+    if before_view and after_view and before_view != after_view:
+        yield Difference("view", before_view, after_view)
     for aspect, text in now.items():
         if text != was[aspect]:
             yield Difference(aspect, was[aspect], text, (before, after) if aspect == "image" else ((), ()))

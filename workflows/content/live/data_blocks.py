@@ -23,6 +23,7 @@ from workflows.content.live.building import (
 )
 from workflows.content.live.datasets import Dataset
 from workflows.content.live.series import compared, main_series, views_for
+from workflows.data.imports.conversion import REPEAT
 from workflows.data.periods import first_day, last_day
 from workflows.data.releases.models import ReleasedSeries
 from workflows.data.releases.queries import PublicValue
@@ -85,7 +86,9 @@ class _Selection:
 
     def scope(self) -> str:
         if self.query == "groups":
-            names = "และ".join(dict.fromkeys(name for one in self.series for name in sorted(one.dimensions)))
+            names = "และ".join(
+                dict.fromkeys(name for one in self.series for name in sorted({*one.dimensions} - {REPEAT}))
+            )
             return f"{self.main.area_name} จำแนกตาม{names or 'รายการ'}"
         return " ".join((*self.main.dimensions.values(), _SCOPES.get(self.query, self.main.area_name)))
 

@@ -7,6 +7,7 @@ from typing import Final
 
 from workflows.content.live.building import MAX_BARS, View
 from workflows.content.live.datasets import Dataset
+from workflows.data.imports.conversion import REPEAT
 from workflows.data.queries.series import wider_areas
 from workflows.data.releases.models import ReleasedSeries
 from workflows.lists.values.areas import DISTRICT, PROVINCE
@@ -25,7 +26,8 @@ DATA_QUERIES: Final[Mapping[str, tuple[View, ...]]] = {
 def own_first(dataset: Dataset, unit: str) -> list[ReleasedSeries]:
     """Return all series, beginning with those of the unit and then those inside it."""
     inside = tuple(code.removeprefix("TH-") for code in provinces_around(unit))
-    return sorted(dataset.series, key=lambda it: (it.area != unit, not it.area.removeprefix("TH-").startswith(inside)))
+    series = sorted(dataset.series, key=lambda it: REPEAT in it.dimensions)
+    return sorted(series, key=lambda it: (it.area != unit, not it.area.removeprefix("TH-").startswith(inside)))
 
 
 def main_series(dataset: Dataset, unit: str, series_id: int = 0) -> ReleasedSeries | None:

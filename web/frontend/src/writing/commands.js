@@ -80,6 +80,15 @@ export function lineBreak(state, dispatch) {
   return true;
 }
 
+/** Typing on a selected figure starts a paragraph below it, where it would otherwise replace the figure. */
+export function typeBelowFigure(view, _from, _to, text) {
+  const { tr, selection: { node, to } } = view.state;
+  if (!node?.isBlock || !node.isAtom) return false;
+  tr.insert(to, nodes.paragraph.create());
+  view.dispatch(tr.setSelection(Selection.near(tr.doc.resolve(to + 1))).insertText(text).scrollIntoView());
+  return true;
+}
+
 export const fitsInCell = ({ type }) => nodes.cell.contentMatch.matchType(type) !== null;
 
 /** Insert blocks at the cursor without replacing anything. What a cell cannot hold goes below the table. */

@@ -24,12 +24,14 @@ export function eachSpot(doc, visit) {
   });
 }
 
+const isEmptyItem = (node) => node.type === nodes.numbered && !node.children.some(({ text, attrs }) => (text ?? attrs.text)?.trim());
+
 function draw(doc, { writers, quotes }) {
   const found = [];
   function drawBlocks(parent, start) {
     const counter = new ListCounter();
     parent.forEach((node, offset) => {
-      const [at, label] = [start + offset, counter.count(node.type.name, node.attrs)];
+      const [at, label] = [start + offset, isEmptyItem(node) ? counter.peek(node.attrs) : counter.count(node.type.name, node.attrs)];
       if (label) found.push(Decoration.node(at, at + node.nodeSize, { "data-label": label }));
       for (const quote of node.isTextblock ? quotes : []) {
         const from = node.textBetween(0, node.content.size, "", "\n").indexOf(quote);
@@ -46,10 +48,11 @@ function draw(doc, { writers, quotes }) {
   return DecorationSet.create(doc, found);
 }
 
-const isTyping = ({ steps, docs }) =>
+const isTyping = ({ steps, docs, doc }) =>
   steps.every(({ from, to, slice }, index) => {
     const $from = slice && docs[index].resolve(from);
-    return $from?.parent.isTextblock && to <= $from.end() && !slice.content.firstChild?.isBlock;
+    if (!$from?.parent.isTextblock || to > $from.end() || slice.content.firstChild?.isBlock) return false;
+    return isEmptyItem($from.parent) === isEmptyItem((docs[index + 1] ?? doc).resolve(from).parent);
   });
 
 export const decorations = new Plugin({

@@ -6,7 +6,7 @@ import { keymap } from "prosemirror-keymap";
 import { EditorState, Selection } from "prosemirror-state";
 import { tableEditing } from "prosemirror-tables";
 import { EditorView } from "prosemirror-view";
-import { insertBlocks } from "./commands.js";
+import { insertBlocks, typeBelowFigure } from "./commands.js";
 import { decorations, eachSpot, spotAt } from "./decorations.js";
 import { editBlock } from "./dialogs.js";
 import { uniqueIds } from "./ids.js";
@@ -40,6 +40,7 @@ class Editor {
       nodeViews: nodeViews(this),
       scrollMargin: CLEAR_OF_BARS,
       scrollThreshold: CLEAR_OF_BARS,
+      handleTextInput: typeBelowFigure,
       handleClickOn: (_view, _pos, node, at) => node.type === nodes.footnote && edit(at),
       handleDoubleClickOn: (_view, _pos, node, at) => node.type === nodes.image && edit(at),
       handleDOMEvents: { keydown: (_view, event) => this.leavesByTab(event) },

@@ -26,6 +26,11 @@ export class ListCounter {
     return last && (continues || !last.isInterrupted) ? last.number + 1 : 1;
   }
 
+  /** Return the label that an empty numbered item will get. It is not printed, so it does not count. */
+  peek(attrs) {
+    return Object.assign(new ListCounter(), this).count("numbered", attrs);
+  }
+
   /** Count a block and return its label. */
   count(kind, { level = 0, number_format: format = "decimal", pattern, start, continues }) {
     if (kind !== "numbered") {

@@ -7,6 +7,7 @@ import { align, enter, indent, insertBlocks, isLandscapeAt, lineBreak, outdentAt
 import { editBlock, editFootnote, editLink, editNumbering, newTable } from "./dialogs.js";
 import { marks, nodes } from "./schema.js";
 import * as tables from "./tables.js";
+import { textToTable } from "./typed-table.js";
 
 const FORMATS = ["bold", "italic", "underline", "superscript", "subscript"];
 const SIDES = ["left", "center", "right", "justify"];
@@ -33,6 +34,7 @@ export function createTools(editor) {
     indent: indent(1),
     outdent: indent(-1),
     table: action(newTable),
+    textToTable,
     swot: action(insertSwot),
     image: action(({ place }) => place.querySelector("[data-image-file]").click()),
     live: action(() => editor.changeLive(null)),
@@ -137,5 +139,7 @@ export function startToolbar({ place, view }, tools) {
     }
     style.value = block?.type === nodes.heading ? Math.min(block.attrs.level, style.length - 2) : "";
     style.disabled = !block || isInTable(state);
+    // The formats scroll on a phone, so they need a tab stop of their own while the list of styles is disabled.
+    style.parentElement.tabIndex = style.disabled ? 0 : -1;
   };
 }

@@ -1,0 +1,47 @@
+"""Hides from the public the data of a sealed edition that its owner has withdrawn since."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from engine import Cache
+from workflows.content.kinds import Section
+from workflows.content.live.building import UNAVAILABLE
+from workflows.content.live.resolving import filled, measure_of
+from workflows.content.tree import Content
+from workflows.data.releases.models import Release
+from workflows.plans.models import Edition, PlanFile
+from workflows.richtext.blocks import Block
+
+_masked: Final = Cache[tuple[str, frozenset[int]], Content](8)
+
+
+def without_withdrawn(session: Session, file: PlanFile, content: Content) -> Content:
+    """Return the content of a sealed file with a notice in place of withdrawn data.
+
+    A later release does not bring the sealed numbers back, because they may be the reason for the withdrawal.
+    """
+    cited = {measure_of(block.live) for one in content.every(Section) for block in one.body.blocks if block.live}
+    if not any(cited):
+        return content
+    sealed_at = select(Edition.sealed_at).filter_by(id=file.edition_id).scalar_subquery()
+    query = select(Release.measure_id).where(Release.measure_id.in_(cited), Release.withdrawn)
+    if withdrawn := frozenset(session.scalars(query.where(Release.recorded_at >= sealed_at))):
+        return _masked.get_or_load((file.sha256, withdrawn), lambda: _mask(content, withdrawn))
+    return content
+
+
+def _mask(content: Content, measures: frozenset[int]) -> Content:
+    def shown(block: Block) -> Block:
+        if block.live is None or measure_of(block.live) not in measures:
+            return block
+        return filled(replace(block, caption="") if block.live.automatic_caption else block, UNAVAILABLE)
+
+    chapters = content.every(Section)
+    return content.saying(
+        {one.uid: replace(one, body=replace(one.body, blocks=tuple(map(shown, one.body.blocks)))) for one in chapters}
+    )
