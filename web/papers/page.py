@@ -32,7 +32,9 @@ FORMATS: Final[Mapping[str, str | LazyString]] = {
     Format.DOCX: "Word",
     Format.XLSX: "Excel",
 }
-_WITH_DETAILS: Final = frozenset({Trouble.TEMPLATE, Trouble.CHARACTER, Trouble.NOT_ARCHIVAL})
+_WITH_DETAILS: Final = frozenset(
+    {Trouble.TEMPLATE, Trouble.CHARACTER, Trouble.NOT_ARCHIVAL, Trouble.SMALL_TABLE, Trouble.MENTION}
+)
 _TROUBLES: Final[Mapping[str, LazyString]] = {
     Trouble.TEMPLATE: _l("The template has an error."),
     Trouble.IMPORTS: _l("A template must not import anything."),
@@ -50,6 +52,10 @@ _TROUBLES: Final[Mapping[str, LazyString]] = {
     Trouble.OLD_TEMPLATE: _l(
         "The built-in PDF template was used, because your office's template cannot print this book's formatting."
     ),
+    Trouble.SMALL_TABLE: _l(
+        "These tables are so wide that their text is smaller than 8 pt. Split them or remove columns."
+    ),
+    Trouble.MENTION: _l("These mentions do not match the tables or figures near them. Check their numbers."),
     Trouble.NOT_ARCHIVAL: _l(
         "The PDF is not in the archival format PDF/A. Ask an administrator to check the template and font."
     ),

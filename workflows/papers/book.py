@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from itertools import count
 from typing import Final
 
 from workflows.content.imports.returned_book import printed
@@ -18,11 +19,12 @@ from workflows.papers.chapters.text import numbered
 from workflows.papers.fields import Subject, is_yearly, told, worded
 from workflows.papers.layout import Layout
 from workflows.papers.pages import by_issue, left_out, subjects
-from workflows.papers.paragraphs import Paragraph
+from workflows.papers.paragraphs import CAPTION_LABELS, Paragraph
 from workflows.papers.passages import Appendix, Book, Passage, heading
 from workflows.papers.sheets import NOTHING, SMALL, Forms, Sheet, Table
+from workflows.papers.style import Style
 from workflows.papers.tables import table_of
-from workflows.papers.wording import Wording, target_of
+from workflows.papers.wording import Wording, target_of, without_number
 from workflows.richtext.numbering import Numbers, number_book
 
 _TYPED_NUMBER: Final = re.compile(r"^\s*บทที่\s*\d+[\s.:]+(?=[^\s\d.:])")  # the layout adds its own
@@ -54,6 +56,10 @@ def book_of(words: Wording, layout: Layout, forms: Forms) -> Book:
             made.name, start = worded(name, plan), worded(within, plan)
             host = next((one for one in written if start and one.name.strip().startswith(start)), None)
             (host.parts if host else chapters).append(made)
+    if words.style.sets_rich_books or not words.style.sets_books:  # an older template cannot list captions
+        numbers = count(1)
+        for one in (one for one in _walk(chapters) if one.written is None):
+            one.passages = _with_captions(one, numbers, words.style)
     sheets = {keys.SUMMARY: forms.summary, keys.BRIEFS: forms.briefs}
     appendices = [(title, sheets[which]) for which, title in page[keys.APPENDIX] if sheets[which]]
     return Book(
@@ -102,6 +108,21 @@ def _walk(chapters: Sequence[_Chapter]) -> Iterator[_Chapter]:
     for one in chapters:
         yield one
         yield from _walk(one.parts)
+
+
+def _with_captions(chapter: _Chapter, numbers: Iterator[int], style: Style) -> list[Passage]:
+    """Caption the tables of a generated chapter. A heading directly above a table becomes part of its caption."""
+    made: list[Passage] = []
+    title = chapter.name
+    for one in chapter.passages:
+        if isinstance(one, Table):
+            if made and isinstance(above := made[-1], Paragraph) and above.level:
+                title = f"{above.text}: {chapter.name}"
+                made.pop()
+            texts = (f"{CAPTION_LABELS['summary']} ", style.number(next(numbers)), " " + " ".join(title.split()))
+            made.append(Paragraph([Run(text=text) for text in texts], role="summary", stays=True))
+        made.append(one)
+    return made
 
 
 def _passages(
@@ -156,7 +177,7 @@ def _each(layout: Layout, section: keys.Section, some: Sequence[Subject]) -> _Ch
                 if (said := told(text, it)) != NOTHING:
                     lines = said.split("\n")
                     made += [heading(worded(label, it))] if label else []
-                    listed = numbered([[Run(text=line)] for line in lines], it.words.style)
+                    listed = numbered([[Run(text=without_number(line))] for line in lines], it.words.style)
                     made += listed if key == keys.LIST else _plain(lines)
         made += _measured(it.words, layout, it.words.content.within(it.item.uid))
         if it.projects:

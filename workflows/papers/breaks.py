@@ -16,7 +16,8 @@ _STRETCH: Final = re.compile(f"{_THAI}+")
 _PLACE: Final = rf"(?:ตำบล|อำเภอ|(?<!{_THAI})(?:จังหวัด|[ตอจ]\.)){_THAI}{{2,18}}(?!{_THAI})|หมู่ที่ \d+"
 _PHRASE: Final = r"ประจำปีงบประมาณ|ฉบับทบทวน|รายละเอียด|เวลา \d+\.\d+ น\."
 _COUNTED: Final = rf"(?<![\d,.])\d[\d,.]{{0,20}} (?:(?:ล้าน)?บาท|{'|'.join(MONTHS)})(?!{_THAI})"
-_WHOLE: Final = rf"{_PLACE}|{_PHRASE}|{_COUNTED}|พ\.ศ\.(?: \d{{4}}(?:–\d{{4}})?)?|(?:ฉบับ|ครั้ง)ที่ \d+(?:/\d+)?"
+_INITIALS: Final = rf"(?<!{_THAI})(?:{_THAI}{{1,2}}\.){{2,4}}"  # such as ส.ค.
+_WHOLE: Final = rf"{_PLACE}|{_PHRASE}|{_COUNTED}|พ\.ศ\.(?: \d{{4}}(?:–\d{{4}})?)?|(?:ฉบับ|ครั้ง)ที่ \d+(?:/\d+)?|{_INITIALS}"
 _WITH_PLACES: Final = re.compile(rf"({_WHOLE})|(?:(?!{_WHOLE}){_THAI})+")
 _PROVINCE: Final = re.compile("|".join(one.name_th for one in provinces().values()))
 _ENDLESS: Final = re.compile(r"[A-Za-z0-9_]{24}(?=[A-Za-z0-9_])|[.…]{12}(?=[.…])")  # such as a hash or a dotted line

@@ -21,9 +21,11 @@ class Trouble(StrEnum):
     MEMORY = "memory"
     SEAL = "seal"
     MACHINE = "machine"
-    CHARACTER = "character"  # this one and the next two are warnings about a book that was printed
+    CHARACTER = "character"  # this one and the following are warnings about a book that was printed
     OLD_TEMPLATE = "old_template"
     NOT_ARCHIVAL = "not_archival"
+    SMALL_TABLE = "small_table"
+    MENTION = "mention"
 
 
 OF_LAYOUT: Final = {
@@ -37,6 +39,8 @@ _WARNINGS: Final = {
     Trouble.CHARACTER: "No font has these characters, so the PDF shows their codes: ",
     Trouble.OLD_TEMPLATE: "The built-in PDF template was used, because this version cannot print rich chapters: ",
     Trouble.NOT_ARCHIVAL: "The PDF does not conform to PDF/A: ",
+    Trouble.SMALL_TABLE: "These tables are so wide that their text is smaller than 8 pt: ",
+    Trouble.MENTION: "These mentions do not match the tables or figures near them: ",
 }
 
 

@@ -9,6 +9,7 @@ from typing import Final
 
 from workflows.content.rows import from_file
 from workflows.papers.book import book_of, with_annex
+from workflows.papers.chapters.checks import warnings_of
 from workflows.papers.excel import as_excel
 from workflows.papers.layout import layout_of
 from workflows.papers.letter_layout import Facts, letter_of
@@ -158,5 +159,7 @@ def printed_book(
     book = with_annex(laid_out(file, imprint, style, images), annex)
     done(1)
     pdf, pages = as_pdf_book(book, style, file, warn)
+    for warning in warnings_of(book):
+        warn(warning)
     done(2)
     return {BookFormat.PDF: pdf, BookFormat.DOCX: as_word_book(book, style, pages)}

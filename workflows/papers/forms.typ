@@ -156,10 +156,10 @@
   if one.level == 1 { pagebreak(weak: true) }
   set align(sides.at(one.align))
   heading(level: one.level, outlined: one.level <= 3, runs(one.runs))
-} else if one.role in ("table", "figure") {
+} else if one.role in ("table", "summary", "figure") {
   block(sticky: one.stays, width: 100%, above: 10pt, breakable: false, {
     [#metadata(runs(one.runs))#label(one.role)]
-    align(if one.role == "table" { left } else { center }, strong(runs(one.runs)))
+    align(if one.role == "figure" { center } else { left }, strong(runs(one.runs)))
   })
 } else if one.role == "source" {
   block(width: 100%, below: 11pt, scaled(0.85, paragraph(one)))
@@ -189,7 +189,7 @@
   let book = forms.book
   // The contents of the Word file take their pages from these keywords.
   context {
-    let captions = query(<table>) + query(<figure>)
+    let captions = book.lists.map(((role, _)) => query(label(role))).flatten()
     let pages = (query(heading.where(outlined: true)) + captions).map(it => str(it.location().page()))
     set document(keywords: ("contents", ..pages).join(" "))
   }

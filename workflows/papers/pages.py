@@ -17,7 +17,7 @@ from workflows.papers.fields import Subject, names_places, told, worded
 from workflows.papers.layout import Layout, Section
 from workflows.papers.sheets import NOTHING, Cell, Row, Sheet, Table
 from workflows.papers.tables import grouped, table_of
-from workflows.papers.wording import Wording
+from workflows.papers.wording import Wording, without_number
 
 Issues = Sequence[tuple[Subject, Sequence[Subject]]]
 """Each issue with its projects."""
@@ -27,11 +27,6 @@ _NO_ISSUE: Final = "ยังไม่ระบุประเด็นการ
 _OPTIONAL: Final = "{แผนงานย่อย}"
 """A plan need have none, so its line is left out; in other lines a dash shows what lacks."""
 _ACTIVITY: Final = re.compile(r"^(?=กิจกรรมที่ (\d+):)", re.MULTILINE)
-_TYPED_NUMBER: Final = re.compile(
-    r"^\s*(?:(?:ประเด็น(?:การพัฒนา|ยุทธศาสตร์)?|ยุทธศาสตร์)(?:(?:กลุ่ม)?จังหวัด)?\s*(?:ที่)?\s*\d{1,2}|\(?\d{1,2}(?=[.)]))"
-    r"(?!\.?\d|\s*ปี)[\s.:)–-]*(?=[^\s.:)–-])"
-)
-"""The number with which an imported issue's name starts. The layout adds its own."""
 _ROW_NUMBER: Final = re.compile(r"\d+\.")
 
 
@@ -39,7 +34,7 @@ def by_issue(words: Wording, layout: Layout) -> Issues:
     """Return each project once, under the first issue that it serves, numbered in the order in which it is printed."""
     content, number = words.content, words.style.number
     issues = {
-        one.uid: Subject(words, _TYPED_NUMBER.sub("", one.body.name), number(n), item=one)
+        one.uid: Subject(words, without_number(one.body.name), number(n), item=one)
         for n, one in enumerate(content.every(Issue), 1)
     }
     found: defaultdict[str, list[Subject]] = defaultdict(list)

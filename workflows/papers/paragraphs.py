@@ -7,9 +7,11 @@ from dataclasses import dataclass
 from typing import Final, Literal
 from urllib.parse import quote
 
+from workflows.richtext import numbering
 from workflows.richtext.blocks import Align, NumberFormat, Run
 
-CAPTION_LABELS: Final = {"table": "ตารางที่", "figure": "ภาพที่"}
+CAPTION_LABELS: Final = numbering.CAPTION_LABELS | {"summary": "ตารางสรุปที่"}
+"""The tables that the layout adds are counted apart, so that those of the chapters keep the editor's numbers."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,7 +48,7 @@ class Paragraph:
     position: ListPosition | None = None
     indent: float = 0  # points before the text of a list item
     hanging: float = 0  # how many of them the marker takes
-    role: Literal["", "table", "figure", "caption", "source"] = ""  # "table" and "figure" are numbered captions
+    role: Literal["", "table", "summary", "figure", "caption", "source"] = ""  # see CAPTION_LABELS
     picture: Picture | None = None
     landscape: Literal["", "chosen", "automatic"] = ""
     live: str = ""  # the bookmark of the live block that it belongs to

@@ -14,7 +14,7 @@ from workflows.richtext.blocks import Run
 LISTED: Final = DEEPEST_CHAPTER
 """The depth down to which headings stand in the contents."""
 DEEPEST_HEADING: Final = 9
-CAPTION_LISTS: Final = {"table": "สารบัญตาราง", "figure": "สารบัญภาพ"}
+CAPTION_LISTS: Final = {"table": "สารบัญตาราง", "summary": "สารบัญตารางสรุป", "figure": "สารบัญภาพ"}
 
 Passage = Paragraph | Table
 

@@ -10,6 +10,7 @@ from itertools import groupby
 from workflows.papers.fields import OUTSIDE, Subject, cell_of, is_sum, is_yearly, names, told, worded
 from workflows.papers.layout import COLUMN, GROUP, TOTAL, Section
 from workflows.papers.sheets import NOTHING, Cell, Row, Table
+from workflows.papers.wording import without_number
 
 
 @dataclass(frozen=True, slots=True)
@@ -70,7 +71,8 @@ def _rows(
     groups = _alike(by, rows)
     for number, (name, members) in enumerate(groups.items(), 1):
         words = members[0].words
-        group = Subject(words, name, words.style.number(number), [one.item for one in members])
+        shown = without_number(name) if "ลำดับ" in names(named) else name
+        group = Subject(words, shown, words.style.number(number), [one.item for one in members])
         if name or len(groups) > 1:
             yield _sums(columns, Cell(worded(named if name else others, group), leads=depth + 1), group)
         yield from _rows(columns, levels, members, depth + 1)

@@ -27,8 +27,18 @@ _TREES: Final = ("nesd", "region")
 _CALLED: Final = {"strategy": "ยุทธศาสตร์ชาติ", "master": "แผนแม่บทฯ"}
 """The trees that share a column; their ประเด็นที่ 3 is not that of the plan."""
 _COUNTED: Final = re.compile(r"[ก-๎]+ที่ \d+")
+_TYPED_NUMBER: Final = re.compile(
+    r"^\s*(?:(?:ประเด็น(?:การพัฒนา|ยุทธศาสตร์)?|ยุทธศาสตร์)(?:(?:กลุ่ม)?จังหวัด)?\s*(?:ที่\s*)?\d{1,2}"
+    r"|(?:แนวทาง(?:การพัฒนา)?|แผนงาน|ชุด(?:โครงการ)?|กิจกรรม(?:หลัก)?)ที่\s*\d{1,2}(?:\.\d{1,2})*|\(?\d{1,2}(?=[.)]))"
+    r"(?!\.?\d|\s*ปี)[\s.:)–-]*(?=[^\s.:)–-])"
+)
 _THIRTEENTH_BEGINS: Final = 2023
 """The fiscal year; each national plan lasts five."""
+
+
+def without_number(name: str) -> str:
+    """Return a name without the number that it was imported with, for places where the layout adds its own."""
+    return _TYPED_NUMBER.sub("", name)
 
 
 def joined(texts: Iterable[str], between: str = "\n") -> str:
@@ -150,7 +160,7 @@ class Wording:
         whose = offered_by(self.content, project.uid)
         for place, one in enumerate(self.content.parts(project.uid, Activity), 1):
             years = self.asked(one.uid)
-            yield f"{self.style.number(f'กิจกรรมที่ {place}')}: {one.body.name.strip() or NOTHING}"
+            yield f"{self.style.number(f'กิจกรรมที่ {place}')}: {without_number(one.body.name).strip() or NOTHING}"
             if one.uid in whose:
                 yield f"\tเสนอโดย: {full_name(whose[one.uid])}"
             yield f"\tงบประมาณ: {self._amount(sum(years.values())) if years else NOTHING}"

@@ -32,6 +32,7 @@ def without_result(instruction: str, more: str = "") -> str:
         (without_result('XE "ดัชนี"') + r("ก"), "ก"),
         (r("m", '<w:rStyle w:val="S"/><w:rFonts w:cs="Angsana New"/>'), "μ"),
         (r("ปี 25 (ก)", '<w:rFonts w:ascii="Wingdings"/><w:cs/>'), "ปี 25 (ก)"),
+        (r("Œ", '<w:rFonts w:ascii="Wingdings"/>'), "❶"),
         (r("4", '<w:rFonts w:ascii="Monotype Sorts"/>'), "✔"),
     ],
 )

@@ -60,16 +60,20 @@ def test_the_objects_of_a_plan_stand_in_the_chapters_that_are_named_for_them_or_
     book = laid_out(FILE, SEALED, Style())
 
     text, figure = said(book.passages), "๑,๒๗๑,๒๓๔,๕๖๗"
-    assert (said(book.entries), book.cover) == (CONTENTS, ["จังหวัดลำปาง", "ฉบับที่ ๒", "รหัสตรวจสอบ ab12"])
+    assert (said(book.headings), book.cover) == (CONTENTS, ["จังหวัดลำปาง", "ฉบับที่ ๒", "รหัสตรวจสอบ ab12"])
     assert text[2:4] == [f"๑.๑ {ODD}", "(ยังไม่มีเนื้อหา)"]
     issue, data = text.index(CONTENTS[6]), text.index(CONTENTS[7])
-    assert text[issue + 1 : issue + 4] == ["แนวทางการพัฒนา", "๑.ส่งเสริมการผลิตข้าวอินทรีย์ครบวงจร", "ตัวชี้วัดและค่าเป้าหมาย"]
+    assert text[issue + 1 : issue + 4] == [
+        "แนวทางการพัฒนา",
+        "๑.ส่งเสริมการผลิตข้าวอินทรีย์ครบวงจร",
+        f"ตารางสรุปที่ ๑ ตัวชี้วัดและค่าเป้าหมาย: {CONTENTS[6]}",
+    ]
     assert text[issue + 4][1:] == [["๒๕๗๑", "๒๕๗๒"], ["ผลผลิตข้าวอินทรีย์เพิ่มขึ้นร้อยละ 6", "ร้อยละ", "๐", "๒.๕", "๖"]]
-    assert [one[1:] for one in text[data + 2 : data + 4]] == [
+    assert [one[1:] for one in (text[data + 2], text[data + 4])] == [
         [["๒๕๖๕", "๒๕๖๖", "๒๕๖๗"], ["รายได้", "บาท", *[figure] * 3]],
         [["๒๕๖๘", "๒๕๖๙"], ["รายได้", "บาท", figure, figure]],
     ], "long figures take fewer years at once"
-    assert text[data + 5][1] == ["๑", "ราคาข้าวตกต่ำ", "-", "๑", "-"]
+    assert text[data + 7][1] == ["๑", "ราคาข้าวตกต่ำ", "-", "๑", "-"]
     assert (text[-2][1], text[-1]) == (["ชุดที่ ๑ ชุดโครงการข้าว", "๑,๐๐๐,๐๐๐.๕๐"], "ชุดใหม่ (ยังไม่มีเนื้อหา)")
     assert [one.sheets for one in book.appendices] == [book.forms.summary, book.forms.briefs]
 
@@ -83,8 +87,8 @@ def test_namesakes_have_their_area_data_no_empty_targets_and_an_issue_its_projec
 
     text = said(laid_out(as_file(plan(*data)), SEALED, Style()).passages)
 
-    bare, title, measured = text[next(at for at, one in enumerate(text) if "ข้อมูลเพื่อการพัฒนา" in one and "ตัวชี้วัด" in one) + 1 :][:3]  # fmt: skip
-    assert (bare[1:], title) == ([["รายได้ (เถิน)", "-", "๗\n(ปี ๒๕๖๙)"]], "ค่าที่วัดได้")
+    bare, title, measured = text[next(at for at, one in enumerate(text) if "ข้อมูลเพื่อการพัฒนา" in one and "ตัวชี้วัด" in one) + 2 :][:3]  # fmt: skip
+    assert (bare[1:], title.split()[2]) == ([["รายได้ (เถิน)", "-", "๗\n(ปี ๒๕๖๙)"]], "ค่าที่วัดได้:")
     assert [row[0] for row in measured[2:]] == ["รายได้", "รายได้ (อ.งาว)"]
     assert "ประเด็นการพัฒนานี้มีโครงการ ๑ โครงการ งบประมาณรวม ๑,๐๐๐,๐๐๐.๕๐ บาท" in text
 
@@ -110,7 +114,7 @@ def test_lists_count_and_pasted_lines_are_tables_that_fit_the_page() -> None:
 def test_both_files_have_the_same_contents_and_what_people_typed_stays_text() -> None:
     heard: list[int] = []
     first = "query(heading.where(outlined: true)).at(2).location()"
-    asks = f"\n#context if query(heading).len() > 0 {{ assert.eq({first}.page(), 4) }}"
+    asks = f"\n#context if query(heading).len() > 0 {{ assert.eq({first}.page(), 5) }}"
 
     files = printed_book(FILE, SEALED, Style(source=shipped_source() + asks), heard.append)
 
@@ -118,13 +122,13 @@ def test_both_files_have_the_same_contents_and_what_people_typed_stays_text() ->
         parts = {name: etree.fromstring(file.read(name)) for name in file.namelist() if not name.endswith("png")}
     word = parts["word/document.xml"]
     listed = [[one.text for one in link.iter("{*}t")] for link in word.iter("{*}hyperlink")]
-    assert listed == [
+    assert listed[: len(CONTENTS)] == [
         [title, Style().number(page)]
-        for title, page in zip(CONTENTS, (3, 3, 4, 5, 5, 5, 5, 6, 7, 8, 9, 12), strict=True)
+        for title, page in zip(CONTENTS, (4, 4, 5, 6, 6, 6, 6, 7, 8, 9, 10, 13), strict=True)
     ]
     marks = {[*one.attrib.values()][1]: "".join(one.getparent().itertext()) for one in word.iter("{*}bookmarkStart")}
     field, *references = (one.text.split() for one in word.iter("{*}instrText"))
-    assert (field[0], [marks[one[1]] for one in references]) == ("TOC", CONTENTS)
+    assert (field[0], [marks[one[1]] for one in references[: len(CONTENTS)]]) == ("TOC", CONTENTS)
     styles = {[*one.attrib.values()][-1] for one in parts["word/styles.xml"].iter("{*}style")}
     assert {value for one in word.iter("{*}pStyle") for value in one.attrib.values()} <= styles
     assert ([*word.itertext()].count(ODD), heard) == (2, [1, 2])
@@ -147,7 +151,7 @@ def test_a_layout_says_what_the_book_holds_and_may_name_every_field_that_is_offe
         fields_by_section(),
         NEXT_YEAR + "[เล่มแผน]\nสารบัญ = ในเล่ม\nบท = ส่วนที่ {ลำดับ}\nส่วน = ปัญหาในเล่ม | ก | ข้อมูล",
     )
-    assert said(laid_out(FILE, DRAFT, Style(layout=layout)).entries) == ["ส่วนที่ ๑", f"๑.๑ {ODD}", "๑.๒ ก", "ส่วนที่ ๒"]
+    assert said(laid_out(FILE, DRAFT, Style(layout=layout)).headings) == ["ส่วนที่ ๑", f"๑.๑ {ODD}", "๑.๒ ก", "ส่วนที่ ๒"]
     with pytest.raises(NotPrinted, match="line 20 of its layout"):
         layout_of(f"{layout}\nภาคผนวก = รูปภาพ | ก")
 

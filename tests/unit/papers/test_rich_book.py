@@ -18,7 +18,9 @@ from tests.support.word_chapter import map_png
 from tests.unit.content.plans import plan
 from tests.unit.papers.test_forms import ODD, SEALED
 from workflows.content.rows import file_of_items
+from workflows.papers.breaks import EDGE, marked
 from workflows.papers.chapters.blocks import passages_of, without_stranded_lines
+from workflows.papers.chapters.checks import warnings_of
 from workflows.papers.errors import Trouble
 from workflows.papers.forms import BookFormat, Format, laid_out, printed, printed_book, printed_letter
 from workflows.papers.letter_kinds import LetterKind
@@ -28,6 +30,7 @@ from workflows.papers.style import Style, shipped_source
 from workflows.papers.versions import sample_facts
 from workflows.papers.widths import INSETS, text_width
 from workflows.papers.word_book import as_word_book
+from workflows.papers.wording import without_number
 from workflows.richtext.blocks import Block, BlockKind, NumberFormat
 from workflows.richtext.grid import cell_of, table_of
 from workflows.richtext.numbering import format_number, list_labels
@@ -100,9 +103,14 @@ def test_the_word_file_has_real_tables_footnotes_links_and_pictures(files) -> No
 def test_tables_and_figures_are_listed_with_their_pages(files) -> None:
     body = parts_of(files[BookFormat.DOCX])["document.xml"]
 
-    assert [find(one, ".//w:t/text()") for one in find(body, "//w:p[.//w:pStyle/@w:val='TableofFigures']")] == [
+    listed = [find(one, ".//w:t/text()") for one in find(body, "//w:p[.//w:pStyle/@w:val='TableofFigures']")]
+
+    assert listed.pop(3)[0].startswith("ตารางสรุปที่ ๒ ตัวชี้วัดและค่าเป้าหมาย: ประเด็นการพัฒนาที่ ๑")
+    assert listed == [
         ["ตารางที่ ๑ งบประมาณรายปี", "๕"],
         ["ตารางที่ ๒ งบประมาณตามประเด็น", "๖"],
+        ["ตารางสรุปที่ ๑ สรุปปัญหาและความต้องการ", "๗"],
+        ["ตารางสรุปที่ ๓ ชุดโครงการสำคัญ", "๑๐"],
         ["ภาพที่ ๑ แผนที่จังหวัด", "๔"],
         ["ภาพที่ ๒ ประชากร", "๖"],
     ]
@@ -169,7 +177,9 @@ def test_unusual_tables_print_and_a_tall_row_continues_on_the_next_pages() -> No
 
     pdf = printed_book(file_with(*blocks), SEALED, Style())[BookFormat.PDF]
 
-    tall, after = map(int, re.findall(rb"contents[ \d]* (\d+) (\d+)<", pdf)[-1])
+    tall, after = map(
+        int, re.findall(rb"contents[ \d]* (\d+) (\d+)(?: \d+){3}<", pdf)[-1]
+    )  # before the generated tables
     assert after - tall >= 2
 
 
@@ -235,3 +245,25 @@ def test_only_the_pdf_reduces_an_image_to_print_resolution(kind: str, mode: str)
 
     assert re.search(rb"/Width 167\b", files[BookFormat.PDF])
     assert image.getvalue() in files[BookFormat.DOCX]
+
+
+def test_tiny_tables_and_outdated_mentions_are_warnings() -> None:
+    file = file_with(
+        paragraph("ดังตารางที่ 1", "right"), table([["ก"]], "first", caption="แคบ"),
+        paragraph("ดังตารางที่ ๑ และภาพที่ 4", "wrong"), table([["1,000,000"] * 25], caption="กว้าง"),
+    )  # fmt: skip
+
+    assert [(one.trouble, one.said) for one in warnings_of(laid_out(file, SEALED, Style()))] == [
+        (Trouble.SMALL_TABLE, "ตารางที่ ๒ กว้าง"),
+        (Trouble.MENTION, "บทที่ ๑ ข้อมูล: ตารางที่ ๑; บทที่ ๑ ข้อมูล: ภาพที่ 4"),
+    ]
+
+
+def test_other_numbered_names_lose_their_typed_numbers() -> None:
+    names = ("แผนงานที่ 2 น้ำ", "แนวทางการพัฒนาที่ ๑.๒ น้ำ", "กิจกรรมหลักที่ 1: น้ำ", "ชุดที่ 3 น้ำ", "กิจกรรม 5 ส")
+
+    assert [*map(without_number, names)] == [*["น้ำ"] * 4, "กิจกรรม 5 ส"]
+
+
+def test_an_abbreviated_month_stays_on_one_line() -> None:
+    assert marked("เม.ย. – ส.ค.", places=True).split(EDGE) == ["", "เม.ย.", " – ", "ส.ค.", ""]

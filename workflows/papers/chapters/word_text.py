@@ -15,7 +15,7 @@ from workflows.richtext.blocks import Run
 
 FIELD_END: Final = '<w:r><w:fldChar w:fldCharType="end"/></w:r>'
 _TWIPS: Final = 20  # in a point
-_ROLE_STYLES: Final = {"table": "Caption", "figure": "Caption", "caption": "Caption", "source": "Source"}
+_ROLE_STYLES: Final = dict.fromkeys((*CAPTION_LABELS, "caption"), "Caption") | {"source": "Source"}
 _NOTE_MARK: Final = '<w:r><w:rPr><w:rStyle w:val="FootnoteReference"/></w:rPr>{}</w:r>'
 
 

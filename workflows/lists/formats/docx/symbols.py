@@ -10,7 +10,8 @@ from workflows.lists.formats.docx.elements import Element
 
 UNKNOWN: Final = "\uf000"
 _PRIVATE: Final = re.compile("[\uf000-\uf0ff]")
-_ONE_BYTE: Final = re.compile("[!-\xff\uf000-\uf0ff]")
+_WINDOWS_CODES: Final = {sign: code for code in range(0x80, 0xA0) for sign in bytes([code]).decode("cp1252", "ignore")}
+_ONE_BYTE: Final = re.compile(f"[{''.join(_WINDOWS_CODES)}!-\xff\uf000-\uf0ff]")
 
 
 def _table(*ranges: tuple[int, str]) -> dict[int, str]:
@@ -44,7 +45,9 @@ def in_font(text: str, fonts: Element, *, is_thai: bool = False) -> str:
     if signs is None:
         return _PRIVATE.sub(UNKNOWN, text)
     has_thai_font = is_thai and fonts.said("cs").lower() not in _FONTS  # which also shows the run's digits
-    return (_PRIVATE if has_thai_font else _ONE_BYTE).sub(lambda found: signs.get(ord(found[0]) % 256, UNKNOWN), text)
+    return (_PRIVATE if has_thai_font else _ONE_BYTE).sub(
+        lambda found: signs.get(_WINDOWS_CODES.get(found[0], ord(found[0]) % 256), UNKNOWN), text
+    )
 
 
 def symbol(element: Element) -> str:

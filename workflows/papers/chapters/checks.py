@@ -1,0 +1,55 @@
+"""Finds what an author should correct in a book that can be printed nevertheless."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from itertools import pairwise
+from typing import Final
+
+from workflows.lists.documents.mentions import Label, mentions_in
+from workflows.papers.errors import NotPrinted, Trouble
+from workflows.papers.paragraphs import CAPTION_LABELS, Paragraph
+from workflows.papers.passages import LISTED, Book, Passage
+from workflows.papers.sheets import Table
+
+_SMALLEST: Final = 8 / 10.5  # 8 pt, as a share of the usual size
+_MOST_REPORTED: Final = 20
+
+
+def warnings_of(book: Book) -> Iterator[NotPrinted]:
+    """Yield one warning for each kind of problem, with its places."""
+    for trouble, found in ((Trouble.SMALL_TABLE, _small_tables(book)), (Trouble.MENTION, _doubtful_mentions(book))):
+        if places := list(dict.fromkeys(found)):
+            yield NotPrinted(trouble, "; ".join(places[:_MOST_REPORTED]) + " …" * (len(places) > _MOST_REPORTED))
+
+
+def _chapters(book: Book) -> Iterator[tuple[str, Sequence[Passage]]]:
+    titles = {
+        at: one.text for at, one in enumerate(book.passages) if isinstance(one, Paragraph) and 0 < one.level <= LISTED
+    }
+    for start, end in pairwise([*titles, len(book.passages)]):
+        yield titles[start], book.passages[start:end]
+
+
+def _small_tables(book: Book) -> Iterator[str]:
+    for title, passages in _chapters(book):
+        for above, one in pairwise(passages):
+            if isinstance(one, Table) and one.scale < _SMALLEST:
+                yield above.text if isinstance(above, Paragraph) and above.role in {"table", "summary"} else title
+
+
+def _labels(passages: Sequence[Passage]) -> set[Label]:
+    captions = (one for one in passages if isinstance(one, Paragraph) and one.role in CAPTION_LABELS)
+    return {found.label for one in captions for found in mentions_in(one.runs[0].text + one.runs[1].text)}
+
+
+def _doubtful_mentions(book: Book) -> Iterator[str]:
+    """A mention is doubtful if no caption has its number, or if its paragraph introduces another table or figure."""
+    known = _labels(book.passages)
+    for title, passages in _chapters(book) if known else ():
+        for at, one in enumerate(passages):
+            if isinstance(one, Paragraph) and not one.role and (mentions := list(mentions_in(one.text))):
+                other = _labels(passages[at + 1 : at + 3]) - {found.label for found in mentions}
+                for label, start, end, _has_word in mentions:
+                    if label not in known or any(word == label[0] for word, _number in other):
+                        yield f"{title}: {one.text[start:end]}"
