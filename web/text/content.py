@@ -67,6 +67,10 @@ _DOUBTS: Final[Mapping[Doubt, LazyString]] = {
     ),
     Doubt.NO_POINT: _l("%(field)s: “%(new)s” is not imported. Write latitude and longitude, such as 18.29, 99.49."),
     Doubt.DIVIDED: _l("%(field)s: the plan has “%(old)s” in several parts, so “%(new)s” is not imported."),
+    Doubt.NO_PROJECT: _l(
+        "“%(new)s” does not identify one project. Check the name, or copy a row of that project's activities."
+    ),
+    Doubt.OTHER_SHEET: _l("%(field)s: this row says “%(new)s”, but the activity sheet gives “%(old)s”. Correct one."),
     Doubt.CONFLICT: _l("%(field)s: the file says “%(new)s”, but the plan was changed to “%(old)s” since the export."),
     Doubt.EDITED: _l(
         "%(field)s: %(other)s has changed it to “%(old)s” in the plan. That stays; the list says “%(new)s”."
@@ -104,6 +108,11 @@ GAPS: Final[Mapping[Gap, LazyString]] = {
     Gap.GUIDELINE_WITHOUT_PROJECT: _l("No project serves this guideline."),
     Gap.INDICATOR_WITHOUT_PROJECT: _l("No project serves this indicator."),
     Gap.NO_BASELINE: _l("The indicator has no baseline."),
+    Gap.LIVE_UNRELEASED: _l("A chart or table uses data that is not released. Release the data, or remove the block."),
+    Gap.LIVE_BEHIND: _l(
+        "The data changed after its release. Until it is released again, editions show the old numbers."
+    ),
+    Gap.LIVE_BROKEN: _l("The data of a chart or table is no longer available. Change or remove the block."),
     Gap.BASELINE_NEWER: _l("The data catalogue has a newer value than the baseline."),
     Gap.BASELINE_REVISED: _l("The baseline's value has been revised in the data catalogue."),
     Gap.BASELINE_WITHDRAWN: _l("The baseline's value has been withdrawn from the data catalogue."),
@@ -241,6 +250,8 @@ def unknown_words(field: str, kind: ListKind, lines: int) -> str:
 
 def cell_title(field: str, kind: ListKind) -> str:
     """Return what a column of a list is called."""
+    if kind == ListKind.ACTIVITIES and field in ("name", "project"):
+        return str(KINDS[Kind.ACTIVITY if field == "name" else Kind.PROJECT])
     own = _OF_INDICATORS.get(field) if kind == ListKind.INDICATORS else None
     return str(own or field_title(field))
 

@@ -18,6 +18,12 @@ class ContentRefused(DomainError):
     code = "content_refused"
 
 
+class ChapterTooLarge(ContentRefused):
+    """Expected a chapter and tables within the size limits, but got larger ones; split them."""
+
+    code = "chapter_too_large"
+
+
 class ContentMisplaced(DomainError):
     """Expected a place in the plan where such an object can stand, but got another."""
 
@@ -40,6 +46,12 @@ class ContentBegun(DomainError):
     """Expected a plan without content, but somebody has begun it; go on with that."""
 
     code = "content_begun"
+
+
+class ImageUnavailable(DomainError):
+    """Expected an image that is stored with this plan, but it is not; remove it and insert it from its file."""
+
+    code = "image_unavailable"
 
 
 class SealBroken(DomainError):

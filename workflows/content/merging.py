@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass
 from typing import Generic, TypeVar
 
 from workflows.content.values import Block
+from workflows.richtext.ordering import merged_order as merged_order  # noqa: PLC0414 - re-exported
 
 T = TypeVar("T")
 
@@ -23,6 +24,10 @@ class Clash(Generic[T]):
     def choice(self, side: str) -> str:
         """Return the word that chooses `yours` or `theirs`; it holds only against the version that was seen."""
         return f"{side}.{hashlib.sha256(repr((self.key, self.theirs)).encode()).hexdigest()[:16]}"
+
+    def is_chosen(self, side: str, chosen: Collection[str]) -> bool:
+        """Return whether the answers choose a side. Without answers, no version needs to be hashed."""
+        return any(chosen) and self.choice(side) in chosen
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,9 +48,9 @@ def merge(
         was, mine, value = base.get(key), yours.get(key), theirs.get(key)
         if mine not in (was, value):
             clash = Clash(key, mine, value)
-            if value == was or clash.choice("yours") in chosen:
+            if value == was or clash.is_chosen("yours", chosen):
                 value = mine
-            elif clash.choice("theirs") not in chosen:
+            elif not clash.is_chosen("theirs", chosen):
                 clashes.append(clash)
         if value is not None:
             kept[key] = value
@@ -55,19 +60,3 @@ def merge(
 def by_id(blocks: Iterable[Block]) -> dict[str, Block]:
     """Return paragraphs by their ids, in their order."""
     return {block.id: block for block in blocks}
-
-
-def merged_order(base: Sequence[str], yours: Sequence[str], theirs: Sequence[str]) -> list[str]:
-    """Return the ids of both in their order, or in yours where you have moved one; each new one follows its own."""
-    common = {*base} & {*yours}
-    has_moved = [one for one in base if one in common] != [one for one in yours if one in common]
-    leading, other = (yours, theirs) if has_moved else (theirs, yours)
-    known = set(leading)
-    following: dict[str | None, list[str]] = {}
-    last = None
-    for one in other:
-        if one in known:
-            last = one
-        else:
-            following.setdefault(last, []).append(one)
-    return [*following.get(None, ()), *(each for one in leading for each in (one, *following.get(one, ())))]

@@ -14,8 +14,9 @@ from sqlalchemy import insert
 from sqlalchemy.orm import make_transient_to_detached
 
 from engine import Actor, NotAuthorized
-from workflows.content.codec import checked, dumps, plain
+from workflows.content.codec import checked, dumps, plain, to_json
 from workflows.content.errors import ContentMisplaced, ContentRefused, ContentTooLarge, PartHandedIn
+from workflows.content.image_uses import hashes_in, record_uses
 from workflows.content.kinds import BODIES, Body
 from workflows.content.leaving import Leaving
 from workflows.content.matching import key_of
@@ -23,8 +24,9 @@ from workflows.content.models import ContentChange, ContentObject
 from workflows.content.ownership.assigned_parts import assigned_parts, take_back_parts
 from workflows.content.ownership.budget_cuts import Cuts
 from workflows.content.ownership.office_shares import Share
-from workflows.content.rows import MOST_OBJECTS, STORED, Stored, as_file, entry_of, frame_of, in_order, item_of, rows_of
-from workflows.content.sealing import name_in_draft
+from workflows.content.rows import MOST_OBJECTS, STORED, Stored, entry_of, frame_of, in_order, item_of, rows_of
+from workflows.content.sealing import draft_file, name_in_draft
+from workflows.content.text_log import shortened
 from workflows.content.tree import Content, Item, by_parent, walk
 from workflows.content.typed_names import MEANT, matched_exactly, waits_for
 from workflows.content.values import Kind
@@ -155,6 +157,10 @@ class WorkingCopy:
         """Return an object, None where the plan has none with this id."""
         return item_of(self._row(uid)) if uid in self._rows else None
 
+    def revision(self, uid: str) -> int:
+        """Return an object's revision without reading the object."""
+        return self._row(uid).revision
+
     def reaches(self, uid: str) -> bool:
         """Tell whether the plan has an object, and it may be changed here."""
         try:
@@ -176,10 +182,11 @@ class WorkingCopy:
             self._only.add(item.uid)
         row = ContentObject(
             document_id=self.document.id, uid=item.uid, kind=str(item.body.kind), revision=1, unseen=item.unseen,
-            body=dumps(plain(checked(item.body))),
+            body=to_json(checked(item.body)).decode(),
             derived_from=dumps(plain(item.derived_from)) if item.derived_from else None,
         )  # fmt: skip
         self._ensure_place(row, item.parent, before)
+        self._record_images(row, hashes_in(row.body))
         self._place(row, item.parent, before)
         self._rows[row.uid] = row
         self._uow.session.add(row)
@@ -192,9 +199,10 @@ class WorkingCopy:
             raise ContentRefused(f"Expected a {row.kind} for {uid}, but got a {body.kind}.", field="kind")
         if self.share is not None:
             body = self.share.keeping(Item(uid=uid, parent=row.parent, body=body))
-        written = dumps(plain(checked(body)))
+        written = to_json(checked(body)).decode()
         if written == row.body:
             return
+        self._record_images(row, hashes_in(written) - hashes_in(row.body))
         old, new = orjson.loads(row.body), orjson.loads(written)
         row = self._to_write(row)
         row.body, row.revision, row.unseen = written, row.revision + 1, not seen
@@ -247,10 +255,17 @@ class WorkingCopy:
         who = {"actor": actor.id, "capacity": actor.capacity, "at": now}
         where = {"document_id": self.document.id, "edition": draft.number}
         session.connection().execute(insert(ContentChange), [{**one, **where, **who} for one in self._log])
-        written = as_file(self.frame, in_order(self._rows.values())) if self._rows else None
+        written = draft_file(session, self.frame, in_order(self._rows.values())) if self._rows else None
         name_in_draft(session, draft, written, actor=actor, now=now)
         self._cuts.tell(self._uow, self.document.id, self.frame, self._rows)
         self.leaving.tell(self._uow, self.document, self._rows)
+
+    def _record_images(self, row: ContentObject, hashes: frozenset[str]) -> None:
+        def is_own(holder: str) -> bool:
+            return self.share is None or holder == self._uow.actor.capacity or self.reaches(holder)
+
+        if hashes:
+            record_uses(self._uow.session, self.document.id, row.uid, hashes, is_own)
 
     def _match_named(self) -> None:
         """Let typed links lead to what was just given their very name; for an office, those of its own projects."""
@@ -328,6 +343,8 @@ class WorkingCopy:
                 self._to_write(one).position = position
 
     def _note(self, row: ContentObject, act: Act, *, field: str = "", old: object = None, new: object = None) -> None:
+        if field == "blocks":
+            old, new = shortened(old, new)
         values = {name: None if value is None else dumps(value) for name, value in (("old", old), ("new", new))}
         if row.kind in MEANT and (act is Act.ADDED or field == "name"):
             self._named.add(row.uid)

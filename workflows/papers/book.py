@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from itertools import count
 from typing import Final
 
 from workflows.content.imports.returned_book import printed
@@ -12,17 +14,22 @@ from workflows.content.tree import Item
 from workflows.content.values import Run
 from workflows.lists.formats.docx import marks
 from workflows.papers import layout as keys
+from workflows.papers.chapters.blocks import is_plain, passages_of, without_stranded_lines
+from workflows.papers.chapters.text import numbered
 from workflows.papers.fields import Subject, is_yearly, told, worded
 from workflows.papers.layout import Layout
 from workflows.papers.pages import by_issue, left_out, subjects
-from workflows.papers.passages import Appendix, Book, Paragraph, Passage, heading, numbered, passages_of
-from workflows.papers.sheets import NOTHING, Forms, Sheet, Table
+from workflows.papers.paragraphs import CAPTION_LABELS, Paragraph
+from workflows.papers.passages import Appendix, Book, Passage, heading
+from workflows.papers.sheets import NOTHING, SMALL, Forms, Sheet, Table
+from workflows.papers.style import Style
 from workflows.papers.tables import table_of
-from workflows.papers.wording import Wording, target_of
+from workflows.papers.wording import Wording, target_of, without_number
+from workflows.richtext.numbering import Numbers, number_book
 
+_TYPED_NUMBER: Final = re.compile(r"^\s*บทที่\s*\d+[\s.:]+(?=[^\s\d.:])")  # the layout adds its own
 _LETTERS: Final = "กข"
 _YEARS_AT_ONCE: Final = (5, 3)
-_LEGIBLE: Final = 0.8
 _ITS_PROJECTS: Final = "ประเด็นการพัฒนานี้มีโครงการ {จำนวนโครงการ} โครงการ\nงบประมาณรวม {งบรวม} {บาท}"
 _WITHOUT_ISSUE: Final = "โครงการที่ยังไม่อยู่ในประเด็นการพัฒนาข้างต้น"
 _OTHER_PROJECTS: Final = "มีโครงการ {จำนวนโครงการ} โครงการ\nงบประมาณรวม {งบรวม} {บาท}"
@@ -40,7 +47,8 @@ class _Chapter:
 def book_of(words: Wording, layout: Layout, forms: Forms) -> Book:
     """Return the book of a plan whose forms are filled in."""
     page, plan, imprint = layout[keys.BOOK], Subject(words), forms.imprint
-    chapters = _written(words, None)
+    sections = [(one.uid, one.body.blocks) for one in _sections(words, None)]
+    chapters = _written(words, None, number_book(sections))
     written = list(_walk(chapters))
     for part, name, within in page[keys.PART]:
         made = _PARTS[part](words, layout)
@@ -48,6 +56,10 @@ def book_of(words: Wording, layout: Layout, forms: Forms) -> Book:
             made.name, start = worded(name, plan), worded(within, plan)
             host = next((one for one in written if start and one.name.strip().startswith(start)), None)
             (host.parts if host else chapters).append(made)
+    if words.style.sets_rich_books or not words.style.sets_books:  # an older template cannot list captions
+        numbers = count(1)
+        for one in (one for one in _walk(chapters) if one.written is None):
+            one.passages = _with_captions(one, numbers, words.style)
     sheets = {keys.SUMMARY: forms.summary, keys.BRIEFS: forms.briefs}
     appendices = [(title, sheets[which]) for which, title in page[keys.APPENDIX] if sheets[which]]
     return Book(
@@ -59,7 +71,8 @@ def book_of(words: Wording, layout: Layout, forms: Forms) -> Book:
             *([f"รหัสตรวจสอบ {imprint.code}"] if imprint.code else []),
         ],
         contents=worded(page[keys.CONTENTS][0][0], plan),
-        passages=list(_passages(chapters, page, plan, ())),
+        passages=without_stranded_lines(_passages(chapters, page, plan, ())),
+        is_plain=all(is_plain(block) for _uid, blocks in sections for block in blocks),
         appendices=[
             Appendix(worded(title, Subject(words, number=letter)), some)
             for letter, (title, some) in zip(_LETTERS, appendices, strict=False)
@@ -73,9 +86,20 @@ def with_annex(book: Book, answers: Sequence[Sheet]) -> Book:
     return replace(book, appendices=[*book.appendices, annex]) if answers else book
 
 
-def _written(words: Wording, parent: str | None) -> list[_Chapter]:
+def _sections(words: Wording, parent: str | None) -> Iterator[Item[Section]]:
+    for one in words.content.parts(parent, Section):
+        yield one
+        yield from _sections(words, one.uid)
+
+
+def _written(words: Wording, parent: str | None, numbers: Numbers) -> list[_Chapter]:
     return [
-        _Chapter(one.body.name, passages_of(one.body.blocks, words.style), _written(words, one.uid), written=one)
+        _Chapter(
+            _TYPED_NUMBER.sub("", one.body.name),
+            passages_of(one.body.blocks, words.style, numbers, one.uid),
+            _written(words, one.uid, numbers),
+            written=one,
+        )
         for one in words.content.parts(parent, Section)
     ]
 
@@ -84,6 +108,21 @@ def _walk(chapters: Sequence[_Chapter]) -> Iterator[_Chapter]:
     for one in chapters:
         yield one
         yield from _walk(one.parts)
+
+
+def _with_captions(chapter: _Chapter, numbers: Iterator[int], style: Style) -> list[Passage]:
+    """Caption the tables of a generated chapter. A heading directly above a table becomes part of its caption."""
+    made: list[Passage] = []
+    title = chapter.name
+    for one in chapter.passages:
+        if isinstance(one, Table):
+            if made and isinstance(above := made[-1], Paragraph) and above.level:
+                title = f"{above.text}: {chapter.name}"
+                made.pop()
+            texts = (f"{CAPTION_LABELS['summary']} ", style.number(next(numbers)), " " + " ".join(title.split()))
+            made.append(Paragraph([Run(text=text) for text in texts], role="summary", stays=True))
+        made.append(one)
+    return made
 
 
 def _passages(
@@ -138,7 +177,7 @@ def _each(layout: Layout, section: keys.Section, some: Sequence[Subject]) -> _Ch
                 if (said := told(text, it)) != NOTHING:
                     lines = said.split("\n")
                     made += [heading(worded(label, it))] if label else []
-                    listed = numbered([[Run(text=line)] for line in lines], it.words.style)
+                    listed = numbered([[Run(text=without_number(line))] for line in lines], it.words.style)
                     made += listed if key == keys.LIST else _plain(lines)
         made += _measured(it.words, layout, it.words.content.within(it.item.uid))
         if it.projects:
@@ -176,7 +215,7 @@ def _measured(words: Wording, layout: Layout, items: Sequence[Item[Body]]) -> It
         if some:
             yield from (heading(worded(title, Subject(words))) for (title,) in layout[name][keys.TITLE])
             yield from _by_years(layout[name], subjects(words, some), its_years)
-    yield from _plain(_baseline_source(one.body) for one in items)
+    yield from (Paragraph([Run(text=text)], role="source") for one in items if (text := _baseline_source(one.body)))
 
 
 def _baseline_source(body: Body) -> str:
@@ -196,7 +235,7 @@ def _by_years(section: keys.Section, rows: Sequence[Subject], years: Sequence[in
     for most in _YEARS_AT_ONCE:
         parts = (years[first : first + most] for first in range(0, len(years), most))
         tables = [table_of(section, Subject(rows[0].words), rows, some).fitted(wide=False) for some in parts]
-        if all(cell.shrink >= _LEGIBLE for table in tables for row in table.rows for cell in row):
+        if all(table.scale >= SMALL for table in tables):
             break
     return tables
 

@@ -17,7 +17,7 @@ from workflows.papers.fields import Subject, names_places, told, worded
 from workflows.papers.layout import Layout, Section
 from workflows.papers.sheets import NOTHING, Cell, Row, Sheet, Table
 from workflows.papers.tables import grouped, table_of
-from workflows.papers.wording import Wording
+from workflows.papers.wording import Wording, without_number
 
 Issues = Sequence[tuple[Subject, Sequence[Subject]]]
 """Each issue with its projects."""
@@ -34,7 +34,8 @@ def by_issue(words: Wording, layout: Layout) -> Issues:
     """Return each project once, under the first issue that it serves, numbered in the order in which it is printed."""
     content, number = words.content, words.style.number
     issues = {
-        one.uid: Subject(words, one.body.name, number(n), item=one) for n, one in enumerate(content.every(Issue), 1)
+        one.uid: Subject(words, without_number(one.body.name), number(n), item=one)
+        for n, one in enumerate(content.every(Issue), 1)
     }
     found: defaultdict[str, list[Subject]] = defaultdict(list)
     for project in content.every(Project):

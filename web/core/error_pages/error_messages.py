@@ -112,6 +112,10 @@ RULES: Final[Mapping[str, LazyString]] = {
         "instead."
     ),
     "content_refused": _l("A field contains an invalid value. Correct it and save again."),
+    "chapter_too_large": _l(
+        "The chapter is too large to save. It can hold 2 MB of text and 50,000 table cells, and one table can have "
+        "2,000 rows, 63 columns and 20,000 cells. Split the table, or move some text to a subchapter."
+    ),
     "content_misplaced": _l("This part of the plan cannot be placed there. Choose another place."),
     "content_has_parts": _l("This part contains other parts. Move them, or remove them with it."),
     "content_too_large": _l("The plan cannot hold more parts. Remove those that are no longer needed."),
@@ -153,6 +157,7 @@ RULES: Final[Mapping[str, LazyString]] = {
     "content_begun": _l("This plan has content already. Continue with that."),
     "stale_revision": _l("Somebody has changed this part in the meantime. Compare both texts, and save again."),
     "findings_block": _l("The content has findings that block this step. They are listed above the form."),
+    "anchor_refused": _l("The chapter has no such table, figure or cell. Check the row and column, or clear them."),
     "comments_open": _l("Comments on the content are still open. Resolve them first; the link is above the form."),
     "comment_refused": _l("Enter a comment. Comments and replies can have at most 2,000 characters."),
     "owner_refused": _l("Choose an assignee for the comment from the list."),
@@ -170,6 +175,8 @@ RULES: Final[Mapping[str, LazyString]] = {
     "tree_refused": _l("This file is not a valid code hierarchy. Correct it, and import it again."),
     "nothing_to_pin": _l("Remarks are pinned only while a national body decides on a plan with content."),
     "too_many_pins": _l("This edition has too many remarks. Combine some of them."),
+    "image_refused": _l("This image cannot be used. Save it as a smaller PNG or JPEG file and insert it again."),
+    "image_unavailable": _l("An image is not stored with this plan. Remove it, and insert it again from its file."),
     "seal_broken": _l("This content is no longer the one that was submitted. Ask the operator to restore a backup."),
     "plan_closed": _l("The work on this plan has ended, so nothing in it can be changed."),
     "not_correctable": _l("Someone has already acted on or corrected this decision. Check the current status."),

@@ -51,7 +51,7 @@ TABLES: Final = (
     table(
         "content_comment",
         Way.REPLACED,
-        "plain:uid,owner_position,asked_as text:quote,text,answer person:owner,asked_by,settled_by",
+        "plain:uid,anchor,owner_position,asked_as text:quote,text,answer person:owner,asked_by,settled_by",
         ("comments on a working copy", OFFICE, "the unit that makes the plan; an office its own", ARCHIVED),
     ),
     table(
@@ -101,6 +101,7 @@ TABLES: Final = (
         "plain:province,uid,sha256,provinces,state,into_uid text:name,note,reason,into_name person:sent_by,answered_by",
         ("what a province offered to its cluster, and the answer", OFFICE, "the province; its cluster", ARCHIVED),
     ),
+    table("content_image", Way.NONE, "plain:sha256,holder", NOTHING),
     table("content_assignment", Way.NONE, "plain:uid,position,run", NOTHING),
     table(
         "content_project",

@@ -5,7 +5,7 @@ from __future__ import annotations
 import hashlib
 import re
 from collections import Counter, defaultdict
-from collections.abc import Callable, Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cache, partial
 from itertools import count, takewhile
@@ -15,17 +15,21 @@ from engine import fold
 from workflows.content.chapters import chapters_for, numbered
 from workflows.content.codec import checked, clean
 from workflows.content.errors import ContentRefused
+from workflows.content.imports.caption_numbers import caption_numbers
 from workflows.content.imports.lines import State
 from workflows.content.imports.paragraphs import Rewritten, blocks_of, rewritten
 from workflows.content.imports.returned_book import blocks_of_book, printed, revised
 from workflows.content.kinds import Section
 from workflows.content.ownership.office_shares import Share
 from workflows.content.tree import Content, Item, by_parent, walk
-from workflows.content.values import Block
 from workflows.content.working_copy import uid_of
 from workflows.lists.documents.headings import title_of
+from workflows.lists.documents.mentions import Label, mentions_in
 from workflows.lists.formats.docx.marks import DEEPEST_CHAPTER, Printed, digest, printed_as
-from workflows.lists.formats.docx.passages import LOSSES, Passage, Text
+from workflows.lists.formats.docx.passages import LOSSES, NOTHING, Passage, Piece, Text
+from workflows.richtext.blocks import Block, BlockKind
+from workflows.richtext.numbering import Caption
+from workflows.richtext.walk import has_content
 
 _DEEPEST_NEW: Final = 2
 """Headings further down stay in the text, unless the plan has them as chapters."""
@@ -61,6 +65,12 @@ class Chapter:
     text: Rewritten = field(default_factory=lambda: Rewritten(()))
     old_name: str | None = None  # of one that was renamed in the plan book
     is_too_long: bool = False
+    captions: Mapping[Label, Caption] = field(default_factory=dict)  # by their labels in the document
+
+    def mentions(self) -> dict[str, Label]:
+        """Return the labels of tables and figures in its text and captions, by the words that were typed."""
+        texts = (text for one in self.passages for text in (one.text, *one.lines))
+        return {text[one.start : one.end]: one.label for text in texts for one in mentions_in(text)}
 
 
 @dataclass(frozen=True, slots=True)
@@ -104,12 +114,19 @@ def propose_text(
     homes = [] if text.is_book else [(number, one) for number, one in numbered(content) if one.uid in own]
     into = own.get(choices.into or "") if homes else None
     places = _Places(content, text, _within(content, [into.uid]) if into else own, is_office=share is not None)
-    chapters = list(_chapters(text.passages, places, into))
-    for one in chapters:
-        if one.item is not None:
-            _write(one, one.item, choices, as_printed)
-    _arrange(content, chapters)
+    chapters = list(_chapters(text, places, into))
+    placed = [(one, one.item) for one in chapters if one.item is not None]
+    for one, item in placed:
+        _write(one, item, choices, as_printed)
+    sections = _arrange(content, chapters)
+    if not text.is_book and (mentioning := [(one, item) for one, item in placed if one.mentions()]):
+        captions = caption_numbers(sections, {item.uid: one.passages for one, item in mentioning})
+        for one, item in mentioning:  # the numbers are known only now that every chapter has its place
+            one.captions = captions[item.uid]
+            _write(one, item, choices, as_printed)
     opening = [] if into else list(takewhile(lambda one: not places.heads(one), text.passages))
+    if not into and any(map(has_content, text.leading)):
+        opening.insert(0, replace(NOTHING, attached=text.leading))
     return TextProposal(text, chapters, opening, homes, into.uid if into else None)
 
 
@@ -176,26 +193,39 @@ class _Places:
                 yield from (one for one in self._named[name] if one.parent == parent or (one.parent and not parent))
 
 
-def _chapters(passages: Sequence[Passage], places: _Places, into: Item[Section] | None) -> Iterator[Chapter]:
+def _chapters(text: Text, places: _Places, into: Item[Section] | None) -> Iterator[Chapter]:
     above: list[tuple[int, Chapter]] = []  # the level of each open heading, and where its text goes
     if into is not None:
-        above.append((0, Chapter(at=0, heading=into.body.name, item=into)))
+        leading = replace(NOTHING, attached=text.leading)
+        above.append((0, Chapter(at=0, heading=into.body.name, item=into, passages=[leading])))
         yield above[0][1]
-    for at, one in enumerate(passages, 1):
+    last_break: list[Block] = []  # a landscape section may span several chapters
+    for at, one in enumerate(text.passages, 1):
+        before = text.passages[at - 2].attached if at > 1 else text.leading
+        last_break = [block for block in (*last_break, *before) if block.kind is BlockKind.SECTION_BREAK][-1:]
         if places.heads(one):
             above = [each for each in above if each[0] < one.level]
             outer = above[-1][1] if above else None
             if into and outer and outer.at == 0 and _key(one.text) == _key(into.body.name):
                 above.append((one.level, outer))
+                outer.passages += _after_title(one, last_break)
                 continue
             item = places.of(one, outer.item.uid if outer and outer.item else None)
             if item is not None or outer is None or outer.item is None:
                 above.append((one.level, Chapter(at=at, heading=one.text, mark=one.mark, item=item)))
+                above[-1][1].passages += _after_title(one, last_break)
                 yield above[-1][1]
                 continue
             above.append((one.level, outer))
         if above:
             above[-1][1].passages.append(one)
+
+
+def _after_title(heading: Passage, last_break: Sequence[Block]) -> list[Passage]:
+    """A chapter's name is plain text, so the footnotes and links of its heading become its first paragraph."""
+    extras = dict.fromkeys(filter(None, (piece.footnote or piece.link for piece in heading.pieces)))
+    pieces = [Piece("\n".join(extras))] if extras else []
+    return [replace(NOTHING, attached=last_break), replace(NOTHING, pieces=pieces, attached=heading.attached)]
 
 
 def _write(chapter: Chapter, item: Item[Section], choices: Choices, as_printed: AsPrinted) -> None:
@@ -222,16 +252,15 @@ def _text(
     """Only in a book does a heading without text empty its chapter."""
     if before is not None:
         return revised(before, present, chapter.passages, overrides=overrides)
-    if not chapter.passages:
-        return Rewritten(present)
-    new = blocks_of_book(chapter.passages, present) if chapter.mark else blocks_of(chapter.passages)
-    return rewritten(present, new, overrides=overrides)
+    new = blocks_of_book(chapter.passages, present) if chapter.mark else blocks_of(chapter.passages, chapter.captions)
+    return rewritten(present, new, overrides=overrides) if new else Rewritten(present)
 
 
-def _arrange(content: Content, chapters: Sequence[Chapter]) -> None:
+def _arrange(content: Content, chapters: Sequence[Chapter]) -> list[Item[Section]]:
     """A new chapter stands before the next of the document that the plan has, else last; its parts bring it along.
 
     Within a chapter, last is before the parts at its end that are still empty, so the document's numbers stay.
+    Returns all chapters of the plan as they would be.
     """
     parts, meant = by_parent(content.every(Section)), {one.item.uid for one in chapters if one.item}
     following: dict[str | None, str] = {}
@@ -254,6 +283,8 @@ def _arrange(content: Content, chapters: Sequence[Chapter]) -> None:
     numbers = {one.uid: number for number, one in numbered(Content(content.frame, walk(parts, None)))}
     for one in chapters:
         one.number = numbers.get(one.item.uid, "") if one.item else ""
+    written = {one.item.uid: one.item for one in chapters if one.item}
+    return [written.get(one.uid, one) for one in walk(parts, None)]
 
 
 def _key(heading: str) -> str:

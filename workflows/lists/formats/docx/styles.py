@@ -12,6 +12,7 @@ from workflows.thai import canonical
 
 LEVELS: Final = 9
 _LONGEST_CHAIN: Final = 20
+_LATIN_FONTS: Final = ("ascii", "hAnsi", "asciiTheme")
 _HEADING: Final = re.compile(r"(?:heading|หัวเรื่อง|หัวข้อ) ?([1-9])")
 _CONTENTS: Final = re.compile(r"(?:toc|contents|สารบัญ) ?(?:\d|heading)|table ?of ?figures|หัวเรื่องสารบัญ")
 
@@ -27,7 +28,7 @@ class Style:
     run: Settings
     level: int = 0  # of the heading that its name makes it
     is_contents: bool = False
-    is_listed: bool = False
+    name: str = ""
 
 
 class Styles:
@@ -52,13 +53,16 @@ class Styles:
         names = [canonical(one["name"].said() or key).lower() for one in chain]
         level = next((int(found[1]) for name in names if (found := _HEADING.fullmatch(name))), 0)
         is_contents = _CONTENTS.fullmatch(names[0]) is not None
-        return Style(_inherited(chain, "pPr"), _inherited(chain, "rPr"), level, is_contents, names[0] == "list")
+        numbering = Element("numPr", {})  # a style may name only its level and inherit the list
+        numbering.parts = [part for one in chain for part in one["pPr"]["numPr"].parts]
+        paragraph = _inherited(chain, "pPr") | {"numPr": numbering}
+        return Style(paragraph, _inherited(chain, "rPr"), level, is_contents, names[0])
 
 
 def settings(element: Element) -> Settings:
-    """Return what the properties of a paragraph or a run say."""
-    return {one.name: one for one in element.parts}
+    """Return what the properties of a paragraph or a run say. A font for Thai text alone leaves the Latin font."""
+    return {one.name: one for one in element.parts if one.name != "rFonts" or any(map(one.said, _LATIN_FONTS))}
 
 
 def _inherited(chain: Sequence[Element], name: str) -> Settings:
-    return {one.name: one for style in reversed(chain) for one in style[name].parts}
+    return {key: one for style in reversed(chain) for key, one in settings(style[name]).items()}
