@@ -62,10 +62,15 @@ def count_series(session: Session, release: Release, words: str = "") -> int:
     return session.execute(wanted).scalar_one()
 
 
+def list_series(session: Session, release: Release, *, limit: int) -> Sequence[ReleasedSeries]:
+    """Return the series of a release, beginning with the main one."""
+    wanted = select(ReleasedSeries).filter_by(release_id=release.id).order_by(ReleasedSeries.position)
+    return session.scalars(wanted.limit(limit)).all()
+
+
 def main_series(session: Session, release: Release) -> ReleasedSeries:
     """Return the series that represents a release."""
-    wanted = select(ReleasedSeries).filter_by(release_id=release.id).order_by(ReleasedSeries.position)
-    return session.scalars(wanted.limit(1)).one()
+    return list_series(session, release, limit=1)[0]
 
 
 def largest_series(
