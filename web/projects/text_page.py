@@ -103,7 +103,7 @@ def _lines(passage: Passage) -> Iterator[str]:
 
 def _summary(block: Block) -> str:
     if block.kind is BlockKind.SECTION_BREAK:
-        return _("Landscape pages") if block.landscape else _("Portrait pages")
+        return str(_("Landscape pages") if block.landscape else _("Portrait pages"))
     return text_of(block) or (_("Live data") if block.live else _("Table") if block.table else _("Image"))
 
 

@@ -15,6 +15,7 @@ from sqlalchemy.orm import Session
 
 from engine import Cache
 from workflows.content.errors import SealBroken
+from workflows.content.live.withdrawals import measures_in
 from workflows.content.tree import Content
 from workflows.opinions.changed_lines import Line, differences, lines_of, lost_lines, money_line
 from workflows.opinions.effects import Drafts, EffectKind
@@ -133,7 +134,9 @@ class EffectCheck:
             is_as_heard = self.edition == self._round.consultation.edition_number != self._published.edition
             return Standing.REVERTED if is_as_heard else Standing.OTHER_BOOK, ()
         found = _compare_object(effect, *self._contents)
-        if not self._checked.is_unsent:
+        uid = effect.uid or ""
+        may_be_withdrawn = measures_in(one.items[uid] for one in self._contents if one and uid in one.items)
+        if not self._checked.is_unsent and not may_be_withdrawn:
             _findings.put(key, found)
         return found
 

@@ -68,6 +68,7 @@ def _blocks(session: Session, spec: Mapping[str, Any]) -> Iterator[Block]:
 
 
 def _cell(spec: str | list[Any], *, is_header: bool) -> Cell:
-    text, rowspan, colspan = [spec, 1, 1] if isinstance(spec, str) else spec
+    parts: list[Any] = [spec, 1, 1] if isinstance(spec, str) else spec
+    text, rowspan, colspan = parts
     align = Align.CENTER if is_header else Align.RIGHT if text[0].isdecimal() else Align.LEFT
     return text_cell(text, align, rowspan=rowspan, colspan=colspan)

@@ -41,7 +41,7 @@ def _value(content: Content, uid: str, change: Change) -> str:
         case Scale():
             return baht(sum(content.money(uid).values()))
         case Shift():
-            years = [*content.money(uid)] or [project.body.first_year, project.body.last_year]
+            years = [*content.money(uid)] or [project.body.first_year or 0, project.body.last_year or 0]
             return " – ".join(year_words(year) for year in dict.fromkeys((years[0], years[-1])) if year)
         case MoveToIssue():
             return " · ".join(issue_name(content, key) for key in facets_of(content, project).issues)

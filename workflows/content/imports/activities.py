@@ -43,7 +43,9 @@ class ActivityLines:
     def __init__(self, content: Content, projects: ProjectLines, lines: Sequence[Line], owners: Sequence[Line]) -> None:
         """Take all `lines` of the file, and as `owners` those whose ID is their own rather than a copy."""
         self._content, self._projects = content, projects
-        self._copied_from = {one.at: content.items[one.uid].parent for one in lines if one.uid in content.items}
+        self._copied_from = {
+            one.at: content.items[one.uid].parent for one in lines if one.uid and one.uid in content.items
+        }
         self._named: defaultdict[str, set[str]] = defaultdict(set)
         for project in content.every(Project):
             self._named[key_of(project.body.name)].add(project.uid)

@@ -200,7 +200,7 @@ class ProjectLines:
         )
 
     def _led(self, line: Line, body: B, outcome: Outcome) -> B:
-        had = [party for party in body.parties if party.part is Part.LEADS]
+        had: list[Party] = [party for party in body.parties if party.part is Part.LEADS]
 
         def party(typed: str, known: Party | None) -> Party:
             found = known if known and known.unit else Party(name=typed, unit=self._around.office(typed))
@@ -209,7 +209,7 @@ class ProjectLines:
                 return known or found
             return next((one for one in had if one.unit == found.unit), found)
 
-        leads = _listed(line, "unit", had, lambda one: (_party_name(one),), party, outcome=outcome)
+        leads: list[Party] = _listed(line, "unit", had, lambda one: (_party_name(one),), party, outcome=outcome)
         return (
             body if leads == had else replace(body, parties=(*leads, *(one for one in body.parties if one not in had)))
         )

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import replace
 from typing import Final
 
@@ -9,10 +10,10 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import Cache
-from workflows.content.kinds import Section
+from workflows.content.kinds import Body, Section
 from workflows.content.live.building import UNAVAILABLE
 from workflows.content.live.resolving import filled, measure_of
-from workflows.content.tree import Content
+from workflows.content.tree import Content, Item
 from workflows.data.releases.models import Release
 from workflows.plans.models import Edition, PlanFile
 from workflows.richtext.blocks import Block
@@ -20,13 +21,18 @@ from workflows.richtext.blocks import Block
 _masked: Final = Cache[tuple[str, frozenset[int]], Content](8)
 
 
+def measures_in(items: Iterable[Item[Body]]) -> set[int]:
+    """Return the ids of the measures that the chapters among some objects show."""
+    chapters = (one.body for one in items if isinstance(one.body, Section))
+    return {measure_of(block.live) for one in chapters for block in one.blocks if block.live} - {0}
+
+
 def without_withdrawn(session: Session, file: PlanFile, content: Content) -> Content:
     """Return the content of a sealed file with a notice in place of withdrawn data.
 
     A later release does not bring the sealed numbers back, because they may be the reason for the withdrawal.
     """
-    cited = {measure_of(block.live) for one in content.every(Section) for block in one.body.blocks if block.live}
-    if not any(cited):
+    if not (cited := measures_in(content.every(Section))):
         return content
     sealed_at = select(Edition.sealed_at).filter_by(id=file.edition_id).scalar_subquery()
     query = select(Release.measure_id).where(Release.measure_id.in_(cited), Release.withdrawn)
