@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from web.projects import (  # noqa: F401  # each adds its pages
     columns,
+    grid_views,
     imports,
     offers,
     project,
@@ -14,7 +15,6 @@ from web.projects import (  # noqa: F401  # each adds its pages
     views,
 )
 from web.projects.blueprint import blueprint, sealed
-from web.projects.grid import views as grid_views  # noqa: F401
 from web.projects.offer_panels import install_panels
 
 __all__ = ["blueprint", "install_panels", "sealed"]

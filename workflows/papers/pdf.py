@@ -22,11 +22,11 @@ from typing import Any, Final, NamedTuple
 import orjson
 
 from workflows.papers.breaks import marked
-from workflows.papers.chapters.pdf_images import svg_images
 from workflows.papers.errors import FontRefused, NotPrinted, Trouble
 from workflows.papers.letter_layout import Letter
 from workflows.papers.paragraphs import Paragraph, encoded_url
 from workflows.papers.passages import CAPTION_LISTS, Appendix, Book, Passage
+from workflows.papers.pdf_images import svg_images
 from workflows.papers.sheets import DRAFT, Cell, Forms, Row, Sheet, Table
 from workflows.papers.style import BUNDLED_FONT, Style, points_of, shipped_source
 from workflows.richtext.blocks import Run
