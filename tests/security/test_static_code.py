@@ -58,6 +58,8 @@ ALLOWED = {
     ("web/frontend/build.py", "starts programs"): "node and npm, without a shell, while developing",
     ("web/frontend/src/app/copied-table.js", "raw markup"): "parses what was pasted apart from the page, for its text",
     ("web/frontend/src/writing/paste/styles.js", "raw markup"): "parses pasted HTML in an inert document",
+    ("web/frontend/src/writing/live.js", "raw markup"): "a preview made by a template, which has escaped it",
+    ("web/frontend/src/writing/dialogs.js", "foreign source"): "adds the scheme to a typed link; loads nothing",
     ("web/frontend/src/writing/part.js", "raw markup"): "both versions, made by a template, which has escaped them",
     ("web/frontend/src/writing/index.js", "raw markup"): "takes parts of the page itself, read anew",
     ("web/frontend/src/modeler/comments.js", "raw markup"): "a list made by a template, which has escaped it",
