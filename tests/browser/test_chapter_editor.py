@@ -7,15 +7,17 @@ from base64 import b64encode
 from collections.abc import Iterator
 from contextlib import closing
 from dataclasses import replace
+from io import BytesIO
 from pathlib import Path
 from random import Random
 
 import pytest
+from PIL import Image
 from playwright.sync_api import Page, expect
 
 from tests.support.browser import Complaints, look, served
 from tests.support.chapter_editor import Editor, cell_texts, paste
-from tests.support.drafting import open_drafting
+from tests.support.drafting import LAMPANG, open_drafting
 from tests.support.rich_chapter import budget_table, numbered, paragraph, rich_blocks
 from tests.support.word_chapter import map_png
 from tests.support.writing import added, save
@@ -330,3 +332,81 @@ def test_typing_keeps_a_selected_block_and_an_empty_item_does_not_count(editor: 
     assert editor.labels()[-3:] == ["1.", "2.", "3."]
     kept, *texts = editor.saved()
     assert (kept, [run_text(one) for one in texts]) == (first, ["ab", "one", "c", "two"])
+
+
+def test_tab_keeps_the_text_of_a_cell(editor: Editor) -> None:
+    editor.open()
+    editor.use("swot")
+    editor.press("s", "Tab", "w", "Tab", "o", "Tab", "t", "Shift+Tab", "2")
+    cells = [text.split("\n") for row in cell_texts(editor.saved()[0]) for text in row]
+    assert [(title.split()[0], point) for title, point in cells] == [
+        ("จุดแข็ง", "s"),
+        ("จุดอ่อน", "w"),
+        ("โอกาส", "o2"),
+        ("อุปสรรค", "t"),
+    ]
+
+
+def test_a_wide_table_fits_and_text_goes_before_and_after_it(editor: Editor) -> None:
+    table = replace(GRID, source="คลังจังหวัด", table=table_of([["5,000,000"] * 9]))
+    editor.open([table])
+    expect(editor.cell(0, 8)).to_be_in_viewport(ratio=1)
+    editor.press("Control+End")
+    look(editor.page, "editor-end")
+    editor.press("z", "Control+Home", "a")
+    before, kept, after = editor.saved()
+    assert (run_text(before), kept, run_text(after)) == ("a", table, "z")
+    editor.press("Control+z", "Control+z")
+    editor.cell(0, 0).click()
+    source = editor.page.locator(".editor-source").bounding_box()
+    editor.page.mouse.click(source["x"] + 40, source["y"] + 50)
+    editor.type("สรุป")
+    kept, after = editor.saved()
+    assert (kept, run_text(after)) == (table, "สรุป")
+
+
+def test_a_typed_label_starts_a_list(editor: Editor) -> None:
+    editor.open()
+    editor.type("1. a\nb\n\n๑. c\n\n- d\n\n(3) e\n\n2571. f - g\n1. ")
+    editor.press("Control+z", "h")
+    blocks = editor.saved()
+    assert list_labels(blocks) == ["1.", "2.", "๑.", "•", "(3)", "", ""]
+    assert [run_text(one) for one in blocks] == [*"abcde", "2571. f - g", "1. h"]
+
+
+def test_a_portrait_photo_takes_half_a_page_and_asks_for_a_caption(editor: Editor) -> None:
+    editor.open()
+    photo = BytesIO()
+    Image.new("RGB", (800, 1200)).save(photo, "JPEG")
+    editor.page.set_input_files(
+        "[data-image-file]", {"name": "a.jpg", "mimeType": "image/jpeg", "buffer": photo.getvalue()}
+    )
+    editor.page.fill("#editor-caption", "ฝาย")
+    editor.press("Enter")
+    figure = editor.saved()[0]
+    assert (figure.caption, figure.image.width) == ("ฝาย", 50)
+    editor.press("Control+End", "Backspace")
+    assert editor.saved() == (figure,)
+    editor.press("Control+Home", "a", "Control+End", "z")
+    before, kept, after = editor.saved()
+    assert (run_text(before), kept, run_text(after)) == ("a", figure, "z")
+
+
+def test_the_submission_task_links_to_unsaved_text(editor: Editor) -> None:
+    editor.open([GRID])
+    page, second = editor.page, replace(editor, page=editor.page.context.new_page())
+    second.page.goto(page.url)
+    for one, amount, state in ((editor, "333", "บันทึกแล้ว"), (second, "444", "เลือก")):
+        one.go_to("a1")
+        one.press("Backspace", *amount)
+        save(one.page, state)
+    second.page.close()
+    task = f"{editor.address}/tasks/{editor.product.task(LAMPANG, 'draft').id}"
+    page.goto(task)
+    expect(page.locator("unsaved-parts a")).to_have_text("สภาพทั่วไป")
+    look(page, "unsaved-parts")
+    page.click("unsaved-parts a")
+    page.locator(".writing-clash > div", has_text="a444").locator("[name=choose]").click()
+    assert cell_texts(editor.saved()[0])[0][0] == "a444"
+    page.goto(task)
+    expect(page.locator("unsaved-parts")).to_be_hidden()

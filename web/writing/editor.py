@@ -5,12 +5,18 @@ from __future__ import annotations
 from itertools import takewhile
 from typing import NamedTuple
 
+from flask import url_for
+
+from engine import Task
+from web.plans.workspace import place_of
 from web.writing.images import refusal_text
 from web.writing.views import blueprint
 from workflows.content.kinds import Section
 from workflows.content.tree import Content
 from workflows.files.errors import ImageRefused
 from workflows.files.reencoding import MAX_BYTES
+from workflows.organization.doers import PART_OF_A_PLAN
+from workflows.plans.values import text
 from workflows.richtext.numbering import number_book
 
 
@@ -29,3 +35,10 @@ def editor_facts(content: Content, uid: str) -> EditorFacts:
     numbers = number_book((one.uid, one.body.blocks) for one in earlier)
     counts = len(numbers.tables), len(numbers.figures), sum(map(len, numbers.footnotes.values()))
     return EditorFacts(counts, MAX_BYTES, refusal_text(ImageRefused("The image is too large.", reason="too_large")))
+
+
+@blueprint.app_template_global()
+def submitted_plan_url(task: Task, *, seals: bool) -> str:
+    """Return the URL of the plan whose content a task submits, or "". The browser stores unsaved text by URL."""
+    key = text(task.variables, "plan") if task.process_id == PART_OF_A_PLAN else task.business_key if seals else None
+    return url_for("plans.plan", **place_of(key)) if key else ""

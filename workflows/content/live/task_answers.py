@@ -8,12 +8,11 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Final
 
 from workflows.content.kinds import Section
-from workflows.content.live.building import text_cell
 from workflows.content.tree import Content
 from workflows.content.working_copy import uid_of
 from workflows.plans.models import Document
 from workflows.plans.values import lines, mapping, number, text, without_marker
-from workflows.richtext.blocks import Align, Block, BlockKind, Run
+from workflows.richtext.blocks import Align, Block, BlockKind, Cell, Run
 from workflows.richtext.grid import cell_of, table_of
 
 if TYPE_CHECKING:
@@ -44,10 +43,16 @@ def _analysis(answers: Mapping[str, object]) -> Iterator[Block]:
     yield from _paragraphs(text(answers, "summary"))
     points = [[without_marker(one) for one in lines(text(answers, name))] for name in SWOT]
     if any(points):
-        titles = [text_cell(f"{title} ({name.title()})", Align.CENTER, bold=True) for name, title in SWOT.items()]
-        cells = [cell_of([_block(one, BlockKind.NUMBERED) for one in some]) for some in points]
-        table = table_of([titles[:2], cells[:2], titles[2:], cells[2:]], widths=(300, 300))
+        titles = [Run(text=f"{title} ({name.title()})", bold=True) for name, title in SWOT.items()]
+        cells = [_swot_cell(title, some) for title, some in zip(titles, points, strict=True)]
+        table = table_of([cells[:2], cells[2:]], widths=(300, 300))
         yield Block(kind=BlockKind.TABLE, caption="ผลการวิเคราะห์สภาพแวดล้อม (SWOT)", table=table)
+
+
+def _swot_cell(title: Run, points: list[str]) -> Cell:
+    """Return a heading with its list, as in the editor's SWOT table. An empty item gives the cursor a place."""
+    items = [_block(one, BlockKind.NUMBERED) for one in points] or [Block(kind=BlockKind.NUMBERED)]
+    return cell_of([Block(runs=(title,), align=Align.CENTER), *items])
 
 
 def _survey(answers: Mapping[str, object]) -> Iterator[Block]:

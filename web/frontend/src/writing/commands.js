@@ -1,5 +1,6 @@
 // Commands for paragraphs, headings and lists, and for inserting a block.
 import { splitBlockAs } from "prosemirror-commands";
+import { GapCursor } from "prosemirror-gapcursor";
 import { NodeSelection, Selection } from "prosemirror-state";
 import { outlinePattern } from "./numbering.js";
 import { isItem, MAX_LEVEL, nodes } from "./schema.js";
@@ -87,6 +88,25 @@ export function typeBelowFigure(view, _from, _to, text) {
   tr.insert(to, nodes.paragraph.create());
   view.dispatch(tr.setSelection(Selection.near(tr.doc.resolve(to + 1))).insertText(text).scrollIntoView());
   return true;
+}
+
+// Beside a table or figure the cursor stays outside it, and the first key starts a paragraph there.
+const goToEdge = (side) => ({ doc, tr }, dispatch) => {
+  const $edge = doc.resolve(side > 0 ? doc.content.size : 0);
+  dispatch(tr.setSelection(($edge.nodeBefore ?? $edge.nodeAfter).isTextblock ? Selection.near($edge, -side) : new GapCursor($edge)).scrollIntoView());
+  return true;
+};
+export const goToStart = goToEdge(-1);
+export const goToEnd = goToEdge(1);
+
+/** A click below a final table or figure starts a paragraph there. */
+export function clickBelowEnd(view, event) {
+  const { lastChild, content } = view.state.doc;
+  if (event.button !== 0 || lastChild.isTextblock || event.clientY <= view.nodeDOM(content.size - lastChild.nodeSize).getBoundingClientRect().bottom) return false;
+  event.preventDefault();
+  view.dispatch(view.state.tr.insert(content.size, nodes.paragraph.create()));
+  view.focus();
+  return goToEnd(view.state, view.dispatch);
 }
 
 export const fitsInCell = ({ type }) => nodes.cell.contentMatch.matchType(type) !== null;

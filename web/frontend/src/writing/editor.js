@@ -6,7 +6,7 @@ import { keymap } from "prosemirror-keymap";
 import { EditorState, Selection } from "prosemirror-state";
 import { tableEditing } from "prosemirror-tables";
 import { EditorView } from "prosemirror-view";
-import { insertBlocks, typeBelowFigure } from "./commands.js";
+import { clickBelowEnd, insertBlocks, typeBelowFigure } from "./commands.js";
 import { decorations, eachSpot, spotAt } from "./decorations.js";
 import { editBlock } from "./dialogs.js";
 import { uniqueIds } from "./ids.js";
@@ -18,8 +18,10 @@ import { startReport } from "./report.js";
 import { nodes } from "./schema.js";
 import { replaceChapter } from "./sync.js";
 import { createTools, shortcuts, startToolbar } from "./toolbar.js";
+import { startTypedList } from "./typed-list.js";
 import { nodeViews } from "./views.js";
 
+const COLUMNS_BESIDE_FINDINGS = 5;
 const CLEAR_OF_BARS = { top: 170, bottom: 90, left: 10, right: 10 };
 
 /** The form field `blocks`. */
@@ -36,14 +38,17 @@ class Editor {
     const edit = (at) => editBlock(this, at) ?? true;
     this.view = new EditorView((element) => place.querySelector("textarea[data-plain]").after(element), {
       state: EditorState.create({ doc: toDocument(place.dataset.editorOf), plugins }),
-      attributes: { id: "blocks", class: "editor-text", role: "textbox", "aria-multiline": "true", "aria-labelledby": "blocks-label", "aria-describedby": "blocks-keys" },
+      attributes: ({ doc }) => ({
+        id: "blocks", class: "editor-text", role: "textbox", "aria-multiline": "true", "aria-labelledby": "blocks-label", "aria-describedby": "blocks-keys",
+        ...(!doc.lastChild.isTextblock && { "data-end-hint": this.words.writeBelow }),
+      }),
       nodeViews: nodeViews(this),
       scrollMargin: CLEAR_OF_BARS,
       scrollThreshold: CLEAR_OF_BARS,
-      handleTextInput: typeBelowFigure,
+      handleTextInput: (...input) => typeBelowFigure(...input) || startTypedList(...input),
       handleClickOn: (_view, _pos, node, at) => node.type === nodes.footnote && edit(at),
       handleDoubleClickOn: (_view, _pos, node, at) => node.type === nodes.image && edit(at),
-      handleDOMEvents: { keydown: (_view, event) => this.leavesByTab(event) },
+      handleDOMEvents: { keydown: (_view, event) => this.leavesByTab(event), mousedown: clickBelowEnd },
       dispatchTransaction: (tr) => this.apply(tr),
     });
     const [tables, figures, footnotes] = JSON.parse(place.dataset.numbersBefore);
@@ -51,11 +56,12 @@ class Editor {
     for (const part of place.querySelectorAll("[data-plain]")) part.remove();
     place.querySelector("#blocks-keys").hidden = false;
     place.querySelector("[data-image-file]").addEventListener("change", ({ target }) => {
-      this.uploads.insert(target.files);
+      this.uploads.insert(target.files, { asksForCaption: target.files.length === 1 });
       target.value = "";
     });
     this.showTools = startToolbar(this, tools);
     this.showTools();
+    this.fitTables();
     this.goToAnchor();
     window.addEventListener("hashchange", () => this.goToAnchor());
   }
@@ -83,9 +89,16 @@ class Editor {
     this.view.updateState(this.view.state.apply(tr));
     this.tracked.at = tr.mapping.map(this.tracked.at);
     this.showTools();
+    if (tr.docChanged) this.fitTables();
     if (!tr.docChanged || tr.getMeta("fromServer")) return;
     if (tr.steps.some(({ slice }) => slice?.content.firstChild?.isBlock)) this.uploads.run();
     this.onChange();
+  }
+
+  /** Give a wide table the space of the findings, which move below the chapter. */
+  fitTables() {
+    const isWide = this.view.state.doc.children.some(({ attrs }) => attrs.columns?.length > COLUMNS_BESIDE_FINDINGS);
+    this.place.closest(".writing").classList.toggle("has-wide-table", isWide);
   }
 
   /** Follow a position through the changes that arrive while a dialog is open. */

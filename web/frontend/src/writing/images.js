@@ -1,10 +1,12 @@
 // Uploads images one at a time. Until then an image is a placeholder whose `pending` attribute names its file.
 import { TableMap } from "prosemirror-tables";
 import { insertBlocks } from "./commands.js";
+import { editBlock } from "./dialogs.js";
 import { toNode } from "./json.js";
 import { imagesUrl, newId, nodes } from "./schema.js";
 
 export const TEXT_WIDTH = 600; // of an A4 page, in CSS pixels
+const DEFAULT_MAX_HEIGHT = 450; // about half a page
 const TIMEOUT = 180_000;
 export const percentOf = (pixels, available = TEXT_WIDTH) => Math.min(Math.max(Math.round((100 * pixels) / available), 1), 100);
 
@@ -39,8 +41,9 @@ export class Uploads {
     return key;
   }
 
-  insert(files) {
+  insert(files, { asksForCaption = false } = {}) {
     if (files.length > 0) insertBlocks(this.editor.view, [...files].map((file) => nodes.image.create({ image: {}, pending: this.register(file) })));
+    this.awaitsCaption = asksForCaption && this.editor.view.state.doc;
   }
 
   async run() {
@@ -70,7 +73,7 @@ export class Uploads {
     const { view, words, report } = this.editor;
     const { tr, doc } = view.state;
     if (sha256) {
-      const width = doc.resolve(at).depth > 0 ? 100 : percentOf(pixel_width);
+      const width = doc.resolve(at).depth > 0 ? 100 : percentOf(pixel_width * Math.min(DEFAULT_MAX_HEIGHT / pixel_height, 1));
       tr.setNodeAttribute(at, "image", { ...(!attrs.image.sha256 && { width }), ...attrs.image, sha256, pixel_width, pixel_height }).setNodeAttribute(at, "pending", null);
     } else {
       const texts = [attrs.caption, attrs.source && `${words.source}: ${attrs.source}`].filter(Boolean);
@@ -78,5 +81,7 @@ export class Uploads {
       report.add([{ message: message ?? title ?? words.uploadFailed, detail: this.files.get(attrs.pending)?.name ?? attrs.image.alt, ...placeOf(doc.resolve(at)) }]);
     }
     view.dispatch(tr.setMeta("addToHistory", false));
+    // The dialog must not interrupt someone who went on working during the upload.
+    if (sha256 && doc === this.awaitsCaption && view.hasFocus() && placeholders(doc).length === 1) editBlock(this.editor, at);
   }
 }

@@ -1,5 +1,6 @@
 // Table commands. The table node holds the ids and widths of its columns, so column commands update that list too.
-import { addColumn, addRow, CellSelection, deleteColumn, goToNextCell, isInTable, selectedRect } from "prosemirror-tables";
+import { Selection } from "prosemirror-state";
+import { addColumn, addRow, CellSelection, deleteColumn, isInTable, selectedRect, selectionCell } from "prosemirror-tables";
 import { newColumn } from "./ids.js";
 import { toNode } from "./json.js";
 import { newId } from "./schema.js";
@@ -69,8 +70,18 @@ export const extendSelection = (down, right) =>
     (rect) => rect.bottom + down <= rect.map.height && rect.right + right <= rect.map.width,
   );
 
+/** Put the cursor at the end of the next or previous cell. Its text is not selected, so typing never replaces it. */
+export const goToCell = (step) => (state, dispatch) => {
+  const { map, table, tableStart } = selectedRect(state);
+  const cells = [...new Set(map.map)];
+  const cell = cells[cells.indexOf(selectionCell(state).pos - tableStart) + step];
+  if (cell === undefined) return false;
+  dispatch(state.tr.setSelection(Selection.near(state.doc.resolve(tableStart + cell + table.nodeAt(cell).nodeSize - 1), -1)).scrollIntoView());
+  return true;
+};
+
 const appendRow = tableCommand((tr, rect) => addRow(tr, rect, rect.map.height), canAddRow);
-export const nextCell = (state, dispatch, view) => goToNextCell(1)(state, dispatch) || (appendRow(state, dispatch) && goToNextCell(1)(view.state, dispatch));
+export const nextCell = (state, dispatch, view) => goToCell(1)(state, dispatch) || (appendRow(state, dispatch) && goToCell(1)(view.state, dispatch));
 
 function tableOf(cells, header_rows, attrs) {
   const rows = cells.map((row) => ({ id: newId(), cells: row.map((blocks) => ({ blocks })) }));

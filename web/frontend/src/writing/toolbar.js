@@ -2,8 +2,8 @@
 import { chainCommands, deleteSelection, toggleMark } from "prosemirror-commands";
 import { closeHistory, redo, undo } from "prosemirror-history";
 import { Selection } from "prosemirror-state";
-import { deleteRow, deleteTable, goToNextCell, isInTable, mergeCells, splitCell } from "prosemirror-tables";
-import { align, enter, indent, insertBlocks, isLandscapeAt, lineBreak, outdentAtStart, selectedBlocks, setStyle, toggleList, turnPages } from "./commands.js";
+import { deleteRow, deleteTable, isInTable, mergeCells, splitCell } from "prosemirror-tables";
+import { align, enter, goToEnd, goToStart, indent, insertBlocks, isLandscapeAt, lineBreak, outdentAtStart, selectedBlocks, setStyle, toggleList, turnPages } from "./commands.js";
 import { editBlock, editFootnote, editLink, editNumbering, newTable } from "./dialogs.js";
 import { marks, nodes } from "./schema.js";
 import * as tables from "./tables.js";
@@ -70,9 +70,13 @@ export function shortcuts(tools, place) {
     "Shift-Enter": lineBreak,
     Backspace: outdentAtStart,
     Tab: (state, ...rest) => (isInTable(state) ? tables.nextCell : tools.indent)(state, ...rest),
-    "Shift-Tab": (state, dispatch) => (isInTable(state) ? goToNextCell(-1) : tools.outdent)(state, dispatch),
+    "Shift-Tab": (state, dispatch) => (isInTable(state) ? tables.goToCell(-1) : tools.outdent)(state, dispatch),
     "Shift-Alt-ArrowRight": tools.indent,
     "Shift-Alt-ArrowLeft": tools.outdent,
+    "Mod-Home": goToStart,
+    "Mod-End": goToEnd,
+    "Meta-ArrowUp": goToStart,
+    "Meta-ArrowDown": goToEnd,
     "Mod-z": undo,
     "Mod-y": redo,
     "Shift-Mod-z": redo,

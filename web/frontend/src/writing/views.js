@@ -82,7 +82,7 @@ class TableView extends CaptionedView {
     const total = widths.reduce((sum, width) => sum + width, 0);
     this.group.replaceChildren(...widths.map(() => make("col")));
     widths.forEach((width, index) => (this.group.children[index].style.width = `${(100 * width) / total}%`));
-    this.table.style.minWidth = `${6.5 * widths.length}rem`;
+    this.table.style.minWidth = `${6.8 * widths.length}em`;
   }
 
   /** Return the index of the column to the right of the inner border under the mouse, or 0. */
