@@ -49,7 +49,7 @@ def tell_differences(old: EditionContent, new: EditionContent, settings: Setting
         return
     say("\n".join(sentences(compared)))
     say()
-    say(_("Assessment: substantive change") if proposed.has_changed else _("Assessment: no substantive change"))
+    say(proposed.headline)
     for reason in proposed.reasons:
         say(f"    {reason}")
     for one in compared.changes:

@@ -15,7 +15,7 @@ from web.text.formatting import number, with_and
 from web.text.lists import baht
 from workflows.content.diff.comparison import Change, asked_for, years_later
 from workflows.content.diff.file_comparison import Compared
-from workflows.content.diff.substance import Share, Substance, is_of_the_plan
+from workflows.content.diff.substance import Share, Substance, has_changed_tables, is_of_the_plan
 from workflows.content.values import Kind
 from workflows.content.working_copy import Act
 from workflows.thai import shortened
@@ -36,7 +36,7 @@ def sentences(compared: Compared) -> list[str]:
     if not compared.changes:
         return []
     kinds = _by_kind(compared.changes)
-    told = [_money(compared), *map(_of_kind, kinds[:_MOST_KINDS]), *_largest(compared)]
+    told = [*_headline(compared), *map(_of_kind, kinds[:_MOST_KINDS]), *_largest(compared)]
     if others := sum(map(len, kinds[_MOST_KINDS:])):
         told.append(_("Further changes: %(count)s.", count=number(others)))
     if same := _untouched(compared, compared.changes, _FRAME):
@@ -92,6 +92,16 @@ def _shifted(substance: Substance) -> str:
             _("Project budgets fall by %(lost)s in total, compared with the previous %(total)s", lost=lost, total=total)
         )
     return str(_("Change in project budgets: %(amount)s", amount=amount(0)))
+
+
+def _headline(compared: Compared) -> Iterator[str]:
+    has_tables = has_changed_tables(compared)
+    if not has_tables or compared.before != compared.after:
+        yield _money(compared)
+    elif compared.after:
+        yield _("The total of the project list stays at %(total)s.", total=amount(compared.after))
+    if has_tables:
+        yield _("Tables in chapters have changed. Their amounts are not counted in the plan's budget.")
 
 
 def _money(compared: Compared) -> str:

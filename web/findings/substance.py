@@ -17,7 +17,7 @@ from web.findings.earlier import Sides
 from web.findings.sentences import reasons
 from web.plans.workspace import place_of
 from workflows.content.diff.file_comparison import Compared
-from workflows.content.diff.substance import Thresholds, baselines_of, substance_of
+from workflows.content.diff.substance import Thresholds, baselines_of, has_changed_tables, substance_of
 from workflows.plans.editions.documents import find_edition, get_document, has_content
 from workflows.plans.editions.required_files import COMMITTEE, SIGNING
 from workflows.plans.models import Document, Edition, PlanFile
@@ -33,13 +33,32 @@ class Proposed(NamedTuple):
     called: str = ""  # what it was compared with
     address: str = ""  # of that comparison
     others: Sequence[Proposed] = ()  # further comparisons with the same result
+    has_changed_tables: bool = False
+
+    @property
+    def needs_reading(self) -> bool:
+        """Whether nothing that is measured has changed enough, but a person must judge changed tables."""
+        return not self.has_changed and any(one.has_changed_tables for one in (self, *self.others))
+
+    @property
+    def headline(self) -> str:
+        """The assessment in one line."""
+        if self.needs_reading:
+            return str(
+                _("Tables in chapters have changed and are not assessed. Check whether the change is substantive.")
+            )
+        return str(_("Assessment: substantive change") if self.has_changed else _("Assessment: no substantive change"))
 
 
 def proposal(compared: Compared, settings: Settings) -> Proposed:
     """Return it of two contents, by the thresholds of an installation."""
     thresholds = Thresholds(settings.substance_kinds, settings.substance_money, settings.substance_projects)
     substance = substance_of(compared, thresholds)
-    return Proposed(substance.has_changed, reasons(compared, substance, thresholds.kinds))
+    return Proposed(
+        substance.has_changed,
+        reasons(compared, substance, thresholds.kinds),
+        has_changed_tables=has_changed_tables(compared),
+    )
 
 
 def proposed_of(read: Reading, document: Document, edition: Edition | None) -> Proposed | None:

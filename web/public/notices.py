@@ -19,6 +19,7 @@ from web.core.route_guards import public
 from web.public import plain_words
 from web.public.blueprint import blueprint, full_address, shared
 from web.public.outline import outline_of
+from workflows.calendar import BANGKOK
 from workflows.opinions import public as seen
 from workflows.opinions.stages import Station
 from workflows.papers.errors import NotPrinted
@@ -49,7 +50,7 @@ class _Shelf:
         if len(self._begun) == MOST_A_MINUTE and now - self._begun[0] < dt.timedelta(minutes=1):
             abort(503)
         self._begun.append(now)
-        return printed_notice(notice)
+        return printed_notice(notice, now.astimezone(BANGKOK).date())
 
 
 @blueprint.get("/<unit>/share/<any('poster.pdf', 'summary.pdf', 'preview.png'):sheet>")

@@ -93,6 +93,8 @@ GAPS: Final[Mapping[Gap, LazyString]] = {
     Gap.UNMATCHED: _l("A typed name is not matched yet."),
     Gap.LINK_BROKEN: _l("What it was linked to has been removed."),
     Gap.EMPTY_CHAPTER: _l("The chapter has no text yet."),
+    Gap.TABLE_TOTAL: _l("A total in a chapter's table differs from the sum of its rows."),
+    Gap.STALE_MENTION: _l("The text may refer to a table or figure by the wrong number."),
     Gap.PLAN_WITHOUT_TARGET: _l("The plan has issues, but no development target."),
     Gap.PLAN_WITHOUT_ISSUE: _l("The plan has a development target, but no issue."),
     Gap.PLAN_ONLY_PROJECTS: _l("The plan has projects, but neither a development target nor an issue."),

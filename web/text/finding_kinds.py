@@ -29,10 +29,8 @@ _REMEDIES: Final[Mapping[Gap, LazyString]] = {
     **dict.fromkeys((Gap.UNREADABLE, Gap.SMALL_AMOUNT), _l("Type each number again.")),
     Gap.UNMATCHED: _l("Match each name once, for all projects."),
     **dict.fromkeys((Gap.LINK_BROKEN, Gap.NODE_DROPPED, Gap.NODE_UNKNOWN), _l("Choose again what each serves.")),
-    **dict.fromkeys(
-        (Gap.LIVE_UNRELEASED, Gap.LIVE_BEHIND), _l("Open each chapter, and release the data that it lists.")
-    ),
-    Gap.LIVE_BROKEN: _l("Open each, and correct it."),
+    **dict.fromkeys((Gap.LIVE_UNRELEASED, Gap.LIVE_BEHIND), _l("Open any of them to release all the data together.")),
+    **dict.fromkeys((Gap.LIVE_BROKEN, Gap.TABLE_TOTAL, Gap.STALE_MENTION), _l("Open each, and correct it.")),
     Gap.EMPTY_CHAPTER: _l("Write them, or import their text from Word."),
     **dict.fromkeys(
         (

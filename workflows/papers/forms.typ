@@ -68,7 +68,7 @@
   if one.superscript { said = super(said) } else if one.subscript { said = sub(said) }
   if one.underline or one.link != "" { said = underline(offset: 2pt, said) }
   if one.link != "" { said = link(one.link, text(fill: accent, said)) }
-  if one.footnote != "" { footnote(kept(one.footnote)) } else { said }
+  if one.footnote != "" { sym.wj + footnote(kept(one.footnote)) } else { said }
 }
 
 // A paragraph, list item or picture of a chapter or of one of its cells. sys.inputs has each image as SVG, by its hash.
@@ -112,18 +112,22 @@
   if cells != () and cells.first().leads > 0 { table.header(level: 1 + cells.first().leads, repeat: false, ..made) } else { made }
 }
 
+#let columns-of(cells) = cells.map(it => it.across).sum(default: 0)
+#let is-movable(cells, columns) = columns-of(cells) == columns and not cells.any(it => it.long or it.leads > 0 or it.text.len() > 900)
+
 // Nor does a total stand alone at the head of one: a last row that cannot break stays with it.
-#let rows(some, wide: false) = {
+#let rows(some, wide: false, has-notes: false) = {
   let made = some.map(row.with(wide: wide))
   if some.len() > 1 and () not in some.slice(-2) {
     let (last, total) = (some.at(-2), some.last().first())
     let is-whole = last.first().leads == 0 and last.map(one => one.text.len()).sum() <= 900
-    if total.bold and total.align == "right" and is-whole { made.at(-2) = table.header(level: 9, repeat: false, ..made.at(-2)) }
+    if is-whole and (total.bold and total.align == "right" or has-notes and is-movable(last, columns-of(some.last()))) { made.at(-2) = table.header(level: 9, repeat: false, ..made.at(-2)) }
   }
+  if has-notes { made.at(-1) = table.header(level: 10, repeat: false, ..made.at(-1)) }
   made.flatten()
 }
 
-#let tabled(one, wide: false, inset: 3pt) = scaled(one.scale, table(
+#let tabled(one, wide: false, inset: 3pt, notes: none) = scaled(one.scale, table(
   columns: one.widths.map(share => share * 1fr),
   stroke: 0.5pt,
   inset: (x: inset, y: 3pt),
@@ -131,7 +135,10 @@
     let head = one.head.flatten().map(cell.with(head: true, long: not one.repeats))
     if one.repeats and head != () { (table.header(..head),) } else { head }
   },
-  ..rows(one.rows, wide: wide),
+  ..rows(one.rows, wide: wide, has-notes: notes != none),
+  ..if notes != none {
+    (table.cell(colspan: one.widths.len(), stroke: (x: none, bottom: none), inset: (x: 0pt, top: 3mm), breakable: false, scaled(1, notes)),)
+  },
 ))
 
 #let sheets(some, level: 1) = for sheet in some {
@@ -165,6 +172,16 @@
   block(width: 100%, below: 11pt, scaled(0.85, paragraph(one)))
 } else { paragraph(one, indent: 10mm) }
 
+// A short source and note become a row without borders, so that they take the table's last rows to a new page.
+#let notes-of(one, following) = {
+  if one.rows.len() < 2 or not is-movable(one.rows.last(), one.widths.len()) { return () }
+  let is-note(it) = it.at("role", default: "") in ("source", "note") and {
+    let said = it.runs.map(run => run.text).sum(default: "")
+    said.len() < 1200 and said.split("\n").len() < 5
+  }
+  following.slice(0, following.position(it => not is-note(it)))
+}
+
 // Consecutive passages with the same orientation share their pages.
 #let passages(some) = {
   let start = 0
@@ -172,8 +189,12 @@
     let wide = some.at(start).landscape != ""
     if end == some.len() or (some.at(end).landscape != "") != wide {
       set page(flipped: true, margin: (x: 12mm, top: 18mm, bottom: 26mm)) if wide
-      for one in some.slice(start, end) { passage(one) }
-      start = end
+      while start < end {
+        let one = some.at(start)
+        let notes = if "rows" in one { notes-of(one, some.slice(start + 1, calc.min(start + 3, end))) } else { () }
+        if notes == () { passage(one) } else { block(above: 3mm, below: 3mm, tabled(one, notes: notes.map(passage).join())) }
+        start += 1 + notes.len()
+      }
     }
   }
 }

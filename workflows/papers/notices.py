@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import datetime as dt
 from dataclasses import dataclass
 from enum import StrEnum
 from pathlib import Path
@@ -40,8 +41,8 @@ class Notice:
     parts: tuple[Part, ...] = ()
 
 
-def printed_notice(notice: Notice) -> bytes:
-    """Return it as its file, always of one page.
+def printed_notice(notice: Notice, day: dt.date) -> bytes:
+    """Return it as its file, always of one page. `day` is the date in its metadata.
 
     Raises:
         NotPrinted: The typesetter fails.
@@ -60,4 +61,4 @@ def printed_notice(notice: Notice) -> bytes:
             for one in notice.parts
         ],
     }
-    return as_own_page(Path(__file__).with_suffix(".typ").read_text("utf-8"), said, suffix)
+    return as_own_page(Path(__file__).with_suffix(".typ").read_text("utf-8"), said, suffix, day)

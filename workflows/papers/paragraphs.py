@@ -48,7 +48,7 @@ class Paragraph:
     position: ListPosition | None = None
     indent: float = 0  # points before the text of a list item
     hanging: float = 0  # how many of them the marker takes
-    role: Literal["", "table", "summary", "figure", "caption", "source"] = ""  # see CAPTION_LABELS
+    role: Literal["", "table", "summary", "figure", "caption", "source", "note"] = ""  # see CAPTION_LABELS
     picture: Picture | None = None
     landscape: Literal["", "chosen", "automatic"] = ""
     live: str = ""  # the bookmark of the live block that it belongs to

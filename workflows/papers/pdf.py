@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import calendar
+import datetime as dt
 import io
 import re
 import signal
@@ -163,13 +164,18 @@ def _set(
     return _made(order, style.font_files, seconds + SECONDS * (len(forms.briefs) // _PROJECTS_AT_ONCE), images)
 
 
-def as_own_page(source: str, said: Mapping[str, object], suffix: str) -> bytes:
-    """Return a template of the product's own as `pdf` or `png`; the same texts give the same bytes.
+def as_own_page(source: str, said: Mapping[str, object], suffix: str, day: dt.date) -> bytes:
+    """Return a template of the product's own as `pdf` or `png`; the same texts and day give the same bytes.
 
     Raises:
         NotPrinted: It fails, or needs too much time or memory.
     """
-    order = {"source": source, "inputs": {"said": orjson.dumps(said).decode()}, "at": 0, "format": suffix}
+    order = {
+        "source": source,
+        "inputs": {"said": orjson.dumps(said).decode()},
+        "at": calendar.timegm(day.timetuple()),
+        "format": suffix,
+    }
     return _made(order, (), SECONDS).files[0]
 
 

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from functools import cache
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Final
 
 from sqlalchemy.orm import Session
 
@@ -18,9 +18,12 @@ from workflows.content.working_copy import writing
 from workflows.replay.demo_data import SOURCE, UNIT, measure_id
 from workflows.richtext.blocks import Align, Block, BlockKind, Cell, NumberFormat, Run
 from workflows.richtext.grid import table_of
+from workflows.richtext.walk import map_blocks
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
+
+_THAI_DIGITS: Final = str.maketrans("0123456789", "๐๑๒๓๔๕๖๗๘๙")
 
 
 def task_answers(unit: str, task: str) -> dict[str, Any]:
@@ -40,8 +43,18 @@ def write_chapters(uow: UnitOfWork, plan_key: str) -> None:
                 for spec in _book()["chapters"].get(number, [{"use": "last_year"}])
                 for block in (ready[spec["use"]] if "use" in spec else _blocks(uow.session, spec))
             ]
-            with_ids = tuple(replace(one, id=one.id or f"book{index}") for index, one in enumerate(blocks))
+            with_ids = tuple(
+                replace(map_blocks(one, _in_thai_digits), id=one.id or f"book{index}")
+                for index, one in enumerate(blocks)
+            )
             copy.change(chapter.uid, replace(chapter.body, blocks=with_ids))
+
+
+def _in_thai_digits(block: Block) -> Block:
+    """The demo's authors type the digits that the shipped template prints."""
+    if block.kind is BlockKind.NUMBERED and block.number_format is NumberFormat.DECIMAL:
+        block = replace(block, number_format=NumberFormat.THAI_DIGITS)
+    return replace(block, runs=tuple(replace(run, text=run.text.translate(_THAI_DIGITS)) for run in block.runs))
 
 
 @cache

@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 import string
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
+from itertools import islice
 from typing import Final, Literal, NamedTuple
 
 from workflows.richtext.blocks import LIST_KINDS, Block, BlockKind, NumberFormat
@@ -13,6 +14,7 @@ from workflows.richtext.walk import all_blocks, has_content
 
 CAPTION_LABELS: Final = {"table": "ตารางที่", "figure": "ภาพที่"}
 BULLETS: Final = "•–"
+_SECTION_NUMBER: Final = re.compile(r"\s*\d{1,2}(?:(?:\.\d{1,2})+|[.)])(?![\dA-Za-z])")
 _PLACEHOLDER: Final = re.compile("%([1-9])")
 _THAI_DIGITS: Final = str.maketrans(string.digits, "๐๑๒๓๔๕๖๗๘๙")
 _ALPHABETS: Final = {
@@ -130,3 +132,15 @@ def number_book(sections: Iterable[tuple[str, Sequence[Block]]]) -> Numbers:
 def _numbered(pattern: str, counters: Sequence[tuple[int, NumberFormat]]) -> ListItem:
     label = _PLACEHOLDER.sub(lambda found: format_number(*counters[min(int(found[1]), len(counters)) - 1]), pattern)
     return ListItem(label, tuple(number for number, _format in counters))
+
+
+def with_heading_digits(block: Block, digits: NumberFormat) -> Block:
+    """Return a heading whose leading section number, such as 1.1.1, has these digits. Other blocks are unchanged."""
+    text = "".join(run.text for run in block.runs) if block.kind is BlockKind.HEADING else ""
+    if not (found := _SECTION_NUMBER.match(text)):
+        return block
+    signs = "๐๑๒๓๔๕๖๗๘๙" if digits is NumberFormat.THAI_DIGITS else "0123456789"
+    characters = iter(re.sub(r"\d", lambda one: signs[int(one[0])], found[0]) + text[found.end() :])
+    return replace(
+        block, runs=tuple(replace(run, text="".join(islice(characters, len(run.text)))) for run in block.runs)
+    )

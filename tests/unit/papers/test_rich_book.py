@@ -230,10 +230,11 @@ def test_forms_letters_and_notices_are_archival_whatever_their_characters() -> N
     files = (
         printed(Format.PDF, file_with(issue={"name": "中\t😀"}), SEALED, Style()),
         printed_letter("pdf", sample_facts(LetterKind.ANSWERS, SEALED.day), Style()),
-        printed_notice(Notice(NoticeKind.POSTER, "中", "ข", "ค", "https://example.org")),
+        printed_notice(Notice(NoticeKind.POSTER, "中", "ข", "ค", "https://example.org"), SEALED.day),
     )
 
     assert [b"<pdfaid:part>2" in one for one in files] == [True] * 3
+    assert f"<xmp:CreateDate>{SEALED.day}".encode() in files[-1]
 
 
 @pytest.mark.parametrize(("kind", "mode"), [("jpeg", "RGB"), ("png", "P")])

@@ -21,6 +21,8 @@ class Gap(StrEnum):
     UNMATCHED = "unmatched"  # `text` names nothing that the plan, the register or the province has
     LINK_BROKEN = "link_broken"  # what it served was removed
     EMPTY_CHAPTER = "empty_chapter"  # it has neither text nor subchapters
+    TABLE_TOTAL = "table_total"  # `text` names a chapter's table, the row and the difference
+    STALE_MENTION = "stale_mention"  # `text` is the mention of a table or figure
     LIVE_UNRELEASED = "live_unreleased"  # `text` names the measure
     LIVE_BEHIND = "live_behind"  # the measure changed after its release
     LIVE_BROKEN = "live_broken"

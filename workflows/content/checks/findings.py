@@ -12,6 +12,7 @@ from itertools import chain, pairwise
 from typing import Final, cast
 
 from workflows.content.checks.causes import mark_consequences
+from workflows.content.checks.chapter_findings import chapter_findings
 from workflows.content.checks.finding_types import OF_THE_PLAN, ON_THE_TOTAL, Finding, Gap
 from workflows.content.checks.indicator_targets import latest_measurement, surpassed_targets
 from workflows.content.kinds import (
@@ -87,7 +88,7 @@ def all_findings(
         for guideline in guidelines
     ]
     found += [Finding(Gap.LEFT_OF_OFFER, uid, "name") for uid in strays]
-    found += [*baselines, *live]
+    found += [*baselines, *live, *chapter_findings(content)]
     found += [one for item in content.aligned for one in _above(item, trees)]
     for indicator in content.every(Indicator):
         found += _of_indicator(content, indicator, is_served=indicator.uid in served)

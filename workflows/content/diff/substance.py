@@ -13,7 +13,7 @@ from engine import fold
 from workflows.content.copying import moved
 from workflows.content.diff.comparison import Change, years_later
 from workflows.content.diff.file_comparison import Compared
-from workflows.content.kinds import Body, Indicator, Project
+from workflows.content.kinds import Body, Indicator, Project, Section
 from workflows.content.sealing import file_of
 from workflows.content.tree import Content, Item
 from workflows.content.values import Kind, YearValue
@@ -23,6 +23,7 @@ from workflows.plans.handover.file_copies import edition_in_force
 from workflows.plans.models import STANDS, Consultation, Decision, Document, Edition
 from workflows.plans.states import CONSENTING, EditionState, Outcome, Subject
 from workflows.plans.states import Body as DecidingBody
+from workflows.richtext.walk import cell_text
 
 MEASURED: Final = frozenset({Kind.TARGET, Kind.ISSUE, Kind.GUIDELINE})
 """What the indicators of the plan itself stand below; others are data, or a project's own."""
@@ -87,6 +88,18 @@ def substance_of(compared: Compared, thresholds: Thresholds) -> Substance:
         gained,
         lost,
     )
+
+
+def has_changed_tables(compared: Compared) -> bool:
+    """Return whether the text of a table in a chapter differs. No total or threshold counts its amounts."""
+    uids = (one.item.uid for one in compared.changes if isinstance(one.item.body, Section))
+    return any(_table_rows(compared.old, uid) != _table_rows(compared.new, uid) for uid in uids)
+
+
+def _table_rows(content: Content, uid: str) -> list[list[str]]:
+    body = content.items[uid].body if uid in content.items else None
+    tables = [one.table for one in body.blocks if one.table and not one.live] if isinstance(body, Section) else []
+    return [[*map(cell_text, row.cells)] for table in tables for row in table.rows]
 
 
 def consulted_on(session: Session, document: Document) -> list[int]:

@@ -13,6 +13,7 @@ from workflows.lists.formats.docx.passages import Piece
 from workflows.lists.formats.docx.runs import joined
 from workflows.richtext.blocks import Align, Block, BlockKind, Cell, Column, NumberFormat, Table
 from workflows.richtext.grid import fitted, placed
+from workflows.richtext.numbering import with_heading_digits
 from workflows.richtext.walk import has_content, run_text
 from workflows.thai import tidy
 
@@ -32,6 +33,7 @@ def printed_form(block: Block) -> Hashable:
         return block.kind, titles, tuple(cells)
     if block.image:
         return block.kind, titles, block.image.sha256, tidy(block.image.alt)
+    block = with_heading_digits(block, NumberFormat.DECIMAL)
     text = run_text(block)
     if block.kind is BlockKind.PARAGRAPH and " | " in text:
         return row_form(text)

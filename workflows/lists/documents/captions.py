@@ -32,6 +32,11 @@ def with_captions(blocks: Iterable[Block], paragraphs: Collection[str] = ()) -> 
     return _Captions(blocks, paragraphs).attach()
 
 
+def is_unit_line(block: Block) -> bool:
+    """Return whether a block is a line such as "หน่วย: บาท", which is printed between a caption and its table."""
+    return block.kind is BlockKind.PARAGRAPH and _UNIT.fullmatch(tidy(run_text(block))) is not None
+
+
 class _Captions:
     def __init__(self, blocks: Iterable[Block], paragraphs: Collection[str]) -> None:
         self._coming, self._done, self._paragraphs = deque(blocks), list[Block](), paragraphs
@@ -45,19 +50,20 @@ class _Captions:
                 continue
             if block.table and images([block]):
                 block = replace(block, table=map_cells(block.table, self._in_cell))
+            unit = [self._done.pop()] if len(self._done) > self._free_from and is_unit_line(self._done[-1]) else []
             caption, source = self._above(block), self._source()
             caption = caption or self._below(block)
             source = source or self._source()
             title = " ".join(map(self._text, caption))
             title = title[found.end() :] if (found := CAPTION.match(title)) else title
             if block == MISSING_FIGURE:
-                self._done += [*caption, *source]
+                self._done += [*caption, *unit, *source]
             elif not title or (title.endswith("(ต่อ)") and title not in self._paragraphs):  # it gets no number
-                self._done += [*caption, replace(block, source=_source_text(source))]
+                self._done += [*caption, *unit, replace(block, source=_source_text(source))]
             else:
                 title += f" ({block.caption})" if block.caption not in title else ""
                 label = found[0] if found else ""
-                self._done.append(replace(block, id=label, caption=title, source=_source_text(source, caption)))
+                self._done += [*unit, replace(block, id=label, caption=title, source=_source_text(source, caption))]
             self._free_from = len(self._done)
         return self._done
 
@@ -78,7 +84,7 @@ class _Captions:
         return fits and (is_styled or len(text) <= _LONGEST)
 
     def _above(self, block: Block) -> list[Block]:
-        """A caption may have a second line, and a line with the unit."""
+        """A caption may have up to three lines."""
         for start in reversed(range(max(self._free_from, len(self._done) - 3), len(self._done))):
             first, *rest = lines = self._done[start:]
             if self._is_caption(first, block, is_above=True) and all(self._continues(first, one) for one in rest):
@@ -87,11 +93,13 @@ class _Captions:
         return []
 
     def _continues(self, first: Block, line: Block) -> bool:
+        if is_unit_line(line):
+            return True
         text = self._text(line)
         if not 0 < len(text) <= _LONGEST or CAPTION.match(text) or _SOURCE.match(text):
             return False
         is_alike = first.align is line.align is Align.CENTER or all(run.bold for run in (*first.runs, *line.runs))
-        return is_alike or bool(_UNIT.fullmatch(text) or CAPTION.fullmatch(self._text(first)))
+        return is_alike or bool(CAPTION.fullmatch(self._text(first)))
 
     def _below(self, block: Block) -> list[Block]:
         if not self._coming or not self._is_caption(self._coming[0], block, is_above=False):

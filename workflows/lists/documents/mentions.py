@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Final, NamedTuple
 
@@ -44,6 +44,12 @@ def mentions_in(text: str) -> Iterator[Mention]:
             label = _SYNONYMS.get(word, word), re.sub("[-–]", ".", canonical(found["number"]))
             yield Mention(label, found.start(0 if found is first else "number"), found.end(), found is first)
             found = _NEXT.match(text, found.end())
+
+
+def doubtful(mentions: Sequence[Mention], known: Collection[Label], following: Collection[Label]) -> list[Mention]:
+    """Return a paragraph's mentions that match no caption, or that introduce a caption with another number."""
+    other = {word for word, _number in {*following} - {one.label for one in mentions}}
+    return [one for one in mentions if one.label not in known or one.label[0] in other]
 
 
 def renumbered(block: Block, captions: Mapping[Label, Caption]) -> Block:

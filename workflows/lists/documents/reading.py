@@ -54,7 +54,7 @@ def read_text(content: bytes) -> Text:
     kept = with_styled_headings(list(with_lists(kept))) if is_book else with_headings(kept)
     if sum(one.passage.shape is Shape.HEADING for one in kept) > MOST_HEADINGS:
         raise too_long()
-    notes = [*_left_out([*(one.odd for one in kept), last]), *_checked(kept, is_book=is_book)]
+    notes = [*_left_out([*(one.odd for one in kept), last]), *_checked(kept, is_book=is_book), *_tabbed(kept)]
     if not body.is_book and (headers := page_headers(package, main)):
         notes.append(Note(code=Odd.PAGE_HEADER, block=1, text=shortened(tidy(headers), _LONGEST_QUOTE)))
     used = images([*leading, *(block for one in kept for block in (one.passage.form, *one.passage.attached))])
@@ -139,6 +139,15 @@ def _left_out(places: Sequence[Sequence[tuple[Odd, str]]]) -> Iterator[Note]:
                 yield Note(code=code, block=block, text=shortened(tidy(text), _LONGEST_QUOTE))
 
 
+def _tabbed(passages: Sequence[Seen]) -> Iterator[Note]:
+    """Report adjacent lines with tabs once. A single tab aligns nothing."""
+    for has_tabs, group in groupby(enumerate(passages, 1), lambda it: it[1].inner_tabs > 0 and not it[1].passage.level):
+        lines = list(group)
+        if has_tabs and sum(one.inner_tabs for _block, one in lines) > 1:
+            block, first = lines[0]
+            yield Note(code=Odd.TABS, block=block, text=shortened(tidy(first.passage.text), _LONGEST_QUOTE))
+
+
 def _checked(passages: Sequence[Seen], *, is_book: bool) -> Iterator[Note]:
     """The book gives all headings within a chapter its last level."""
     level, tables, before = 0, 0, ""
@@ -148,7 +157,7 @@ def _checked(passages: Sequence[Seen], *, is_book: bool) -> Iterator[Note]:
             yield Note(code=Odd.LEVEL_SKIPPED, block=block, text=passage.text)
         if passage.shape is Shape.TABLE:
             tables += 1
-            for row, difference, satang in wrong_totals(passage, before):
+            for row, difference, satang in wrong_totals(passage.cells, passage.header_rows, before):
                 text = f"{difference.normalize():,f}"
                 yield Note(code=Odd.TOTAL_MISMATCH, block=block, text=text, table=tables, row=row, difference=satang)
         level, before = passage.level or level, passage.text

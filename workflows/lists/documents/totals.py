@@ -6,10 +6,10 @@ import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from decimal import Decimal
+from functools import lru_cache
 from typing import Final
 
 from workflows.lists.formats.docx.grid import one_line
-from workflows.lists.formats.docx.passages import Passage
 from workflows.lists.other_rows import TOTAL
 from workflows.lists.values.amounts import SATANG, named_scale, read_number, says_nothing
 from workflows.thai import canonical
@@ -29,10 +29,9 @@ class _Sum:
     is_known: bool = True
 
     def add(self, text: str) -> None:
-        for line in one_line(text).split("; "):
-            number = _figure(line)
-            self.value, self.rows = self.value + (number or 0), self.rows + (number is not None)
-            self.is_known &= number is not None or says_nothing(line)
+        if self.is_known:
+            value, rows, self.is_known = _cell_sum(text)
+            self.value, self.rows = self.value + value, self.rows + rows
 
     def is_near(self, written: Decimal) -> bool:
         """Figures with decimals were rounded, each by up to half of its last place."""
@@ -41,13 +40,15 @@ class _Sum:
         return abs(written - self.value) <= slack
 
 
-def wrong_totals(table: Passage, caption: str) -> Iterator[tuple[int, Decimal, int]]:
+def wrong_totals(cells: Sequence[Sequence[str]], header_rows: int, caption: str) -> Iterator[tuple[int, Decimal, int]]:
     """Yield each wrong total: its row from 1, and written less computed in its last such column, also as satang."""
-    heads = table.cells[: table.header_rows]
-    columns = [" ".join(one_line(row[at]) for row in heads) for at in range(len(table.cells[0]))]
+    if not any(map(_is_total, cells[header_rows:])):
+        return
+    heads = cells[:header_rows]
+    columns = [" ".join(one_line(row[at]) for row in heads) for at in range(len(cells[0]))]
     added = [at for at, heading in enumerate(columns) if at and not _NOT_ADDED.search(heading)]
     since, every, totals = ({at: _Sum() for at in added} for _kind in range(3))
-    for number, row in enumerate(table.cells[table.header_rows :], table.header_rows + 1):
+    for number, row in enumerate(cells[header_rows:], header_rows + 1):
         if heads and row[0] and row[0] == heads[0][0]:  # the headings go on, or stand there again
             continue
         if not _is_total(row):
@@ -63,6 +64,14 @@ def wrong_totals(table: Passage, caption: str) -> Iterator[tuple[int, Decimal, i
         for at in added:
             totals[at].add(row[at])
             since[at] = _Sum()
+
+
+@lru_cache(maxsize=20_000)  # a table is checked again after each edit
+def _cell_sum(text: str) -> tuple[Decimal, int, bool]:
+    """Return the sum and count of a cell's numbers, and whether it holds nothing else."""
+    lines = [(line, _figure(line)) for line in one_line(text).split("; ")]
+    numbers = [number for _line, number in lines if number is not None]
+    return sum(numbers, Decimal(0)), len(numbers), all(says_nothing(line) for line, number in lines if number is None)
 
 
 def _figure(text: str) -> Decimal | None:

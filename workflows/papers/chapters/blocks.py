@@ -5,9 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from itertools import groupby
-from typing import Final
+from typing import Final, cast
 
+from workflows.lists.documents.captions import is_unit_line
 from workflows.lists.formats.docx.marks import of_live
+from workflows.papers.chapters.digits import in_digits, svg_in_digits
 from workflows.papers.chapters.tables import laid_out_table
 from workflows.papers.chapters.text import is_blank, paragraphs_of, picture_of, source_of
 from workflows.papers.paragraphs import CAPTION_LABELS, Paragraph
@@ -22,22 +24,33 @@ from workflows.richtext.walk import run_text
 _SEPARATOR: Final = " | "  # between the cells of a table in content schema 1
 _SHORT: Final = 200  # characters of a paragraph that stays with the table below it
 _FEW: Final = 4  # short paragraphs that do not deserve a portrait page of their own
+_NOTE: Final = ("หมายเหตุ", "ที่มา", "*")  # how a paragraph begins that stays with the table above it
 _NO_DATA: Final = "(ยังไม่มีข้อมูล)"
 
 
 def passages_of(blocks: Sequence[Block], style: Style, numbers: Numbers | None = None, uid: str = "") -> list[Passage]:
     """Return the passages of the chapter `uid`, whose captions have the `numbers` of the whole book."""
     captions = (numbers or number_book([(uid, blocks)])).captions
-    blocks, wide = [*_with_typed_tables(blocks)], False
+    blocks, wide = [in_digits(one, style) for one in _with_typed_tables(blocks)], False
     made: list[Passage] = []
-    for block, paragraph in zip(blocks, paragraphs_of(blocks), strict=True):
+    for at, (block, paragraph) in enumerate(zip(blocks, paragraphs_of(blocks), strict=True)):
         some: list[Passage] = []
         if block.kind is BlockKind.SECTION_BREAK:
             wide = block.landscape
         elif block.kind not in TEXT_KINDS:
-            some = _captioned(block, _caption(captions.get((uid, block.id)), style), wide=wide)
-            if isinstance(some[0], Table) and made and isinstance(above := made[-1], Paragraph) and not above.role:
+            some = _captioned(block, _caption(captions.get((uid, block.id)), block.caption, style), style, wide=wide)
+            if block.table and block.caption.strip() and not block.live and at and is_unit_line(blocks[at - 1]):
+                unit = cast("Paragraph", made.pop())
+                some.insert(1, replace(unit, role="note", stays=True, landscape=some[0].landscape))
+            elif isinstance(some[0], Table) and made and isinstance(above := made[-1], Paragraph) and not above.role:
                 made[-1] = replace(above, stays=_is_short(above))
+        elif (
+            at
+            and blocks[at - 1].table
+            and block.kind is BlockKind.PARAGRAPH
+            and paragraph.text.lstrip().startswith(_NOTE)
+        ):
+            some = [replace(paragraph, role="note", landscape=made[-1].landscape)]
         elif not is_blank(paragraph):
             some = [paragraph]
         made += [replace(one, landscape="chosen") for one in some] if wide else some
@@ -76,18 +89,20 @@ def _is_short(one: Passage) -> bool:
     return isinstance(one, Paragraph) and not one.picture and len(one.text) <= _SHORT
 
 
-def _caption(caption: Caption | None, style: Style) -> list[Paragraph]:
+def _caption(caption: Caption | None, title: str, style: Style) -> list[Paragraph]:
     if caption is None:
         return []
-    texts = (f"{CAPTION_LABELS[caption.kind]} ", style.number(caption.number), " " + " ".join(caption.text.split()))
+    texts = (f"{CAPTION_LABELS[caption.kind]} ", style.number(caption.number), " " + " ".join(title.split()))
     return [Paragraph([Run(text=text) for text in texts], role=caption.kind)]
 
 
-def _captioned(block: Block, caption: Sequence[Paragraph], *, wide: bool) -> list[Passage]:
+def _captioned(block: Block, caption: Sequence[Paragraph], style: Style, *, wide: bool) -> list[Passage]:
     """Return a table below its caption or a figure above it, and then the source."""
     body: Passage
     if block.image or block.chart:
         body = picture_of(block, ROOM[wide], wide=wide)
+        if body.picture and block.chart:
+            body = replace(body, picture=replace(body.picture, svg=svg_in_digits(body.picture.svg, style)))
     elif block.table:
         body = laid_out_table(block.table, wide=wide)
     else:

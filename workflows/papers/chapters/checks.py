@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from itertools import pairwise
 from typing import Final
 
-from workflows.lists.documents.mentions import Label, mentions_in
+from workflows.lists.documents.mentions import Label, doubtful, mentions_in
 from workflows.papers.errors import NotPrinted, Trouble
 from workflows.papers.paragraphs import CAPTION_LABELS, Paragraph
 from workflows.papers.passages import LISTED, Book, Passage
@@ -33,7 +33,7 @@ def _chapters(book: Book) -> Iterator[tuple[str, Sequence[Passage]]]:
 
 def _small_tables(book: Book) -> Iterator[str]:
     for title, passages in _chapters(book):
-        for above, one in pairwise(passages):
+        for above, one in pairwise(one for one in passages if isinstance(one, Table) or one.role != "note"):
             if isinstance(one, Table) and one.scale < _SMALLEST:
                 yield above.text if isinstance(above, Paragraph) and above.role in {"table", "summary"} else title
 
@@ -44,12 +44,9 @@ def _labels(passages: Sequence[Passage]) -> set[Label]:
 
 
 def _doubtful_mentions(book: Book) -> Iterator[str]:
-    """A mention is doubtful if no caption has its number, or if its paragraph introduces another table or figure."""
     known = _labels(book.passages)
     for title, passages in _chapters(book) if known else ():
         for at, one in enumerate(passages):
-            if isinstance(one, Paragraph) and not one.role and (mentions := list(mentions_in(one.text))):
-                other = _labels(passages[at + 1 : at + 3]) - {found.label for found in mentions}
-                for label, start, end, _has_word in mentions:
-                    if label not in known or any(word == label[0] for word, _number in other):
-                        yield f"{title}: {one.text[start:end]}"
+            if isinstance(one, Paragraph) and one.role in {"", "note"} and (mentions := list(mentions_in(one.text))):
+                for found in doubtful(mentions, known, _labels(passages[at + 1 : at + 3])):
+                    yield f"{title}: {one.text[found.start : found.end]}"

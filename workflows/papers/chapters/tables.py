@@ -20,6 +20,7 @@ from workflows.richtext.walk import cell_text
 
 _NUMBER: Final = re.compile(r"[-+\u2212(]?\d[\d,.]{0,24}[%)]?|[-–]")
 _LARGEST: Final = 0.9  # of the usual text size
+_HEADROOM: Final = (1.55, 1.4, 1.2, 1)  # for amounts: a computer without TH SarabunPSK shows Word files in a wider font
 # The other lengths are points at the usual text size.
 _NARROWEST: Final = 12
 _READABLE: Final = 85  # a column of sentences
@@ -49,7 +50,11 @@ def laid_out_table(table: blocks.Table, *, wide: bool) -> Table:
         shares = [column.width or fmean(given) for column in table.columns]
     else:
         shares = _needs(readable, ((one.place, min(one.line, _LONG_LINE)) for one in cells))
-    widths = column_widths(shares, readable if fitting_scale(readable, room) >= scale else words, scale, room)
+    amounts = [one for one in body if _NUMBER.fullmatch(cell_text(one.place.cell).strip())]
+    choices = (_needs(readable, ((one.place, one.word * factor) for one in amounts)) for factor in _HEADROOM)
+    widths = column_widths(
+        shares, next((one for one in choices if fitting_scale(one, room) >= scale), words), scale, room
+    )
 
     rows: list[list[Cell]] = [[] for _row in table.rows]
     heights = [0.0] * len(rows)

@@ -35,6 +35,7 @@ from workflows.richtext.blocks import CELL_KINDS, MAX_CELLS, MAX_COLUMNS, MAX_RO
 _BLOCKS: Final = ("p", "tbl", "sdt", "altChunk", "live", *GONE)
 _AFTER_TAB: Final = re.compile(r"\t *[^\s]{1,8}\s*$")
 _PUSHED: Final = re.compile(r"(?: *\t){4}|\s{30}")
+_TYPED_LABEL: Final = re.compile(r"^(?:\S{0,12}ที่ ?[\d.-]+|\(?[\d.]+\)?|\(?\w[.)]|\S) *\t\s*")
 _TAIL: Final = 30
 _TEXT_WIDTH: Final = 9_000  # in twips, where the document names none
 _ALIGNMENTS: Final = {
@@ -75,6 +76,7 @@ class Body:
             one["pPr"]["sectPr"] for one in body.parts if one["pPr"]["pStyle"].said() == "AutoLandscape"
         }
         self._cells, self._width, self._is_landscape = 0, _TEXT_WIDTH, False
+        self._reported_lists: set[str] = set()
 
     def read(self) -> Iterator[Seen]:
         """Yield everything in the document."""
@@ -141,6 +143,9 @@ class Body:
         form = replace(form, align=align, id=CAPTION_STYLE if style.name == "caption" else "")
         pieces, label = joined(gathered.pieces), item.label if item else ""
         typed = "".join(one.text for one in gathered.pieces)
+        if item and item.has_lost_format and item.list_id not in self._reported_lists:
+            self._reported_lists.add(item.list_id)
+            gathered.odd.append((Odd.NUMBER_FORMAT, f"{label} {typed}"))
         indent = sum(own["ind"].number(side) or 0 for side in ("left", "firstLine"))
         drawings = [(self._drawings.read(one, self._width), first and not level) for one, first in gathered.drawings]
         yield from (_between(one.blocks, one.odd) for one, is_first in drawings if is_first)
@@ -151,6 +156,7 @@ class Body:
             is_contents=style.is_contents or gathered.is_contents,
             is_listed=style.name == "list",
             ends_in_tab=_AFTER_TAB.search(typed[-_TAIL:]) is not None,
+            inner_tabs=_TYPED_LABEL.sub("", typed.strip()).count("\t"),
             is_pushed_right=indent > self._width / 3 or _PUSHED.match(typed.lstrip("\n")) is not None,
             has_page_break=gathered.has_page_break or own["pageBreakBefore"].is_on or bool(own["sectPr"]),
             odd=gathered.odd,

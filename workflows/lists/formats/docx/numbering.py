@@ -23,6 +23,7 @@ _FORMATS: Final = {
     "lowerRoman": NumberFormat.LOWER_ROMAN,
     "upperRoman": NumberFormat.UPPER_ROMAN,
 }
+_KEPT_FORMATS: Final = {*_FORMATS, "", "none", "decimal", "decimalZero"} - {"thaiCounting"}
 _KEPT_BULLETS: Final = frozenset("•-–*✓✗☐☑☒")
 """Other bullets are ornaments that the book's font may lack."""
 _LARGEST_NUMBER: Final = 99_999
@@ -36,6 +37,7 @@ class Item(NamedTuple):
     form: Block
     list_id: str
     indent: Element
+    has_lost_format: bool = False
 
 
 class Nesting:
@@ -108,7 +110,7 @@ class Numbering:
             number_format=_FORMATS.get(way(depth), NumberFormat.DECIMAL),
         )  # fmt: skip
         fits = counts[depth] <= _LARGEST_NUMBER and max(len(label), len(pattern)) < MAX_PATTERN
-        return Item(label, form if fits else Block(), key, indent) if label else None
+        return Item(label, form if fits else Block(), key, indent, way(depth) not in _KEPT_FORMATS) if label else None
 
     def _levels_of(self, key: str) -> tuple[str, dict[int | None, Element]]:
         if key not in self._levels:

@@ -55,6 +55,7 @@ class Odd(StrEnum):
     LARGE_IMAGE = "large_image"
     LEVEL_SKIPPED = "level_skipped"  # a heading two or more levels below the one before
     LINK = "link"  # to something other than a web page or an email address
+    NUMBER_FORMAT = "number_format"  # a list that counts in words or other signs gets digits
     PAGE_HEADER = "page_header"  # or footer
     PAGE_MARK = "page_mark"  # a typed page number or catchword
     PERSONAL_DATA = "personal_data"  # a telephone or ID number, which stays in the text
@@ -63,6 +64,7 @@ class Odd(StrEnum):
     STRUCK = "struck"  # text with a line through it
     SYMBOL = "symbol"  # a sign of a font of pictures
     TABLE_AS_TEXT = "table_as_text"  # it is inside another table, or too large
+    TABS = "tabs"  # columns made with tabs become spaces; `text` is their first line
     TEXT_BOX = "text_box"  # its text was read, after the paragraph that holds it
     TOTAL_MISMATCH = "total_mismatch"
     TRACKED = "tracked"  # changes that nobody has accepted yet were read as accepted
@@ -178,6 +180,7 @@ class Seen:
     is_contents: bool = False
     is_listed: bool = False  # it has the style of the plan book's lists
     ends_in_tab: bool = False  # a tab stands before its last word, as before the number of a page
+    inner_tabs: int = 0  # between its words, apart from those after a typed list label
     is_pushed_right: bool = False  # by tabs, blanks or a deep indent
     has_page_break: bool = False
     follows_gap: bool = False  # an empty paragraph or a figure is before it

@@ -1,0 +1,97 @@
+"""Finds wrong totals in the tables of chapters, and outdated mentions of tables and figures.
+
+Every save lists the findings, so only a table or paragraph that has changed is read again.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from functools import lru_cache
+from typing import Final
+
+from engine import Cache
+from workflows.content.checks.finding_types import Finding, Gap
+from workflows.content.kinds import Section
+from workflows.content.tree import Content
+from workflows.lists.documents.captions import is_unit_line
+from workflows.lists.documents.mentions import Label, Mention, doubtful, mentions_in
+from workflows.lists.documents.totals import wrong_totals
+from workflows.richtext.blocks import Block, Row
+from workflows.richtext.numbering import CAPTION_LABELS, number_book
+from workflows.richtext.walk import cell_text, once_per_row, run_text
+from workflows.thai import shortened, tidy
+
+_RowTexts = tuple[tuple[str, str, int], ...]  # each cell's column, text and column span
+_LONGEST_NAME: Final = 60
+_mentions: Final = Cache[str, tuple[int, list[Mention]]](4_000_000, weigh=lambda one: one[0] + 1)
+
+
+def chapter_findings(content: Content) -> list[Finding]:
+    """Return the findings in the text of all chapters."""
+    chapters = {one.uid: one.body.blocks for one in content.every(Section)}
+    totals = (
+        Finding(Gap.TABLE_TOTAL, uid, "blocks", text)
+        for uid, blocks in chapters.items()
+        for block in blocks
+        for text in _totals_of(block)
+    )
+    return list(dict.fromkeys((*totals, *_stale_mentions(chapters))))
+
+
+@once_per_row
+def _texts(row: Row) -> _RowTexts:
+    return tuple((cell.column, cell_text(cell).strip(), cell.colspan) for cell in row.cells)
+
+
+def _totals_of(block: Block) -> Sequence[str]:
+    if block.live or not (table := block.table):
+        return ()
+    columns = tuple(one.id for one in table.columns)
+    return _wrong_totals(block.caption, columns, tuple(map(_texts, table.rows)), table.header_rows or 1)
+
+
+@lru_cache(maxsize=256)
+def _wrong_totals(caption: str, columns: tuple[str, ...], rows: tuple[_RowTexts, ...], head: int) -> Sequence[str]:
+    """A merged amount counts once, but a merged heading applies to each of its columns."""
+    places, cells = {column: at for at, column in enumerate(columns)}, [[""] * len(columns) for _row in rows]
+    for number, row in enumerate(rows):
+        for column, text, span in row:
+            for step in range(span if number < head else 1):
+                cells[number][places[column] + step] = text
+    return [
+        f"{_name(caption, *cells[0])}, {_name(*cells[row - 1])}: {difference.normalize():+,f}"
+        for row, difference, _satang in wrong_totals(cells, head, caption)
+    ]
+
+
+def _name(*texts: str) -> str:
+    return shortened(tidy(next(filter(None, texts), "")), _LONGEST_NAME)
+
+
+def _stale_mentions(chapters: Mapping[str, Sequence[Block]]) -> Iterator[Finding]:
+    numbers = number_book(
+        (uid, [_outline(one) for one in blocks if one.caption or one.live]) for uid, blocks in chapters.items()
+    )
+    labels: dict[tuple[str, str], Label] = {
+        key: (CAPTION_LABELS[one.kind].removesuffix("ที่"), str(one.number)) for key, one in numbers.captions.items()
+    }
+    known = set(labels.values())
+    for uid, blocks in chapters.items() if known else ():
+        for at, block in enumerate(blocks):
+            if mentions := _mentions_in(text := run_text(block)):
+                below = [one for one in blocks[at + 1 : at + 3] if not is_unit_line(one)][:1]
+                following = [labels[uid, one.id] for one in below if (uid, one.id) in labels]
+                for found in doubtful(mentions, known, following):
+                    yield Finding(Gap.STALE_MENTION, uid, "blocks", text[found.start : found.end])
+
+
+def _outline(block: Block) -> Block:
+    """Keep only what numbering needs. A live block has a number even before it has a caption."""
+    return replace(
+        block, caption=block.caption or block.id, table=replace(block.table, rows=()) if block.table else None
+    )
+
+
+def _mentions_in(text: str) -> list[Mention]:
+    return _mentions.get_or_load(text, lambda: (len(text), [*mentions_in(text)]))[1]
