@@ -217,5 +217,34 @@ def test_the_analysis_and_survey_go_into_their_chapters_once(story):
     story.do("survey", {"respondents": 1200, "summary": "- น้ำ"}, unit=LAMPANG)
     assert [len(do(add_task_answers)) for _ in range(2)] == [1, 0]
     summary, swot, _heading, count, point = blocks_of(do(queries.working_copy))
-    assert rows_of(swot)[1::2] == [["ดินขาว\nรถม้า", ""], ["", "ฝุ่น"]]
+    assert [[cell.strip() for cell in row] for row in rows_of(swot)] == [
+        ["จุดแข็ง (Strengths)\nดินขาว\nรถม้า", "จุดอ่อน (Weaknesses)"],
+        ["โอกาส (Opportunities)", "อุปสรรค (Threats)\nฝุ่น"],
+    ]
     assert (full_text(summary), "1,200 คน" in full_text(count), point.kind) == ("สรุป", True, "bullet")
+
+
+def test_every_view_accounts_for_money_without_a_year_or_outside_the_plan(plan):
+    plan.write(*(live(query, view) for query, views in PLAN_QUERIES.items() for view in views))
+    plan.do(commands.add, Project(name="ฝาย", stated_total=700_000, places=(Place(area="5201"),)))
+    road = plan.do(commands.add, Project(name="ถนน", stated_total=250_000)).item.uid
+    plan.do(commands.add, Activity(money=(Money(year=2040, satang=200_000),)), parent=road)
+    for block in plan.blocks():
+        assert all(one in block.source for one in ("ไม่ระบุปี 7,000", "นอกช่วงปีของแผน 2,000", "ไม่รวม 500 บาท"))
+        if block.table:
+            assert rows_of(block)[-1][-1] == "9,000"
+        elif block.live.view == "bars":
+            assert sum(one.value for one in from_json(block.chart).bars) == 9000
+        else:
+            assert sum(one.value for one in from_json(block.chart).areas) == 7000
+            assert "ไม่รวม 2,000 บาท" in block.source
+
+
+def test_drafting_leaves_out_other_areas_and_single_numbers(plan):
+    plan.data({"2022": 100, "2023": 110}, name="ทั้งประเทศ", area="TH")
+    plan.data({"2023": 100}, name="ค่าเดียว")
+    plan.data({"2022": 100, "2023": 110}, name="ตำบล", area="520101")
+    for area in ("TH-52", "TH-50"):
+        plan.data({"2023": 120}, area=area)
+    plan.do(draft_data_chapter)
+    assert [(one.caption.split()[0], one.live.query) for one in plan.blocks()] == [("ตำบล", "trend"), (NAME, "nearby")]

@@ -17,15 +17,20 @@ LIVE, AGENCY = f"{DESK}/live", "agency@TH-52-AGRI"
 
 
 def test_a_drafted_chapter_shows_unreleased_data_and_leads_to_its_release(drafting):
-    planner, measure = browser_of(drafting, WRITERS), recorded(drafting.engine, {"2024": 4321}, released=False)
+    planner, measure = (
+        browser_of(drafting, WRITERS),
+        recorded(drafting.engine, {"2023": 4000, "2024": 4321}, released=False),
+    )
     planner.post(f"{DESK}/begin", {})
     offers = "//*[@id='writing-live']//input[@name='from']/@value"
     assert at(planner, DESK, offers) == ["data", "tasks"]
     chapter = planner.post(f"{DESK}/draft", {"from": "data"}).location
     planner.post(f"{DESK}/draft", {"from": "tasks"})
     assert at(planner, DESK, offers) == []
-    assert f"{chapter}#blocks" in at(planner, f"{FINDINGS}?kind=live_unreleased", "//a/@href")
-    (release,) = at(planner, chapter, "//*[@id='writing-live']//a/@href")
+    release, together = at(planner, chapter, "//*[@id='writing-live']//a/@href")
+    assert together == f"/data/releases?measures={measure}"
+    assert together in at(planner, f"{FINDINGS}?kind=live_unreleased", "//a/@href")
+    assert together in at(planner, FINDINGS, "//a[@data-fix]/@href")
     assert release == f"/data/measures/{measure}/release"
     html = planner.get(f"{LIVE}?query=trend&view=table&measure={measure}").json["html"]
     assert ("4,321" in html, release in html) == (True, True)

@@ -48,7 +48,7 @@ def release(product, measure_id=1, office=None, **terms):
 
 
 def fields_of(answer):
-    form = next(one for one in html.fromstring(answer.text).forms if one.action == FORM)
+    form = next(one for one in html.fromstring(answer.text).forms if "/release" in one.action)
     return dict(form.form_values()) | {"seen": form.xpath("string(.//button[@name='seen']/@value)")}
 
 
@@ -183,3 +183,28 @@ def test_the_breakdown_is_sorted_by_size_and_the_legend_names_hidden_values(prod
     page = fetch(product, PAGE)
     assert found(page, "//*[contains(@class, 'chart-bars')]//td") == ["1,000", "200", "90"]
     assert found(page, "//*[@class='chart-legend']/li") == found(page, "//*[contains(@class, 'chart-line')]//td")[:1]
+
+
+def test_measures_are_named_and_released_together_or_not_at_all(product):
+    for name in ("HH", "income", "={{{left_out}}"):
+        record(product, {"2022": 3, "2023": 900}, name=name, unit="")
+    record(product, {"2023": 900}, name="ของภูเก็ต", catalogue="TH-83")
+    owner, url = product.browser(PLANNER), "/data/releases?measures=1,2,3,4"
+    assert "ของภูเก็ต" not in owner.get(url).text
+    form = fields_of(owner.get(url)) | {"v:contact_email": EMAIL}
+    del form["v:use_3"]
+    assert owner.post(url, form).status_code == 422
+    form |= {"v:name_1": "จำนวนครัวเรือน", "v:unit_1": "ครัวเรือน", "v:name_2": "จำนวนครัวเรือน", "v:unit_2": "ครัวเรือน"}
+    assert owner.post(url, form).status_code == 422
+    form |= {"v:name_2": "รายได้", "v:unit_2": "ล้านบาท"}
+    outdated = fields_of(owner.post(url, form))
+    record(product, {"2024": 950}, name="income", unit="")
+    assert (owner.post(url, outdated).status_code, fetch(product, PAGE).status_code) == (409, 404)
+
+    confirmed = fields_of(owner.post(url, form))
+    assert [owner.post(url, confirmed).status_code for _click in range(2)] == [303, 303]
+    assert [fetch(product, f"/p/data/{one}").status_code for one in range(1, 5)] == [200, 200, 404, 404]
+    with product.engine.unit_of_work() as uow:
+        about = commands.find_release(uow.session, 1).description
+    assert {about.name, about.terms.notes, about.terms.tags[0]} == {"จำนวนครัวเรือน"}
+    assert (about.unit, about.hidden) == ("ครัวเรือน", 1)

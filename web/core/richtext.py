@@ -23,6 +23,7 @@ from workflows.richtext.validation import is_safe_link
 from workflows.richtext.walk import cell_text, has_content
 
 _SHORT_CELL: Final = 14  # characters that stay on one line
+_PHONE_COLUMNS: Final = 2
 _AMOUNT: Final = re.compile(r"[\d,.()%+-]{1,30}")
 _numbers: Final[WeakKeyDictionary[Content, Numbers]] = WeakKeyDictionary()
 
@@ -70,6 +71,15 @@ class BlockView:
     def title(self) -> str:
         """The caption, with its number if the whole book is known."""
         return caption_text(self.caption) if self.caption else self.block.caption
+
+    @property
+    def column_names(self) -> list[str]:
+        """The heading of each column of a wide live table, which a phone shows beside each value."""
+        table = self.block.table
+        if not self.block.live or not table or len(table.columns) <= _PHONE_COLUMNS:
+            return []
+        names = [cell_text(cell) for row in table.rows[: table.header_rows] for cell in row.cells if cell.colspan == 1]
+        return names if len(names) == len(table.columns) else []
 
 
 def install_richtext(app: App) -> None:

@@ -6,6 +6,7 @@ from typing import Final
 
 from web.data import imports, pages
 from web.data.editing import views as editing
+from web.data.releases import bulk
 from web.data.releases import views as releases
 from web.data.requests import views as requests
 from web.data.subscriptions import views as subscriptions
@@ -16,5 +17,6 @@ BLUEPRINTS: Final = (
     editing.blueprint,
     imports.blueprint,
     releases.blueprint,
+    bulk.blueprint,
     subscriptions.blueprint,
 )  # fmt: skip

@@ -10,6 +10,7 @@ from flask import url_for
 from flask_babel import gettext as _
 from sqlalchemy.orm import Session
 
+from web.findings.releases import NEEDS_RELEASE
 from web.findings.shown import Shown, kinds_among
 from web.plans.workspace import place_of
 from web.text.finding_kinds import OfKind
@@ -44,8 +45,9 @@ def _fix_of(group: OfKind[Shown], tables: Tables, names: Mapping[str, int]) -> t
         return label, url_for("findings.names", **place, field=first.field)
     if first.code is Gap.EMPTY_CHAPTER:
         return _("Import text from Word"), url_for("projects.text_form", **place)
-    if first.code in OF_THE_PLAN:
-        return _("Add what is missing"), group.lines[0].address
+    if first.code in {*OF_THE_PLAN, *NEEDS_RELEASE}:
+        label = _("Add what is missing") if first.code in OF_THE_PLAN else _("Release the data together")
+        return label, group.lines[0].address
     if first.field == "alignments":
         return _("Choose the links"), url_for("findings.above", **place)
     if any(tables.cells(one.finding) for one in group.lines):

@@ -13,6 +13,7 @@ from flask_login import current_user
 
 from web.core.composition import Reading, directory, reading_at_hand
 from web.findings.blueprint import blueprint
+from web.findings.releases import NEEDS_RELEASE, plan_release_url
 from web.plans.content_words import name_of
 from web.plans.workspace import content_address, place_of
 from web.text.content import KINDS, LIKENESSES, gap_words
@@ -70,6 +71,8 @@ class Shown:
     @property
     def address(self) -> str:
         """Where it is mended."""
+        if self.finding.code in NEEDS_RELEASE and (self.finding.is_open or self.blocks):
+            return plan_release_url(self.content)
         if self.finding.field == "alignments":
             return url_for("findings.above", **place_of(self.content.frame.plan), uid=self.finding.uid)
         if lacking := OF_THE_PLAN.get(self.finding.code):

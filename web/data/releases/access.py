@@ -6,8 +6,8 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.access_terms import NOBODY, PLANNERS, Answer, Line, Route, Thing, line, under
-from web.data.catalogues import PROVINCE_READERS
+from web.core.access_terms import NOBODY, PLANNERS, Answer, Line, Route, Thing, line, page_lines, under
+from web.data.catalogues import PROVINCE_READERS, READER_ROLES
 
 
 def _lines(answer: Answer) -> tuple[Line, ...]:
@@ -19,5 +19,7 @@ ROUTES: Final = under(
     "data",
     Route("GET", "data_releases.show", _l("Open data"), _lines(Answer.YES)),
     Route("POST", "data_releases.release", _l("Release to the public"), _lines(Answer.CHECKED)),
+    Route("GET", "bulk_releases.show", _l("Release the data together"), page_lines(READER_ROLES)),
+    Route("POST", "bulk_releases.release", _l("Release the data together"), page_lines(READER_ROLES)),
     Route("POST", "data_releases.withdraw", _l("Withdraw the data"), _lines(Answer.YES)),
 )

@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import asdict
-from typing import Any, Final
+from typing import Final
 
 from flask import Blueprint, flash, redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
@@ -11,19 +10,16 @@ from flask_babel import gettext as _
 from sqlalchemy import select
 
 from web.core.composition import Reading, directory, reading, reading_at_hand, transact
-from web.core.confirm_effects import sent_again
-from web.core.pagination import offset_page
 from web.core.route_guards import signed_in
 from web.data.catalogues import current_access, visible_measure
-from web.data.releases import words
-from web.data.releases.forms import release_form
+from web.data.releases.forms import initial_values, release_form
+from web.data.releases.submission import Submission
 from web.task_forms import BoundForm
 from web.task_forms.values import clean_text
 from workflows.data.models import Measure
 from workflows.data.releases import commands
-from workflows.data.releases.description import Terms
 from workflows.data.releases.models import Release
-from workflows.data.releases.preview import default_terms, preview_release
+from workflows.data.releases.preview import default_terms
 from workflows.data.releases.queries import find_release
 
 blueprint = Blueprint("data_releases", __name__, url_prefix="/data/measures/<int:measure_id>")
@@ -44,7 +40,7 @@ def show(measure_id: int) -> str:
     """Show whether a measure is public, and the prefilled form."""
     with reading() as read:
         measure = _editable(read, measure_id)
-        return _page(read, measure, release_form(read, measure).open(asdict(default_terms(read.session, measure))))
+        return _page(read, measure, release_form(read, measure).open(initial_values(read, measure)))
 
 
 @blueprint.post("/release")
@@ -54,14 +50,14 @@ def release(measure_id: int) -> ResponseReturnValue:
     with reading() as read:
         measure = _editable(read, measure_id)
         bound = release_form(read, measure).submit({}, request.form.to_dict(flat=False))
+        submission = Submission(bound)
+        if not bound.errors:
+            submission.add(read.session, measure, default_terms(read.session, measure))
         if bound.errors or "back" in request.form:
             return _page(read, measure, bound), 422 if bound.errors else 200
-        typed: dict[str, Any] = dict(bound.values)
-        terms, seen = Terms(**typed), request.form.get("seen")
-        if not seen:
-            return _preview(read, measure, terms)
-    transact(lambda uow: commands.release(uow, measure_id, terms, seen=seen))
-    flash(_("The data is released."), "done")
+        if not request.form.get("seen"):
+            return submission.preview_page(url_for(".release", measure_id=measure_id))
+    submission.release()
     return redirect(url_for(".show", measure_id=measure_id), code=303)
 
 
@@ -86,10 +82,3 @@ def _page(read: Reading, measure: Measure, form: BoundForm) -> str:
     history = read.session.scalars(newest.limit(_HISTORY)).all()
     names = directory().names_then(read.session, {one.recorded_by for one in history})
     return render_template("data/releases/form.html", measure=measure, form=form, history=history, names=names)
-
-
-def _preview(read: Reading, measure: Measure, terms: Terms) -> str:
-    preview = preview_release(read.session, measure, terms)
-    page = offset_page("page", len(preview.values), values=request.form)
-    context = {"measure": measure, "preview": preview, "page": page, "sent": sent_again({"page": "", "seen": ""})}
-    return render_template("data/releases/preview.html", words=words, **context)

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from sqlalchemy import ColumnElement
+from sqlalchemy import ColumnElement, func, select
 
 from workflows.content.dated_tables import rows_for
 from workflows.content.kinds import Section
@@ -17,7 +17,9 @@ from workflows.content.live.series import main_series, offered
 from workflows.content.live.task_answers import waiting_answers
 from workflows.content.tree import Content, Frame, Item
 from workflows.content.working_copy import WorkingCopy, uid_of, writing
-from workflows.data.models import Measure
+from workflows.data.models import Measure, Series, Value, is_current
+from workflows.lists.values.areas import PROVINCE
+from workflows.organization.geography import provinces_around
 from workflows.richtext.blocks import Block, BlockKind
 
 if TYPE_CHECKING:
@@ -55,9 +57,16 @@ def add_task_answers(uow: UnitOfWork, plan_key: str) -> dict[str, str]:
 
 
 def not_shown(content: Content) -> ColumnElement[bool]:
-    """Return the condition that a measure is in the unit's own catalogue and in no live block of its plan."""
+    """Return the condition that a measure of the unit describes its area, has several numbers and is in no block."""
     shown = {measure_of(block.live) for one in content.every(Section) for block in one.body.blocks}
-    return (Measure.catalogue == content.frame.unit) & Measure.id.not_in(shown)
+    unit = content.frame.unit
+    areas = [unit, *provinces_around(unit)]
+    in_district = func.substr(Series.within, 1, PROVINCE).in_([one.removeprefix("TH-") for one in areas])
+    series = select(Series.id).where(Series.measure_id == Measure.id, Series.latest_period.is_not(None))
+    own = series.where(Series.area.in_(areas) | Series.within.in_(areas) | in_district)
+    numbers = series.join(Value, Value.series_id == Series.id).where(Value.number.is_not(None), is_current())
+    second = numbers.offset(1).limit(1).scalar_subquery()
+    return (Measure.catalogue == unit) & Measure.id.not_in(shown) & own.exists() & second.is_not(None)
 
 
 def purpose_of(frame: Frame, chapter: Section) -> str:
@@ -70,11 +79,11 @@ def _blocks(measure_id: int, dataset: Dataset, unit: str) -> Iterator[tuple[str,
     main = main_series(dataset, unit)
     assert main is not None
     views = {query: views[0] for query, views in offered(dataset, unit, main).items() if query != "provinces"}
-    if sum(one.number is not None for one in dataset.values([main])) < _TREND_POINTS:
+    if (points := sum(one.number is not None for one in dataset.values([main]))) < _TREND_POINTS:
         views["trend"] = View.TABLE
     if main.area != unit and views.keys() & {"districts", "nearby"}:
         views = {query: view for query, view in views.items() if query in {"districts", "nearby"}}
-    elif "groups" in views:
+    elif "groups" in views or (points <= 1 and len(views) > 1):
         del views["trend"]
     for query, view in views.items():
         live = live_of(query, view, measure=measure_id, series=main.series_id)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from decimal import Decimal
 from typing import Final
@@ -22,6 +22,7 @@ from workflows.content.live.building import (
     span_text,
     text_cell,
 )
+from workflows.content.projects.budget_totals import unread_amounts
 from workflows.content.projects.project_issues import issue_ids_of, issues_of
 from workflows.content.tree import Content, Item
 from workflows.content.values import Part, Stage
@@ -46,6 +47,8 @@ _HEADINGS: Final = {
 }
 _SOURCE: Final = "คำนวณจากโครงการในแผนฉบับนี้"
 _TOTAL: Final = "รวมทั้งสิ้น"
+_UNDATED: Final = 99_999  # stands for a missing year, and sorts after all others
+_NO_YEAR: Final = "ไม่ระบุปี"
 
 
 @dataclass(slots=True)
@@ -81,7 +84,8 @@ def plan_result(content: Content, live: Live) -> Result:
     years = sorted({*frame.years, *total.money})
     subject = f"งบประมาณที่เสนอขอ จำแนกตาม{heading}" if heading else "บัญชีโครงการและงบประมาณ"
     scope = f" ({content.items[issue].body.name})" if issue else ""
-    caption, source = f"{subject}{scope} {span_text(list(map(str, years)), 'year')}", _source(content, projects)
+    caption = f"{subject}{scope} {span_text([str(year) for year in years if year != _UNDATED], 'year')}"
+    source = "; ".join((_SOURCE, *_notes(content, projects, total.money)))
     if live.view == View.TABLE or live.view not in plan_views(live.query, frame.unit):
         rows = [*_at_most(groups, MAX_ROWS), total]
         return Result(
@@ -91,44 +95,67 @@ def plan_result(content: Content, live: Live) -> Result:
         bars = tuple(Bar(one.label, one.baht) for one in _at_most(groups, MAX_BARS))
         return Result(caption, source, chart=to_json(BarChart(caption, bars, "บาท", heading)))
     if rest := sum(one.money.total() for one in groups if not one.area):
-        source += f"; ไม่รวม {_baht(rest)} บาท ที่ดำเนินการหลายอำเภอ นอกจังหวัด หรือไม่ระบุอำเภอ"
+        source += f"; แผนที่ไม่รวม {_baht(rest)} บาท ที่ดำเนินการหลายอำเภอ นอกจังหวัด หรือไม่ระบุอำเภอ"
     return Result(caption, source, chart=to_json(AreaMap(caption, _districts(frame.unit, groups), "บาท", frame.unit)))
 
 
-def _source(content: Content, projects: Sequence[Item[Project]]) -> str:
-    typed = (one for project in projects for item in content.within(project.uid) for one in item.body.typed)
-    unread = sum(one.field.startswith("money") for one in typed)
-    return f"{_SOURCE}; ไม่รวมจำนวนเงินที่อ่านไม่ได้ {unread} รายการ" if unread else _SOURCE
+def _money(content: Content, project: Item[Project]) -> Counter[int]:
+    """Return a project's satang by year, or its stated total if it has no yearly amounts."""
+    money, stated = content.money(project.uid), project.body.stated_total
+    return Counter({_UNDATED: stated} if stated and not any(money.values()) else money)
+
+
+def _notes(content: Content, projects: Sequence[Item[Project]], total: Counter[int]) -> Iterator[str]:
+    if undated := total[_UNDATED]:
+        yield f"ยอดรวมนับเงินที่ไม่ระบุปี {_baht(undated)} บาท ซึ่งยังไม่อยู่ในวงเงินรายปีของแผน"
+    if outside := sum(total[year] for year in total.keys() - {_UNDATED, *content.frame.years}):
+        yield f"ยอดรวมนับเงินนอกช่วงปีของแผน {_baht(outside)} บาท"
+    money = {one.uid: _money(content, one) for one in projects}
+    if excess := sum(max(it.body.stated_total - money[it.uid].total(), 0) for it in projects if it.body.stated_total):
+        yield f"ไม่รวม {_baht(excess)} บาท ที่ยอดรวมของโครงการระบุไว้เกินผลรวมรายปี"
+    if unread := sum(unread_amounts(content, uid) for uid in money if _UNDATED not in money[uid]):
+        yield f"ไม่รวมจำนวนเงินที่อ่านไม่ได้ {unread} รายการ"
 
 
 def _groups(content: Content, projects: Sequence[Item[Project]], query: str) -> list[_Group]:
     if query == "projects":
-        return [_Group(one.body.name, "", Counter(content.money(one.uid)), {one.uid}) for one in projects]
+        return [_Group(one.body.name, "", _money(content, one), {one.uid}) for one in projects]
     if query == "money_by_year":
         return _years(content, projects)
     groups: defaultdict[str, _Group] = defaultdict(_Group)
     for project in projects:
-        for activity in [one.body for one in content.parts(project.uid, Activity)] or [Activity()]:
-            names = _names(content, project, activity, query)
+        for names, money in _shares(content, project, query):
             other = ("หลาย" if names else "ไม่ระบุ") + _HEADINGS[query]
             key, label = names.popitem() if len(names) == 1 else (other, other)
             group = groups[key]
             group.label, group.area = group.label or label, key if f"TH-{key[:PROVINCE]}" == content.frame.unit else ""
             group.projects.add(project.uid)
-            for amount in activity.money:
-                if amount.stage is Stage.ASKED:
-                    group.money[amount.year] += amount.satang
+            group.money.update(money)
     order = sorted(groups, key=lambda key: (content.places.get(key, len(content.items)), -groups[key].baht))
     return [groups[key] for key in order]
+
+
+def _shares(content: Content, project: Item[Project], query: str) -> Iterator[tuple[dict[str, str], Counter[int]]]:
+    """Yield the names and money of each activity. A total without a year belongs to all activities together."""
+    activities = [one.body for one in content.parts(project.uid, Activity)] or [Activity()]
+    if _UNDATED in (whole := _money(content, project)):
+        yield {key: name for one in activities for key, name in _names(content, project, one, query).items()}, whole
+        return
+    for activity in activities:
+        money: Counter[int] = Counter()
+        for amount in activity.money:
+            if amount.stage is Stage.ASKED:
+                money[amount.year] += amount.satang
+        yield _names(content, project, activity, query), money
 
 
 def _years(content: Content, projects: Sequence[Item[Project]]) -> list[_Group]:
     groups = defaultdict(_Group, {year: _Group() for year in content.frame.years})
     for project in projects:
-        for year, satang in content.money(project.uid).items():
+        for year, satang in _money(content, project).items():
             groups[year].money[year] += satang
             groups[year].projects.update([project.uid] if satang else [])
-    return [_sum(f"พ.ศ. {year + BUDDHIST_ERA}", [groups[year]]) for year in sorted(groups)]
+    return [_sum(_year_text(year, "พ.ศ. "), [groups[year]]) for year in sorted(groups)]
 
 
 def _names(content: Content, project: Item[Project], activity: Activity, query: str) -> dict[str, str]:
@@ -173,7 +200,7 @@ def _table(heading: str, groups: Sequence[_Group], years: Sequence[int]) -> Tabl
             rows.append(number_row([one.label], [f"{len(one.projects):,}", *amounts], bold=is_total))
         else:
             rows.append(number_row(["" if is_total else str(position), one.label], amounts, bold=is_total))
-    columns = [*(str(year + BUDDHIST_ERA) for year in years), "รวม"]
+    columns = [*map(_year_text, years), "รวม"]
     return number_table([heading, "จำนวนโครงการ"] if heading else ["ที่", "โครงการ"], "งบประมาณ (บาท)", columns, rows)
 
 
@@ -184,6 +211,10 @@ def _by_year(groups: Sequence[_Group]) -> Table:
         for one in groups
     )
     return table_of([header, *rows], header_rows=1)
+
+
+def _year_text(year: int, prefix: str = "") -> str:
+    return _NO_YEAR if year == _UNDATED else f"{prefix}{year + BUDDHIST_ERA}"
 
 
 def _baht(satang: int) -> str:

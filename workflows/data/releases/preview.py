@@ -53,13 +53,27 @@ def default_terms(session: Session, measure: Measure) -> Terms:
     if last := session.scalar(newest.filter_by(measure_id=measure.id)):
         return last.description.terms
     of_office = session.scalar(newest.join(Measure).where(Measure.owner == measure.owner))
-    tag = " ".join(re.findall(r"[\wก-๎.-]+", measure.name))[:_LONGEST_TAG]
     return Terms(
         notes=(measure.meaning or measure.name)[:LONGEST_TEXT],
-        keywords=f"{tag}, {_area_name(session, measure.catalogue)}",
+        keywords=f"{keyword_of(measure.name)}, {_area_name(session, measure.catalogue)}",
         contact_email=of_office.description.terms.contact_email if of_office else "",
-        hide_small=bool(_PEOPLE.fullmatch(measure.unit)),
+        hide_small=counts_people(measure.unit),
     )
+
+
+def keyword_of(name: str) -> str:
+    """Return a measure's name as a keyword."""
+    return " ".join(re.findall(r"[\wก-๎.-]+", name))[:_LONGEST_TAG]
+
+
+def counts_people(unit: str) -> bool:
+    """Tell whether small numbers in this unit could identify somebody."""
+    return bool(_PEOPLE.fullmatch(unit))
+
+
+def was_released(session: Session, measure: Measure) -> bool:
+    """Tell whether a measure has ever been public."""
+    return session.scalar(select(Release.id).filter_by(measure_id=measure.id).limit(1)) is not None
 
 
 def lacks_source(session: Session, measure: Measure) -> bool:
@@ -67,8 +81,10 @@ def lacks_source(session: Session, measure: Measure) -> bool:
     return session.execute(_current(measure).where(Batch.source == "").limit(1)).first() is not None
 
 
-def preview_release(session: Session, measure: Measure, terms: Terms) -> Preview:
+def preview_release(session: Session, measure: Measure, terms: Terms, *, name: str = "", unit: str = "") -> Preview:
     """Return the public form of a measure's current values. The caller checks who may see it.
+
+    `name` and `unit` are those that the measure will get with the release.
 
     Raises:
         InvalidField: The terms are incomplete.
@@ -82,7 +98,7 @@ def preview_release(session: Session, measure: Measure, terms: Terms) -> Preview
     series = {one.id: one for one in session.scalars(select(Series).filter_by(measure_id=measure.id))}
     # Values that are left out are protected too, because a released total may include them.
     hidden = _hidden(rows, series) if terms.hide_small else set()
-    texts = [measure.name, measure.method, terms.notes, terms.keywords, terms.default_source]
+    texts = [name or measure.name, measure.method, terms.notes, terms.keywords, terms.default_source]
     texts += {row.source for row in rows} | {
         it for one in series.values() for it in (one.place, *one.dimensions.values())
     }
@@ -110,8 +126,8 @@ def preview_release(session: Session, measure: Measure, terms: Terms) -> Preview
     office = _area_name(session, measure.owner)
     description = Description(
         terms=replace(terms, notes=prose.mask(terms.notes), keywords=labels.mask(terms.keywords)),
-        name=labels.mask(measure.name),
-        unit=measure.unit,
+        name=labels.mask(name or measure.name),
+        unit=unit or measure.unit,
         method=prose.mask(measure.method),
         invented=measure.invented,
         publisher=_area_name(session, measure.catalogue),

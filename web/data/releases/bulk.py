@@ -1,0 +1,93 @@
+"""Releases several measures with one form and one preview."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable
+from dataclasses import replace
+from typing import Final
+
+from flask import Blueprint, redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
+from flask_babel import gettext as _
+from sqlalchemy import select
+
+from web.core.composition import Reading, reading
+from web.core.forms.page_forms import add_error
+from web.core.route_guards import signed_in
+from web.data.catalogues import current_access, current_catalogue
+from web.data.releases.forms import bulk_form, initial_values
+from web.data.releases.submission import Submission
+from web.task_forms import BoundForm
+from workflows.data.models import Measure
+from workflows.data.releases.preview import default_terms, was_released
+from workflows.data.releases.queries import find_release
+
+blueprint = Blueprint("bulk_releases", __name__, url_prefix="/data/releases")
+
+MAX_MEASURES: Final = 40
+_MAX_LISTED: Final = 200
+
+
+@blueprint.app_template_global()
+def bulk_release_url(measures: Iterable[Measure]) -> str:
+    """Return the URL of the form for these measures."""
+    return url_for("bulk_releases.show", measures=",".join([str(one.id) for one in measures][:_MAX_LISTED]))
+
+
+@blueprint.get("")
+@signed_in
+def show() -> str:
+    """Show the form for those of the listed measures whose current data is not released."""
+    with reading() as read:
+        releases = ((one, find_release(read.session, one.id)) for one in _listed(read))
+        waiting = [one for one, last in releases if last is None or last.is_behind(one)]
+        own, values = _editable(waiting), dict[str, object](licence="cc-by")
+        for one in own:
+            values |= {f"{key}_{one.id}": value for key, value in (initial_values(read, one) | {"use": True}).items()}
+        return _page(waiting, bulk_form(read, own).open(values) if own else None)
+
+
+@blueprint.post("")
+@signed_in
+def release() -> ResponseReturnValue:
+    """Preview the selected measures, or release them if the form confirms the preview."""
+    with reading() as read:
+        listed = _listed(read)
+        if not (own := _editable(listed)):
+            return _page(listed, None)
+        form, url = bulk_form(read, own).submit({}, request.form.to_dict(flat=False)), bulk_release_url(listed)
+        submission, chosen = Submission(form), [one for one in own if form.values.get(f"use_{one.id}")]
+        if not chosen and not form.errors:
+            add_error(form, f"use_{own[0].id}", _("Select at least one measure."))
+        for one in [] if form.errors else chosen:
+            terms = default_terms(read.session, one)
+            terms = replace(terms, contact_email=terms.contact_email or str(form.values["contact_email"]))
+            if not was_released(read.session, one):
+                terms = replace(terms, licence=str(form.values["licence"]))
+            submission.add(read.session, one, terms, f"_{one.id}")
+        if form.errors or "back" in request.form:
+            return _page(listed, form), 422 if form.errors else 200
+        if not request.form.get("seen"):
+            return submission.preview_page(url)
+    submission.release()
+    return redirect(url, code=303)
+
+
+def _listed(read: Reading) -> list[Measure]:
+    """Return the readable measures of the URL by catalogue, which is the order in which they are locked."""
+    current_catalogue(read)
+    ids = [int(one) for one in re.findall(r"\b[0-9]{1,9}\b", request.args.get("measures", ""))[:_MAX_LISTED]]
+    wanted = select(Measure).where(Measure.id.in_(ids), Measure.archived_at.is_(None))
+    found = read.session.scalars(wanted.order_by(Measure.catalogue, Measure.id))
+    return [one for one in found if current_access().may_read(one.catalogue)]
+
+
+def _editable(measures: list[Measure]) -> list[Measure]:
+    return list(filter(current_access().may_edit, measures))[:MAX_MEASURES]
+
+
+def _page(measures: list[Measure], form: BoundForm | None) -> str:
+    others = [one for one in measures if not current_access().may_edit(one)]
+    later = max(len(measures) - len(others) - MAX_MEASURES, 0)
+    return render_template("data/releases/bulk.html", measures=measures, form=form, others=others, later=later)

@@ -1,0 +1,67 @@
+"""Turns a submitted release form into previews, and releases them once they are confirmed."""
+
+from __future__ import annotations
+
+from dataclasses import asdict, replace
+from typing import Any
+
+from flask import flash, render_template, request
+from flask_babel import gettext as _
+from sqlalchemy.orm import Session
+
+from web.core.composition import transact
+from web.core.confirm_effects import sent_again
+from web.core.error_pages.error_messages import RULES
+from web.core.forms.page_forms import add_error
+from web.core.pagination import Page, offset_page
+from web.data.releases import words
+from web.task_forms import BoundForm
+from workflows.data.errors import InvalidField, MeasureExists
+from workflows.data.measures import name_key
+from workflows.data.models import Measure
+from workflows.data.releases.description import Terms
+from workflows.data.releases.errors import NothingToRelease, ReleaseTooLarge
+from workflows.data.releases.preview import Preview
+from workflows.data.releases.proposals import Proposal, propose, release_all
+
+
+class Submission:
+    """The measures of one form. Only one page of each measure's values is kept in memory."""
+
+    def __init__(self, form: BoundForm) -> None:
+        self._form = form
+        self._proposals: dict[tuple[str, str], Proposal] = {}
+        self._previews: list[tuple[Preview, Page]] = []
+        self._carried = {"seen": ""}
+
+    def add(self, session: Session, measure: Measure, defaults: Terms, suffix: str = "") -> None:
+        """Preview the measure whose fields end in `suffix`, or mark the reason for a refusal in the form."""
+        typed: dict[str, Any] = dict(self._form.values)
+        terms = Terms(**{key: typed.get(key + suffix, value) for key, value in asdict(defaults).items()})
+        field = f"name{suffix}"
+        try:
+            proposal, preview = propose(session, measure, typed[field], typed.get(f"unit{suffix}", ""), terms)
+        except (InvalidField, MeasureExists, NothingToRelease, ReleaseTooLarge) as error:
+            add_error(self._form, field, f"{measure.name}: {RULES[error.code]}")
+            return
+        if (
+            self._proposals.setdefault((measure.catalogue, name_key(proposal.name, proposal.unit)), proposal)
+            != proposal
+        ):
+            add_error(self._form, field, str(RULES[MeasureExists.code]))
+        page = offset_page(f"page{suffix}", len(preview.values), values=request.form)
+        self._previews.append((replace(preview, values=page.slice(preview.values)), page))
+        # The confirmation carries the derived terms, so that sending it twice gives the same release.
+        self._carried |= {page.parameter: "", f"v:hide_small{suffix}": "true" if proposal.terms.hide_small else ""}
+        self._carried |= {f"v:{key}": getattr(proposal.terms, key) for key in ("notes", "keywords") if key in typed}
+
+    def preview_page(self, action: str) -> str:
+        """Show what becomes public."""
+        seen = " ".join(preview.sha256 for preview, _page in self._previews)
+        context = {"previews": self._previews, "seen": seen, "sent": sent_again(self._carried), "action": action}
+        return render_template("data/releases/preview.html", words=words, **context)
+
+    def release(self) -> None:
+        """Release what the request confirms."""
+        transact(lambda uow: release_all(uow, list(self._proposals.values()), request.form["seen"].split()))
+        flash(_("The data is released."), "done")
