@@ -13,8 +13,8 @@ from workflows.richtext.walk import map_blocks, run_text
 
 _CODE_OR_NUMBER: Final = re.compile(r"https?://\S+|&#?\w+;|\d*[A-Za-z][!-~]*(?: [\d.]+)?|(\d+)")  # PM2.5 is a code
 _NUMBER_OR_PERIOD: Final = re.compile(r"(?:[\d\s.,/–-]|ไตรมาส|ปี(?:งบประมาณ)?|(?:[ก-๎]{1,2}\.){2})+")
-_VIEW_BOX: Final = re.compile(r'viewBox="0 0 ([\d.]+)')
-_MARGIN: Final = 16  # Thai digits are wider, so a label at the edge of a chart would be cut
+_FONT_SIZE: Final = re.compile(r'(?<= font-size=")\d+(?:\.\d+)?')
+_THAI_SCALE: Final = 0.88  # Thai digits are wider than those for which a chart's labels were placed
 _SVG_TEXT: Final = re.compile(r"(?<=>)[^<>]+(?=</(?:text|tspan)>)")
 
 
@@ -37,7 +37,7 @@ def in_digits(block: Block, style: Style) -> Block:
 def svg_in_digits(svg: str, style: Style) -> str:
     """Return a chart whose labels have the template's digits."""
     if style.digits is Digits.THAI:
-        svg = _VIEW_BOX.sub(lambda found: f'viewBox="-{_MARGIN} 0 {float(found[1]) + 2 * _MARGIN:g}', svg, count=1)
+        svg = _FONT_SIZE.sub(lambda found: f"{float(found[0]) * _THAI_SCALE:g}", svg)
     return _SVG_TEXT.sub(lambda found: _numbers(found[0], style), svg)
 
 
