@@ -208,3 +208,11 @@ def test_measures_are_named_and_released_together_or_not_at_all(product):
         about = commands.find_release(uow.session, 1).description
     assert {about.name, about.terms.notes, about.terms.tags[0]} == {"จำนวนครัวเรือน"}
     assert (about.unit, about.hidden) == ("ครัวเรือน", 1)
+
+
+def test_measures_beyond_one_form_follow_in_the_next(product):
+    ids = [record(product, {"2023": 900}, name=f"ข้อมูล {at}") for at in range(41)]
+    owner, url = product.browser(PLANNER), f"/data/releases?measures={','.join(map(str, ids))}"
+    shown = owner.post(url, fields_of(owner.get(url)) | {"v:contact_email": EMAIL})
+    following = owner.get(owner.post(url, fields_of(shown)).location)
+    assert [key for key in fields_of(following) if key.startswith("v:use_")] == ["v:use_41"]

@@ -14,8 +14,8 @@ from sqlalchemy import select
 
 from web.core.composition import Reading, reading
 from web.core.forms.page_forms import add_error
-from web.core.route_guards import signed_in
-from web.data.catalogues import current_access, current_catalogue
+from web.core.route_guards import requires_role
+from web.data.catalogues import READER_ROLES, current_access
 from web.data.releases.forms import bulk_form, initial_values
 from web.data.releases.submission import Submission
 from web.task_forms import BoundForm
@@ -36,7 +36,7 @@ def bulk_release_url(measures: Iterable[Measure]) -> str:
 
 
 @blueprint.get("")
-@signed_in
+@requires_role(*READER_ROLES)
 def show() -> str:
     """Show the form for those of the listed measures whose current data is not released."""
     with reading() as read:
@@ -49,7 +49,7 @@ def show() -> str:
 
 
 @blueprint.post("")
-@signed_in
+@requires_role(*READER_ROLES)
 def release() -> ResponseReturnValue:
     """Preview the selected measures, or release them if the form confirms the preview."""
     with reading() as read:
@@ -76,7 +76,6 @@ def release() -> ResponseReturnValue:
 
 def _listed(read: Reading) -> list[Measure]:
     """Return the readable measures of the URL by catalogue, which is the order in which they are locked."""
-    current_catalogue(read)
     ids = [int(one) for one in re.findall(r"\b[0-9]{1,9}\b", request.args.get("measures", ""))[:_MAX_LISTED]]
     wanted = select(Measure).where(Measure.id.in_(ids), Measure.archived_at.is_(None))
     found = read.session.scalars(wanted.order_by(Measure.catalogue, Measure.id))
