@@ -5,15 +5,18 @@ from __future__ import annotations
 import io
 
 import pytest
+from lxml import html
 from openpyxl import load_workbook
 
 from tests.support.writing import form_in
 from tests.web.test_plan_pages import LAMPANG, PLANNER
 from tests.web.test_project_lists import agency, said, take, upload
-from tests.web.test_project_page import plan
+from tests.web.test_project_page import Window, plan
 from tests.web.test_projects_of_offices import AGRI, DUE, PROJECTS
+from workflows.content.editing.name_resolution import NEW, match
 from workflows.content.kinds import Activity, Issue, Project, ProjectSet
 from workflows.content.tree import Item
+from workflows.content.typed_names import as_named
 from workflows.content.values import Kind, Link, Money, Party
 
 CELLS, CHANGES = f"{LAMPANG}/project-cells", f"{LAMPANG}/project-changes"
@@ -157,3 +160,62 @@ def test_edited_activities_are_imported(drafting, planner):
     take(planner, upload(planner, file.getvalue()).location)
     content = plan(drafting)
     assert [content.money(one.uid).get(2028) for one in content.every(Project)] == [400_000, 50_000_000, None, 700_000]
+
+
+def bulk(product, browser, change):
+    """Apply a change as a step of its own, and return the form that undoes it."""
+    product.clock.advance(seconds=5)
+    return form_in(browser.get(browser.post(CHANGES, confirmation(browser, change)).location), "content/changes")
+
+
+def test_undo_keeps_or_restores_a_moved_budget_as_a_whole(drafting, planner):
+    before, address = state(drafting), f"{LAMPANG}/content/changes"
+    assert said(planner.post(CHANGES, CUT), "//*[@data-unfunded]")[0].endswith(": 1")
+    cut = bulk(drafting, planner, CUT)
+    bulk(drafting, planner, {"change": "later", "uid": "q"})
+    assert said(planner.get(address), "//*[@data-step]//summary")[1].endswith("10% · 2 โครงการ")
+    for way, money in (("sparing", {2029: 45, 2030: 45, 2033: 45}), ("over", {2028: 50, 2029: 50, 2032: 50})):
+        asked = planner.post(address, cut)
+        saved, undone = said(asked, "//*[@class='writing-version']")
+        assert ("2576" in saved, saved.split()[-1], undone.split()[-1]) == (True, "1,350,000", "1,500,000")
+        (answer,) = html.fromstring(asked.text).xpath(f"//button[starts-with(@value, '{way}.')]/@value")
+        planner.post(address, cut | {"answer": answer})
+        assert plan(drafting).money("q") == {year: part * 10**6 for year, part in money.items()}
+    assert state(drafting) == before
+
+
+def test_a_stale_grid_does_not_double_shifted_money(drafting, planner):
+    opened = cells(planner.get(PROJECTS))
+    bulk(drafting, planner, {"change": "later"})
+    conflict = planner.post(CELLS, opened | {"cell:q:2028": "400,000"})
+    assert (conflict.status_code, planner.post(CELLS, cells(conflict)).status_code) == (409, 303)
+    assert plan(drafting).money("q") == {2028: 40_000_000, 2029: 50_000_000, 2032: 50_000_000}
+
+
+@pytest.mark.parametrize(("side", "money"), [("yours", {2028: 9_000_000}), ("theirs", {2027: 10_000_005})])
+def test_a_stale_form_does_not_double_shifted_money(drafting, planner, side, money):
+    window = Window(planner)
+    bulk(drafting, planner, {"change": "earlier"})
+    (choice,) = html.fromstring(window.save({"a:money.2028/0": "90,000"})).xpath(f"//*[@data-side='{side}']//@value")
+    assert (window.save({}, choose=choice), window.save({}), plan(drafting).money("a")) == ("", "", money)
+
+
+@pytest.mark.parametrize("sheet", ["โครงการ", "กิจกรรม"], ids=["projects", "activities"])
+def test_a_stale_workbook_does_not_double_shifted_money(drafting, planner, sheet):
+    book = load_workbook(io.BytesIO(planner.get(f"{LAMPANG}/export").data))
+    next(cell for row in book[sheet] for cell in row if cell.value == 500_000).value = 400_000
+    book.save(file := io.BytesIO())
+    bulk(drafting, planner, {"change": "later"})
+    address = upload(planner, file.getvalue()).location
+    take(planner, address, override=html.fromstring(planner.get(address).text).xpath("//*[@name='override']/@value"))
+    assert plan(drafting).money("q") == {2028: 40_000_000, 2029: 50_000_000, 2032: 50_000_000}
+
+
+def test_issues_named_by_projects_are_added_in_the_order_of_their_numbers(drafting):
+    names = ["ประเด็นที่ ๑ สุขภาพ", "ประเด็นที่ 2 เกษตร", "10. ป่าไม้", "อุตสาหกรรม 4.0"]
+    bodies = [Project(name="ฝาย", links=(Link(kind=Kind.ISSUE, typed=name),)) for name in reversed(names)]
+    content = plan(drafting, *(Item(uid=f"p{at}", body=body) for at, body in enumerate(bodies)))
+    assert said(drafting.browser(PLANNER).get(PROJECTS), "//*[@data-no-issues]/a")
+    with drafting.engine.unit_of_work() as uow:
+        match(uow, content.frame.plan, {one.key: NEW for one in as_named(content)})
+    assert [one.body.name for one in plan(drafting).every(Issue)] == names

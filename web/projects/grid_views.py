@@ -55,7 +55,7 @@ def change_many(cycle: str, unit: str) -> Response | str | tuple[str, int]:
             preview = bulk_changes.preview(space.content, share, uids, change)
             return render_template(
                 "projects/grid/preview.html", space=space, form=form, preview=preview, grid_url=grid_url,
-                unchanged=len(set(uids)) - len(preview.changed), **describe(preview, change),
+                unavailable=len(set(uids)) - len(preview.selected), **describe(preview, change),
             )  # fmt: skip
     if isinstance(change, FieldError):
         return grid_page(cycle, unit, Refused(bulk_error=change)), HTTPStatus.UNPROCESSABLE_ENTITY

@@ -72,6 +72,8 @@ def label_of(name: str) -> str:
     of, _colon, field = name.rpartition(":")
     if of and field == "name":
         return str(_("Name"))
+    if field == "money":
+        return str(_("Budget by year"))
     if field.startswith(SERVED):
         return f"{field_title('provinces')}: {area_name(field.removeprefix(SERVED))}"
     if field in CODES:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import replace
 from functools import cache
 from http import HTTPStatus
@@ -23,11 +23,12 @@ from web.projects.project import clashes_in_words, page, project_of
 from web.projects.slots import gathered, slots_in, spread
 from web.projects.space import space_around
 from web.text.formatting import clock_time
+from web.text.lists import year_words
 from web.writing.views import gone, plan_of
 from workflows.content.editing.merging_save import Outcome, Sent, but
 from workflows.content.kinds import Project
 from workflows.content.matching import Surroundings
-from workflows.content.merging import merge
+from workflows.content.merging import Clash, Merged, merge, years_conflict
 from workflows.content.tree import Item
 from workflows.content.values import Kind
 from workflows.content.working_copy import writing_parts
@@ -72,7 +73,7 @@ def _saved(uow: UnitOfWork, plan_key: str, uid: str, sent: Sent) -> Outcome | No
         for name in _names(slots):  # who types over the name that it was lent meanwhile has no rival
             if not base[name] and yours[name] and theirs[name] == theirs.get("name"):
                 base[name] = theirs[name]
-        merged = merge(base, yours, theirs, sent.chosen)
+        merged, questions = _merge(base, yours, theirs, sent.chosen)
         merged = replace(merged, kept={**merged.kept, **_lent_name(merged.kept, theirs)})
         if changed := {name: text for name, text in merged.kept.items() if text != theirs[name]}:
             write(copy, content, project, changed, cache(lambda: Surroundings.of(uow.session, copy.frame.unit)))
@@ -82,8 +83,31 @@ def _saved(uow: UnitOfWork, plan_key: str, uid: str, sent: Sent) -> Outcome | No
         values=spread(slots, but(merged.kept, yours, merged.clashes), sent.values),
         base=spread(slots, but(merged.kept, base, merged.clashes), sent.values),
         behind=spread(slots, but(yours, base, merged.clashes), sent.values),
-        clashes=merged.clashes,
+        clashes=questions,
     )
+
+
+def _merge(
+    base: Mapping[str, str], yours: Mapping[str, str], theirs: Mapping[str, str], chosen: Collection[str]
+) -> tuple[Merged[str], list[Clash[str]]]:
+    """Return the merged fields and the questions to ask. An activity whose money has moved gets one for all years."""
+    merged = merge(base, yours, theirs, chosen)
+    kept, unsaved, questions = merged.kept, [], merged.clashes
+    for key in dict.fromkeys(name.rpartition(".")[0] for name in base if ":money." in name):
+        names = sorted(name for name in theirs if name.startswith(f"{key}."))
+        was, mine, saved = ({name: side.get(name, "") for name in names} for side in (base, yours, theirs))
+        if years_conflict(was, mine, saved):
+            clash = Clash(key, _by_year(mine), _by_year(saved))
+            questions = [one for one in questions if one.key not in names]
+            kept |= mine if clash.is_chosen("yours", chosen) else saved
+            if not any(clash.is_chosen(side, chosen) for side in ("yours", "theirs")):
+                questions.append(clash)
+                unsaved += [Clash(name, mine[name], saved[name]) for name in names]
+    return Merged(kept, [*questions, *unsaved]), questions
+
+
+def _by_year(money: Mapping[str, str]) -> str:
+    return "\n".join(f"{year_words(int(name.rpartition('.')[2]))}: {text}" for name, text in money.items() if text)
 
 
 def _lent_name(kept: Mapping[str, str], before: Mapping[str, str]) -> dict[str, str]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from http import HTTPStatus
 from typing import Any, Final
@@ -19,13 +19,18 @@ from web.core.route_guards import signed_in
 from web.plans.block_words import titled_differences
 from web.plans.content_words import name_of, said_by
 from web.plans.workspace import content_address, workspace, written_plan
+from web.text.bulk_changes import step_title
 from web.text.content import KINDS
+from web.text.lists import baht
 from web.writing.presence import office_share
 from web.writing.views import blueprint, id_asked, plan_of
+from workflows.content.codec import plain
 from workflows.content.codec import read as read_value
 from workflows.content.history import undo as undoing
+from workflows.content.history.budgets import budget_of
 from workflows.content.history.change_units import body_of
 from workflows.content.history.own_changes import Touched, own_steps
+from workflows.content.kinds import Activity, Body
 from workflows.content.rows import item_in
 from workflows.content.tree import Content
 from workflows.content.values import Kind
@@ -63,7 +68,12 @@ def changes(cycle: str, unit: str) -> str:
         )
         told = [(step, [_told(whole, seen, one) for one in step.touched[:5]]) for step in steps]
         return render_template(
-            "writing/changes.html", space=space, item=item, steps=told, pagination=CursorPage("before", earlier)
+            "writing/changes.html",
+            space=space,
+            item=item,
+            steps=told,
+            step_title=step_title,
+            pagination=CursorPage("before", earlier),
         )
 
 
@@ -94,14 +104,30 @@ def _asked(read: Reading, cycle: str, unit: str, question: undoing.Question, **f
     share = office_share(read, space)
     seen = share.to_choose_from(space.whole) if share else space.whole
     names = directory().names_of(read.session, {person for one in question.obstacles for person in one.by})
-    lines = [
-        (one, *(_both(seen, one.item.body.kind, one.present, one.undone) if one.item and one.present else ("", "")))
-        for one in question.obstacles[:50]
-    ]
+    lines = [(one, *_versions(seen, one)) for one in question.obstacles[:50]]
     ways = {"sparing": question.answer(undoing.SPARING), "over": question.answer(undoing.OVER)}
     return render_template(
         "writing/undo.html", space=space, question=question, lines=lines, names=names, ways=ways, **form
     )
+
+
+def _versions(content: Content, one: undoing.Obstacle) -> Sequence[str]:
+    if one.budgets:
+        return [_budget(content, side) for side in one.budgets]
+    return _both(content, one.item.body.kind, one.present, one.undone) if one.item and one.present else ("", "")
+
+
+def _budget(content: Content, bodies: Sequence[Body]) -> str:
+    """Return all years of a project and its activities, with their total."""
+    lines, total = [], 0
+    for body in bodies:
+        budget = body_of(body.kind, budget_of(plain(body)))
+        if isinstance(budget, Activity):
+            total += sum(one.satang for one in budget.money)
+            lines += [body.name] if body.name != bodies[0].name else []
+        lines += said_by(content, budget)
+    title = _("Total (baht)")
+    return "\n".join([*lines, f"{title}: {baht(total)}"])
 
 
 def _told(whole: Content, seen: Content, touched: Touched) -> Told:

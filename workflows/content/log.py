@@ -21,6 +21,8 @@ from workflows.personal_data.masking import NO_NAME
 
 _ERASED: Final = "erased"
 """The act of a line about no object: in the lines before it, its `old` is read as its `new`."""
+_LABEL: Final = "label"
+"""The act of a line about no object: its `new` describes the bulk change that it ends."""
 _C: Final = ContentChange
 
 
@@ -64,7 +66,7 @@ class Log:
     def latest(self, *only: ColumnElement[bool], most: int | None = None) -> list[Entry]:
         """Return some of its lines, the latest first."""
         wanted = select(_C.id, _C.uid, _C.act, _C.field, _C.old, _C.new, _C.at, Person.name)
-        wanted = wanted.outerjoin(Person, Person.id == _C.actor).where(self._own, _C.act != _ERASED, *only)
+        wanted = wanted.outerjoin(Person, Person.id == _C.actor).where(self._own, _C.uid != "", *only)
         rows = self._session.execute(wanted.order_by(_C.id.desc()).limit(most)).all()
         entries = [
             Entry(
@@ -74,6 +76,17 @@ class Log:
             for line, uid, act, field, old, new, at, by in rows
         ]  # fmt: skip
         return self._restored(entries)
+
+    def label(self, line: int, label: Mapping[str, object]) -> None:
+        """Describe the step that has just ended with a line."""
+        last = self._session.get_one(_C, line)
+        same = {name: getattr(last, name) for name in ("document_id", "edition", "actor", "capacity", "at")}
+        self._session.execute(insert(_C).values(**same, uid="", revision=0, act=_LABEL, field="", new=dumps(label)))
+
+    def labels(self, lines: Collection[int]) -> dict[int, Any]:
+        """Return the descriptions that are among some lines."""
+        wanted = select(_C.id, _C.new).where(self._own, _C.id.in_(lines), _C.act == _LABEL)
+        return {line: self._read(line, label) for line, label in self._session.execute(wanted)}
 
     def _restored(self, entries: list[Entry]) -> list[Entry]:
         """Fill in the unchanged blocks and rows that the log leaves out."""

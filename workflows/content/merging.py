@@ -57,6 +57,16 @@ def merge(
     return Merged(kept, clashes)
 
 
+def years_conflict(base: Mapping[str, object], yours: Mapping[str, object], theirs: Mapping[str, object]) -> bool:
+    """Tell whether two edits of a budget must be chosen between as a whole. Empty years are left out or false.
+
+    Money may have moved out of a year that was emptied, so a merge by year could count it twice.
+    """
+    years = [[side.get(year) or None for side in (base, yours, theirs)] for year in {*base, *yours}]
+    is_edited = any(mine not in (was, saved) for was, mine, saved in years)
+    return is_edited and any(was and saved != was and not (saved and mine) for was, mine, saved in years)
+
+
 def by_id(blocks: Iterable[Block]) -> dict[str, Block]:
     """Return paragraphs by their ids, in their order."""
     return {block.id: block for block in blocks}

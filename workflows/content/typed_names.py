@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+import math
 import re
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping, Sequence
@@ -28,6 +29,7 @@ MEANT: Final[Mapping[str, tuple[Kind, ...]]] = {
 _FIGURE: Final = re.compile(r"(?: ?(?:ไม่น้อยกว่า|ไม่เกิน|อย่างน้อย))?(?: ?ร้อยละ ?| )\d[\d,.]*\D{0,20}$")
 _UNFINISHED: Final = re.compile(r"\([^)]*$|ร้อยละ ?\d|(?:ในปี| ปี|พ\.ศ\.)$")
 """After an open bracket, a percentage or the word for a year, the last number is not the indicator's figure."""
+_NUMBER: Final = re.compile(r"\s*(?:(?:ประเด็น|ยุทธศาสตร์)\D{0,30})?\(?(\d{1,2})(?!\d)")
 _LIKELY: Final = 0.75
 
 
@@ -66,6 +68,12 @@ def as_named(content: Content) -> list[TypedName]:
             commonest, count = Counter(keys).most_common(1)[0]
             one.text = wordings[one.key][keys.index(commonest)] if count > len(keys) / 2 else one.stem
     return list(found.values())
+
+
+def issue_number(name: str) -> float:
+    """Return the number with which an issue's name begins, for sorting. Names without one come last."""
+    found = _NUMBER.match(name)
+    return int(found[1]) if found else math.inf
 
 
 def without_issue(names: Sequence[TypedName]) -> int:

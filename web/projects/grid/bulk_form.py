@@ -12,6 +12,7 @@ from sqlalchemy.orm import Session
 
 from web.projects.grid.cells import FieldError
 from web.projects.grid.listing import NONE
+from web.text.bulk_changes import CHANGES
 from web.text.lists import year_words
 from workflows.content.editing.name_resolution import meanings
 from workflows.content.kinds import Issue, ProjectSet
@@ -38,12 +39,7 @@ class BulkForm:
             "to_set": sets and {**sets, NONE: _("Not in a set")},
             "to_office": {} if is_office else meanings(session, content, OFFICE),
         }
-        changes = {
-            "cut": _("Cut the budget"), "raise": _("Raise the budget"), "later": _("Shift one year later"),
-            "earlier": _("Shift one year earlier"), "to_issue": _("Move to another issue"),
-            "to_set": _("Move to another set"), "to_office": _("Reassign to another office"),
-        }  # fmt: skip
-        self.options["change"] = {name: title for name, title in changes.items() if self.options.get(name, True)}
+        self.options["change"] = {name: str(title) for name, title in CHANGES.items() if self.options.get(name, True)}
         self.values = {name: request.form.get(name, "") for name in (*self.options, "percent")}
         self.values["step"] = self.values["step"] or "1"
 

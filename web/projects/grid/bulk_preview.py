@@ -7,7 +7,8 @@ from typing import Any, cast
 
 from web.projects.grid.listing import facets_of, issue_name
 from web.text.lists import baht, year_words
-from workflows.content.kinds import Project
+from workflows.content.kinds import Activity, Project
+from workflows.content.projects.amounts import total_of
 from workflows.content.projects.budget_totals import unread_by_project
 from workflows.content.projects.bulk_changes import Change, MoveToIssue, MoveToSet, Preview, Reassign, Scale, Shift
 from workflows.content.tree import Content, Item
@@ -22,7 +23,16 @@ def describe(preview: Preview, change: Change) -> dict[str, Any]:
         after.update(money := preview.after.money(uid))
         outside[uid] = sum(satang for year, satang in money.items() if year not in years)
     unread = unread_by_project(preview.before) if isinstance(change, Scale) else Counter()
+    unchanged = set(preview.selected) - set(preview.changed)
+    only = change.year if isinstance(change, Scale) else None
+    unfunded = sum(
+        not total_of(preview.before.parts(uid, Activity), only)
+        for uid in unchanged
+        if isinstance(change, Scale | Shift)
+    )
     return {
+        "unfunded": unfunded,
+        "unchanged": len(unchanged) - unfunded,
         "years": [(year_words(year), year not in years, before[year], after[year]) for year in sorted(before | after)],
         "totals": (before.total(), after.total()),
         "largest": max((before | after).values(), default=0),

@@ -61,14 +61,15 @@ class Refused:
 
 
 def submitted_edits() -> list[Edit]:
-    """Return the submitted cells whose text differs from the original."""
+    """Return all submitted cells of the rows in which a text differs from the original."""
     edits = []
     for name, text in request.form.items():
         kind, _colon, key = name.partition(":")
-        if kind == "cell" and text != (base := request.form.get(f"base:{key}", "")):
+        if kind == "cell":
             uid, _colon, column = key.rpartition(":")
-            edits.append(Edit(uid, column, base, text))
-    return edits
+            edits.append(Edit(uid, column, request.form.get(f"base:{key}", ""), text))
+    edited = {one.uid for one in edits if one.text != one.base}
+    return [one for one in edits if one.uid in edited]
 
 
 class Grid:
@@ -76,8 +77,9 @@ class Grid:
 
     def __init__(self, content: Content, years: Sequence[int], refused: Refused) -> None:
         self._content, self._refused = content, refused
-        self._edits = {(one.uid, one.column): one for one in refused.edits}
-        columns = {one.column for one in refused.edits}
+        edits = [*(one for one in refused.edits if one.text != one.base), *refused.problems]
+        self._edits = {(one.uid, one.column): one for one in edits}
+        columns = {one.column for one in edits}
         self.years = sorted({*years, *(year for year in YEARS if columns and str(year) in columns)})
         edited = [content.items[one.uid] for one in refused.edits if one.uid in content.items]
         parents = {one.parent or "" for one in edited if isinstance(one.body, Activity)}
@@ -98,7 +100,7 @@ class Grid:
                 errors.append(FieldError("project-grid", f"“{edit.text}”: {_MESSAGES[Problem.UNAVAILABLE]}"))
             else:
                 cell = self._cell(edit.uid, edit.column, cells_of(self._content, item))
-                errors.append(FieldError(f"cell:{cell.key}", f"{item.body.name}, “{edit.text}”: {cell.error}"))
+                errors.append(FieldError(f"cell:{cell.key}", f"{item.body.name}, “{edit.text or '-'}”: {cell.error}"))
         return errors
 
     def _row(self, item: Item[Body]) -> Row:

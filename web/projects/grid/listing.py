@@ -15,6 +15,7 @@ from workflows.content.projects.lead_offices import leads_in, office_key, office
 from workflows.content.projects.project_issues import issues_of
 from workflows.content.projects.summaries import Summary, summary_of
 from workflows.content.tree import Content, Item
+from workflows.content.typed_names import issue_number
 from workflows.content.values import YEARS
 from workflows.organization.name_order import name_order
 
@@ -67,7 +68,7 @@ class Listing:
     def issues(self) -> dict[str, str]:
         """Return the issues that have projects, in the plan's order."""
         used, places = {key for one in self._facets.values() for key in one.issues}, self._content.places
-        ordered = sorted(used, key=lambda key: (places.get(key, len(places)), key))
+        ordered = sorted(used, key=lambda key: (places.get(key, len(places)), issue_number(key), key))
         return {key: issue_name(self._content, key) for key in ordered}
 
     def offices(self) -> dict[str, str]:

@@ -18,6 +18,7 @@ from workflows.content.typed_names import (
     PLACE,
     TypedName,
     as_named,
+    issue_number,
     objects_for,
     with_area,
     with_object,
@@ -94,7 +95,7 @@ def match(uow: UnitOfWork, plan_key: str, chosen: Mapping[str, str]) -> tuple[in
             name: meanings(uow.session, content, name) | makings(content, name) for name in {one.field for one in asked}
         }
         done = [one for one in asked if chosen[one.key] in offered[one.field]]
-        for typed in done:
+        for typed in sorted(done, key=lambda one: issue_number(one.text) if one.field == Kind.ISSUE else 0):
             _give(copy, typed, chosen[typed.key], offered[typed.field][chosen[typed.key]])
     return len(done), len(asked) - len(done)
 

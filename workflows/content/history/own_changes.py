@@ -43,6 +43,7 @@ class Step:
     at: dt.datetime
     objects: int
     touched: list[Touched]  # of many, the first few
+    label: dict[str, Any] | None = None  # of a bulk change
 
     @property
     def pieces(self) -> set[tuple[str, str]]:
@@ -70,15 +71,17 @@ def own_steps(
 ) -> tuple[list[Step], int | None]:
     """Return somebody's latest steps, or those `about` some objects; and before which line earlier ones are."""
     log, own = ContentChange, is_own(document, actor)
-    first = func.min(log.id)
-    acts = select(first, func.max(log.id), log.at, func.count(log.uid.distinct())).where(own).group_by(log.at)
+    first, objects = func.min(log.id), func.count(log.uid.distinct()).filter(log.uid != "")
+    acts = select(first, func.max(log.id), log.at, objects).where(own).group_by(log.at)
     acts = acts if about is None else acts.having(func.count().filter(log.uid.in_(about)) > 0)
     acts = acts if before is None else acts.where(log.id < before)
     found = session.execute(acts.order_by(first.desc()).limit(_ACTS_AT_ONCE + 1)).all()
     steps = [Step(*row, []) for row in found[:_ACTS_AT_ONCE]]
     told = [line for one in steps for line in range(one.first, min(one.last + 1, one.first + _LINES_TOLD))]
     entries = Log(session, document.id).latest(own, log.id.in_(told))[::-1]
+    labels = Log(session, document.id).labels([one.last for one in steps])
     for step in steps:
+        step.label = labels.get(step.last)
         step.touched = _touched([one for one in entries if step.first <= one.id <= step.last])
     return list(_joined(steps, only_next=about is not None)), steps[-1].first if found[_ACTS_AT_ONCE:] else None
 
@@ -105,7 +108,13 @@ def _joined(steps: Sequence[Step], *, only_next: bool) -> Iterator[Step]:
         is_near = (
             later is not None and later.at - step.at <= _A_WHILE and not (only_next and step.last + 1 < later.first)
         )
-        if later is not None and is_near and step.pieces and step.pieces == later.pieces:
+        if (
+            later is not None
+            and is_near
+            and not (step.label or later.label)
+            and step.pieces
+            and step.pieces == later.pieces
+        ):
             olds = {one.uid: one.old for one in step.touched}
             later.first = step.first
             for one in later.touched:

@@ -12,9 +12,10 @@ from sqlalchemy import select
 
 from engine import Actor
 from workflows.content.codec import plain
+from workflows.content.history.budgets import budget_of, budgets_before, conflicting_projects, with_budget
 from workflows.content.history.change_units import Pieces, body_of, pieces_of, taken_back
 from workflows.content.history.own_changes import is_own
-from workflows.content.kinds import Body, Project
+from workflows.content.kinds import Activity, Body, Project
 from workflows.content.log import Entry, Log, act_of
 from workflows.content.models import ContentChange
 from workflows.content.offers.queries import answered_otherwise, offers_to
@@ -53,6 +54,7 @@ class Obstacle:
     parts: Sequence[Item[Body]] = ()  # that would go with it
     by: Sequence[str] = ()  # who has written in these since
     is_linked: bool = False
+    budgets: Sequence[Sequence[Body]] = ()  # of a project and its activities: as saved, and if undone
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,7 +71,9 @@ class Question:
 
     def answer(self, way: str) -> str:
         """Return the word that undoes only the rest, `SPARING`, or all that can be, `OVER`."""
-        told = [(one.since, one.uid, one.present or one.item, one.undone, one.parts) for one in self.obstacles]
+        told = [
+            (one.since, one.uid, one.present or one.item, one.undone, one.parts, one.budgets) for one in self.obstacles
+        ]
         return f"{way}.{hashlib.sha256(ascii(told).encode()).hexdigest()[:16]}"
 
 
@@ -115,8 +119,19 @@ class Reversal:
         for entry in reversed(entries):
             if entry.act in (Act.CHANGED, Act.MOVED) and entry.uid not in added and entry.uid not in self._back:
                 changes.setdefault(entry.uid, []).append(entry)
+        conflicts = {
+            uid: one
+            for uid, one in conflicting_projects(self._whole, entries).items()
+            if copy.reaches(uid) and uid not in added
+        }
+        self._in_conflict = {one.uid: one.body for uid in conflicts for one in self._with_activities(uid)}
         for uid, own in changes.items():
             self._change_back(uid, own)
+        if conflicts:
+            earlier = budgets_before(Log(uow.session, copy.document.id), entries[0].id, self._in_conflict)
+            for project, uid in conflicts.items():
+                self._restore_budget(project, uid, earlier)
+            added = {uid: one for uid, one in added.items() if overrules or uid not in self._in_conflict}
         self._going = list(self._unused(added))
 
     @property
@@ -158,6 +173,9 @@ class Reversal:
         wanted, clashing = began, set[str]()
         for entry in (one for one in entries if one.act is Act.CHANGED):
             old, new = map(pieces_of, entry.said)
+            if uid in self._in_conflict:  # `_restore_budget` handles the budget
+                budget = {key for side in entry.said for key in budget_of(side)}
+                old, new = ({key: side[key] for key in side if key not in budget} for side in (old, new))
             pieces, _over, clashes = taken_back(old, new, pieces)
             wanted = taken_back(old, new, wanted)[1]
             clashing |= {one.key for one in clashes}
@@ -168,6 +186,24 @@ class Reversal:
             self._bodies[uid] = body
         if moves := [one for one in entries if one.act is Act.MOVED]:
             self._move_back(item, moves[-1].old["parent"], moves[-1].old["before"])
+
+    def _with_activities(self, project: str) -> list[Item[Body]]:
+        return [self._whole.items[project], *self._whole.parts(project, Activity)]
+
+    def _restore_budget(self, project: str, uid: str, earlier: dict[str, Pieces]) -> None:
+        """Restore all years and activities of a project if later changes are overruled, and otherwise none."""
+        items = self._with_activities(project)
+        removed = [one for one, _ in self._back.values() if one.parent == project and one.body.kind is Kind.ACTIVITY]
+        present = [one.body for one in items]
+        undone = [*(with_budget(one.body, earlier[one.uid]) for one in items), *(one.body for one in removed)]
+        by = self._writers([one.uid for one in items])
+        self.obstacles.append(Obstacle(Since.CHANGED, uid, items[0], by=by, budgets=(present, undone)))
+        if self._overrules:
+            for one in items:
+                self._bodies[one.uid] = with_budget(self._bodies.get(one.uid, one.body), earlier[one.uid])
+        else:
+            staying_out = {one.uid for one in removed}
+            self._back = {key: one for key, one in self._back.items() if not staying_out & {key, one[0].parent}}
 
     def _move_back(self, item: Item[Body], parent: str | None, before: str | None) -> None:
         beside = [one.uid for one in self._whole.parts(item.parent, type(item.body))]

@@ -28,7 +28,7 @@ from workflows.content.imports.lines import (
     compared,
 )
 from workflows.content.imports.projects import ProjectLines, place_name, project_cells
-from workflows.content.imports.stamps import caught_up, changed_since, is_as_stamped
+from workflows.content.imports.stamps import caught_up, changed_since, conflicting_years, is_as_stamped
 from workflows.content.kinds import Activity, Body, Project
 from workflows.content.matching import Surroundings
 from workflows.content.ownership.office_shares import Share
@@ -337,9 +337,10 @@ def _by_uid(line: Line, lines: _Lines, content: Content, *, overrides: bool) -> 
         is_seen = overrides or is_as_stamped(present, line.stamp)
         doubt = Doubt.NO_REMOVAL if not line.is_struck else None if is_seen else Doubt.CONFLICT
         return line, Outcome(known.uid, present, doubts={REMOVE: (doubt, "")} if doubt else {}, removes=not doubt)
-    line = caught_up(line, present)
+    years = conflicting_years(line, present)
+    line = replace(line, cells={**caught_up(line, present).cells, **years})
     outcome = lines.outcome(line, known)
-    both = outcome.changed & changed_since(present, line.stamp, line.cells)
+    both = outcome.changed & (changed_since(present, line.stamp, line.cells) | years.keys())
     differing = [name for name in both if compared(line.cells[name]) != compared(present.get(name))]
     if line.cells.get(TOTAL) is None and TOTAL in differing:
         differing.remove(TOTAL)

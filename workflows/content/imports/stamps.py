@@ -9,6 +9,7 @@ from typing import Final
 
 from workflows.content.codec import dumps
 from workflows.content.imports.lines import MONEY, TOTAL, Line, Value, compared
+from workflows.content.merging import years_conflict
 
 _ROW, _NAME, _VALUE = 12, 4, 6
 _CELL: Final = _NAME + _VALUE
@@ -28,10 +29,9 @@ def is_as_stamped(cells: Mapping[str, Value], stamp: str) -> bool:
 
 def changed_since(cells: Mapping[str, Value], stamp: str, names: Mapping[str, object]) -> set[str]:
     """Return those of some cells that have changed since; all, where the stamp knows only the whole line."""
-    _row, point, marks = stamp.partition(".")
-    if not point:
+    if "." not in stamp:
         return set() if is_as_stamped(cells, stamp) else set(names)
-    had = {marks[at : at + _NAME]: marks[at + _NAME : at + _CELL] for at in range(0, len(marks), _CELL)}
+    had = _cell_marks(stamp)
     texts = {name: compared(cells.get(name)) for name in names}
     return {name for name, text in texts.items() if had.get(_mark(name, _NAME), "") != (text and _mark(text, _VALUE))}
 
@@ -43,6 +43,24 @@ def caught_up(line: Line, present: Mapping[str, Value]) -> Line:
     if TOTAL in cells and _is_sum(present) and (TOTAL not in touched or _is_sum(line.cells)):
         cells[TOTAL] = None
     return replace(line, cells=cells)
+
+
+def conflicting_years(line: Line, present: Mapping[str, Value]) -> dict[str, Value]:
+    """Return the line's amounts for all years if they cannot be merged with the plan's year by year."""
+    had = _cell_marks(line.stamp)
+    years = (name for name in (*line.cells, *present) if name.startswith(f"{MONEY}."))
+    names = [name for name in years if name in line.cells or _mark(name, _NAME) not in had]  # not deleted columns
+    base = {name: had.get(_mark(name, _NAME)) for name in names}
+    yours, theirs = (
+        {name: _mark(text, _VALUE) for name in names if (text := compared(side.get(name)))}
+        for side in (line.cells, present)
+    )
+    return {name: line.cells.get(name) for name in names} if years_conflict(base, yours, theirs) else {}
+
+
+def _cell_marks(stamp: str) -> dict[str, str]:
+    marks = stamp.partition(".")[2]
+    return {marks[at : at + _NAME]: marks[at + _NAME : at + _CELL] for at in range(0, len(marks), _CELL)}
 
 
 def _is_sum(cells: Mapping[str, Value]) -> bool:

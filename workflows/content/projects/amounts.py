@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from fractions import Fraction
 
@@ -38,16 +38,20 @@ def apportion(total: int, weights: Sequence[int], step: int = 1) -> list[int]:
     return [(share + (at in raised)) * step for at, (share, _remainder) in enumerate(shares)]
 
 
-def with_total(activities: Activities, year: int, total: int | None, step: int = 1) -> list[Item[Activity]]:
-    """Scale a year's existing amounts so that they add up to `total`. None removes them."""
-    shares = iter(apportion(total or 0, [one.satang for one in requested(activities, year)], step))
+def with_totals(activities: Activities, totals: Mapping[int, int | None], step: int = 1) -> list[Item[Activity]]:
+    """Scale the existing amounts of some years so that they add up to each year's total. None removes them."""
+    shares = {
+        year: iter(apportion(total or 0, [one.satang for one in requested(activities, year)], step))
+        for year, total in totals.items()
+    }
     changed = []
     for activity in activities:
-        money = [
-            replace(one, satang=next(shares)) if _is_requested(one, year) else one
-            for one in activity.body.money
-            if total is not None or not _is_requested(one, year)
-        ]
+        money = []
+        for one in activity.body.money:
+            if one.stage is not Stage.ASKED or one.year not in totals:
+                money.append(one)
+            elif totals[one.year] is not None:
+                money.append(replace(one, satang=next(shares[one.year])))
         changed.append(replace(activity, body=replace(activity.body, money=tuple(money))))
     return changed
 

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
 from sqlalchemy import func, select
 
 from workflows.content.at_hand import content_of
 from workflows.content.kinds import Body
+from workflows.content.log import Log
 from workflows.content.models import ContentChange
 from workflows.content.tree import Item
 from workflows.content.working_copy import WorkingCopy, writable_share
@@ -33,8 +34,8 @@ class Batch:
         whole = content_of(uow.session, self._document)
         self.content = self.share.to_choose_from(whole) if self.share else whole
 
-    def write(self, items: Iterable[Item[Body]]) -> Saved | None:
-        """Add, change and move objects. Return None if nothing differs."""
+    def write(self, items: Iterable[Item[Body]], label: Mapping[str, object] | None = None) -> Saved | None:
+        """Add, change and move objects, with a label for the undo list. Return None if nothing differs."""
         copy, before = WorkingCopy(self._uow, self._document, share=self.share), self._last_entry()
         for item in items:
             old = self.content.items.get(item.uid)
@@ -46,6 +47,8 @@ class Batch:
                     copy.move(item.uid, item.parent)
         copy.save()
         last = self._last_entry()
+        if label and last > before:
+            Log(self._uow.session, self._document.id).label(last, label)
         return Saved(before + 1, last) if last > before else None
 
     def _last_entry(self) -> int:

@@ -14,7 +14,7 @@ from engine import NotAuthorized
 from workflows.content.errors import ContentRefused
 from workflows.content.kinds import Activity, Body, Issue, Project, ProjectSet
 from workflows.content.ownership.office_shares import Share
-from workflows.content.projects.amounts import Activities, requested, rounded, total_of, with_stated_total, with_total
+from workflows.content.projects.amounts import Activities, requested, rounded, total_of, with_stated_total, with_totals
 from workflows.content.projects.batches import Batch, Saved
 from workflows.content.projects.lead_offices import reassigned
 from workflows.content.tree import Content, Item
@@ -112,9 +112,19 @@ def apply(uow: UnitOfWork, plan_key: str, uids: Collection[str], change: Change,
     batch = Batch(uow, plan_key)
     now = preview(batch.content, batch.share, uids, change)
     if now.token == token:
-        return batch.write(one for uid in now.changed for one in now.after.within(uid)) or NotApplied.ALREADY_DONE
+        items = (one for uid in now.changed for one in now.after.within(uid))
+        return batch.write(items, {**_label(change), "projects": len(now.changed)}) or NotApplied.ALREADY_DONE
     is_done = token.partition(".")[2] == _state(now.before, now.selected)
     return NotApplied.ALREADY_DONE if is_done else NotApplied.STALE
+
+
+def _label(change: Change) -> dict[str, object]:
+    match change:
+        case Scale(percent, _, year):
+            return {"change": "cut" if percent < 0 else "raise", "percent": str(abs(percent)), "year": year}
+        case Shift(years):
+            return {"change": "later" if years > 0 else "earlier"}
+    return {"change": {MoveToIssue: "to_issue", MoveToSet: "to_set", Reassign: "to_office"}[type(change)]}
 
 
 def _check(content: Content, share: Share | None, change: Change) -> None:
@@ -149,10 +159,9 @@ def _changed(project: Item[Project], activities: Activities, change: Change) -> 
 
 def _scaled(activities: Activities, change: Scale) -> Activities:
     factor = 1 + Fraction(change.percent) / 100
-    for year in {one.year for one in requested(activities, change.year)}:
-        total = rounded(total_of(activities, year) * factor, change.step)
-        activities = with_total(activities, year, total, change.step)
-    return activities
+    years = {one.year for one in requested(activities, change.year)}
+    totals = {year: rounded(total_of(activities, year) * factor, change.step) for year in years}
+    return with_totals(activities, totals, change.step)
 
 
 def _shifted(activity: Activity, years: int) -> Activity:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from enum import Enum, auto
 from functools import cache
@@ -12,7 +12,8 @@ from typing import TYPE_CHECKING, Final, cast
 from workflows.content.codec import clean
 from workflows.content.kinds import Activity, Body, Project
 from workflows.content.matching import Surroundings
-from workflows.content.projects.amounts import Activities, requested, total_of, with_stated_total, with_total
+from workflows.content.merging import years_conflict
+from workflows.content.projects.amounts import Activities, requested, total_of, with_stated_total, with_totals
 from workflows.content.projects.batches import Batch, Saved
 from workflows.content.projects.lead_offices import leads_of, office_name, reassigned
 from workflows.content.tree import Content, Item
@@ -63,7 +64,10 @@ def cells_of(content: Content, item: Item[Body]) -> dict[str, int | str]:
 
 
 def save_cells(uow: UnitOfWork, plan_key: str, edits: Sequence[Edit]) -> Saved | dict[Edit, Problem] | None:
-    """Save all edits, or save none and return the problems. Return None if nothing differs."""
+    """Save all edits, or save none and return the problems. Return None if nothing differs.
+
+    The edits include the unchanged cells of edited rows, which show whether a colleague has moved money between years.
+    """
     batch = Batch(uow, plan_key)
     content = batch.content
     problems: dict[Edit, Problem] = {}
@@ -88,7 +92,23 @@ def save_cells(uow: UnitOfWork, plan_key: str, edits: Sequence[Edit]) -> Saved |
             if problem := draft.set_office(edit, around) if edit.column == OFFICE else draft.set_amount(edit):
                 problems[edit] = problem
         items += draft.items()
+    problems |= dict.fromkeys(_moved(batch, edits), Problem.CONFLICT)
     return problems or batch.write(items)
+
+
+def _moved(batch: Batch, edits: Sequence[Edit]) -> Iterator[Edit]:
+    """Yield every year that differs from the plan in the rows that cannot be merged by year."""
+    rows: defaultdict[str, dict[str, Edit]] = defaultdict(dict)
+    for edit in edits:
+        if edit.column in _YEARS and _project_of(batch, edit):
+            rows[edit.uid][edit.column] = edit
+    for uid, row in rows.items():
+        stored = cells_of(batch.content, batch.content.items[uid])
+        theirs = {year: _read(year, cell) for year, cell in stored.items() if year in _YEARS}
+        yours = {year: _read(year, one.text) for year, one in row.items()}
+        if years_conflict({year: _read(year, one.base) for year, one in row.items()}, yours, theirs):
+            differing = (year for year in sorted(yours | theirs) if yours.get(year) != theirs.get(year))
+            yield from (row.get(year, Edit(uid, year, "", "")) for year in differing)
 
 
 def _project_of(batch: Batch, edit: Edit) -> str | None:
@@ -149,7 +169,9 @@ class _Draft:
         if not amounts and total is not None:
             targets[:1] = [self._with_year(targets[0] if targets else None, year)]
         is_whole = not any(satang % SATANG for satang in (total or 0, *(one.satang for one in amounts)))
-        self._activities.update((one.uid, one) for one in with_total(targets, year, total, SATANG if is_whole else 1))
+        self._activities.update(
+            (one.uid, one) for one in with_totals(targets, {year: total}, SATANG if is_whole else 1)
+        )
         self._body = self._body.keeping(field, "")
         self._edited_years.add(year)
         return None
