@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from importlib import import_module
 from typing import Final
 
 from workflows.lists.formats.docx.marks import DEEPEST_CHAPTER
@@ -88,10 +87,3 @@ def _texts(one: Passage) -> Iterator[str]:
             yield from (text for part in cell.parts for text in _texts(part))
     else:
         yield one.picture.svg if one.picture else one.marker + "".join(run.text + run.footnote for run in one.runs)
-
-
-def __getattr__(name: str) -> object:
-    """Offer two functions of `chapters` under their earlier names. That package imports this module."""
-    if module := {"passages_of": "blocks", "numbered": "text"}.get(name):
-        return getattr(import_module(f"workflows.papers.chapters.{module}"), name)
-    raise AttributeError(name)

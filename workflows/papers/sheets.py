@@ -15,7 +15,6 @@ DRAFT: Final = "ร่าง"
 NOTHING: Final = "-"
 SMALL: Final = 0.8
 """The size of text in a table of more than two columns, as a share of the usual one."""
-DIGIT: Final = 7.6  # points of a wide digit at the usual size
 ROOM: Final = {True: 774, False: 482}  # points between the margins, by whether the page lies wide
 _NARROWED: Final = 0.65  # the share of its width that a column of text keeps when amounts need more
 
