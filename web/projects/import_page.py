@@ -254,7 +254,7 @@ class Review:
         old, new = cell_text(cell.field, cell.old), cell_text(cell.field, cell.new)
         if line.state is State.CONFLICT and cell.doubt is None and cell.new and old != new:  # it waits with its line
             return ShownCell(cell_title(cell.field, line.kind), State.LEFT, old if cell.old else "", new, doubts)
-        if cell.doubt is Doubt.EDITED or (
+        if cell.doubt in (Doubt.EDITED, Doubt.OTHER_YEAR) or (
             cell.doubt is Doubt.CONFLICT and cell.field != REMOVE
         ):  # what stays, as the total counts it
             return ShownCell(cell_title(cell.field, line.kind), State.DOUBTFUL, "", old, doubts)

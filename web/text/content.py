@@ -65,6 +65,10 @@ _DOUBTS: Final[Mapping[Doubt, LazyString]] = {
     Doubt.RENAMED: _l(
         "This may be “%(other)s” renamed: the name or budget is similar, and the old name is not in the file."
     ),
+    Doubt.OTHER_YEAR: _l(
+        "%(field)s: the file lacks this year, so “%(old)s” stays. If that money was shifted here, overwriting "
+        "counts it twice. To move it back, add this year to the file and leave this project's cell empty."
+    ),
     Doubt.NO_POINT: _l("%(field)s: “%(new)s” is not imported. Write latitude and longitude, such as 18.29, 99.49."),
     Doubt.DIVIDED: _l("%(field)s: the plan has “%(old)s” in several parts, so “%(new)s” is not imported."),
     Doubt.NO_PROJECT: _l(
@@ -94,6 +98,7 @@ GAPS: Final[Mapping[Gap, LazyString]] = {
     Gap.LINK_BROKEN: _l("What it was linked to has been removed."),
     Gap.EMPTY_CHAPTER: _l("The chapter has no text yet."),
     Gap.TABLE_TOTAL: _l("A total in a chapter's table differs from the sum of its rows."),
+    Gap.PERSONAL_DATA: _l("The chapter seems to contain phone or ID numbers, which the public draft would show."),
     Gap.STALE_MENTION: _l("The text may refer to a table or figure by the wrong number."),
     Gap.PLAN_WITHOUT_TARGET: _l("The plan has issues, but no development target."),
     Gap.PLAN_WITHOUT_ISSUE: _l("The plan has a development target, but no issue."),
@@ -164,6 +169,7 @@ COUNTED_GAPS: Final[Mapping[Gap, LazyString]] = {
 """The same before a count, where no object stands beside them."""
 ON_A_LISTS_TOTAL: Final[Mapping[Code | Doubt, LazyString]] = {
     Doubt.SMALL_AMOUNT: COUNTED_GAPS[Gap.SMALL_AMOUNT],
+    Doubt.OTHER_YEAR: _l("Budgets that may count twice if overwritten, because the file lacks a year"),
     Code.DUPLICATE: COUNTED_GAPS[Gap.DUPLICATE],
     Doubt.RENAMED: _l("Projects that the plan likely has under another name"),
     Code.SUM_MISMATCH: COUNTED_GAPS[Gap.SUM_MISMATCH],

@@ -31,6 +31,7 @@ _REMEDIES: Final[Mapping[Gap, LazyString]] = {
     **dict.fromkeys((Gap.LINK_BROKEN, Gap.NODE_DROPPED, Gap.NODE_UNKNOWN), _l("Choose again what each serves.")),
     **dict.fromkeys((Gap.LIVE_UNRELEASED, Gap.LIVE_BEHIND), _l("Open any of them to release all the data together.")),
     **dict.fromkeys((Gap.LIVE_BROKEN, Gap.TABLE_TOTAL, Gap.STALE_MENTION), _l("Open each, and correct it.")),
+    Gap.PERSONAL_DATA: _l("Open each chapter, and remove the numbers that belong to private persons."),
     Gap.EMPTY_CHAPTER: _l("Write them, or import their text from Word."),
     **dict.fromkeys(
         (

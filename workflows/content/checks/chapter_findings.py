@@ -1,4 +1,4 @@
-"""Finds wrong totals in the tables of chapters, and outdated mentions of tables and figures.
+"""Finds wrong totals and personal data in chapters, and outdated mentions of tables and figures.
 
 Every save lists the findings, so only a table or paragraph that has changed is read again.
 """
@@ -12,6 +12,7 @@ from typing import Final
 
 from engine import Cache
 from workflows.content.checks.finding_types import Finding, Gap
+from workflows.content.checks.personal_findings import personal_places, safe_name
 from workflows.content.kinds import Section
 from workflows.content.tree import Content
 from workflows.lists.documents.captions import is_unit_line
@@ -20,10 +21,8 @@ from workflows.lists.documents.totals import wrong_totals
 from workflows.richtext.blocks import Block, Row
 from workflows.richtext.numbering import CAPTION_LABELS, number_book
 from workflows.richtext.walk import cell_text, once_per_row, run_text
-from workflows.thai import shortened, tidy
 
 _RowTexts = tuple[tuple[str, str, int], ...]  # each cell's column, text and column span
-_LONGEST_NAME: Final = 60
 _mentions: Final = Cache[str, tuple[int, list[Mention]]](4_000_000, weigh=lambda one: one[0] + 1)
 
 
@@ -36,7 +35,13 @@ def chapter_findings(content: Content) -> list[Finding]:
         for block in blocks
         for text in _totals_of(block)
     )
-    return list(dict.fromkeys((*totals, *_stale_mentions(chapters))))
+    personal = (
+        Finding(Gap.PERSONAL_DATA, uid, "blocks", place)
+        for uid, blocks in chapters.items()
+        for block in blocks
+        for place in personal_places(block)
+    )
+    return list(dict.fromkeys((*personal, *totals, *_stale_mentions(chapters))))
 
 
 @once_per_row
@@ -66,7 +71,7 @@ def _wrong_totals(caption: str, columns: tuple[str, ...], rows: tuple[_RowTexts,
 
 
 def _name(*texts: str) -> str:
-    return shortened(tidy(next(filter(None, texts), "")), _LONGEST_NAME)
+    return safe_name(next(filter(None, texts), ""))
 
 
 def _stale_mentions(chapters: Mapping[str, Sequence[Block]]) -> Iterator[Finding]:

@@ -33,6 +33,21 @@ class Edits:
 
     def of(self, uid: str) -> dict[str, str]:
         """Return the cells of a project or indicator that a person has written last, each with their name."""
+        return {cell: entry.by for cell, entry in self._last_writes(uid).items() if not entry.by_list}
+
+    def shifted_years(self, line: Line, outcome: Outcome) -> list[str]:
+        """Return the years that a line lacks and whose money may count twice if the whole line is imported."""
+        had = {
+            name: one for name, one in outcome.before.items() if name.startswith(f"{MONEY}.") and isinstance(one, int)
+        }
+        absent = [name for name, amount in had.items() if amount and name not in line.cells]
+        changed = ((name, line.cells.get(name)) for name in outcome.changed if name.startswith(f"{MONEY}."))
+        raised = [name for name, new in changed if isinstance(new, int) and new > had.get(name, 0)]
+        last = self._last_writes(outcome.uid) if absent and raised else {}
+        restores = any(name in last and not (last[name].by_list and had.get(name)) for name in raised)
+        return [name for name in absent if restores and name in last]
+
+    def _last_writes(self, uid: str) -> dict[str, Entry]:
         parts = {one.uid for one in self._content.parts(uid, Activity)}
         parts |= {one.uid for one in self._removed if one.old["parent"] == uid and one.old["kind"] == Kind.ACTIVITY}
         entries = self._entries(ContentChange.uid.in_([uid, *parts]))
@@ -42,7 +57,7 @@ class Edits:
             is_added = entry.act is Act.ADDED and not entry.by_list
             if not is_added or (listed is not None and entry.id > listed):  # else it came with its project
                 last = dict.fromkeys(_cells(entry, is_part=entry.uid != uid), entry) | last
-        return {cell: entry.by for cell, entry in last.items() if not entry.by_list}
+        return last
 
     def remover(self, uid: str) -> str | None:
         """Return who has removed an object."""

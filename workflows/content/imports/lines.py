@@ -62,6 +62,7 @@ class Doubt(StrEnum):
     SMALL_AMOUNT = "small_amount"  # millions may be meant; it is taken as baht, or as typed where that would cut it
     NAMESAKE = "namesake"  # the plan has a project of this name elsewhere, which the list does not have
     RENAMED = "renamed"  # the list lacks a project of this place and office, with a like name or like money
+    OTHER_YEAR = "other_year"  # the list lacks this year, to which money that it restores may have been shifted
     NO_POINT = "no_point"  # it is no latitude with a longitude
     DIVIDED = "divided"  # the plan has this money in several parts, and the list does not say which changes
     CONFLICT = "conflict"  # the plan has changed it, too, since the workbook was written

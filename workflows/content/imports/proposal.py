@@ -217,9 +217,12 @@ def _projects_and_indicators(
 
     def allowed(line: Line, outcome: Outcome) -> Outcome:
         meant.add(outcome.uid)
-        if edits and not line.uid and outcome.changed and outcome.uid in content.items and line.at not in overriding:
-            anew = partial(kinds[line.kind].outcome, known=content.items[outcome.uid])
-            outcome = sparing(line, outcome, edits.of(outcome.uid), anew)
+        if edits and not line.uid and outcome.changed and outcome.uid in content.items:
+            shifted = edits.shifted_years(line, outcome)
+            if line.at not in overriding:
+                anew = partial(kinds[line.kind].outcome, known=content.items[outcome.uid])
+                outcome = sparing(line, outcome, edits.of(outcome.uid), anew)
+            outcome.doubts |= dict.fromkeys(shifted, (Doubt.OTHER_YEAR, ""))
         return fenced(outcome, share, content, name=NAMES[line.kind]) if share else outcome
 
     for given in listed.lines:

@@ -1,0 +1,72 @@
+"""The preview warns when an office's list restores money that was shifted to a year that the list lacks."""
+
+from contextlib import closing
+
+import pytest
+from flask import Flask
+from flask_babel import Babel
+
+from tests.integration.imports.test_undo_in_plans import HEADINGS, POND, edit, import_list
+from tests.support.drafting import LAMPANG
+from tests.support.list_files import workbook
+from tests.support.opinions import at_work, open_hearing
+from tests.support.writing import content_of
+from web.projects.import_page import Review
+from web.projects.import_store import ListReader, load_list
+from workflows.content.imports.taking import frame_for_list, preview
+from workflows.content.kinds import Activity
+from workflows.content.values import Money
+from workflows.imports.reading import read_table
+from workflows.lists.formats.format_detection import open_file
+
+BOTH_YEARS = (*HEADINGS, "ปี 2572 (บาท)")
+
+
+@pytest.fixture
+def product(database_url, tmp_path):
+    with closing(open_hearing(database_url, tmp_path)) as opened:
+        yield opened
+
+
+def activity(product):
+    return next(one for one in content_of(product).every(Activity) if one.body.name == POND)
+
+
+def baht(product):
+    return {one.year: one.satang // 100 for one in activity(product).body.money}
+
+
+def warnings(product, row):
+    with at_work(product) as (uow, _), Flask(__name__).app_context() as context:
+        Babel(context.app)
+        reader = ListReader(frame_for_list(uow, LAMPANG), None)
+        parsed = read_table(uow.session, reader, open_file(workbook(HEADINGS, row)), {})
+        review = Review(preview(uow, LAMPANG, load_list(parsed.content)))
+        cells = [words for cell in review.cells(review.lines()[0]) for words in cell.doubts]
+        return [words for words in (*dict(review.on_total()), *cells) if "twice" in words]
+
+
+@pytest.mark.parametrize("by_list", [False, True])
+def test_the_preview_warns_of_shifted_money_and_its_remedy_works(product, by_list):
+    import_list(product, (POND, 900_000))
+    if by_list:
+        import_list(product, (POND, None, 900_000), headings=BOTH_YEARS)
+    else:
+        edit(product, activity(product).uid, money=(Money(year=2029, satang=90_000_000),))
+
+    _summary, at_cell = warnings(product, (POND, 900_000))
+    assert "900,000" in at_cell
+
+    import_list(product, (POND, 900_000), overrides=True)
+    assert baht(product) == {2028: 900_000, 2029: 900_000}
+    import_list(product, (POND, 900_000, None), headings=BOTH_YEARS, overrides=True)
+    assert baht(product) == {2028: 900_000}
+
+
+@pytest.mark.parametrize("first", [None, 500_000])
+def test_a_list_of_one_year_keeps_the_others_without_a_warning(product, first):
+    import_list(product, (POND, first, 900_000), headings=BOTH_YEARS)
+
+    assert warnings(product, (POND, 900_000)) == []
+    import_list(product, (POND, 900_000), overrides=True)
+    assert baht(product) == {2028: 900_000, 2029: 900_000}
