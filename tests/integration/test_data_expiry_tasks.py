@@ -112,6 +112,15 @@ def test_a_measure_without_values_gets_its_first_one(province):
     assert list(province.numbers(1).values()) == [12]
 
 
+def test_an_unknown_place_in_a_table_of_provinces_is_not_requested(province):
+    for where in ({"area": "TH-51"}, {"area": "TH-52"}, {"area": "", "place": "มหานครกรุงเทพ"}):
+        province.add("รายได้", {"2023": 5}, **where)
+    province.add("ปริมาณน้ำ", {"2023": 5}, area="", place="อ่างเก็บน้ำ")
+    (task,) = province.expiry_tasks()
+    page = province.browser(task.candidate_groups[0]).get(f"/tasks/{task.id}").text
+    assert [f"S{one}:2025" in page for one in (1, 2, 3, 4)] == [True, False, False, True]
+
+
 def test_national_measures_are_requested_and_stored_for_the_nation(province):
     for name in ("คนจน", "ครัวเรือนยากจน"):
         province.add(name, {"2023": 5}, area="TH")

@@ -193,6 +193,7 @@ def test_measures_are_named_and_released_together_or_not_at_all(product):
     assert "ของภูเก็ต" not in owner.get(url).text
     form = fields_of(owner.get(url)) | {"v:contact_email": EMAIL}
     del form["v:use_3"]
+    assert ">income: " in owner.post(url, form).text
     assert owner.post(url, form).status_code == 422
     form |= {"v:name_1": "จำนวนครัวเรือน", "v:unit_1": "ครัวเรือน", "v:name_2": "จำนวนครัวเรือน", "v:unit_2": "ครัวเรือน"}
     assert owner.post(url, form).status_code == 422

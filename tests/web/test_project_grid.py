@@ -180,6 +180,7 @@ def test_undo_keeps_or_restores_a_moved_budget_as_a_whole(drafting, planner):
         assert ("2576" in saved, saved.split()[-1], undone.split()[-1]) == (True, "1,350,000", "1,500,000")
         (answer,) = html.fromstring(asked.text).xpath(f"//button[starts-with(@value, '{way}.')]/@value")
         planner.post(address, cut | {"answer": answer})
+        assert ("ยังไม่ได้เลิกทำ 1 รายการ" in planner.get(address).text) == (way == "sparing")
         assert plan(drafting).money("q") == {year: part * 10**6 for year, part in money.items()}
     assert state(drafting) == before
 

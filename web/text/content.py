@@ -211,6 +211,12 @@ def gap_words(finding: Finding) -> str:
         about.append(_("difference: %(baht)s baht", baht=baht(abs(finding.difference))))
     if finding.code is Gap.BRIEF_INCOMPLETE:
         about.append(", ".join(map(field_title, finding.text.split())))
+    elif finding.code == Gap.TABLE_TOTAL and " ≠ " in finding.text:
+        place, amounts = finding.text.rsplit(": ", 1)
+        stated, _sign, added = amounts.partition(" ≠ ")
+        about.append(
+            _("“%(place)s” states %(stated)s, but the rows add up to %(sum)s", place=place, stated=stated, sum=added)
+        )
     elif finding.text and finding.code not in OF_CITATIONS:
         about.append(f"“{finding.text}”")
     if finding.code is Gap.ALIKE and finding.likely is not None and finding.answer is None:

@@ -36,6 +36,7 @@ from workflows.content.tree import Content
 from workflows.content.values import Kind
 from workflows.content.working_copy import writable_share
 from workflows.richtext.blocks import Block
+from workflows.thai import shortened
 
 _LONGEST_SHOWN: Final = 3_000
 
@@ -90,13 +91,26 @@ def undo(cycle: str, unit: str) -> Response:
                 _asked(read, cycle, unit, done, first=first, last=last, back=back), HTTPStatus.CONFLICT
             )
     if done and "grid" in request.form:  # the query string of the project grid
-        flash(_("The change is undone."), "done")
         back = f"{url_for('projects.index', cycle=cycle, unit=unit)}?{urlencode(parse_qsl(request.form['grid']))}"
+    if isinstance(done, undoing.PartlyUndone):
+        flash(_partly_undone(done), "due")
+    elif done and "grid" in request.form:
+        flash(_("The change is undone."), "done")
     elif done:
         flash(_("The change is undone. The undo appears first in this list, and can be undone in turn."), "done")
     else:
         flash(_("Nothing of this change is left to undo."), "due")
     return redirect(back, code=303)
+
+
+def _partly_undone(done: undoing.PartlyUndone) -> str:
+    kept = list({one.uid: one.item for one in done.kept}.values())
+    names = [f"“{shortened(name_of(one), 60)}”" if one else _("a part that is no longer here") for one in kept[:3]]
+    if more := len(kept) - len(names):
+        names.append(_("and %(count)s more", count=more))
+    return str(
+        _("The change is only partly undone. Not undone (%(count)s): %(names)s", count=len(kept), names=" ".join(names))
+    )
 
 
 def _asked(read: Reading, cycle: str, unit: str, question: undoing.Question, **form: object) -> str:

@@ -17,7 +17,7 @@ from workflows.files.errors import ImageRefused
 from workflows.files.reencoding import MAX_BYTES
 from workflows.organization.doers import PART_OF_A_PLAN
 from workflows.plans.values import text
-from workflows.richtext.numbering import number_book
+from workflows.richtext.numbering import number_book, with_pending_caption
 
 
 class EditorFacts(NamedTuple):
@@ -32,7 +32,7 @@ class EditorFacts(NamedTuple):
 def editor_facts(content: Content, uid: str) -> EditorFacts:
     """Return the facts for the editor of the chapter `uid`."""
     earlier = takewhile(lambda one: one.uid != uid, content.every(Section))
-    numbers = number_book((one.uid, one.body.blocks) for one in earlier)
+    numbers = number_book((one.uid, [*map(with_pending_caption, one.body.blocks)]) for one in earlier)
     counts = len(numbers.tables), len(numbers.figures), sum(map(len, numbers.footnotes.values()))
     return EditorFacts(counts, MAX_BYTES, refusal_text(ImageRefused("The image is too large.", reason="too_large")))
 

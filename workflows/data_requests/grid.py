@@ -19,7 +19,7 @@ from workflows.data.models import Measure, Series, Value, is_current, is_in_use
 from workflows.data.periods import PeriodKind, containing, ordinal, shifted
 from workflows.data.states import Missing
 from workflows.data_requests.models import AskedRow, DataRequest
-from workflows.organization.geography import NATION, cluster_of, provinces
+from workflows.organization.geography import NATION, cluster_of, provinces, regions
 
 MAX_PERIODS: Final = 25
 MAX_ROWS: Final = 1_000
@@ -109,7 +109,7 @@ def _wanted_rows(session: Session, catalogue: str, measures: Sequence[Measure], 
 
 def _asked_series(session: Session, catalogue: str, measure_ids: set[int]) -> Select[Series]:
     """Select each measure's series in the nearest area that has numbers: the own one, the nation, or any other."""
-    inside, filled, scopes = _inside(catalogue), Series.latest_period.is_not(None), []
+    inside, filled, scopes = _inside(catalogue, measure_ids), Series.latest_period.is_not(None), []
     for scope in (inside, Series.area == NATION, filled):
         leading = select(Measure.id).join(Series).where(Series.period_kind == Measure.period_kind, scope, filled)
         found = set(session.scalars(leading.where(Measure.id.in_(measure_ids)).distinct()))
@@ -118,10 +118,16 @@ def _asked_series(session: Session, catalogue: str, measure_ids: set[int]) -> Se
     return select(Series).where(or_(*scopes, inside & Series.measure_id.in_(measure_ids)))
 
 
-def _inside(catalogue: str) -> ColumnElement[bool]:
-    """Return the condition that a series lies in a catalogue's area."""
+def _inside(catalogue: str, measure_ids: set[int]) -> ColumnElement[bool]:
+    """Return the condition that a series lies in a catalogue's area.
+
+    A place of unknown location counts only if its measure lists no other province and no region.
+    """
     members = [code for code in provinces() if catalogue in {code, cluster_of(code)}]
-    inside = Series.area.in_([catalogue, *members]) | ((Series.area == "") & Series.within.in_([*members, ""]))
+    inside = Series.area.in_([catalogue, *members]) | ((Series.area == "") & Series.within.in_(members))
+    outside = sorted({*provinces(), *regions()} - {catalogue, *members})
+    wider = select(Series.measure_id).where(Series.measure_id.in_(measure_ids), Series.area.in_(outside))
+    inside |= (Series.area == "") & (Series.within == "") & Series.measure_id.not_in(wider.correlate(None))
     for prefix in (code.removeprefix("TH-") for code in members):
         inside |= Series.area.startswith(prefix) | Series.within.startswith(prefix)
     return inside

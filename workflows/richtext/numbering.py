@@ -129,6 +129,11 @@ def number_book(sections: Iterable[tuple[str, Sequence[Block]]]) -> Numbers:
     return numbers
 
 
+def with_pending_caption(block: Block) -> Block:
+    """Give a live block a placeholder for its automatic caption, so that it is numbered as in the book."""
+    return replace(block, caption=block.id) if block.live and not block.caption else block
+
+
 def _numbered(pattern: str, counters: Sequence[tuple[int, NumberFormat]]) -> ListItem:
     label = _PLACEHOLDER.sub(lambda found: format_number(*counters[min(int(found[1]), len(counters)) - 1]), pattern)
     return ListItem(label, tuple(number for number, _format in counters))

@@ -16,6 +16,7 @@ from tests.unit.papers.test_forms import SEALED
 from tests.unit.papers.test_rich_book import file_with, table
 from web.findings.sentences import sentences
 from web.findings.substance import Proposed
+from web.writing.editor import editor_facts
 from workflows.content.checks.findings import findings_of
 from workflows.content.diff.file_comparison import side_by_side
 from workflows.content.diff.substance import has_changed_tables
@@ -44,7 +45,12 @@ def findings(*blocks: Block) -> list[tuple[str, str]]:
 
 def test_an_edited_amount_makes_its_total_a_finding() -> None:
     assert findings(budget("5,000,000")) == []
-    assert findings(budget("6,000,000")) == [("table_total", "งบ, รวม: -1,000,000")]
+    assert findings(budget("6,000,000")) == [("table_total", "งบ, รวม, บาท: 5,000,100 ≠ 6,000,100")]
+
+
+def test_the_editor_counts_earlier_live_tables_without_a_caption() -> None:
+    live = Block(id="live", kind=BlockKind.LIVE, live=Live(query="trend", view="table"))
+    assert editor_facts(plan(chapter={"blocks": (live, budget("1"))}), "later").numbers_before == (2, 0, 0)
 
 
 def test_mentions_are_checked_against_numbers_that_include_live_blocks() -> None:

@@ -58,6 +58,7 @@ def release() -> ResponseReturnValue:
             return _page(listed, None)
         form, url = bulk_form(read, own).submit({}, request.form.to_dict(flat=False)), bulk_release_url(listed)
         submission, chosen = Submission(form), [one for one in own if form.values.get(f"use_{one.id}")]
+        _name_measures_in_summary(form, own)
         if not chosen and not form.errors:
             add_error(form, f"use_{own[0].id}", _("Select at least one measure."))
         for one in [] if form.errors else chosen:
@@ -72,6 +73,15 @@ def release() -> ResponseReturnValue:
             return submission.preview_page(url)
     submission.release()
     return redirect(url, code=303)
+
+
+def _name_measures_in_summary(form: BoundForm, measures: list[Measure]) -> None:
+    names = {str(one.id): one.name for one in measures}
+    owners = {one.first_input_id: names.get(str(one.field.key).rpartition("_")[2]) for one in form.walk() if one.error}
+    form.errors = tuple(
+        replace(one, message=f"{name}: {one.message}") if (name := owners.get(one.html_id)) else one
+        for one in form.errors
+    )
 
 
 def _listed(read: Reading) -> list[Measure]:

@@ -17,6 +17,7 @@ from workflows.content.working_copy import WorkingCopy, writing_parts
 from workflows.data.errors import DataChanged, MeasureNotFound
 from workflows.data.models import Series, Value
 from workflows.data.permissions import access_of, readable_measure
+from workflows.data.queries.series import parts_named
 from workflows.data.states import Level
 from workflows.organization.geography import NATION, clusters, regions
 from workflows.organization.models import Unit
@@ -78,7 +79,7 @@ def _linked(uow: UnitOfWork, copy: WorkingCopy, body: Indicator, key: str) -> In
     measure, series = value.measure, value.series
     is_elsewhere = series.area != copy.frame.unit
     area = series.area if is_elsewhere and series.level in _PLACES else ""
-    details = series.dimensions.values()
+    details = series.dimensions.values() if parts_named(series.dimensions) else ()
     name = " · ".join(filter(None, (measure.name, *details, _area_name(series) if is_elsewhere and not area else "")))
     link = MeasureLink(
         catalogue=measure.catalogue, id=measure.id, series=series.id, name=name, unit=measure.unit, area=area

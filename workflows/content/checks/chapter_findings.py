@@ -65,8 +65,9 @@ def _wrong_totals(caption: str, columns: tuple[str, ...], rows: tuple[_RowTexts,
             for step in range(span if number < head else 1):
                 cells[number][places[column] + step] = text
     return [
-        f"{_name(caption, *cells[0])}, {_name(*cells[row - 1])}: {difference.normalize():+,f}"
-        for row, difference, _satang in wrong_totals(cells, head, caption)
+        ", ".join(filter(None, (_name(caption), _name(*cells[one.row - 1]), _name(one.heading))))
+        + f": {one.stated.normalize():,f} ≠ {(one.stated - one.difference).normalize():,f}"
+        for one in wrong_totals(cells, head, caption)
     ]
 
 

@@ -21,7 +21,7 @@ class Gap(StrEnum):
     UNMATCHED = "unmatched"  # `text` names nothing that the plan, the register or the province has
     LINK_BROKEN = "link_broken"  # what it served was removed
     EMPTY_CHAPTER = "empty_chapter"  # it has neither text nor subchapters
-    TABLE_TOTAL = "table_total"  # `text` names a chapter's table, the row and the difference
+    TABLE_TOTAL = "table_total"  # `text` is "caption, row, column: stated total ≠ sum"
     PERSONAL_DATA = "personal_data"  # `text` names a column or paragraph of a chapter, never the number
     STALE_MENTION = "stale_mention"  # `text` is the mention of a table or figure
     LIVE_UNRELEASED = "live_unreleased"  # `text` names the measure

@@ -77,7 +77,14 @@ class Question:
         return f"{way}.{hashlib.sha256(ascii(told).encode()).hexdigest()[:16]}"
 
 
-def undo(uow: UnitOfWork, plan_key: str, first: int, last: int, *, answer: str = "") -> Question | bool:
+@dataclass(frozen=True, slots=True)
+class PartlyUndone:
+    """A step was undone except in some objects."""
+
+    kept: Sequence[Obstacle]
+
+
+def undo(uow: UnitOfWork, plan_key: str, first: int, last: int, *, answer: str = "") -> Question | PartlyUndone | bool:
     """Take back the actor's lines of the log between two numbers, as a change of its own; tell whether any was left.
 
     Raises what `writing_parts` raises.
@@ -87,12 +94,14 @@ def undo(uow: UnitOfWork, plan_key: str, first: int, last: int, *, answer: str =
         entries = Log(uow.session, copy.document.id).latest(own, most=_MOST_LINES)[::-1]
         plan = Reversal(uow, copy, entries)
         question = Question(plan.obstacles, plan.does_anything)
+        kept = question.obstacles
         if plan.obstacles and answer == question.answer(OVER):
+            kept = [one for one in kept if one.since in (Since.GONE, Since.ANSWERED)]
             plan = Reversal(uow, copy, entries, overrules=True)
         elif plan.obstacles and answer != question.answer(SPARING):
             return question
         plan.carry_out()
-    return plan.does_anything
+    return PartlyUndone(kept) if kept and plan.does_anything else plan.does_anything
 
 
 class Reversal:

@@ -86,9 +86,9 @@ class _Selection:
 
     def scope(self) -> str:
         if self.query == "groups":
-            names = "และ".join(
-                dict.fromkeys(name for one in self.series for name in sorted({*one.dimensions} - {REPEAT}))
-            )
+            columns = (name for one in self.series for name in sorted({*one.dimensions} - {REPEAT}))
+            # A column code such as "Attribute" does not belong in a Thai caption.
+            names = "และ".join(dict.fromkeys("รายการ" if name.isascii() else name for name in columns))
             return f"{self.main.area_name} จำแนกตาม{names or 'รายการ'}"
         return " ".join((*self.main.dimensions.values(), _SCOPES.get(self.query, self.main.area_name)))
 

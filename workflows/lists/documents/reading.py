@@ -157,7 +157,7 @@ def _checked(passages: Sequence[Seen], *, is_book: bool) -> Iterator[Note]:
             yield Note(code=Odd.LEVEL_SKIPPED, block=block, text=passage.text)
         if passage.shape is Shape.TABLE:
             tables += 1
-            for row, difference, satang in wrong_totals(passage.cells, passage.header_rows, before):
+            for row, _heading, _stated, difference, satang in wrong_totals(passage.cells, passage.header_rows, before):
                 text = f"{difference.normalize():,f}"
                 yield Note(code=Odd.TOTAL_MISMATCH, block=block, text=text, table=tables, row=row, difference=satang)
         level, before = passage.level or level, passage.text

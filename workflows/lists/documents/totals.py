@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from decimal import Decimal
 from functools import lru_cache
-from typing import Final
+from typing import Final, NamedTuple
 
 from workflows.lists.formats.docx.grid import one_line
 from workflows.lists.other_rows import TOTAL
@@ -40,8 +40,18 @@ class _Sum:
         return abs(written - self.value) <= slack
 
 
-def wrong_totals(cells: Sequence[Sequence[str]], header_rows: int, caption: str) -> Iterator[tuple[int, Decimal, int]]:
-    """Yield each wrong total: its row from 1, and written less computed in its last such column, also as satang."""
+class WrongTotal(NamedTuple):
+    """A total that differs from the sum of its rows."""
+
+    row: int  # from 1
+    heading: str
+    stated: Decimal
+    difference: Decimal  # stated less computed
+    satang: int  # the difference
+
+
+def wrong_totals(cells: Sequence[Sequence[str]], header_rows: int, caption: str) -> Iterator[WrongTotal]:
+    """Yield the last wrong total of each row."""
     if not any(map(_is_total, cells[header_rows:])):
         return
     heads = cells[:header_rows]
@@ -60,7 +70,7 @@ def wrong_totals(cells: Sequence[Sequence[str]], header_rows: int, caption: str)
         for at, difference in [one for one in found if one[1]][:1]:
             satang = round(difference * (named_scale(columns[at]) or named_scale(caption) or 1) * SATANG)
             if abs(satang) < _LARGEST:
-                yield number, difference, satang
+                yield WrongTotal(number, columns[at], _figure(row[at]) or Decimal(0), difference, satang)
         for at in added:
             totals[at].add(row[at])
             since[at] = _Sum()
