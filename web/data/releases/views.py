@@ -16,8 +16,10 @@ from web.data.releases.forms import initial_values, release_form
 from web.data.releases.submission import Submission
 from web.task_forms import BoundForm
 from web.task_forms.values import clean_text
+from web.text.typed_text import whole
 from workflows.data.models import Measure
 from workflows.data.releases import commands
+from workflows.data.releases.description import LONGEST_LINE
 from workflows.data.releases.models import Release
 from workflows.data.releases.preview import default_terms
 from workflows.data.releases.queries import find_release
@@ -65,7 +67,7 @@ def release(measure_id: int) -> ResponseReturnValue:
 @signed_in
 def withdraw(measure_id: int) -> ResponseReturnValue:
     """Remove a measure from the public site."""
-    reason = clean_text(request.form.get("reason", ""))
+    reason = whole(clean_text(request.form.get("reason", "")), LONGEST_LINE)
     transact(lambda uow: commands.withdraw(uow, measure_id, reason))
     flash(_("The data is no longer public."), "done")
     return redirect(url_for(".show", measure_id=measure_id), code=303)
