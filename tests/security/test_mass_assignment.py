@@ -162,7 +162,9 @@ def test_json_and_other_bodies_count_as_an_empty_form(walls: Walls, route: Route
 def test_a_step_of_the_plan_takes_its_own_fields_and_no_others(walls: Walls, element: str) -> None:
     honest = {
         "work_plan": {"v:note": "แผนงาน", "v:questions": "ข้อมูล", "v:document_number": "ว 1"},
-        "analysis": {"v:summary": "วิเคราะห์"},
+        "analysis": {
+            f"v:{key}": "วิเคราะห์" for key in ("summary", "strengths", "weaknesses", "opportunities", "threats")
+        },
         "survey": {"v:respondents": "10", "v:summary": "สำรวจ"},
     }
     bring_to(walls, element)

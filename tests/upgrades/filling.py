@@ -8,7 +8,7 @@ from decimal import Decimal
 from types import MappingProxyType
 from typing import Any, Final
 
-from sqlalchemy import Column, Connection, MetaData, Table, func, insert, select
+from sqlalchemy import JSON, Column, Connection, MetaData, Table, func, insert, select
 
 from engine import open_database
 from migrations.models import is_modelled
@@ -73,6 +73,8 @@ def _row(
 
 
 def _value(connection: Connection, column: Column[Any], mark: str) -> Any:
+    if isinstance(column.type, JSON):
+        return [mark]
     kind = column.type.python_type
     if kind in {int, float, Decimal}:
         return (connection.scalar(select(func.max(column))) or 0) + 1

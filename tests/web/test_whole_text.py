@@ -53,6 +53,7 @@ def test_a_pasted_table_is_shown_as_one_and_markup_stays_text() -> None:
 @pytest.mark.usefixtures("english")
 def test_too_many_rows_are_called_that_and_shown_again(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(binding, "MAX_ROWS", 2)
+    monkeypatch.setattr("web.task_forms.messages.MAX_ROWS", 2)
     rows = {f"rows:n{number}:title": f"ข้อ {number}" for number in range(3)}
 
     bound = form(LIST).submit({}, typed(**{"rows:row": ["n0", "n1", "n2"]}, **rows))

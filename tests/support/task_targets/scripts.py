@@ -77,7 +77,7 @@ def statutory_path(run):
 
 def every_task(run):
     """Visit each shipped task. Chiang Mai has the most content and opinions, so it takes every detour."""
-    for element in ("return_data", "write_part", "answer_groups", "give_opinion"):
+    for element in ("return_data", "update_data", "write_part", "answer_groups", "give_opinion"):
         run.show(element)
     reach_draft(run)
     run.do(MAE_HONG_SON, "draft")

@@ -64,7 +64,11 @@ def _open_task(url: str, rows: int, months: int) -> tuple[str, str]:
         with engine.unit_of_work() as uow:
             people = populate(uow.session.connection(), uow.now)
             last = shifted(containing(day_of(uow.now), PeriodKind.MONTH), PeriodKind.MONTH, -months - 1)
-            values = [Observation(last, Decimal(1_000), f"ผลผลิตชนิดที่ {at}", "ตัน", UNIT) for at in range(rows)]
+            values = [
+                Observation(period, Decimal(1_000), f"ผลผลิตชนิดที่ {at}", "ตัน", UNIT)
+                for at in range(rows)
+                for period in (shifted(last, PeriodKind.MONTH, -1), last)  # One month alone is not a monthly series.
+            ]
             record(uow.session, UNIT, values, Origin(Channel.IMPORT), actor=SYSTEM, now=uow.now)
         engine.run_due()
         return people[ROLES["planner"]][0], engine.tasks(process_id=DATA_UPDATE)[0].id
