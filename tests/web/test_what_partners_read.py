@@ -232,4 +232,4 @@ def test_a_misfiled_list_is_replaced_withheld_and_opened_again(product: Product)
 
     kinds = ("attendance", "opinions", "attachment")
     answers = [send(planner, jpeg(8, 8), "ภาพ.jpg", address=address, role=kind) for kind in kinds]
-    assert [answer.status_code for answer in answers] == [303, 303, 422]
+    assert [answer.status_code for answer in answers] == [303, 303, 303]
