@@ -12,7 +12,7 @@ from workflows.papers.sheets import Forms, Sheet, Table
 from workflows.richtext.blocks import Run
 
 LISTED: Final = DEEPEST_CHAPTER
-"""The depth down to which headings stand in the contents."""
+"""The deepest heading level that the table of contents lists."""
 DEEPEST_HEADING: Final = 9
 CAPTION_LISTS: Final = {"table": "สารบัญตาราง", "summary": "สารบัญตารางสรุป", "figure": "สารบัญภาพ"}
 
