@@ -1,0 +1,1 @@
+"""The pages that request and show project changes."""

@@ -1,0 +1,1 @@
+"""The annual action plan: proposals, rules, ranking and screening."""

@@ -1,0 +1,1 @@
+"""Changes to the projects of a budget year."""
