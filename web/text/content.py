@@ -39,6 +39,7 @@ KINDS: Final[Mapping[str, LazyString]] = {
     Kind.PROJECT_SET: _l("Project set"),
     Kind.PROJECT: _l("Project"),
     Kind.ACTIVITY: _l("Main activity"),
+    Kind.ANNUAL_BASIS: _l("Basis of the action plan"),
 }
 ACT_WORDS: Final[Mapping[str, LazyString]] = {
     "added": _l("new in the plan"),

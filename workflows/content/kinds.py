@@ -8,6 +8,7 @@ from typing import ClassVar, Final, Self
 
 from typing_extensions import override
 
+from workflows.content.annual.values import Override, Request, RuleResult, RuleVersion
 from workflows.content.values import (
     Alignment,
     Answer,
@@ -181,6 +182,7 @@ class Project(Body):
     parties: tuple[Party, ...] = ()
     stated_total: Satang | None = None  # what a list wrote, where its years came to something else
     provinces: tuple[str, ...] = ()  # that a cluster's project serves, beside those of its places
+    request: Request | None = None  # only in an annual action plan
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -195,7 +197,23 @@ class Activity(Body):
     money: tuple[Money, ...] = ()
 
 
+@dataclass(frozen=True, slots=True, kw_only=True)
+class AnnualBasis(Body):
+    """What an annual action plan as a whole rests on. Each has one, with the uid `BASIS_UID`."""
+
+    kind = Kind.ANNUAL_BASIS
+
+    source_plan: str = ""  # the development plan's key
+    source_edition: int | None = None
+    source_sha256: str = ""  # of that edition's content
+    envelope: Satang | None = None
+    envelope_provisional: bool = False
+    rules: tuple[RuleVersion, ...] = ()
+    results: tuple[RuleResult, ...] = ()
+    overrides: tuple[Override, ...] = ()
+
+
 BODIES: Final[Mapping[Kind, type[Body]]] = {
     body.kind: body
     for body in (Section, Need, Target, Issue, Guideline, Programme, Indicator, ProjectSet, Project, Activity)
-}
+} | {Kind.ANNUAL_BASIS: AnnualBasis}

@@ -36,6 +36,7 @@ class Kind(StrEnum):
     PROJECT_SET = "project_set"
     PROJECT = "project"
     ACTIVITY = "activity"
+    ANNUAL_BASIS = "annual_basis"
 
 
 class Horizon(StrEnum):

@@ -100,7 +100,7 @@ def _file_kinds(text: str) -> tuple[str, ...]:
 def _object_kinds(text: str) -> tuple[str, ...]:
     from workflows.content.values import Kind
 
-    known = [kind for kind in Kind if kind is not Kind.ACTIVITY]  # a project stands for its activities
+    known = [kind for kind in Kind if kind not in (Kind.ACTIVITY, Kind.ANNUAL_BASIS)]  # projects cover activities
     names = tuple(name.strip().lower() for name in text.split(",") if name.strip())
     if not set(names) <= set(known):
         raise ValueError(f"some of {', '.join(known)} with commas between")

@@ -1,0 +1,1 @@
+"""The content that only an annual action plan has."""
