@@ -170,6 +170,7 @@ CYCLE_STATES: dict[str, LazyString] = {
 CYCLE_KINDS: dict[str, LazyString] = {
     "new_plan": _l("new five-year plan"),
     "revision": _l("yearly revised edition"),
+    "action_plan": _l("annual action plan"),
 }
 STANDINGS: dict[str, LazyString] = {
     "late": _l("Late"),

@@ -12,6 +12,12 @@ class CycleKind(StrEnum):
 
     NEW_PLAN = "new_plan"  # a new five-year plan
     REVISION = "revision"  # the yearly revised edition, ฉบับทบทวน
+    ACTION_PLAN = "action_plan"  # the budget request of one fiscal year, แผนปฏิบัติราชการประจำปี
+
+
+def is_action_key(key: str | None) -> bool:
+    """Return whether a cycle code or a plan key, such as `FY2571-ACT/TH-55`, belongs to an annual action plan."""
+    return (key or "").partition("/")[0].endswith("-ACT")
 
 
 class CycleState(StrEnum):

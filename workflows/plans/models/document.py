@@ -7,7 +7,7 @@ from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from engine import Base
 from workflows.columns import BIG, Day, Key, Moment, Ref, Txt
-from workflows.plans.states import ReviewStage
+from workflows.plans.states import ReviewStage, is_action_key
 
 
 class Document(Base):
@@ -34,6 +34,12 @@ class Document(Base):
     announced_on: Mapped[Day | None]
     url: Mapped[Txt | None]
     emenscr_code: Mapped[Txt | None]
+    envelope: Mapped[int | None] = mapped_column(BIG)  # of an action plan, in satang; None until it is known
+
+    @property
+    def is_action_plan(self) -> bool:
+        """Whether this is an annual action plan and not a development plan."""
+        return is_action_key(self.plan_key)
 
     @property
     def is_registered(self) -> bool:

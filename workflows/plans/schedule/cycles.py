@@ -24,6 +24,7 @@ from workflows.plans.values import as_day, day, mapping, rows, text
 CABINET_VERBS = (Outcome.APPROVE_WITH_OBSERVATIONS, Outcome.APPROVE, Outcome.NOTE)
 ENDING_BODIES = (Body.CABINET, Body.POLICY_COMMITTEE)
 USUAL_NOTICE_DAYS = 3
+_CODES = {CycleKind.NEW_PLAN: "NEW", CycleKind.REVISION: "REV", CycleKind.ACTION_PLAN: "ACT"}
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,11 +58,13 @@ class NewCycle:
     @property
     def code(self) -> str:
         """The cycle's code, by which its process is known."""
-        return f"FY{self.fiscal_year}-{'NEW' if self.kind is CycleKind.NEW_PLAN else 'REV'}"
+        return f"FY{self.fiscal_year}-{_CODES[self.kind]}"
 
     @property
     def name(self) -> str:
         """The cycle's name as it is written."""
+        if self.kind is CycleKind.ACTION_PLAN:
+            return f"แผนปฏิบัติราชการประจำปีงบประมาณ พ.ศ. {self.fiscal_year}"
         plan = f"แผนพัฒนา พ.ศ. {self.plan_from}–{self.plan_to}"
         if self.kind is CycleKind.NEW_PLAN:
             return plan
@@ -202,7 +205,7 @@ def open_plans(session: Session, cycle: Cycle, units: Iterable[CycleUnit]) -> li
             unit=unit.unit,
             level=unit.level,
             plan_key=plan_key(cycle.code, unit.unit),
-            title=f"{_title(unit)} {cycle.name.removeprefix('แผนพัฒนา ')}",
+            title=_title(cycle, unit),
             state=DocumentState.PLANNED,
             review_stage=ReviewStage.AWAITED,
             bundle=0,
@@ -311,5 +314,8 @@ def plans_to_start(session: Session, cycle: Cycle, documents: Iterable[Document]
     return {"provinces": provinces, "clusters": groups}
 
 
-def _title(unit: CycleUnit) -> str:
-    return f"แผนพัฒนาจังหวัด{unit.name}" if unit.level == Level.PROVINCE else f"แผนพัฒนา{unit.name}"
+def _title(cycle: Cycle, unit: CycleUnit) -> str:
+    name = f"จังหวัด{unit.name}" if unit.level == Level.PROVINCE else unit.name
+    if cycle.kind == CycleKind.ACTION_PLAN:
+        return f"แผนปฏิบัติราชการประจำปีของ{name} ปีงบประมาณ พ.ศ. {cycle.fiscal_year}"
+    return f"แผนพัฒนา{name} {cycle.name.removeprefix('แผนพัฒนา ')}"
