@@ -1,0 +1,1 @@
+"""The ranked list of an action plan, and the submitted projects of a whole cycle."""
