@@ -1,0 +1,215 @@
+"""Derives where the money of each activity, project and year stands. Nothing else adds up the ledger."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections import Counter, defaultdict
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import dataclass, field, fields
+from typing import Final
+
+from sqlalchemy import func, select
+from sqlalchemy.orm import Session
+
+from workflows.budget.lines import AssignedLine, assigned_lines, current_statements
+from workflows.budget.models import BudgetYear, Movement, Reservation, Statement, YearActivity
+from workflows.budget.states import MovementKind, Outcome, State, StatementKind
+from workflows.calendar import day_of
+
+STAGES: Final[Mapping[str, str]] = {
+    StatementKind.BILL: "bill",
+    StatementKind.ACT: "act",
+    StatementKind.ALLOTMENT: "allotted",
+}
+BASES: Final = (StatementKind.REGISTERED, StatementKind.ACT, StatementKind.ALLOTMENT)
+"""The statements on which the current budget can rest, in order of preference."""
+
+MARKS: Final[Mapping[str, str]] = {
+    MovementKind.CARRY_OVER: "carried",
+    MovementKind.LAPSE: "lapsed",
+    MovementKind.RETURN: "returned",
+}
+"""The movements that leave the budget as it is and mark a part of it."""
+
+
+@dataclass(slots=True)
+class Position:
+    """Amounts in satang. None means that the amount is unknown."""
+
+    requested: int | None = None
+    supported: int | None = None  # Y1 only
+    standby: int | None = None  # Y2
+    bill: int | None = None
+    act: int | None = None
+    allotted: int | None = None
+    budget: int | None = None
+    committed: int | None = None
+    paid: int | None = None
+    reserved: int = 0
+    carried: int = 0
+    lapsed: int = 0
+    returned: int = 0
+
+    @property
+    def available(self) -> int | None:
+        """The budget less everything that is known to be reserved, committed, paid, lapsed or returned."""
+        used = self.reserved + self.lapsed + self.returned + (self.committed or 0) + (self.paid or 0)
+        return None if self.budget is None else self.budget - used
+
+
+_AMOUNTS: Final = tuple(one.name for one in fields(Position))
+
+
+@dataclass(slots=True)
+class YearPosition:
+    """A year's money. For each ledger amount, the activities, `pool` and `unassigned` add up to `total`."""
+
+    statements: Mapping[str, Statement]  # the one that counts, by kind
+    lines: Mapping[str, Sequence[AssignedLine]]  # of those statements
+    activities: dict[int, Position] = field(default_factory=dict)
+    projects: dict[int, Position] = field(default_factory=dict)
+    pool: Position = field(default_factory=Position)  # money that activities have given up
+    unassigned: Position = field(default_factory=Position)  # the remainders of lines
+    total: Position = field(default_factory=Position)
+    dates: dict[str, dt.date] = field(default_factory=dict)  # by name of the amount
+    basis: Statement | None = None
+    shortfalls: dict[int | None, int] = field(default_factory=dict)  # commands keep this empty
+    skipped: dict[str, dict[int | None, int]] = field(default_factory=dict)  # the shortfalls of preferred bases
+
+    def of(self, activity_id: int | None) -> Position:
+        """Return the position of an activity, or of the pool for None."""
+        return self.pool if activity_id is None else self.activities[activity_id]
+
+    @property
+    def control(self) -> Position:
+        """What the latest statement for the whole unit says. It is never mixed with the office's own figures."""
+        lines = (one.line for one in self.lines.get(StatementKind.UNIT_SPENDING, ()))
+        return summed(Position(budget=line.amount, committed=line.committed, paid=line.paid) for line in lines)
+
+
+def summed(positions: Iterable[Position]) -> Position:
+    """Add up positions. A sum is unknown only if all its parts are."""
+    total = Position()
+    for position in positions:
+        for name in _AMOUNTS:
+            _add(total, name, getattr(position, name))
+    return total
+
+
+def position_of(session: Session, year_id: int) -> YearPosition:
+    """Return the position of one year."""
+    return positions_of(session, [year_id])[year_id]
+
+
+def positions_of(session: Session, year_ids: Collection[int]) -> dict[int, YearPosition]:
+    """Return the positions of any number of years, with a fixed number of queries."""
+    session.flush()
+    current = current_statements(session, year_ids)
+    lines = assigned_lines(session, [one for kinds in current.values() for one in kinds.values()])
+    years = {
+        key: YearPosition(kinds, {kind: lines[one.id] for kind, one in kinds.items()}) for key, kinds in current.items()
+    }
+    projects = _read_activities(session, years)
+    holder = (Reservation.year_id, Reservation.activity_id)
+    held = select(*holder, func.sum(Reservation.amount)).where(Reservation.year_id.in_(year_ids)).group_by(*holder)
+    for year_id, activity_id, amount in session.execute(held):
+        years[year_id].of(activity_id).reserved = int(amount)
+    transfers = defaultdict(list)
+    for move in session.scalars(select(Movement).where(Movement.year_id.in_(year_ids))):
+        if move.kind in MARKS:
+            _add(years[move.year_id].of(move.source_id), MARKS[move.kind], move.amount)
+        else:
+            transfers[move.year_id].append(move)
+    for year_id, year in years.items():
+        for kind in STAGES.keys() & year.statements.keys():
+            _distribute(year, kind, STAGES[kind])
+        _set_budget(year, transfers[year_id])
+        _set_spending(year)
+        year.total = summed([*year.activities.values(), year.pool, year.unassigned])
+    for (year_id, project_id), parts in projects.items():
+        years[year_id].projects[project_id] = summed(parts)
+    return years
+
+
+def _add(position: Position, name: str, amount: int | None) -> None:
+    if amount is not None:
+        setattr(position, name, (getattr(position, name) or 0) + amount)
+
+
+def _read_activities(session: Session, years: Mapping[int, YearPosition]) -> dict[tuple[int, int], list[Position]]:
+    for year_id, at in session.execute(select(BudgetYear.id, BudgetYear.opened_at).where(BudgetYear.id.in_(years))):
+        years[year_id].dates["requested"] = day_of(at)
+    projects = defaultdict(list)
+    for row in session.execute(select(YearActivity.__table__).where(YearActivity.year_id.in_(years))):
+        year = years[row.year_id]
+        position = year.activities[row.id] = Position()
+        projects[row.year_id, row.project_id].append(position)
+        if row.state == State.DROPPED:
+            continue
+        position.requested = row.requested
+        if row.outcome:
+            position.supported = row.supported if row.outcome == Outcome.Y1 else 0
+            position.standby = row.supported if row.outcome == Outcome.Y2 else 0
+        if row.screened_on:
+            year.dates["supported"] = max(row.screened_on, year.dates.get("supported", dt.date.min))
+    return projects
+
+
+def _distribute(year: YearPosition, kind: str, name: str) -> None:
+    """Set one amount from a statement. An activity without a share has 0 only once every line is assigned."""
+    year.dates[name] = year.statements[kind].as_of
+    for line in year.lines[kind]:
+        _add(year.unassigned, name, line.remainder)
+        for activity_id, portion in line.portions.items():
+            _add(year.activities[activity_id], name, portion.amount)
+    if not getattr(year.unassigned, name):
+        for position in year.activities.values():
+            _add(position, name, 0)
+
+
+def _set_budget(year: YearPosition, transfers: Sequence[Movement]) -> None:
+    """Use the first basis that covers what is reserved and moved. An act that arrives late may need matching first."""
+    bases: list[Statement | None] = [year.statements[kind] for kind in BASES if kind in year.statements]
+    for basis in bases or [None]:
+        _apply_basis(year, basis, transfers)
+        missing: Counter[int | None] = Counter()
+        for key, one in (*year.activities.items(), (None, year.pool), (None, year.unassigned)):
+            missing[key] += max(0, one.reserved + one.lapsed + one.returned - (one.budget or 0))
+        year.shortfalls = dict(+missing)
+        if basis is None or not year.shortfalls:
+            return
+        year.skipped[basis.kind] = year.shortfalls
+
+
+def _apply_basis(year: YearPosition, basis: Statement | None, transfers: Sequence[Movement]) -> None:
+    for position in (*year.activities.values(), year.pool, year.unassigned):
+        position.budget = None
+    year.basis = basis
+    if basis:
+        _distribute(year, basis.kind, "budget")
+        year.pool.budget = 0
+    for move in transfers:
+        included = basis and move.id <= basis.last_movement and move.effective_on <= basis.as_of
+        year.dates["budget"] = max(move.effective_on, year.dates.get("budget", dt.date.min))
+        for key, amount in ((move.source_id, -move.amount), (move.target_id, move.amount)):
+            if not included:
+                _add(year.of(key), "budget", amount)
+            elif key is None:  # a statement shows the pool as money without an activity
+                _add(year.pool, "budget", amount)
+                _add(year.unassigned, "budget", -amount)
+
+
+def _set_spending(year: YearPosition) -> None:
+    """Give an activity the spending of the lines that it has alone. Shared lines are never prorated."""
+    for one in year.lines.get(StatementKind.SPENDING, ()):
+        is_sole = len(one.portions) == 1 and not one.remainder
+        for name in ("committed", "paid"):
+            rest = getattr(one.line, name)
+            if rest is None:
+                continue
+            year.dates[name] = year.statements[StatementKind.SPENDING].as_of
+            for activity_id, portion in one.portions.items():
+                amount = rest if is_sole else getattr(portion, name)
+                _add(year.activities[activity_id], name, amount)
+                rest -= amount or 0
+            _add(year.unassigned, name, rest)

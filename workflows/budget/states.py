@@ -1,0 +1,62 @@
+"""The codes that the budget tables store."""
+
+from __future__ import annotations
+
+from enum import StrEnum
+
+
+class StatementKind(StrEnum):
+    """The kinds of document in the ledger. Of each kind, only the latest statement counts."""
+
+    BILL = "bill"
+    ACT = "act"
+    ALLOTMENT = "allotment"
+    REGISTERED = "registered"  # the office's own list of a running year
+    SPENDING = "spending"
+    UNIT_SPENDING = "unit_spending"  # totals of the whole unit, which name no projects
+
+
+class Expense(StrEnum):
+    """The two kinds of expenditure, which have separate spending targets."""
+
+    CURRENT = "current"
+    CAPITAL = "capital"
+
+
+class MovementKind(StrEnum):
+    """What happens to money after it is budgeted."""
+
+    TRANSFER = "transfer"
+    RELEASE = "release"  # from an activity to the year's pool of free money
+    CARRY_OVER = "carry_over"
+    LAPSE = "lapse"
+    RETURN = "return"
+
+
+class Outcome(StrEnum):
+    """The result of screening an activity."""
+
+    Y1 = "Y1"
+    Y2 = "Y2"
+    UNSUPPORTED = "unsupported"
+
+
+class State(StrEnum):
+    """Whether a project or activity belongs to the plan in force."""
+
+    ACTIVE = "active"
+    CANCELLED = "cancelled"  # by an approved change
+    DROPPED = "dropped"  # absent from a later submission or list
+
+
+class Action(StrEnum):
+    """The entries of a year's audit trail."""
+
+    PROJECTS_SET = "projects_set"
+    PROJECT_CORRECTED = "project_corrected"
+    STATEMENT_RECORDED = "statement_recorded"
+    STATEMENT_WITHDRAWN = "statement_withdrawn"
+    SHARES_CONFIRMED = "shares_confirmed"
+    RESERVED = "reserved"
+    FREED = "freed"
+    MOVED = "moved"
