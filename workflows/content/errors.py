@@ -30,6 +30,12 @@ class ContentMisplaced(DomainError):
     code = "content_misplaced"
 
 
+class StructureReadOnly(DomainError):
+    """Expected a project of the action plan, but got a part of the development plan; change it there."""
+
+    code = "structure_read_only"
+
+
 class ContentHasParts(DomainError):
     """Expected an object with nothing below it, but it has parts; move them, or remove them with it."""
 

@@ -7,10 +7,10 @@ from enum import StrEnum
 from functools import lru_cache
 from typing import Final
 
-from workflows.content.annual.values import BASIS_UID, Request
+from workflows.content.annual.values import BASIS_UID, Evidence, Request
 from workflows.content.kinds import Activity, AnnualBasis, Project
-from workflows.content.tree import Content, Item
-from workflows.content.values import Stage
+from workflows.content.tree import Content, Frame, Item
+from workflows.content.values import Money, Stage
 
 _DEFAULT: Final = Request()
 _OUTSIDE: Final = re.compile(r"อปท|อบจ|อบต|เทศบาล|องค์การบริหารส่วน|ท้องถิ่น|เอกชน|ชุมชน|รัฐวิสาหกิจ|กองทุน|เงินกู้|อื่น|local|private")
@@ -50,21 +50,20 @@ def request_of(project: Project) -> Request:
     return project.request or _DEFAULT
 
 
-def requested_by_activity(content: Content, project: Item[Project]) -> dict[str, int]:
-    """Return the satang that each activity requests for the plan's fiscal year from the unit's own budget.
+def is_requested(frame: Frame, project: Project, amount: Money) -> bool:
+    """Tell whether an amount is requested for the plan's fiscal year from the unit's own budget.
 
     A request to a ministry also counts the amounts whose source is a ministry.
     """
-    frame = content.frame
-    funders = (Funder.OWN, Funder.MINISTRY) if request_of(project.body).ministry else (Funder.OWN,)
+    funders = (Funder.OWN, Funder.MINISTRY) if request_of(project).ministry else (Funder.OWN,)
+    is_asked = amount.stage is Stage.ASKED and amount.year == frame.fiscal_year
+    return is_asked and funder_of(amount.source, frame.level) in funders
+
+
+def requested_by_activity(content: Content, project: Item[Project]) -> dict[str, int]:
+    """Return the satang that each activity of a project requests."""
     return {
-        activity.uid: sum(
-            one.satang
-            for one in activity.body.money
-            if one.stage is Stage.ASKED
-            and one.year == frame.fiscal_year
-            and funder_of(one.source, frame.level) in funders
-        )
+        activity.uid: sum(one.satang for one in activity.body.money if is_requested(content.frame, project.body, one))
         for activity in content.parts(project.uid, Activity)
     }
 
@@ -72,3 +71,9 @@ def requested_by_activity(content: Content, project: Item[Project]) -> dict[str,
 def requested_amount(content: Content, project: Item[Project]) -> int:
     """Return the satang that a project requests. `content.of_projects(requested_amount)` caches it for all."""
     return sum(requested_by_activity(content, project).values())
+
+
+def evidence_files(content: Content) -> dict[str, Evidence]:
+    """Return the evidence that has a file, by the file's hash."""
+    requests = (request_of(project.body) for project in content.every(Project))
+    return {one.sha256: one for request in requests for one in request.evidence if one.sha256}

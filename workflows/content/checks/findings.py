@@ -35,6 +35,7 @@ from workflows.content.tree import Content, Item
 from workflows.content.values import Direction, Kind, Likeness, Place, Stage, Typed
 from workflows.lists.values.amounts import SATANG, SMALL, would_be_cut
 from workflows.lists.values.years import read_year
+from workflows.plans.states import is_action_key
 from workflows.references.trees import Trees
 
 __all__ = [
@@ -93,10 +94,23 @@ def all_findings(
     for indicator in content.every(Indicator):
         found += _of_indicator(content, indicator, is_served=indicator.uid in served)
     found = [one for one in found if one.code in of_projects or one.uid in beside or one.code in OF_THE_PLAN]
+    if is_action_key(content.frame.plan):
+        found = [one for one in found if one.uid not in beside and _concerns_one_year(content, one)]
     found.sort(key=lambda one: content.places[one.uid])
     if Gap.DUPLICATE in of_projects or Gap.ALIKE in of_projects:
         found += [one for one in _doubles(content, among) if one.code in of_projects]
     return mark_consequences(content, [_answered(content, one) for one in found])
+
+
+def _concerns_one_year(content: Content, finding: Finding) -> bool:
+    """An action plan's project may run for several years, and cannot link to what its development plan lacks."""
+    if finding.code is Gap.YEAR_OUTSIDE:
+        return finding.field.startswith("money.")
+    if finding.code is Gap.PROJECT_WITHOUT_GUIDELINE:
+        return bool(content.every(Guideline))
+    if finding.code is Gap.PROJECT_WITHOUT_INDICATOR:
+        return any(isinstance(one.body, Indicator) for one in content.beside_projects)
+    return finding.code not in OF_THE_PLAN
 
 
 def _beside_projects(content: Content, served: Collection[str]) -> Iterator[Finding]:

@@ -6,6 +6,7 @@ from collections import Counter
 from collections.abc import Mapping
 from typing import Any, Final
 
+from workflows.content.annual.values import Request
 from workflows.content.codec import plain, read
 from workflows.content.kinds import BODIES, Body
 from workflows.content.merging import Clash, merge, merged_order
@@ -18,13 +19,18 @@ Pieces = dict[str, Any]
 _TOLD_APART_BY: Final = {
     "blocks": ("id",), "values": ("year",), "money": ("year", "stage"), "links": ("kind", "uid", "typed"),
     "typed": ("field",), "codes": ("scheme",), "alignments": ("tree", "node"), "answers": ("code", "field", "about"),
+    "request.evidence": ("topic", "sha256", "note"),
 }  # fmt: skip
+_REQUEST: Final = "request."
+"""Precedes the fields of an annual request, so that undoing an office's answer leaves a planner's ranking."""
 
 
 def pieces_of(said: Mapping[str, Any]) -> Pieces:
     """Return fields in pieces; what is empty has none."""
     pieces: Pieces = {}
-    for field, value in said.items():
+    request = (said.get("request") or {}).items()
+    nested = {_REQUEST + name: value for name, value in request if (name, value) != ("part", Request().part)}
+    for field, value in {**said, "request": None, **nested}.items():
         if field not in _TOLD_APART_BY:
             pieces |= {} if value is None else {field: value}
             continue
@@ -43,6 +49,8 @@ def body_of(kind: Kind, pieces: Mapping[str, Any]) -> Body:
         field, is_listed, _which = key.partition("/")
         if value is not None:
             said[field] = [*said.get(field, ()), value] if is_listed else value
+    if nested := [field for field in said if field.startswith(_REQUEST)]:
+        said["request"] = {field.removeprefix(_REQUEST): said.pop(field) for field in nested}
     return read(BODIES[kind], said)
 
 

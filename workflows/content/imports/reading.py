@@ -12,6 +12,7 @@ from itertools import takewhile
 from workflows.content.imports.lines import FILE_KINDS, MONEY, TARGETS, TOTAL, VALUES, Line, Listed, ListKind, Value
 from workflows.content.imports.workbook import is_ours, read_workbook
 from workflows.content.tree import Frame
+from workflows.lists.budget.headings import is_budget_extract
 from workflows.lists.columns import Said
 from workflows.lists.errors import FileUnreadable, Reason, no_table
 from workflows.lists.findings import Code, Finding, Place
@@ -24,6 +25,7 @@ from workflows.lists.staff import read_staff
 from workflows.lists.values.amounts import SATANG, SMALL, would_be_cut
 from workflows.lists.values.areas import Areas, full_name
 from workflows.organization.geography import provinces_around
+from workflows.plans.states import is_action_key
 
 _TEXTS = ("set", "name", "issue", "programme", "indicator", "unit", "place", "source")
 _OF_PLACES = (Code.UNKNOWN_AREA, Code.AREA_GUESSED)
@@ -57,6 +59,8 @@ def read_list(
 
 def read_as(opened: Opened, frame: Frame, kind: ListKind, choices: Choices, said: Said | None = None) -> Listed:
     """Read an office's file as one kind of list, or raise `FileUnreadable`."""
+    if not choices and not said and is_budget_extract(opened):
+        raise no_table(kind, (), looks_like="budget")
     read = _projects if kind is ListKind.PROJECTS else _indicators
     return _check_province(opened, read(opened, frame, provinces_around(frame.unit), said or {}, choices), frame)
 
@@ -89,7 +93,9 @@ def _of_another_province(opened: Opened, lines: Sequence[Line], frame: Frame) ->
 
 
 def looks_like(opened: Opened, frame: Frame, *, instead_of: ListKind | None) -> str | None:
-    """Return which other kind of list a file plainly is: `staff`, `projects` or `indicators`."""
+    """Return which other kind of list a file plainly is: `budget`, `staff`, `projects` or `indicators`."""
+    if is_budget_extract(opened):
+        return "budget"
     members = provinces_around(frame.unit)
     with suppress(FileUnreadable):
         people = read_staff(opened, province=frame.unit).lines
@@ -110,7 +116,7 @@ def _projects(file: Opened, frame: Frame, members: Collection[str], said: Said, 
     further: defaultdict[Place | None, list[tuple[str, Value]]] = defaultdict(list)
     for one in (one for one in found.findings if one.code is Code.JOINED):
         further[one.other] += typed[one.at].items()
-    lines = []
+    lines, has_year = [], any(frame.fiscal_year in line.money for line in found.lines)
     for line in found.lines:
         cells: dict[str, Value] = {name: getattr(line, name) for name in _TEXTS}
         cells |= line.more
@@ -118,10 +124,20 @@ def _projects(file: Opened, frame: Frame, members: Collection[str], said: Said, 
         cells |= typed.pop(line.at, {})
         for name, text in further[line.at]:
             cells[name] = _with_further(cells.get(name), str(text))
+        if is_action_key(frame.plan):
+            cells = _for_one_year(cells, frame.fiscal_year, has_column=has_year)
         lines.append(Line(kind=ListKind.PROJECTS, at=line.at, cells=cells, area=line.area))
     told = {line.at for line in lines}
     findings = [one for one in found.findings if not _is_told_at_its_cell(one, told)]
     return Listed(lines, findings, interpretation=found.interpretation)
+
+
+def _for_one_year(cells: dict[str, Value], year: int, *, has_column: bool) -> dict[str, Value]:
+    """An action plan takes only its own year from a list of several. An amount without a year is for that year."""
+    own, years = f"{MONEY}.{year}", {name for name in cells if name.startswith(f"{MONEY}.")}
+    if has_column and years - {own}:
+        return {name: value for name, value in cells.items() if name == own or name not in {TOTAL, *years}}
+    return cells if years or cells[TOTAL] is None else cells | {own: cells[TOTAL], TOTAL: None}
 
 
 def _with_further(amount: Value, text: str) -> Value:

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import select
 
-from engine import Task, TaskFilter
+from engine import Task, TaskFilter, TaskState
 from workflows.content.models import ContentAssignment
 from workflows.plans.models import Document
 
@@ -16,6 +16,9 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 MOST_ASSIGNED: Final = 200
+PROPOSE: Final = "propose"
+"""The step of an action plan in which an office may write the projects that it leads."""
+_MAX_ASKED: Final = 1000
 NOBODY: Final = ""
 """The position of a part whose run, or whose plan's run, was stopped, until the worker takes it back."""
 
@@ -35,7 +38,20 @@ def assigned_parts(read: UnitOfWork, document: Document, *, to: Collection[str] 
     wanted = select(ContentAssignment).where(ContentAssignment.document_id == document.id).limit(MOST_ASSIGNED)
     whose = ContentAssignment.position != NOBODY if to is None else ContentAssignment.position.in_(to)
     rows = read.session.scalars(wanted.where(whose)).all()
-    return {row.uid: Assigned(row.uid, row.position, row.run, _open_task(read, row)) for row in rows}
+    given = {row.uid: Assigned(row.uid, row.position, row.run, _open_task(read, row)) for row in rows}
+    return given | _asked_for_proposals(read, document, to) if document.is_action_plan else given
+
+
+def _asked_for_proposals(read: UnitOfWork, document: Document, to: Collection[str] | None) -> dict[str, Assigned]:
+    """Return an entry without an object for each position that was asked. An open task replaces an ended one."""
+    found = {}
+    for state in (TaskState.CANCELLED, TaskState.COMPLETED, None):
+        wanted = TaskFilter(business_key=document.plan_key, element_id=PROPOSE, candidate_groups=to, state=state)
+        for task in read.tasks.find(wanted, limit=_MAX_ASKED):
+            for position in (one for one in task.candidate_groups if to is None or one in to):
+                uid = f"{PROPOSE}:{position}"
+                found[uid] = Assigned(uid, position, task.instance_id, None if state else task)
+    return found
 
 
 def take_back_parts(uow: UnitOfWork, document: Document, uids: Collection[str] | None, *, reason: str) -> None:

@@ -1,0 +1,1 @@
+"""Proposals: the projects that offices put forward for one year."""
