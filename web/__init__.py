@@ -49,6 +49,9 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
         tasks,
         writing,
     )
+    from web.action_plans import ranking
+    from web.action_plans.overview.views import blueprint as action_plans
+    from web.action_plans.rules import views as action_rules
     from web.core import changes, confirm_effects, kept_pages, people_picker
     from web.core.application import configured_application
     from web.core.assets import install_assets
@@ -103,6 +106,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
         people_picker.blueprint,
         help.blueprint,
         registration.blueprint,
+        action_plans,
         approvals.blueprint,
         public.blueprint,
         projects.sealed,
@@ -111,7 +115,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
     ):
         app.register_blueprint(shared)
     accounts.install_accounts(app)
-    of_content = (findings, paper_records, papers, writing)
+    of_content = (action_rules, findings, ranking, paper_records, papers, writing)
     for room in (*of_content, projects, plans, data_requests, processes, opinions):
         room.install_panels(parts.panels)
     for room in (

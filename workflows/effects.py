@@ -276,6 +276,7 @@ _BY_STEP: Final[Mapping[tuple[str, str], Callable[..., Iterable[Effect]]]] = {
     ("cluster-plan", "close_gathering"): _of_closed_gathering,
     ("provincial-plan", ANSWERS_REJECTION): _of_ended_plan,
     ("cluster-plan", ANSWERS_REJECTION): _of_ended_plan,
+    ("action-plan", ANSWERS_REJECTION): _of_ended_plan,
 }
 
 

@@ -24,20 +24,22 @@ from engine import (
     Ports,
     TaskHandler,
 )
+from workflows.action_plans.process.handlers import with_action_plans
+from workflows.action_plans.rules.checks import objections, record_of
 from workflows.approvals.commands import register
 from workflows.arrivals import ArrivalKeeper, Arrivals
 from workflows.arrivals.nobodys import tell_of_vacant
+from workflows.budget.follow_up import StartFollowUp
 from workflows.calendar import BANGKOK, DueDates, UnitCalendar, WorkingDaysBetween, seed_holidays
 from workflows.clocks import ClockKeeper, Deeds, LadderSweep, OrganizationPositions
 from workflows.configuration.registry import register_configuration
 from workflows.content.assignments.ended_plans import PartsOfEndedPlans, leave_parts_of_stopped
 from workflows.content.assignments.submit_parts import hand_in
-from workflows.content.checks.blocking_rules import objections
 from workflows.content.live.following import follow_release, refresh_draft
 from workflows.content.live.resolving import resolve_rows
 from workflows.content.projects.project_index import seal_and_index
 from workflows.content.queries import changed_by
-from workflows.content.sealing import resolved_by
+from workflows.content.sealing import checked_by, resolved_by
 from workflows.data.releases.listeners import on_release
 from workflows.data_requests.expiry_tasks import ExpiryTasks
 from workflows.data_requests.listener import follow_requests
@@ -125,7 +127,7 @@ def known_work() -> list[str]:
 
 def _handlers(parties: Parties) -> dict[str, TaskHandler]:
     by_letter: dict[str, TaskHandler] = {external_decisions.WORK: external_decisions.store_decisions}
-    return guarded(Handlers(parties).table()) | ConsultationHandlers(parties).table() | by_letter
+    return guarded(with_action_plans(Handlers(parties).table())) | ConsultationHandlers(parties).table() | by_letter
 
 
 def rules() -> tuple[DefinitionRule, ...]:
@@ -190,6 +192,7 @@ def open_engine(
             PartsOfEndedPlans(),
             TasksOfEndedRounds(),
             ExpiryTasks(),
+            StartFollowUp(),
             *duties,
         ),
         migrate=migrate,
@@ -235,6 +238,7 @@ def open_with(
     examined_by(FileRole.CONTENT, objections)
     refreshed_by(FileRole.CONTENT, refresh_draft)
     resolved_by(resolve_rows)
+    checked_by(record_of)
     on_release(follow_release)
     printed_by(Orders())
     handlers = _handlers(parties)

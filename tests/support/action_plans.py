@@ -2,17 +2,35 @@
 
 from __future__ import annotations
 
-from tests.support.paper_records import ADOPTED, AGENCY, LoneOffice, ago
+from sqlalchemy import select, update
+
+from tests.support.paper_records import ADOPTED, AGENCY, LoneOffice, decided
 from workflows import install
+from workflows.action_plans.process.opening import open_action_plans
+from workflows.content.annual.values import Request
+from workflows.content.kinds import Activity, Project
+from workflows.content.models import ContentObject
+from workflows.content.rule_facts import Facts, Works
+from workflows.content.tree import Item
+from workflows.content.values import Money
+from workflows.content.working_copy import uid_of, writing
 from workflows.organization.roles import UnitKind
 from workflows.organization.units import add_unit
-from workflows.plans import commands
+from workflows.papers.models import Printing, PrintState
 from workflows.plans.editions.documents import get_document
-from workflows.plans.schedule.cycles import NewCycle
-from workflows.plans.states import CycleKind
-from workflows.plans.steps import usual_calendar
 
 ENVELOPE = 300_000_000_00
+MEETING = {"meeting_no": "3/2569", "meeting_date": ADOPTED}
+_STEPS = (
+    "call",
+    "close_collection",
+    "rank",
+    "correct",
+    "committee_resolution",
+    "sign_submission",
+    "record_letter",
+    "announce",
+)
 
 
 class ActionOffice(LoneOffice):
@@ -31,12 +49,51 @@ class ActionOffice(LoneOffice):
         """Open the action plan of a year, which `cycle`, `key` and `document_id` then name."""
         with self.engine.unit_of_work(self.actor("admin")) as uow:
             units = install.units_for_cycle(uow.session, [self.unit], uow.now)
-            period = {"fiscal_year": year, "plan_from": year, "plan_to": year}
-            self.cycle = commands.open_cycle(uow, NewCycle(kind=CycleKind.ACTION_PLAN, units=units, announced=True, **period))
-        (task,) = self.engine.tasks(business_key=self.cycle)
-        circular = {"document_number": "นร 1112/ว 1", "document_date": ago(120), "basis": "มติ ก.น.บ."}
-        self.engine.complete(task.id, circular | {"calendar": usual_calendar(ADOPTED)}, self.actor("planner"))
-        self.key = f"{self.cycle}/{self.unit}"
+            self.cycle = open_action_plans(uow, year, units, envelopes={self.unit: envelope})
+            self.key = f"{self.cycle}/{self.unit}"
+            self.document_id = get_document(uow.session, self.key).id
+
+    def add_project(self, name="ปรับปรุงแหล่งน้ำเพื่อการเกษตร", satang=5_000_000_00, by="planner"):
+        """Add a project that passes the shipped rules, and return its uid."""
+        uid = uid_of(self.key, name)
+        with self.engine.unit_of_work(self.actor(by)) as uow, writing(uow, self.key) as copy:
+            copy.add(Item(uid=uid, body=Project(name=name, request=Request(facts=Facts(works=Works.OTHER)))))
+            money = (Money(year=copy.frame.fiscal_year, satang=satang),)
+            copy.add(Item(uid=uid_of(uid), parent=uid, body=Activity(name=name, money=money)))
+        return uid
+
+    def play_to(self, element):
+        """Complete the usual steps until this task is open, or until "end". An empty plan gets one project."""
+        while element not in (waiting := {task.element_id for task in self.engine.tasks(business_key=self.key)}):
+            step = next((step for step in _STEPS if step in waiting), None)
+            if step is None:
+                assert element == "end", f"no way to {element} from {waiting}"
+                return
+            self.complete(step)
+
+    def complete(self, step):
+        """Complete one step with its usual answers."""
+        with self.engine.reading() as read:
+            project = read.session.scalar(
+                select(ContentObject.uid).filter_by(document_id=self.document_id, kind="project")
+            )
+        if step == "rank" and project is None:
+            self.add_project()
+        if step == "committee_resolution":
+            self.do("secretary", step, "approve", **MEETING, comment="ตามที่เสนอ")
+        elif step == "sign_submission":
+            self.skip_printing()
+            self.do("governor", step, "sign", document_number="นน 0017.2/900", document_date=ADOPTED)
+        elif step == "record_letter":
+            self.receive(decided("cabinet", "approve"))
+        elif step == "announce":
+            self.announce()
+        else:
+            self.do("planner", step)
+
+    def skip_printing(self):
+        """Mark the waiting documents as printed, which saves seconds. Run `Press` first if a test reads them."""
         with self.engine.unit_of_work() as uow:
-            document = get_document(uow.session, self.key)
-            document.envelope, self.document_id = envelope, document.id
+            uow.session.execute(
+                update(Printing).filter_by(state=PrintState.WAITING).values(state=PrintState.READY, due_at=None)
+            )

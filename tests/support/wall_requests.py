@@ -158,6 +158,7 @@ def _parts(world: Walls, who: Identity, address: str, thing: str) -> Iterator[tu
     yield "<int:clock_id>", world.deadlines.get(PLANS.get(thing, ""), UNKNOWN_ID)
     if "/images/<sha256>" in address:
         yield "<sha256>", hashlib.sha256(picture()).hexdigest()
+    yield "<int:document_id>", world.action_plans.get(thing, UNKNOWN_ID)
     yield "<int:sent_id>", UNKNOWN_ID
     yield "<int:import_id>", UNKNOWN_ID
     yield "/data/requests/<int:request_id>", f"/data/requests/{1 if known else UNKNOWN_ID}"

@@ -27,6 +27,7 @@ from web.accounts.models import WebSession
 from web.core.http.cookies import NAME, SECURE_NAME
 from web.notifications.feeds import FEED, lookup_of
 from web.staffing.import_store import dump_staff
+from workflows.action_plans.process.opening import open_action_plans
 from workflows.approvals import changes
 from workflows.approvals.commands import Attachment
 from workflows.approvals.requests import submit
@@ -41,6 +42,7 @@ from workflows.data.subscriptions.commands import subscribe
 from workflows.data_requests import selection
 from workflows.imports.models import ImportKind
 from workflows.imports.store import Parsed, add_import
+from workflows.install import units_for_cycle
 from workflows.lists.findings import Place
 from workflows.lists.staff import StaffLine, StaffList
 from workflows.notifications import MessageKind, Notice, notify
@@ -92,6 +94,7 @@ class Walls:
     remarks: dict[str, int] = field(default_factory=dict)
     deadlines: dict[str, int] = field(default_factory=dict)  # the clock of a plan's open step, by the plan's key
     rounds: dict[str, int] = field(default_factory=dict)  # the id of a round, its group and its opinion, by plan
+    action_plans: dict[str, int] = field(default_factory=dict)  # document ids, by the access table's thing
     receipt: str = ""  # the code for one of these opinions
     mark: str = ""  # on the papers of the finished plan
     case: int = 0
@@ -216,6 +219,7 @@ def build_walls(path: Path, folder: Path) -> Walls:
     _processes(world)
     _plans(world)
     _rounds(world)
+    _action_plans(world)
     _paper_record(world)
     _deadlines(world)
     _tasks(world)
@@ -355,6 +359,14 @@ def _rounds(world: Walls) -> None:
                 uow.session.add(row)
                 uow.session.flush()
         world.receipt = receipts.issue(uow.session, uow.session.get_one(Opinion, world.rounds[LAMPANG]))
+
+
+def _action_plans(world: Walls) -> None:
+    units = {"own_plan": "TH-52", "far_plan": "TH-81"}
+    with world.product.engine.unit_of_work(SYSTEM) as uow:
+        chosen = units_for_cycle(uow.session, list(units.values()), uow.now)
+        cycle = open_action_plans(uow, 2570, chosen, envelopes={})
+        world.action_plans = {thing: get_document(uow.session, f"{cycle}/{unit}").id for thing, unit in units.items()}
 
 
 def _paper_record(world: Walls) -> None:

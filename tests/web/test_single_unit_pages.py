@@ -129,7 +129,7 @@ def test_the_board_of_a_cluster_has_only_its_own_columns(sqlite_url, tmp_path):
         planner = cluster.browser("planner")
         board = read(planner, f"/cycles/{cluster.cycle}")
         assert read(planner, f"/plans/{cluster.key}").xpath('//a[contains(@href, "/offers")]')
-    count = len(stages_of(Level.CLUSTER, reviews=False, feeds_cluster=False))
+    count = len(stages_of(Level.CLUSTER, "new_plan", feeds_cluster=False))
     assert len(board.xpath("//thead//th")) - 1 == len(board.find_class("cell")) == count
     assert not board.find_class("cell-none")
 

@@ -68,10 +68,12 @@ def _opening(_locale: str, unit: str) -> FormSchema:
             "type": "radio",
             "key": "kind",
             "label": _("Cycle type"),
-            "values": choices([(kind.value, str(labels.CYCLE_KINDS[kind])) for kind in CycleKind]),
+            "values": choices(
+                [(kind.value, str(labels.CYCLE_KINDS[kind])) for kind in (CycleKind.NEW_PLAN, CycleKind.REVISION)]
+            ),
             "validate": {"required": True},
         },
-        _year("fiscal_year", _("Fiscal year (B.E.)")),
+        year_field("fiscal_year", _("Fiscal year (B.E.)")),
         _period_year("plan_from", _("First year of the plan (B.E.)"), unit),
         _period_year("plan_to", _("Last year of the plan (B.E.)"), unit),
         _first_step(unit)
@@ -119,25 +121,28 @@ def _opening(_locale: str, unit: str) -> FormSchema:
     )
 
 
-@cache
-def _joining(_locale: str) -> FormSchema:
+def calendar_field(label: str, within: Mapping[str, object]) -> Mapping[str, object]:
+    """Return the list of due dates, whose rows come from the variable `calendar`."""
     too_early = {
         "when": "=some other in calendar satisfies other.label = after and other.due > due",
         "say": _("This date must not come before that of “%(step)s”. Change one of the two.", step="{{after}}"),
         "refuse": True,
     }
-    due = date_field("due", _("Due date"), within={"earliest": TODAY, "latest": years_away(2)})
-    return schema(
-        "cycle-joining",
-        {
-            "type": "dynamiclist",
-            "path": "calendar",
-            "label": _("Dates for these units"),
-            "components": [with_own(text_field("label", _("Step")), shown=True), with_own(due, checks=[too_early])],
-            "allowAddRemove": False,
-            "saanphaen": {"source": "=calendar", "fixedRows": True, "keep": ["step", "after"], "paste": True},
-        },
-    )
+    due = date_field("due", _("Due date"), within=within)
+    return {
+        "type": "dynamiclist",
+        "path": "calendar",
+        "label": label,
+        "components": [with_own(text_field("label", _("Step")), shown=True), with_own(due, checks=[too_early])],
+        "allowAddRemove": False,
+        "saanphaen": {"source": "=calendar", "fixedRows": True, "keep": ["step", "after"], "paste": True},
+    }
+
+
+@cache
+def _joining(_locale: str) -> FormSchema:
+    within = {"earliest": TODAY, "latest": years_away(2)}
+    return schema("cycle-joining", calendar_field(_("Dates for these units"), within))
 
 
 @cache
@@ -179,16 +184,17 @@ def _reissue(_locale: str) -> FormSchema:
     )
 
 
-def _year(key: str, label: str) -> Mapping[str, object]:
+def year_field(key: str, label: str) -> Mapping[str, object]:
+    """Return a required year of the Buddhist era."""
     limits = {"required": True, "min": EARLIEST, "max": LATEST}
     return {"type": "number", "key": key, "label": label, "validate": limits, "decimalDigits": 0}
 
 
 def _period_year(key: str, label: str, unit: str) -> Mapping[str, object]:
     if unit == NATION:
-        return _year(key, label)
+        return year_field(key, label)
     return {
-        **_year(key, label),
+        **year_field(key, label),
         "description": _("If this is empty, a revision keeps the years of its plan and a new plan runs for five."),
         "validate": {"min": EARLIEST, "max": LATEST},
         "saanphaen": {"folded": "always"},

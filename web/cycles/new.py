@@ -144,7 +144,7 @@ def _only_those_who_may(read: Reading) -> None:
 def _start(read: Reading, asked: str) -> Start:
     """Return what the last cycle, or the one that is asked for, makes likely."""
     criteria = {"criteria": _usual_criteria(read)}
-    known = cycles(read.session)
+    known = [cycle for cycle in cycles(read.session) if cycle.kind != CycleKind.ACTION_PLAN]
     last = next((cycle for cycle in known if cycle.code == asked), known[0] if known else None)
     if last is None or asked == NOTHING:
         year = fiscal_year(read.now) + 1

@@ -19,9 +19,10 @@ from web.cycles.vacancies import vacant_by_cluster, without_offices
 from web.cycles.views import blueprint, may_manage
 from web.task_forms import BoundForm
 from web.text.names import translated
+from workflows.action_plans.process.opening import add_to_cycle
 from workflows.install import units_for_cycle
 from workflows.plans.errors import CalendarRefused, CycleOutdated, CycleRefused
-from workflows.plans.joining import ensure_joinable, join_cycle, proposed_dates
+from workflows.plans.joining import ensure_joinable, proposed_dates
 from workflows.plans.models import Cycle
 from workflows.plans.schedule.cycles import get_cycle, units_of
 
@@ -69,7 +70,7 @@ def join(code: str) -> str | tuple[str, int] | Response:
             return _page(found, bound, chosen, **_foreseen(read, found, chosen))
         units = units_for_cycle(read.session, chosen, read.now)
     try:
-        transact(lambda uow: join_cycle(uow, code, units, bound.values.get("calendar")))
+        transact(lambda uow: add_to_cycle(uow, code, units, bound.values.get("calendar")))
     except (CycleRefused, CycleOutdated, CalendarRefused):
         flash(_("The cycle has changed in the meantime, and no unit was added. Review it and submit again."), "due")
         with reading() as read:

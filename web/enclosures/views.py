@@ -38,6 +38,7 @@ DEMANDS: Final[dict[Demand, LazyString]] = {
 PROCESSES: Final[dict[str, LazyString]] = {
     "provincial-plan": _l("Plan of a province"),
     "cluster-plan": _l("Plan of a cluster"),
+    "action-plan": _l("Annual action plan"),
     "consultation": _l("Consultation"),
 }
 blueprint = Blueprint("enclosures", __name__, url_prefix="/enclosures")

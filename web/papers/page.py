@@ -23,7 +23,7 @@ from workflows.papers.forms import BookFormat, Format
 from workflows.papers.models import Job, Paper, Printing, PrintState
 from workflows.papers.orders import SETTLED, papers_of
 from workflows.plans.editions.documents import find_document, find_edition, has_content
-from workflows.plans.editions.required_files import DECIDING
+from workflows.plans.editions.required_files import DECIDING, RESOLVING
 from workflows.plans.handover.seal_on_send import sent_last
 
 FORMATS: Final[Mapping[str, str | LazyString]] = {
@@ -121,6 +121,7 @@ def waiting_slots(read: Reading, task: Task) -> Contribution | None:
     """Return the panel of a decision that is not open yet."""
     key = task.business_key or ""
     may_wait = task.element_id in DECIDING and task.ended_at is None and has_content(read.session, key)
+    may_wait = may_wait and (task.process_id, task.element_id) != RESOLVING  # it decides on a draft
     document = find_document(read.session, key) if may_wait else None
     number = sent_last(read.session, document) if document is not None else None
     edition = find_edition(read.session, document, number) if document is not None and number is not None else None

@@ -38,7 +38,7 @@ def register(panels: Panels) -> None:
     for element in agendas.WITH_AGENDA:
         if element != agendas.CIRCULAR:
             panels.add_news(REVIEW, element, _as_it_stands)
-    for process_id in ("provincial-plan", "cluster-plan"):
+    for process_id in ("provincial-plan", "cluster-plan", "action-plan"):
         panels.add_news(process_id, COMMITTEE, lambda read, task: _asked(read, task, [task.business_key or ""]))
 
 

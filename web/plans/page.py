@@ -40,7 +40,7 @@ from workflows.papers.letter_facts import printed_number
 from workflows.papers.letter_kinds import LetterKind
 from workflows.plans.access.edition_access import Reader, reader_of
 from workflows.plans.editions.documents import drafts_for, get_document
-from workflows.plans.editions.required_files import DECIDING
+from workflows.plans.editions.required_files import DECIDING, RESOLVING
 from workflows.plans.editions.resubmission import is_answering
 from workflows.plans.editions.task_edition import editions_before
 from workflows.plans.errors import PlanNotFound
@@ -327,6 +327,7 @@ def render_page(
     happenings, findings, objection = as_read(read, document, (happenings, findings, open_objection(read, view.page)))
     return render_template(
         "plans/plan.html",
+        document=document,
         circular=circulars[-1] if circulars else None,
         objection=objection,
         vacant=vacant_in(read, view.waits, current_user.person_id),
@@ -366,7 +367,7 @@ def _has_model(read: Reading, document: Document, page: PlanPage) -> bool:
 def _lies_with(read: Reading, tasks: Iterable[Task]) -> LiesWith | None:
     task = next((one for one in tasks if one.element_id in DECIDING and one.ended_at is None), None)
     edition = number(read.tasks.get(task.id).variables, "edition") if task is not None else None
-    if task is None or edition is None:
+    if task is None or edition is None or (task.process_id, task.element_id) == RESOLVING:
         return None
     groups = task.candidate_groups
     asked = waited_for(read, groups[0], [task]) if len(groups) == 1 else whom(read, groups)

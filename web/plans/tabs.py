@@ -9,7 +9,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from workflows.plans.queries import PlanPage
-from workflows.plans.states import Level, ObservationState
+from workflows.plans.states import Level, ObservationState, is_action_key
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,7 +32,7 @@ def tabs_of(page: PlanPage, waits: int = 0) -> list[Tab]:
     if any(stage.paper for stage in page.stages if stage.code == ("cluster_inputs" if is_cluster else "data_returns")):
         came = []  # collected before adoption: the count is unknown
     sent = _("%(sent)s/%(asked)s sent", sent=sum(at is not None for at in came), asked=len(came)) if came else None
-    return [
+    tabs = [
         Tab("documents", _l("Documents"), files),
         *([Tab("tasks", _l("Open tasks"), waits)] if waits else []),
         Tab("history", _l("History")),
@@ -42,3 +42,5 @@ def tabs_of(page: PlanPage, waits: int = 0) -> list[Tab]:
         Tab("diagram", _l("Diagram")),
         Tab("dates", _l("Due dates")),
     ]
+    unused = {"consultations", "data"} if is_action_key(page.summary.plan_key) else set()
+    return [tab for tab in tabs if tab.code not in unused]

@@ -76,7 +76,7 @@ def register(panels: Panels) -> None:
     panels.add_news(MEETING.process_id, MEETING.element_id, _newer_now)
     for step in SENDING_STEPS:
         panels.add_news(step.process_id, step.element_id, _remarks_now)
-    for process_id in ("provincial-plan", "cluster-plan"):
+    for process_id in ("provincial-plan", "cluster-plan", "action-plan"):
         panels.add_news(process_id, ANSWERS_POSTPONEMENT, _answering_now)
         panels.add_news(process_id, ANSWERS_REJECTION, _answering_now)
     panels.contribute(draft_slots, order=1)

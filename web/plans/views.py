@@ -14,6 +14,7 @@ from web.plans.runs import chosen_run, runs_of
 from web.plans.standing import sentence_of_wait
 from web.text.ladders import diagram_for_reader
 from workflows.plans.errors import PlanNotFound
+from workflows.plans.schedule.cycle_permissions import may_open_cycle
 from workflows.plans.schedule.cycles import plan_key
 
 blueprint = Blueprint("plans", __name__, url_prefix="/plans")
@@ -32,6 +33,7 @@ def index() -> str:
             "plans/index.html",
             view=read_list(read, Wish.from_query(request.args)),
             states=STATES,
+            may_open_cycle=may_open_cycle(read.session, current_user.actor.groups),
         )
 
 

@@ -11,6 +11,8 @@ from collections.abc import Iterable
 from typing import Final
 
 from web.accounts import access as accounts
+from web.action_plans.overview import access as action_overview
+from web.action_plans.rules import access as action_rules
 from web.analytics import access as analytics
 from web.approvals import access as approvals
 from web.audit import access as audit
@@ -51,6 +53,7 @@ _ROOMS: Final = (
     approvals,
     data,
     findings,
+    action_rules,
     guide,
     paper_records,
     opinions,
@@ -58,6 +61,7 @@ _ROOMS: Final = (
     projects,
     public,
     registration,
+    action_overview,
     enclosures, first_steps, holidays, imports, ladders, notifications, operations, privacy, references, rights,
     staffing, substitutes, analytics,
 )  # fmt: skip

@@ -24,6 +24,7 @@ from workflows.plans.editions.required_files import (
     AMENDING,
     COMMITTEE,
     MEETING,
+    RESOLVING,
     SENDING_STEPS,
     Demand,
     SendingStep,
@@ -31,6 +32,7 @@ from workflows.plans.editions.required_files import (
     missing_at,
 )
 from workflows.plans.editions.submission_package import ALSO_OF_THE_PLAN
+from workflows.plans.editions.task_edition import editions_before
 from workflows.plans.handover.seal_on_send import reason_asked, stays_in_consultation
 from workflows.plans.models import Document, Edition
 from workflows.plans.states import EditionState, FileRole
@@ -57,6 +59,8 @@ def lacking_of(read: Reading, task: Task, form: BoundForm | None) -> Lacking | N
         return None
     choice, reason = edition_choice(form), _reason_control(form)
     chosen = choice.value() if choice else str(task.variables.get("edition"))
+    if (task.process_id, task.element_id) == RESOLVING:
+        chosen = str(editions_before(read.session, task).get(task.business_key or ""))
     concerns, needs_reason = _lacks(read, task, chosen, form)
     number = int(chosen) if chosen.isdecimal() else None
     if reason is not None:

@@ -21,6 +21,7 @@ from workflows.content.working_copy import POLICY, Act
 from workflows.plans.editions.documents import get_document, get_edition, last_edition
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Document, Edition, PlanFile
+from workflows.plans.signing.authorship import as_author
 from workflows.plans.states import EditionState
 
 if TYPE_CHECKING:
@@ -113,7 +114,11 @@ def last_writer(read: UnitOfWork, plan_key: str, uid: str, *, but: str) -> str |
 
 def changed_by(person: str) -> ColumnElement[bool]:
     """Return the condition on editions that somebody has written content of theirs, in them or in an earlier one."""
-    own = (ContentChange.document_id == Edition.document_id, ContentChange.actor == person)
+    own = (
+        ContentChange.document_id == Edition.document_id,
+        ContentChange.actor == person,
+        as_author(ContentChange.capacity),
+    )
     return select(ContentChange.id).where(*own, ContentChange.edition <= Edition.number).exists()
 
 

@@ -14,8 +14,9 @@ from sqlalchemy import insert
 from sqlalchemy.orm import make_transient_to_detached
 
 from engine import Actor, NotAuthorized
+from workflows.content.annual.values import BASIS_UID
 from workflows.content.codec import checked, dumps, plain, to_json
-from workflows.content.errors import ContentMisplaced, ContentRefused, ContentTooLarge, PartHandedIn
+from workflows.content.errors import ContentMisplaced, ContentRefused, ContentTooLarge, PartHandedIn, StructureReadOnly
 from workflows.content.image_uses import hashes_in, record_uses
 from workflows.content.kinds import BODIES, Body
 from workflows.content.leaving import Leaving
@@ -32,9 +33,10 @@ from workflows.content.typed_names import MEANT, matched_exactly, waits_for
 from workflows.content.values import Kind
 from workflows.organization.authority import Authority
 from workflows.organization.capacities import Directory
-from workflows.plans.editions.documents import drafters_of, ensure_at_work, get_document
+from workflows.plans.editions.documents import committee_of, drafters_of, ensure_at_work, get_document
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.handover.file_copies import working_edition
+from workflows.plans.handover.meeting_list import is_in_meeting
 from workflows.plans.models import Document
 
 if TYPE_CHECKING:
@@ -45,6 +47,7 @@ WRITES: Final = "writes_content"
 """Marks a session in which a working copy was opened."""
 BY_LIST: Final = " by list"
 """Ends the act in the log where an office's list did it."""
+_STRUCTURE: Final = (Kind.TARGET, Kind.ISSUE, Kind.GUIDELINE, Kind.PROGRAMME, Kind.INDICATOR)
 _REMOVED: Final = "ส่วนนี้ถูกลบออกจากแผน"
 
 
@@ -76,9 +79,11 @@ def writable(uow: UnitOfWork, plan_key: str, *, holds: bool = False, actor: Acto
         PlanClosed: It has come to its end.
     """
     document = get_document(uow.session, plan_key)
-    POLICY.check_position(uow.session, "write_content", actor or uow.actor, uow.now, position=drafters_of(document))
+    actor, secretary = actor or uow.actor, f"{committee_of(document)}@{document.unit}"
     if holds:
         uow.session.refresh(document, with_for_update=True)
+    if not (is_in_meeting(uow.session, document) and secretary in POLICY.positions(uow.session, actor, uow.now)):
+        POLICY.check_position(uow.session, "write_content", actor, uow.now, position=drafters_of(document))
     ensure_at_work(document)
     return document
 
@@ -144,6 +149,7 @@ class WorkingCopy:
         self._cuts = Cuts()
         self.leaving = Leaving()
         self.by_list = False
+        self.is_structure_locked = BASIS_UID in self._rows and '"source_plan":' in self._rows[BASIS_UID].body
 
     def content(self) -> Content:
         """Return all of it as it stands."""
@@ -311,6 +317,13 @@ class WorkingCopy:
             passed.add(uid)
             uid = self._rows[uid].parent
 
+    def _ensure_unlocked(self, row: ContentObject, act: Act) -> None:
+        """An action plan keeps its basis, and the structure that it has copied from the development plan."""
+        above = self._rows.get(row.parent or "") if row.kind == Kind.INDICATOR and row.parent else row
+        is_locked = self.is_structure_locked and above is not None and above.kind in _STRUCTURE
+        if is_locked or (row.uid == BASIS_UID and act is Act.REMOVED):
+            raise StructureReadOnly(uid=row.uid)
+
     def _ensure_may_leave(self, row: ContentObject) -> None:
         """An office's own project may leave its place; what it was given as a part stays."""
         if self.share is None or row.uid not in self.share.projects - self.share.parts:
@@ -343,6 +356,7 @@ class WorkingCopy:
                 self._to_write(one).position = position
 
     def _note(self, row: ContentObject, act: Act, *, field: str = "", old: object = None, new: object = None) -> None:
+        self._ensure_unlocked(row, act)
         if field == "blocks":
             old, new = shortened(old, new)
         values = {name: None if value is None else dumps(value) for name, value in (("old", old), ("new", new))}

@@ -11,6 +11,7 @@ from workflows.plans.steps import BOARD_STAGES, Stage, shown_in
 OTHER: Final = "other"
 _REVIEW: Final = frozenset({"screening", "regional_review", "policy_committee", "cabinet"})
 """What the nation does with a plan stands in the one column in which the plan's unit waits for it."""
+_OF_ACTION_PLANS: Final = {"proposals": "data_returns", "ranking": "draft"}
 
 COLUMNS: Final = (*BOARD_STAGES, Stage(OTHER, "งานอื่น", ""))
 _KNOWN: Final = frozenset(stage.code for stage in BOARD_STAGES)
@@ -29,4 +30,5 @@ def elements_of(column: str) -> list[tuple[str, str]]:
 @cache
 def _columns() -> dict[tuple[str, str], str]:
     found = {key: "review" if stage in _REVIEW else shown_in(stage, key[1]) for key, stage in stages().items()}
+    found = {key: _OF_ACTION_PLANS.get(stage, stage) for key, stage in found.items()}
     return {element: stage for element, stage in found.items() if stage in _KNOWN}

@@ -16,7 +16,11 @@ ORDER: Final = (
     "external-review",
     "national-review",
     "planning-cycle",
+    "action-plan",
+    "action-cycle",
 )
+TABLES: Final = {"action-plan": ("eligibility", "readiness", "envelope")}
+"""The decision tables that the application evaluates outside the steps of their process."""
 _FOLDER: Final = Path(__file__).parent
 _BPMN: Final = "{http://www.omg.org/spec/BPMN/20100524/MODEL}"
 _ZEEBE: Final = "{http://camunda.org/schema/zeebe/1.0}"
@@ -24,7 +28,7 @@ _SAANPHAEN: Final = "{https://saanphaen.org/schema/1.0}"
 
 
 def bundle(process_id: str) -> dict[str, bytes]:
-    """Return a process's files by name: its diagram and the forms of its tasks."""
+    """Return a process's files by name: its diagram, forms and decision tables."""
     return _files(_FOLDER, process_id)
 
 
@@ -109,7 +113,10 @@ def basis_of(process_id: str, element_id: str) -> str:
 def _files(folder: Path, name: str) -> dict[str, bytes]:
     tree = _tree(name, folder)
     forms = sorted({str(form.get("formId")) for form in tree.iter(f"{_ZEEBE}formDefinition")})
-    return {file: (folder / file).read_bytes() for file in (f"{name}.bpmn", *(f"{form}.form" for form in forms))}
+    called = (str(one.get("decisionId")) for one in tree.iter(f"{_ZEEBE}calledDecision"))
+    tables = sorted({*called, *TABLES.get(name, ())})
+    files = (f"{name}.bpmn", *(f"{form}.form" for form in forms), *(f"{table}.dmn" for table in tables))
+    return {file: (folder / file).read_bytes() for file in files}
 
 
 def _tree(name: str, folder: Path = _FOLDER) -> etree._ElementTree:

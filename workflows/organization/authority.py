@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor, Instance, NotAuthorized, Process, Task, TaskAlreadyClaimed
 from workflows.organization.capacities import Directory, capacities_of, is_active
-from workflows.organization.doers import choosers, first_positions, may_have_role, stands_alone
+from workflows.organization.doers import CYCLES, choosers, first_positions, may_have_role, stands_alone
 from workflows.organization.geography import areas_or_nation, cluster_of, province_of
 from workflows.organization.roles import ADMIN, CYCLE_DESK, split_group, superiors_of
 from workflows.organization.scope import is_own_planner
@@ -211,7 +211,7 @@ class Authority:
             NotAuthorized: The actor may not.
         """
         groups = self._directory.groups_of(session, actor, at)
-        if process.id == "planning-cycle" and is_own_planner(session, groups):
+        if process.id in CYCLES and is_own_planner(session, groups):
             return
         if not may_start(groups, process, variables):
             self.check(session, "start", actor, at, None)

@@ -17,7 +17,10 @@ OFFICE: Final = "starting_office"
 OWN_WORK: Final = "external."
 """How the types of work begin that programs of an office do; all others are the product's, and need a plan."""
 _OF_PLANS: Final = {"provincial-plan": UnitKind.PROVINCE, "cluster-plan": UnitKind.CLUSTER}
-PLANNING: Final = frozenset({*_OF_PLANS, "consultation", "external-review", "national-review", "planning-cycle"})
+ACTION_PLAN: Final = "action-plan"
+ACTION_CYCLE: Final = "action-cycle"
+CYCLES: Final = frozenset({"planning-cycle", ACTION_CYCLE})
+PLANNING: Final = frozenset({*_OF_PLANS, *CYCLES, ACTION_PLAN, "consultation", "external-review", "national-review"})
 """The processes that begin with a cycle, or by each other."""
 PART_OF_A_PLAN: Final = "plan-part"
 """The process that begins when the writers of a plan give a part of it to an office."""
@@ -25,13 +28,16 @@ ANSWERS_OF_AN_OFFICE: Final = "opinion-answers"
 """That which begins when they give it opinions to answer."""
 DATA_UPDATE: Final = "data-update"
 """The process that asks an office for new values of its expired measures."""
+FOLLOW_UP_YEAR: Final = "follow-up-year"
+"""The process that accompanies a budget year."""
 REGISTRATION: Final = "plan-registration"
 """The process that holds the audit trail of a registered plan."""
 _AREAS: Final = (UnitKind.PROVINCE, UnitKind.CLUSTER, UnitKind.REGION)
 _AT_VALUE: Final = re.compile(rf'"(\w+)@"\s*\+\s*({UNIT}|{OFFICE})(?![\w.]|\s*\+)')
 CONSULTATION: Final = "consultation"
+BOTH_LEVELS: Final = frozenset({CONSULTATION, ACTION_PLAN})
 AT_LEVEL: Final = '=if level = "{level}" then "{role}@" + unit else secretariat'
-"""Provinces and clusters share the consultation. Its secretariat does the step of a role that only the other has."""
+"""Provinces and clusters share these processes. The secretariat does the step of a role that only the other has."""
 _AT_LEVEL: Final = re.compile(r'=?if level = "(\w+)" then "(\w+)@" \+ unit else secretariat')
 _NAMED: Final = re.compile(r"\w+@[\w-]+")
 
@@ -46,7 +52,7 @@ def roles_at_values(process: Process) -> Iterator[tuple[Element, str, str]]:
     """Yield each task with a known role of it and the value that holds its unit: `UNIT` or `OFFICE`."""
     for element in process.elements.values():
         for role, value in dict.fromkeys(_AT_VALUE.findall(_groups(element))):
-            if find_role(role) is not None and not (process.id == CONSULTATION and role_at_level(_groups(element))):
+            if find_role(role) is not None and not (process.id in BOTH_LEVELS and role_at_level(_groups(element))):
                 yield element, role, value
 
 
@@ -62,7 +68,7 @@ def kinds_of(process: Process) -> dict[str, UnitKind | None]:
 
 def runs_for_all_units(process: Process) -> bool:
     """Tell whether each province, cluster or region has runs of its own, in which its own people work."""
-    return process.id == CONSULTATION or kinds_of(process)[UNIT] is not None
+    return process.id in BOTH_LEVELS or kinds_of(process)[UNIT] is not None
 
 
 def fixed_to_a_unit(task: Element) -> bool:
@@ -73,9 +79,14 @@ def fixed_to_a_unit(task: Element) -> bool:
 
 def stands_alone(process: Process) -> bool:
     """Tell whether people start a process: it is none of planning, its work needs no plan, it has a plain start."""
-    needs_plan = process.id in {*PLANNING, PART_OF_A_PLAN, ANSWERS_OF_AN_OFFICE, DATA_UPDATE, REGISTRATION} or any(
-        map(_is_work_on_plans, process.elements.values())
-    )
+    needs_plan = process.id in {
+        *PLANNING,
+        PART_OF_A_PLAN,
+        ANSWERS_OF_AN_OFFICE,
+        DATA_UPDATE,
+        FOLLOW_UP_YEAR,
+        REGISTRATION,
+    } or any(map(_is_work_on_plans, process.elements.values()))
     return not needs_plan and bool(_starts(process))
 
 

@@ -25,6 +25,7 @@ from workflows.paper_records.errors import (
 )
 from workflows.plans import commands
 from workflows.plans.editions.documents import drafters_of, files_of, get_document, hash_of, last_edition, last_number
+from workflows.plans.families import kind_of, plans_in_family
 from workflows.plans.models import Consultation, Cycle, Decision, Document, PaperKind, PaperRecord, Step
 from workflows.plans.states import CycleKind, DocumentState, FileRole, Level, Outcome, StepState, Subject
 from workflows.plans.steps import Stage, stages_of
@@ -182,9 +183,9 @@ def present_hash(read: UnitOfWork, document: Document) -> str:
 
 def stages_ahead(read: UnitOfWork, document: Document) -> list[Stage]:
     """Return the stages that can still be recorded as done before adoption, from the plan's present one on."""
-    if document.state != DocumentState.DRAFTING or not _began_on_paper(read, document):
+    if document.is_action_plan or document.state != DocumentState.DRAFTING or not _began_on_paper(read, document):
         return []
-    path = stages_of(Level(document.level), reviews=_is_revision(read, document), feeds_cluster=False)
+    path = stages_of(Level(document.level), read.session.get_one(Cycle, document.cycle_id).kind, feeds_cluster=False)
     stages = [stage for stage in path if stage.code in _TASKS]
     is_open = (Step.document_id == document.id, Step.state == StepState.OPEN)
     waiting = set(read.session.scalars(select(Step.element_id).where(*is_open)))
@@ -197,6 +198,7 @@ def _began_on_paper(read: UnitOfWork, document: Document) -> bool:
     session = read.session
     circular = session.get_one(Cycle, document.cycle_id).circular_date
     earlier_plan = select(Step.id).join(Document).where(Document.unit == document.unit, Document.id < document.id)
+    earlier_plan = earlier_plan.where(plans_in_family(kind_of(session, document)))
     is_older = circular is not None and circular < adopted_on(session, document.unit, read.now)
     earlier_work = select(PaperRecord.id).where(
         PaperRecord.document_id == document.id, PaperRecord.kind == PaperKind.BEFORE_ADOPTION

@@ -13,7 +13,7 @@ from workflows.plans.steps import ANSWERS_POSTPONEMENT
 Said = Mapping[str, str | tuple[str, ...]]
 """What stands for each field: a text, or the points of a list."""
 
-PROCESSES: Final = ("provincial-plan", "cluster-plan", MEETING.process_id)
+PROCESSES: Final = ("provincial-plan", "cluster-plan", "action-plan", MEETING.process_id)
 REVIEWING: Final = "decide_review"
 
 

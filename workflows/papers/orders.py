@@ -18,7 +18,7 @@ from workflows.plans.editions.documents import drafters_of
 from workflows.plans.editions.printed_documents import StandIns
 from workflows.plans.errors import ReasonRequired
 from workflows.plans.models import Document, Edition, PlanFile
-from workflows.plans.states import EditionState, FileRole
+from workflows.plans.states import EditionState, FileRole, is_action_key
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -57,13 +57,17 @@ class Orders:
         return [{"role": str(FileRole.FORMS), "name": one.name, "sha256": one.sha256} for one in papers]
 
     def stand_for(self, session: Session, files: Sequence[PlanFile]) -> StandIns:
-        """Return the book for written chapters, and the forms for projects that are, or will be, printed."""
+        """Return the book for chapters or an action plan's projects, and the forms for projects that get printed."""
         printed = (Edition.state == EditionState.DRAFT) | (Printing.state != PrintState.WAIVED)
-        found = select(PlanFile.id, PlanFile.sha256, printed).join(Edition, Edition.id == PlanFile.edition_id)
+        found = select(PlanFile.id, PlanFile.sha256, printed, Document.plan_key).select_from(PlanFile)
+        found = found.join(Edition, Edition.id == PlanFile.edition_id).join(
+            Document, Document.id == Edition.document_id
+        )
         rows = session.execute(found.outerjoin(Printing).where(PlanFile.id.in_([file.id for file in files]))).all()
         return {
-            file_id: [FileRole.PLAN] * bool(totals.chapters) + [FileRole.FORMS] * bool(is_printed and totals.projects)
-            for file_id, sha256, is_printed in rows
+            file_id: [FileRole.PLAN] * bool(totals.projects if is_action_key(key) else totals.chapters)
+            + [FileRole.FORMS] * bool(is_printed and totals.projects)
+            for file_id, sha256, is_printed, key in rows
             if (totals := totals_of(session, file_id, sha256))
         }
 

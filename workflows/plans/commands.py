@@ -14,6 +14,7 @@ from workflows.files.kinds import KIND_OF_TYPE
 from workflows.files.names import clean_name
 from workflows.files.store import StoredFile
 from workflows.organization.capacities import holders_of
+from workflows.organization.doers import ACTION_CYCLE
 from workflows.organization.geography import NATION
 from workflows.organization.roles import CYCLE_DESK, group
 from workflows.organization.scope import planner_of, served
@@ -21,6 +22,7 @@ from workflows.plans import carrying, decisions
 from workflows.plans.editions import documents, files
 from workflows.plans.editions.download_names import without_edition
 from workflows.plans.errors import EditionCannotAnswer, IntakeOpen, ObservationClosed, PlanNotFound
+from workflows.plans.families import concerns
 from workflows.plans.handover import file_copies
 from workflows.plans.models import Cycle, CycleReissue, Document, Observation
 from workflows.plans.review import bundles
@@ -33,7 +35,7 @@ from workflows.plans.schedule.cycles import NewCycle, get_cycle
 from workflows.plans.schedule.local_calendar import proposed_calendar
 from workflows.plans.schedule.reissues import following, moves
 from workflows.plans.signing.document_evidence import attesting_kept
-from workflows.plans.states import FINAL_STATES, CycleState, FileRole, Level, ObservationState, ReviewStage
+from workflows.plans.states import FINAL_STATES, CycleKind, CycleState, FileRole, Level, ObservationState, ReviewStage
 from workflows.plans.tracking.waiting_for import REVIEW
 from workflows.plans.values import as_day
 from workflows.recounts.notices import tell_reissued
@@ -67,8 +69,10 @@ class Vacated:
     supersedes: int | None = None
 
 
-def open_cycle(uow: UnitOfWork, new: NewCycle) -> str:
+def open_cycle(uow: UnitOfWork, new: NewCycle, *, calendar: object = None, circular: object = None) -> str:
     """Open a cycle and start its process; returns its code.
+
+    An action cycle has no step for its criteria. It starts at once, with this calendar and circular if they are given.
 
     Raises:
         CycleRefused: It exists, has no units or an external one, or its settings do not fit.
@@ -78,11 +82,13 @@ def open_cycle(uow: UnitOfWork, new: NewCycle) -> str:
     cycle = cycles.create_cycle(uow.session, new, actor=uow.actor, now=uow.now)
     days_off = cycles.days_off_of(uow.session, cycle)
     unit, today = served(uow.session), as_day(uow.now)
-    calendar = proposed_calendar(
+    calendar = calendar or proposed_calendar(
         unit, cycle.kind, new.first_step, today=today, days_off=days_off, notice_days=cycle.notice_days
     )
+    if is_action := new.kind is CycleKind.ACTION_PLAN:
+        cycles.set_calendar(uow.session, cycle, calendar)
     instance = uow.instances.start(
-        CYCLE_PROCESS,
+        ACTION_CYCLE if is_action else CYCLE_PROCESS,
         {
             "cycle": cycle.code,
             "kind": cycle.kind,
@@ -90,6 +96,7 @@ def open_cycle(uow: UnitOfWork, new: NewCycle) -> str:
             "calendar": calendar,
             "announced": new.announced or unit != NATION,
             "recorders": recorders(uow.session, new, uow.now),
+            **({"circular": circular} if is_action else {}),
         },
         cycle.code,
     )
@@ -346,6 +353,6 @@ def _at_work(uow: UnitOfWork, plan_key: str) -> Document:
 def _held_remark(uow: UnitOfWork, observation_id: int, plan_key: str) -> tuple[Observation, Document]:
     observation = uow.session.get(Observation, observation_id, with_for_update=True)
     document = documents.get_document(uow.session, plan_key)
-    if observation is None or observation.unit != document.unit:
+    if observation is None or not concerns(uow.session, observation, document):
         raise PlanNotFound(f"Expected an observation {observation_id} of this unit, but there is none.")
     return observation, document

@@ -13,6 +13,7 @@ from workflows.plans import decisions, endings, inputs
 from workflows.plans.consultation.parties import Parties
 from workflows.plans.editions import documents
 from workflows.plans.editions.submission_package import package_of
+from workflows.plans.handover.meeting_list import resolved_edition
 from workflows.plans.models import Cycle, Document
 from workflows.plans.review import bundles
 from workflows.plans.review import national_review as review
@@ -131,10 +132,12 @@ class Handlers:
         cycle, document = _plan(context)
         subject = code(Subject, context.headers.get("subject", Subject.PLAN))
         wanted = number(context.variables, "edition") if subject is Subject.PLAN else None
-        edition = documents.get_edition(context.session, document, wanted) if wanted is not None else None
         body = code(Body, context.headers["body"])
+        if seals := document.is_action_plan and body in {Body.PROVINCE_COMMITTEE, Body.CLUSTER_COMMITTEE}:
+            body, wanted = documents.committee_of(document), resolved_edition(context.session, document)
+        edition = documents.get_edition(context.session, document, wanted) if wanted is not None else None
         _record(context, decisions.About(cycle=cycle, body=body, subject=subject, document=document, edition=edition))
-        return None
+        return {"edition": wanted} if seals else None
 
     def submit(self, context: HandlerContext) -> Answer:
         """Hand a plan in; without the plan itself there is no package."""

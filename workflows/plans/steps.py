@@ -41,8 +41,15 @@ CALENDAR: Final = (
     CalendarStep("notification", "แจ้งมติเป็นหนังสือเวียน", 187, after="cabinet"),
     CalendarStep("announcement", "ประกาศและเผยแพร่แผน", 210, after="cabinet"),
 )
+ACTION_CALENDAR: Final = (
+    CalendarStep("proposals", "หน่วยงานเสนอโครงการ", 30),
+    CalendarStep("ranking", "จัดลำดับโครงการ", 50, after="proposals"),
+    CalendarStep("committee", "มติ ก.บ.จ. / ก.บ.ก.", 63, after="ranking"),
+    *CALENDAR[10:],
+)
+EVERY_STEP: Final = (*ACTION_CALENDAR[:2], *CALENDAR)
 _WEEKENDS: Final = DaysOff()
-CALENDAR_NAMES: Final = {step.code: step.name for step in CALENDAR}
+CALENDAR_NAMES: Final = {step.code: step.name for step in EVERY_STEP}
 
 
 @dataclass(frozen=True, slots=True)
@@ -79,11 +86,17 @@ _CLUSTER: Final = (
     Stage("review", "ส่วนกลางพิจารณา", "cabinet"),
     Stage("announcement", "ประกาศ", "announcement"),
 )
+_REQUEST: Final = (Stage("proposals", "รับข้อเสนอโครงการ", "proposals"), Stage("ranking", "จัดลำดับโครงการ", "ranking"))
 STAGES: Final[Mapping[Level, tuple[Stage, ...]]] = {Level.PROVINCE: _PROVINCE, Level.CLUSTER: _CLUSTER}
 BOARD_STAGES: Final = (*_PROVINCE[:6], _CLUSTER[2], *_PROVINCE[6:])
 """The columns of the board: every stage once, in the order of the path."""
 CLOSING: Final = frozenset(
-    {("provincial-plan", "close_collection"), ("cluster-plan", "close_gathering"), ("national-review", "close_intake")}
+    {
+        ("provincial-plan", "close_collection"),
+        ("cluster-plan", "close_gathering"),
+        ("national-review", "close_intake"),
+        ("action-plan", "close_collection"),
+    }
 )
 """The tasks that close a collection, by process and element. They also end when the last reply arrives."""
 ANSWERS_REJECTION: Final = "answer_rejection"
@@ -92,7 +105,7 @@ CORRECTING: Final = "correct"
 """The task in which a unit corrects a plan that a national body has returned."""
 ANSWERS_POSTPONEMENT: Final = "answer_postponement"
 """The task in which a unit answers what a body has asked with a postponement; its next meeting does not wait."""
-STAGE_NAMES: Final[Mapping[str, str]] = {stage.code: stage.name for stage in BOARD_STAGES}
+STAGE_NAMES: Final[Mapping[str, str]] = {stage.code: stage.name for stage in (*BOARD_STAGES, *_REQUEST)}
 
 
 def shown_in(stage: str, element_id: str) -> str:
@@ -100,9 +113,16 @@ def shown_in(stage: str, element_id: str) -> str:
     return "review" if element_id == ANSWERS_REJECTION else stage
 
 
-def stages_of(level: Level, *, reviews: bool, feeds_cluster: bool) -> tuple[Stage, ...]:
-    """Return the stages of a plan: `reviews` in a revised edition, `feeds_cluster` when its cluster is in the cycle."""
-    left_out = set() if reviews else {"review_decision"}
+def board_stages(kind: str) -> tuple[Stage, ...]:
+    """Return the columns of the board of a cycle."""
+    return stages_of(Level.PROVINCE, kind, feeds_cluster=False) if kind == CycleKind.ACTION_PLAN else BOARD_STAGES
+
+
+def stages_of(level: Level, kind: str, *, feeds_cluster: bool) -> tuple[Stage, ...]:
+    """Return the stages of a plan in a kind of cycle; `feeds_cluster` when its cluster is in the cycle."""
+    if kind == CycleKind.ACTION_PLAN:
+        return (*_REQUEST, *STAGES[level][-4:])
+    left_out = set() if kind == CycleKind.REVISION else {"review_decision"}
     if level is Level.PROVINCE and not feeds_cluster:
         left_out.add("cluster_inputs")
     return tuple(stage for stage in STAGES[level] if stage.code not in left_out)
@@ -110,6 +130,8 @@ def stages_of(level: Level, *, reviews: bool, feeds_cluster: bool) -> tuple[Stag
 
 def steps_of(kind: str) -> tuple[CalendarStep, ...]:
     """Return the steps that have a date in a cycle of a kind."""
+    if kind == CycleKind.ACTION_PLAN:
+        return ACTION_CALENDAR
     return tuple(step for step in CALENDAR if kind == CycleKind.REVISION or not step.revises)
 
 

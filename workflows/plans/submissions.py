@@ -27,12 +27,14 @@ from workflows.plans.editions.required_files import (
     ANNOUNCING,
     DECIDING,
     INVITING,
+    LIST_STEPS,
     MEETING,
     SENDING_STEPS,
     SIGNING,
     SendingStep,
 )
 from workflows.plans.errors import CalendarRefused, InputTooLate, LetterRequired, NoticeTooShort
+from workflows.plans.handover.meeting_list import check_list
 from workflows.plans.handover.seal_on_send import ensure_sent, hand_in, send_on, sent_last, stays_in_consultation
 from workflows.plans.inputs import ACCEPT, is_signed
 from workflows.plans.models import Cycle, Document, Edition, PaperKind, Step
@@ -70,6 +72,9 @@ def check_submission(session: Session, event: object, now: dt.datetime) -> None:
     check = _CHECKS.get((event.process_id, event.element_id))
     if check is not None:
         check(session, event, now)
+    if (event.process_id, event.element_id) in LIST_STEPS and (document := _document(session, event)):
+        check_list(session, document, event, outcome, now)
+        return
     _send_on(session, event, now)
     if event.element_id in DECIDING and outcome != Outcome.RETURN and (document := _document(session, event)):
         ensure_sent(session, document)

@@ -11,6 +11,7 @@ from sqlalchemy import Row, or_, select
 from engine import Base, Element, InstanceState, Process, StateUnreadable, UnitOfWork
 from workflows.calendar import day_of, read_calendar
 from workflows.organization.areas import areas_of
+from workflows.organization.doers import CYCLES
 from workflows.organization.geography import NATION
 from workflows.plans.models import Cycle, Document
 from workflows.plans.schedule.due_dates import NOTICE_OF, UNAFFECTED_BY_RETURN
@@ -25,7 +26,6 @@ from workflows.scheduling.network import Network, Position
 from workflows.scheduling.nodes import Node
 from workflows.scheduling.passes import Timing
 from workflows.scheduling.results import Basis, NotCalculable, PastPace, SafeDate
-from workflows.scheduling.statutory import CYCLE
 
 _INSTANCE: Final = Base.metadata.tables["bpm_process_instance"].c
 _BATCH: Final = 64  # for a much longer list of IDs, PostgreSQL may scan the whole table
@@ -207,7 +207,7 @@ class _RunningPlans:
         """Return where an element lies within its plan or national review, and the business key of that."""
         position: list[tuple[Process, str]] = []
         row, key = self._instances.get(instance_id), ""
-        while row is not None and (process := self._processes[row.definition_id]).id != CYCLE:
+        while row is not None and (process := self._processes[row.definition_id]).id not in CYCLES:
             element: Element | None = process.elements.get(element_id)
             if element is None or element.attached_to:
                 return (), ""

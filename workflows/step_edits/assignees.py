@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from workflows.organization.doers import AT_LEVEL, CONSULTATION, OFFICE, PLANNING, UNIT, kinds_of
+from workflows.organization.doers import AT_LEVEL, BOTH_LEVELS, OFFICE, PLANNING, UNIT, kinds_of
 from workflows.organization.geography import NATION
 from workflows.organization.roles import IN_PROVINCES, WITHOUT_TASKS, UnitKind, find_role
 from workflows.step_edits.edit import StepEditRefused
@@ -34,7 +34,7 @@ def role_levels(outline: Outline) -> dict[UnitKind, str]:
                 levels.setdefault(kind, f'@" + {OFFICE}')
     levels[UnitKind.NATION] = f'@{NATION}"'
     templates = {kind: f'="{{role}}{unit}' for kind, unit in levels.items()}
-    if process.id == CONSULTATION:
+    if process.id in BOTH_LEVELS:
         shared = dict.fromkeys((UnitKind.PROVINCE, UnitKind.CLUSTER), AT_LEVEL)
         return shared | {kind: template for kind, template in templates.items() if kind not in shared}
     return templates

@@ -24,10 +24,10 @@ from web.text.ladders import note_role_names, present_names, role_words
 from web.text.names import translated
 from workflows.calendar.durations import read_duration
 from workflows.organization.added_roles import RoleInvalid, add_role
-from workflows.organization.doers import CONSULTATION, PLANNING
+from workflows.organization.doers import ACTION_PLAN, BOTH_LEVELS, PLANNING
 from workflows.organization.role_names import RoleNameTaken
 from workflows.organization.roles import ADMINISTRATOR, WITHOUT_TASKS
-from workflows.plans.steps import CALENDAR
+from workflows.plans.steps import ACTION_CALENDAR, CALENDAR
 from workflows.step_edits import (
     CORRECTION,
     MAX_DAYS,
@@ -66,10 +66,14 @@ def step_dialog(draft_id: int) -> Response | tuple[Response, int]:
         selected=names[outline.step.id],
         has_assignee=bool(same_assignee(outline)),
         roles={code: role_words(code) for code in roles if code not in WITHOUT_TASKS},
-        shared=outline.process.id == CONSULTATION,
+        shared=outline.process.id in BOTH_LEVELS,
         new_role=NEW_ROLE,
         levels={level: words for level, words in LEVELS.items() if level in levels},
-        dates=CALENDAR if outline.process.id in PLANNING else (),
+        dates=ACTION_CALENDAR
+        if outline.process.id == ACTION_PLAN
+        else CALENDAR
+        if outline.process.id in PLANNING
+        else (),
         targets={one: _("A new correction step") if one == CORRECTION else names[one] for one in targets},
     )
     return jsonify(html=html)

@@ -24,7 +24,7 @@ from workflows.install import known_work
 from workflows.organization.doers import OFFICE
 from workflows.organization.geography import clusters, provinces, regions
 from workflows.organization.roles import IN_PROVINCES, WITHOUT_TASKS, UnitKind, find_role, role_of
-from workflows.plans.steps import CALENDAR
+from workflows.plans.steps import EVERY_STEP
 
 MOST_CHOICES: Final = 500
 WORK: Final[dict[str, LazyString]] = {
@@ -98,7 +98,7 @@ def choices_of(read: Reading, files: Mapping[str, bytes]) -> Choices:
         "offices": [_choice(code, name) for code, name in note_offices(read, files).items()],
         "forms": _forms(files),
         "work": [_choice(kind, str(WORK.get(kind, kind))) for kind in known_work()],
-        "steps": [_choice(step.code, translated(step.name)) for step in CALENDAR],
+        "steps": [_choice(step.code, translated(step.name)) for step in EVERY_STEP],
         "processes": [_choice(found.key, translated(found.name) or found.key) for found in deployed],
         "decisions": _decisions(files),
         "ladders": [

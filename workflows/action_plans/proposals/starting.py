@@ -67,7 +67,7 @@ def start_content(uow: UnitOfWork, document: Document) -> None:
     """Record the envelope, and copy the development plan's structure once. The caller has checked permissions."""
     basis = basis_of(content_of(uow.session, document))
     source = None if _recorded(basis) else newest_source(uow.session, document)
-    if source or basis is None or basis.envelope != document.envelope:
+    if source or basis is None:
         _write(uow, document, source)
 
 
@@ -99,7 +99,8 @@ def _write(uow: UnitOfWork, document: Document, source: Source | None) -> None:
     with uow.as_system():  # so that undoing one's own changes never removes the structure
         copy = WorkingCopy(uow, document)
         copy.is_structure_locked = False
-        update_basis(copy, envelope=document.envelope)
+        if basis_of(copy.content()) is None:
+            update_basis(copy, envelope=document.envelope)
         if source:
             update_basis(copy, source_plan=source.plan, source_edition=source.edition, source_sha256=source.sha256)
             _copy_structure(copy, source.content(uow.session))

@@ -28,6 +28,8 @@ from workflows.organization.last_administrator import take_turns
 from workflows.organization.second_person import guard
 from workflows.plans.editions.required_files import (
     MEETING,
+    RANKING,
+    RESOLVING,
     SENDING_STEPS,
     Demand,
     Rule,
@@ -37,7 +39,7 @@ from workflows.plans.editions.required_files import (
 )
 from workflows.plans.models import Document, Edition, PlanFile
 
-HANDING_OVER: Final = (*SENDING_STEPS, MEETING)
+HANDING_OVER: Final = (*SENDING_STEPS, MEETING, RESOLVING)
 MISPRINTS: Final = (
     Gap.NO_NAME, Gap.UNREADABLE, Gap.SMALL_AMOUNT, Gap.SUM_MISMATCH, Gap.YEAR_OUTSIDE, Gap.PERIOD_REVERSED,
 )  # fmt: skip
@@ -79,6 +81,7 @@ def _changed(session: Session) -> dict[tuple[str, str, str], Rule]:
 
 
 def _rules(step: SendingStep, changed: Mapping[tuple[str, str, str], Rule]) -> dict[Gap, Rule]:
+    step = RESOLVING if step == RANKING else step  # the planner learns before the meeting what would block it
     shipped = _SHIPPED if step in HANDING_OVER else {}
     return {gap: changed.get((step.process_id, step.element_id, gap)) or shipped.get(gap, _FREE) for gap in Gap}
 

@@ -104,6 +104,11 @@ def signer_of(document: Document) -> Body:
     return Body.GOVERNOR if document.level == Level.PROVINCE else Body.CLUSTER_HEAD
 
 
+def committee_of(document: Document) -> Body:
+    """Return the committee that resolves on a plan."""
+    return Body.PROVINCE_COMMITTEE if document.level == Level.PROVINCE else Body.CLUSTER_COMMITTEE
+
+
 def find_edition(session: Session, document: Document, number: int) -> Edition | None:
     """Return an edition by its number, None where there is none."""
     return session.scalar(select(Edition).where(Edition.document_id == document.id, Edition.number == number))

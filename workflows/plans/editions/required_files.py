@@ -13,6 +13,7 @@ from sqlalchemy.orm import Session
 
 from engine import Actor
 from workflows.errors import DomainError
+from workflows.organization.doers import ACTION_PLAN
 from workflows.organization.last_administrator import take_turns
 from workflows.organization.second_person import guard
 from workflows.plans.editions.printed_documents import roles_among, stand_ins
@@ -51,6 +52,10 @@ MINUTES: Final = (MEETING.process_id, "hold_meeting")
 ANSWERING: Final = (MEETING.process_id, "answer")
 PUBLISHING: Final = (MEETING.process_id, "publish_answers")
 ANNOUNCING: Final = "announce"
+RANKING: Final = SendingStep(ACTION_PLAN, "rank")
+RESOLVING: Final = SendingStep(ACTION_PLAN, COMMITTEE)
+"""The step that seals an action plan."""
+LIST_STEPS: Final = (RANKING, SendingStep(ACTION_PLAN, "correct"), RESOLVING)
 
 STEPS: Final = (
     *(
@@ -60,10 +65,12 @@ STEPS: Final = (
     ),
     MEETING,
     AMENDING,
+    RESOLVING,
+    SendingStep(ACTION_PLAN, SIGNING),
 )
 """The steps of the shipped processes for which something can be asked."""
 
-SENDING_STEPS: Final = tuple(step for step in STEPS if step.element_id != SIGNING and step != MEETING)
+SENDING_STEPS: Final = tuple(step for step in STEPS if step.element_id != SIGNING and step not in {MEETING, RESOLVING})
 """Those by which the writers of a plan always send an edition on."""
 
 _BOOK: Final = {FileRole.PLAN: Demand.REQUIRED}
@@ -125,6 +132,8 @@ def rules_of(session: Session, step: SendingStep) -> dict[FileRole, Rule]:
 
 def signing_of(document: Document) -> SendingStep:
     """Return the step at which a plan is signed and handed in."""
+    if document.is_action_plan:
+        return SendingStep(ACTION_PLAN, SIGNING)
     return SendingStep("cluster-plan" if document.level == Level.CLUSTER else "provincial-plan", SIGNING)
 
 

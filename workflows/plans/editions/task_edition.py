@@ -6,12 +6,13 @@ import datetime as dt
 from collections.abc import Mapping
 from typing import Final
 
-from sqlalchemy import select
+from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from engine import Task
-from workflows.plans.editions.documents import drafters_of, find_document
-from workflows.plans.models import Cycle, Decision, Document, Sending
+from workflows.plans.editions.documents import drafters_of, find_document, last_number
+from workflows.plans.editions.required_files import RESOLVING
+from workflows.plans.models import Cycle, Decision, Document, Edition, Sending
 from workflows.plans.values import mapping, number, rows, text
 
 _MOST_PLANS: Final = 200  # of one meeting: all provinces and clusters are fewer
@@ -22,7 +23,12 @@ def editions_before(session: Session, task: Task) -> dict[str, int]:
     own = find_document(session, task.business_key) if task.business_key else None
     if own is not None and drafters_of(own) in task.candidate_groups:
         return {}
-    if task.ended_at is None:
+    if own is not None and own.is_action_plan and task.element_id == "propose":
+        return {}
+    listed: Mapping[str, int | None]
+    if own is not None and task.ended_at is None and (task.process_id, task.element_id) == RESOLVING:
+        listed = {own.plan_key: last_number(session, own)[0] or None}
+    elif task.ended_at is None:
         listed = _named(task, own)
     elif own is None:
         listed = _decided(session, task)
@@ -58,5 +64,8 @@ def _decided(session: Session, task: Task) -> Mapping[str, int | None]:
 
 def sent_until(session: Session, document: Document, moment: dt.datetime) -> int | None:
     """Return the number of the edition that had been sent on last at a moment."""
+    if document.is_action_plan:
+        sealed = (Edition.document_id == document.id, Edition.sealed_at <= moment)
+        return session.scalar(select(func.max(Edition.number)).where(*sealed))
     sent = select(Sending.edition_number).where(Sending.document_id == document.id, Sending.at <= moment)
     return session.scalar(sent.order_by(Sending.id.desc()).limit(1))

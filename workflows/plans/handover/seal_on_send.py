@@ -162,7 +162,7 @@ def sent_last(session: Session, document: Document) -> int | None:
     sent = session.scalar(
         select(Sending.edition_number).where(Sending.document_id == document.id).order_by(Sending.id.desc()).limit(1)
     )
-    if sent is not None:
+    if sent is not None and not document.is_action_plan:  # there, a return or deferral seals an edition too
         return sent
     sealed = (Edition.document_id == document.id, Edition.state != EditionState.DRAFT)
     return session.scalar(select(Edition.number).where(*sealed).order_by(Edition.number.desc()).limit(1))

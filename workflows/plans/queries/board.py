@@ -19,8 +19,8 @@ from workflows.plans.provenance import Provenance
 from workflows.plans.queries.board_facts import Facts, Finished, read_facts
 from workflows.plans.queries.left_out import LeftOutView, instead_of
 from workflows.plans.schedule.cycles import get_cycle
-from workflows.plans.states import FINAL_STATES, CycleKind, DocumentState, Level
-from workflows.plans.steps import BOARD_STAGES, STAGE_NAMES, Stage, stages_of
+from workflows.plans.states import FINAL_STATES, DocumentState, Level
+from workflows.plans.steps import STAGE_NAMES, Stage, board_stages, stages_of
 from workflows.plans.tracking.plan_status import INTAKE, REFUSED, WITH_SKIPS, Pending
 from workflows.plans.tracking.progress import WorkingDays
 from workflows.plans.visibility import NATION, Sight
@@ -144,7 +144,7 @@ def board(
     facts = read_facts(session, cycle, now, working_days, [unit.unit for unit in units])
     rows = [_row(facts, unit, with_added=True) for unit in units]
     rows.sort(key=lambda row: (row.region, row.cluster or "", row.level))
-    return Board(cycle.code, BOARD_STAGES, tuple(rows))
+    return Board(cycle.code, board_stages(cycle.kind), tuple(rows))
 
 
 def row_of(session: Session, cycle: Cycle, unit: CycleUnit, *, now: dt.datetime, working_days: WorkingDays) -> BoardRow:
@@ -164,7 +164,7 @@ def _row(facts: Facts, unit: CycleUnit, *, with_added: bool) -> BoardRow:
         stage.code: stage
         for stage in stages_of(
             Level(unit.level),
-            reviews=facts.cycle.kind == CycleKind.REVISION,
+            facts.cycle.kind,
             feeds_cluster=unit.feeds(facts.clusters.get(unit.cluster)) or _has_input_task(facts, document),
         )
     }
@@ -177,7 +177,7 @@ def _row(facts: Facts, unit: CycleUnit, *, with_added: bool) -> BoardRow:
             _cell(facts, unit.unit, document, own[column.code], pressing.get(column.code))
             if column.code in own
             else BoardCell(column.code, CellState.NONE, None, 0, None, "")
-            for column in BOARD_STAGES
+            for column in board_stages(facts.cycle.kind)
         ],
         ended=is_kept or (document is not None and document.state in FINAL_STATES),
     )

@@ -16,7 +16,7 @@ from workflows.plans.queries.path import StepView, step_view
 from workflows.plans.queries.registers import DecisionView, decision_views
 from workflows.plans.schedule.cycles import get_cycle
 from workflows.plans.states import CycleState, Level, StepState, Subject
-from workflows.plans.steps import CALENDAR, CALENDAR_NAMES, steps_of
+from workflows.plans.steps import CALENDAR_NAMES, EVERY_STEP, steps_of
 from workflows.plans.tracking.progress import WorkingDays
 from workflows.plans.visibility import NATION, Sight
 
@@ -202,7 +202,7 @@ def _since(due: DueView, began: dt.datetime | None) -> DueView:
 
 
 def _calendar(session: Session, cycle: Cycle) -> tuple[DueView, ...]:
-    order = {step.code: place for place, step in enumerate(CALENDAR)}
+    order = {step.code: place for place, step in enumerate(EVERY_STEP)}
     reissues: dict[int, list[CycleReissue]] = {}
     kept = (
         select(CycleReissue)

@@ -18,7 +18,7 @@ from workflows.plans.queries.board import ACTIVE, BoardCell, CellState
 from workflows.plans.queries.board_facts import days_late
 from workflows.plans.queries.left_out import LeftOutView
 from workflows.plans.schedule.imposed_dates import last_return
-from workflows.plans.states import FINAL_STATES, Body, CycleKind, DocumentState, Level, Outcome, StepState
+from workflows.plans.states import FINAL_STATES, Body, DocumentState, Level, Outcome, StepState
 from workflows.plans.steps import ANSWERS_POSTPONEMENT, ANSWERS_REJECTION, STAGE_NAMES, Stage, shown_in, stages_of
 from workflows.plans.tracking.progress import WorkingDays
 
@@ -136,8 +136,8 @@ def path_of(
     """Return the stages of a plan in their order; how late each is, its cell of the board says."""
     stages = stages_of(
         Level(document.level),
-        reviews=cycle.kind == CycleKind.REVISION,
-        feeds_cluster=cells[INPUTS].state is not CellState.NONE,
+        cycle.kind,
+        feeds_cluster=INPUTS in cells and cells[INPUTS].state is not CellState.NONE,
     )
     rows = session.scalars(
         select(CycleDue)

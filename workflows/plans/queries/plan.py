@@ -38,7 +38,7 @@ from workflows.plans.queries.registers import (
 from workflows.plans.queries.remarks import ObservationView, RemarksOfPlan, observations, remarks_in
 from workflows.plans.queries.rounds import ConsultationView, consultations_of
 from workflows.plans.states import DocumentState, Level, StepState
-from workflows.plans.steps import STAGES
+from workflows.plans.steps import stages_of
 from workflows.plans.tracking.plan_status import RESOLVED, SET_BACK, WITH_SKIPS, Pending, standings_of
 from workflows.plans.tracking.progress import WorkingDays
 
@@ -164,7 +164,10 @@ def plan_page(session: Session, plan_key: str, *, now: dt.datetime, working_days
     stages = path_of(session, cycle, document, steps, cells=cells, is_kept=row.is_kept)
     if unit.joining:  # its first dates are those that it found
         first = {due.step: due.original_due for due in calendar_of(session, cycle.id, unit.unit)}
-        of_stage = {stage.code: first.get(stage.due_step) for stage in STAGES[Level(unit.level)]}
+        of_stage = {
+            stage.code: first.get(stage.due_step)
+            for stage in stages_of(Level(unit.level), cycle.kind, feeds_cluster=True)
+        }
         stages = tuple(replace(stage, original_due=of_stage[stage.code]) for stage in stages)
     return PlanPage(
         summary=summary_of(document, cycle, unit, row.plan_state),

@@ -18,7 +18,7 @@ from workflows.plans.errors import CalendarRefused, CycleRefused, PlanNotFound, 
 from workflows.plans.models import Cycle, CycleDue, CycleReissue, CycleUnit, Document
 from workflows.plans.schedule.local_calendar import required_steps
 from workflows.plans.states import Body, CycleKind, CycleState, DocumentState, Level, Outcome, ReviewStage
-from workflows.plans.steps import CALENDAR, CALENDAR_NAMES, calendar_row, steps_of
+from workflows.plans.steps import CALENDAR_NAMES, calendar_row, steps_of
 from workflows.plans.values import as_day, day, mapping, rows, text
 
 CABINET_VERBS = (Outcome.APPROVE_WITH_OBSERVATIONS, Outcome.APPROVE, Outcome.NOTE)
@@ -286,7 +286,7 @@ def calendar_rows(session: Session, cycle: Cycle) -> list[dict[str, object]]:
     """Return the calendar as it stands, for the process and its forms."""
     dues = session.scalars(select(CycleDue).where(CycleDue.cycle_id == cycle.id, CycleDue.unit == ""))
     by_step = {due.step: as_day(due.due) for due in dues}
-    return [calendar_row(step, by_step[step.code]) for step in CALENDAR if step.code in by_step]
+    return [calendar_row(step, by_step[step.code]) for step in steps_of(cycle.kind) if step.code in by_step]
 
 
 def units_of(session: Session, cycle: Cycle) -> Sequence[CycleUnit]:

@@ -5,21 +5,26 @@ from __future__ import annotations
 from collections.abc import Callable, Collection
 from typing import Final
 
-from sqlalchemy import ColumnElement, bindparam, func, select
+from sqlalchemy import ColumnElement, SQLColumnExpression, bindparam, func, select
 from sqlalchemy.orm import Session
 
 from engine import Prepared, Task
 from workflows.organization.barring import signs
 from workflows.plans.editions.documents import drafters_of
 from workflows.plans.models import Document, Edition, PlanFile, Sending, Step
-from workflows.plans.states import FINAL_STATES, StepState
+from workflows.plans.states import FINAL_STATES, Body, StepState
 
 ChangedBy = Callable[[str], ColumnElement[bool]]
 
-WRITING: Final = ("draft", "consolidate", "consultation")
+WRITING: Final = ("draft", "consolidate", "consultation", "ranking")
 """The stages in which the office that drafts writes what is signed next."""
 
 _PLAN_OF: Final = Prepared(select(Step.document_id).where(Step.task_id == bindparam("task")))
+
+
+def as_author(capacity: SQLColumnExpression[str]) -> ColumnElement[bool]:
+    """Return the condition that a change is a person's own work, and not one that they entered for their committee."""
+    return ~capacity.startswith(f"{Body.PROVINCE_COMMITTEE}@") & ~capacity.startswith(f"{Body.CLUSTER_COMMITTEE}@")
 
 
 def wrote(session: Session, task: Task, person: str, *, changed_by: ChangedBy) -> bool:
@@ -51,7 +56,8 @@ def _has_written(session: Session, document: Document, person: str, changed_by: 
     newest = select(func.max(Edition.number)).where(Edition.document_id == document.id)
     sent = select(Sending.edition_number).where(Sending.document_id == document.id).order_by(Sending.id.desc()).limit(1)
     meant = Edition.number.in_([newest.correlate(None).scalar_subquery(), sent.scalar_subquery()])
-    added = select(PlanFile.id).where(PlanFile.edition_id == Edition.id, PlanFile.uploaded_by == person).exists()
-    written = (Edition.created_by == person) | added | changed_by(person)
+    added = select(PlanFile.id).where(PlanFile.edition_id == Edition.id, PlanFile.uploaded_by == person)
+    began = (Edition.created_by == person) & as_author(Edition.capacity)
+    written = began | added.where(as_author(PlanFile.capacity)).exists() | changed_by(person)
     own = select(Edition.id).where(Edition.document_id == document.id, meant, written)
     return session.scalar(own.limit(1)) is not None

@@ -30,6 +30,8 @@ _SHIPPED_DECISIONS: Final[Mapping[tuple[str, str], frozenset[Body]]] = {
         ("provincial-plan", ("sign_unchanged", "sign_submission"), [Body.GOVERNOR]),
         ("cluster-plan", ("decide_review", "committee_resolution"), [Body.CLUSTER_COMMITTEE]),
         ("cluster-plan", ("sign_unchanged", "sign_submission"), [Body.CLUSTER_HEAD]),
+        ("action-plan", ("committee_resolution",), [Body.PROVINCE_COMMITTEE, Body.CLUSTER_COMMITTEE]),
+        ("action-plan", ("sign_submission",), [*SIGNERS]),
         ("consultation", ("sign_invitation",), [*SIGNERS]),
         ("national-review", ("screen",), [Body.CENTRAL_TEAM]),
         ("national-review", ("regional_review",), [Body.REGIONAL_SUBCOMMITTEE]),

@@ -66,7 +66,7 @@ _AWAITS_LETTER: Final = and_(Step.state == StepState.OPEN, Step.process_id == RE
 """While a plan waits for a letter, nobody here knows which external body has it, or whether that body is late."""
 _BY_THE_NATION: Final = and_(Decision.body.in_(sorted(NATIONAL)), STANDS)
 _OBJECTION: Final = and_(
-    Step.process_id.in_(("provincial-plan", "cluster-plan")),
+    Step.process_id.in_(("provincial-plan", "cluster-plan", "action-plan")),
     Step.element_id == ANSWERS_REJECTION,
     Step.state == StepState.DONE,
     Step.outcome == Outcome.OBJECT,

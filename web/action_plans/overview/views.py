@@ -1,0 +1,133 @@
+"""The pages that open an action plan and change its envelope."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from flask import Blueprint, abort, flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from flask_login import current_user
+from werkzeug.wrappers import Response
+
+from web.action_plans.overview.forms import envelope_form, envelope_key, opening_form, satang_in
+from web.action_plans.overview.page import action_plan, action_plan_request, action_plan_tabs
+from web.core.composition import Reading, reading, transact
+from web.core.forms.page_forms import add_error
+from web.core.route_guards import signed_in
+from web.core.scope import own_unit
+from web.cycles.unit_picker import UNITS_ID, none_chosen, read_country
+from web.plans.workspace import place_of
+from web.task_forms import BoundForm
+from web.text.areas import area_name
+from web.text.formatting import fiscal_year
+from web.text.lists import baht
+from workflows.action_plans.process.opening import action_cycle, open_action_plans, set_envelope
+from workflows.calendar import day_of, read_calendar
+from workflows.content.annual.requests import basis_of
+from workflows.content.at_hand import content_of
+from workflows.content.working_copy import writable
+from workflows.install import units_for_cycle
+from workflows.organization.areas import areas_of
+from workflows.organization.geography import NATION
+from workflows.plans.models import Document
+from workflows.plans.schedule.cycle_permissions import may_open_cycle
+from workflows.plans.schedule.cycles import find_cycle
+from workflows.plans.schedule.local_calendar import proposed_calendar
+from workflows.plans.states import CycleKind
+
+blueprint = Blueprint("action_plans", __name__, url_prefix="/action-plans")
+blueprint.add_app_template_global(action_plan_tabs)
+blueprint.add_app_template_global(action_plan_request)
+
+
+class _Opening:
+    """The opening form, for a user who may open cycles."""
+
+    def __init__(self, read: Reading) -> None:
+        if not may_open_cycle(read.session, current_user.actor.groups):
+            abort(403)
+        unit = own_unit() or NATION
+        self.country = read_country(read.session, read.now)
+        self.form = opening_form(read, {code: area_name(code) for code in sorted(self.country.codes)})
+        days_off = read_calendar(read.session, areas_of(read.session, unit)).days_off
+        dates = proposed_calendar(
+            unit, CycleKind.ACTION_PLAN, "", today=day_of(read.now), days_off=days_off, notice_days=0
+        )
+        self.defaults: dict[str, object] = {"calendar": dates}
+
+    def page(self, form: BoundForm, chosen: Collection[str]) -> str:
+        """Render the form."""
+        return render_template(
+            "action_plans/new.html", form=form, country=self.country, chosen=frozenset(chosen), units_id=UNITS_ID
+        )
+
+
+@blueprint.get("/new")
+@signed_in
+def new() -> str:
+    """Offer the next fiscal year that has no action plan."""
+    with reading() as read:
+        opening, year = _Opening(read), fiscal_year(read.now) + 1
+        while find_cycle(read.session, action_cycle(year).code):
+            year += 1
+        return opening.page(opening.form.open(opening.defaults | {"fiscal_year": str(year)}), ())
+
+
+@blueprint.post("/new")
+@signed_in
+def create() -> tuple[str, int] | Response:
+    """Open the action plans of a fiscal year."""
+    typed = request.form.to_dict(flat=False)
+    with reading() as read:
+        opening = _Opening(read)
+        chosen = opening.country.chosen(typed.get("unit", ()), [NATION] if own_unit() else typed.get("area", ()))
+        form = opening.form.submit(opening.defaults, typed)
+        envelopes = {unit: satang_in(form, envelope_key(unit)) for unit in chosen}
+        year = int(str(form.values.get("fiscal_year") or 0))
+        if find_cycle(read.session, action_cycle(year).code):
+            add_error(form, "fiscal_year", _("This fiscal year already has an action plan. Find it under Plans."))
+        if form.values.get("number") and not form.values.get("date"):
+            add_error(form, "date", _("Enter the date of the circular too."))
+        if not chosen:
+            form.errors = (*form.errors, none_chosen())
+        if form.errors:
+            return opening.page(form, chosen), 422
+        units = units_for_cycle(read.session, chosen, read.now)
+    calendar, circular = form.values["calendar"], {key: form.values.get(key) for key in ("number", "date")}
+    code = transact(
+        lambda uow: open_action_plans(uow, year, units, envelopes=envelopes, calendar=calendar, circular=circular)
+    )
+    flash(_("The action plan for fiscal year %(year)s is open.", year=year), "done")
+    if len(chosen) == 1:
+        return redirect(url_for("plans.plan", cycle=code, unit=chosen[0]), code=303)
+    return redirect(url_for("cycles.cycle", code=code), code=303)
+
+
+@blueprint.get("/<int:document_id>/envelope")
+@signed_in
+def envelope(document_id: int) -> str:
+    """Show the envelope for editing."""
+    with reading() as read:
+        document = _editable(read, document_id)
+        basis = basis_of(content_of(read.session, document))
+        values = {"envelope": baht(basis.envelope), "final": not basis.envelope_provisional} if basis else {}
+        return render_template("action_plans/envelope.html", document=document, form=envelope_form(read).open(values))
+
+
+@blueprint.post("/<int:document_id>/envelope")
+@signed_in
+def save_envelope(document_id: int) -> tuple[str, int] | Response:
+    """Change the envelope."""
+    with reading() as read:
+        document = _editable(read, document_id)
+        key, form = document.plan_key, envelope_form(read).submit({}, request.form.to_dict(flat=False))
+        satang = satang_in(form, "envelope")
+        if form.errors:
+            return render_template("action_plans/envelope.html", document=document, form=form), 422
+    transact(lambda uow: set_envelope(uow, key, satang, provisional=not form.values.get("final")))
+    flash(_("The envelope is saved."), "done")
+    return redirect(url_for("plans.plan", **place_of(key)), code=303)
+
+
+def _editable(read: Reading, document_id: int) -> Document:
+    return writable(read, action_plan(read, document_id).plan_key, actor=current_user.actor)

@@ -1,0 +1,1 @@
+"""Opens action plans and runs the service tasks of their process."""
