@@ -49,7 +49,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
         tasks,
         writing,
     )
-    from web.action_plans import ranking
+    from web.action_plans import proposals, ranking
     from web.action_plans.overview.views import blueprint as action_plans
     from web.action_plans.rules import views as action_rules
     from web.core import changes, confirm_effects, kept_pages, people_picker
@@ -115,7 +115,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
     ):
         app.register_blueprint(shared)
     accounts.install_accounts(app)
-    of_content = (action_rules, findings, ranking, paper_records, papers, writing)
+    of_content = (action_rules, findings, ranking, paper_records, papers, proposals, writing)
     for room in (*of_content, projects, plans, data_requests, processes, opinions):
         room.install_panels(parts.panels)
     for room in (

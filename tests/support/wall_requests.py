@@ -159,10 +159,13 @@ def _parts(world: Walls, who: Identity, address: str, thing: str) -> Iterator[tu
     if "/images/<sha256>" in address:
         yield "<sha256>", hashlib.sha256(picture()).hexdigest()
     yield "<int:document_id>", world.action_plans.get(thing, UNKNOWN_ID)
+    yield "<int:cycle_id>", world.action_cycle if thing == "own_plan" else UNKNOWN_ID
     yield "<int:sent_id>", UNKNOWN_ID
     yield "<int:import_id>", UNKNOWN_ID
     yield "/data/requests/<int:request_id>", f"/data/requests/{1 if known else UNKNOWN_ID}"
     yield "<int:measure_id>", 1 if known else UNKNOWN_ID
+    yield "/proposals/<uid>", "/proposals/proposal"
+    yield "/evidence/<sha256>", f"/evidence/{'0' * 64}"
     yield "/projects/<uid>", "/projects/none"
     yield "/p/receipt/<code>", f"/p/receipt/{world.receipt if known else UNKNOWN_ID}"
     yield "<any(correct, withdraw, tell, forget):act>", "withdraw"

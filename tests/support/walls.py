@@ -35,7 +35,10 @@ from workflows.clocks.models import Clock
 from workflows.configuration.step_rules import ChangeRequiredFiles, RuleChange
 from workflows.content import sealing
 from workflows.content.image_uses import inherit_uses
+from workflows.content.kinds import Project
 from workflows.content.rows import as_file, frame_of
+from workflows.content.tree import Item
+from workflows.content.working_copy import writing
 from workflows.data.releases.commands import release
 from workflows.data.releases.description import Terms
 from workflows.data.subscriptions.commands import subscribe
@@ -95,6 +98,7 @@ class Walls:
     deadlines: dict[str, int] = field(default_factory=dict)  # the clock of a plan's open step, by the plan's key
     rounds: dict[str, int] = field(default_factory=dict)  # the id of a round, its group and its opinion, by plan
     action_plans: dict[str, int] = field(default_factory=dict)  # document ids, by the access table's thing
+    action_cycle: int = 0
     receipt: str = ""  # the code for one of these opinions
     mark: str = ""  # on the papers of the finished plan
     case: int = 0
@@ -366,6 +370,9 @@ def _action_plans(world: Walls) -> None:
     with world.product.engine.unit_of_work(SYSTEM) as uow:
         chosen = units_for_cycle(uow.session, list(units.values()), uow.now)
         cycle = open_action_plans(uow, 2570, chosen, envelopes={})
+        world.action_cycle = get_document(uow.session, f"{cycle}/TH-52").cycle_id
+        with writing(uow, f"{cycle}/TH-52") as copy:
+            copy.add(Item(uid="proposal", body=Project(name="ฝายชะลอน้ำ")))
         world.action_plans = {thing: get_document(uow.session, f"{cycle}/{unit}").id for thing, unit in units.items()}
 
 

@@ -80,9 +80,15 @@ def _redline(old: Content, was: Item[Body] | None, new: Content, now: Item[Body]
             side.pop(_("Location in the plan"), None)
     pairs = [(title, before.get(title, ""), after.get(title, "")) for title in {**after, **before}]
     lines = [Line(title, in_one(one, other)) for title, one, other in pairs if one != other]
+    if was and now and _order(was.body) != _order(now.body):
+        lines.append(Line(_("Ranking"), in_one("", _("moved elsewhere"))))
     lines += _chapter_lines(old, was, new, now)
     differing = [line for line in lines if any(edit is not Edit.KEPT for _text, edit in line.pieces)]
     return replace(found, lines=differing, figures=list(_figures(was, now)))
+
+
+def _order(body: Body) -> int | None:
+    return body.request.order if isinstance(body, Project) and body.request else None
 
 
 def _texts(content: Content, item: Item[Body] | None) -> dict[str, str]:

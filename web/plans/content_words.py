@@ -14,12 +14,26 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from web.core.composition import reading_at_hand
+from web.text.annual_requests import request_facts
 from web.text.areas import area_name
 from web.text.content import KINDS, SCHEMES, field_title
 from web.text.formatting import number, short_date
 from web.text.lists import baht, year_words
 from web.text.periods import period_label
-from workflows.content.kinds import Activity, Body, Indicator, Issue, Need, Project, ProjectSet, Section, Target
+from workflows.content.annual.requests import request_of
+from workflows.content.annual.values import Evidence
+from workflows.content.kinds import (
+    Activity,
+    AnnualBasis,
+    Body,
+    Indicator,
+    Issue,
+    Need,
+    Project,
+    ProjectSet,
+    Section,
+    Target,
+)
 from workflows.content.projects.budget_totals import unread_amounts
 from workflows.content.projects.served_provinces import provinces_in, provinces_served
 from workflows.content.tree import Content, Item, Origin
@@ -67,6 +81,7 @@ class Told:
     unit: str = ""  # of the plan
     indicator: Indicator | None = None
     book: Content | None = None  # through which a chapter's tables and figures are numbered
+    evidence: Sequence[Evidence] = ()
 
 
 def only_typed(name: str) -> str:
@@ -124,6 +139,7 @@ def told(content: Content, item: Item[Body], *, with_parts: bool = True) -> Told
         parts=[told(content, one) for one in parts],
         unit=content.frame.unit,
         book=content,
+        evidence=request_of(body).evidence if isinstance(body, Project) else (),
         indicator=body if isinstance(body, Indicator) else None,
     )
 
@@ -134,6 +150,8 @@ def said_by(content: Content, body: Body) -> list[str]:
     facts = [(_("Name"), body.name), *_own(body), *_of_any(Content(content.frame, [item, *linked]), item)]
     for title, years in figures_of(body):
         facts += [(f"{title} {year_words(year)}", figure) for year, (_value, figure) in years.items()]
+    if isinstance(body, Project) and (order := request_of(body).order):
+        facts.append((_("Sort key in the ranking"), str(order)))
     facts += [(_("dismissed"), one.reason or "✓") for one in body.answers]
     blocks = body.blocks if isinstance(body, Section) else ()
     return [*(f"{title}: {text}" for title, text in facts if text), *(line for b in blocks for line in describe(b))]
@@ -154,6 +172,11 @@ def _own(body: Body) -> Iterator[_Fact]:
             yield from _of_indicator(body)
         case Project():
             yield from _of_project(body)
+            yield from request_facts(body.request) if body.request else ()
+        case AnnualBasis():
+            source = Origin(plan=body.source_plan, edition=body.source_edition or 0, uid="")
+            yield _("Based on"), origin_words(source) if source.plan else ""
+            yield _("Envelope (baht)"), baht(body.envelope)
     if isinstance(body, Project | Activity):
         yield _("Project location"), _places(body.places)
         yield _("Office in charge"), _offices(one for one in body.parties if one.part is Part.LEADS)

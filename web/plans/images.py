@@ -12,9 +12,11 @@ from werkzeug.wrappers import Response
 from web.core.composition import composition
 from web.core.http.downloads import download
 from web.plans.files import not_as_hashed
+from workflows.content.annual.requests import evidence_files
 from workflows.content.errors import SealBroken
 from workflows.content.image_uses import hashes_in
 from workflows.content.images import image_bytes
+from workflows.content.rows import from_file
 from workflows.files.kinds import KIND_OF_TYPE
 from workflows.files.reencoding import media_type_of
 
@@ -33,14 +35,16 @@ def send_image(sha256: str, cache_control: str) -> Response:
 
 
 def send_archive(content: bytes, name: str) -> Response:
-    """Return a content file and its images, named by hash, as a ZIP file; raises SealBroken for a damaged one."""
+    """Return a content file with its images and evidence, named by hash, as ZIP; raises SealBroken for damage."""
+    files = evidence_files(from_file(content))
+    evidence = {sha256: f"evidence/{sha256}{KIND_OF_TYPE[one.media_type].ending}" for sha256, one in files.items()}
     with ExitStack() as cleanup:
         file = cleanup.enter_context(tempfile.TemporaryFile())
         with zipfile.ZipFile(file, "w") as archive:
             archive.writestr("content.json", content, zipfile.ZIP_DEFLATED)
             for sha256 in sorted(hashes_in(content.decode())):
                 data = image_bytes(composition().files, sha256)
-                archive.writestr(f"images/{_name(sha256, data)}", data)
+                archive.writestr(evidence.get(sha256) or f"images/{_name(sha256, data)}", data)
         file.seek(0)
         cleanup.pop_all()  # the response closes the file
     return download(file, name, "application/zip")

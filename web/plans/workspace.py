@@ -113,7 +113,7 @@ def _ensure_reads_copy(read: Reading, document: Document) -> None:
 def content_address(plan: Content, uid: str, field: str = "") -> str:
     """Return where a field of an object is written; the workspace itself for an object that is gone."""
     place, item = place_of(plan.frame.plan), plan.items.get(uid)
-    if item is None:
+    if item is None or item.body.kind is Kind.ANNUAL_BASIS:
         return url_for("writing.index", **place)
     above = plan.above(item)
     if above is not None and item.body.kind is Kind.INDICATOR and above.body.kind in OF_PROJECTS:

@@ -48,6 +48,7 @@ def done_words(done: Done, content: Content) -> str:
     else:
         said = [label_of(_CALLED.get(name, name)) for name in fields if name in LABELS or name in _CALLED]
         said += [_("Links to the plan")] if "links" in fields else []
+        said += [_("This year's request")] if "request" in fields else []
         said += [_("Main activity")] if "activities" in fields and not years else []
     return " · ".join([*words, *([_("changed: %(fields)s", fields=", ".join(said))] if said else [])])
 

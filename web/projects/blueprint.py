@@ -4,5 +4,8 @@ from __future__ import annotations
 
 from flask import Blueprint
 
+from workflows.plans.states import is_action_key
+
 blueprint = Blueprint("projects", __name__, url_prefix="/plans/<cycle>/<unit>")
+blueprint.add_app_template_test(is_action_key, "action_key")
 sealed = Blueprint("project_search", __name__, url_prefix="/projects")

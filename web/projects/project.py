@@ -56,6 +56,8 @@ def show(cycle: str, unit: str, uid: str) -> str | Response:
             if any(one.uid == uid for one in lost):
                 flash(_("This project is no longer among those of your office. The list says why."), "due")
                 return redirect(url_for("projects.index", cycle=cycle, unit=unit), code=303)
+        if space.document.is_action_plan:
+            return redirect(url_for("proposals.show", document_id=space.document.id, uid=uid), code=303)
         return page(read, space, office, project_of(space, uid), focus=uid)
 
 
@@ -110,6 +112,8 @@ def page(
     focus: str,
     left: Outcome | None = None,
     clashing: Mapping[str, Any] | None = None,
+    template: str = "projects/project.html",
+    **context: Any,
 ) -> str:
     """Return the page; where a save has met another's, with the form as that left it."""
     content, own = space.content, provinces_around(space.document.unit)
@@ -127,7 +131,7 @@ def page(
     else:
         slots, values, base = slots_in(left.base), left.values, left.base
     return render_template(
-        "projects/project.html", space=space, project=project, focus=focus, clashing=clashing,
+        template, **context, space=space, project=project, focus=focus, clashing=clashing,
         slots=slots, values=values, base=json.dumps(base), years=years_of(content, slots), texts=TEXTS, linked=LINKED,
         activities=list(dict.fromkeys(name.partition(":")[0] for name in slots if ":" in name)),
         offered=offered, office=office, needed=OF_A_BRIEF, codes=CODES, expenses=EXPENSES,

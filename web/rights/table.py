@@ -12,6 +12,8 @@ from typing import Final
 
 from web.accounts import access as accounts
 from web.action_plans.overview import access as action_overview
+from web.action_plans.proposals import access as proposals
+from web.action_plans.ranking import access as ranking
 from web.action_plans.rules import access as action_rules
 from web.analytics import access as analytics
 from web.approvals import access as approvals
@@ -62,6 +64,8 @@ _ROOMS: Final = (
     public,
     registration,
     action_overview,
+    ranking,
+    proposals,
     enclosures, first_steps, holidays, imports, ladders, notifications, operations, privacy, references, rights,
     staffing, substitutes, analytics,
 )  # fmt: skip

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from http import HTTPStatus
 from typing import Any
 
@@ -26,6 +27,7 @@ from web.writing.forms import short_form, whole_form
 from web.writing.offices import assignment_form, office_names, said_on_handing_in
 from web.writing.page import Desk
 from workflows.content.alignment import trees_of
+from workflows.content.annual.requests import basis_of
 from workflows.content.copying import can_carry_over
 from workflows.content.editing import chapter_text, form_fields, merging_save
 from workflows.content.errors import ChapterTooLarge, ImageUnavailable
@@ -50,10 +52,12 @@ def _for_templates() -> dict[str, Any]:
 
 @blueprint.get("")
 @signed_in
-def index(cycle: str, unit: str) -> str:
+def index(cycle: str, unit: str) -> str | Response:
     """Show what stands directly in a plan, a kind at a time; to an office, its parts."""
     with reading() as read:
         desk = Desk(read, workspace(read, cycle, unit, or_parts=True))
+        if desk.space.document.is_action_plan:
+            return redirect(url_for("proposals.index", document_id=desk.space.document.id), code=303)
         kind = next((one for one in words.LISTS if one == request.args.get("list")), Kind.SECTION)
         items = desk.content.parts(None, Body) if desk.is_office else desk.parts(None, kind)
         paged = offset_page("page", len(items))
@@ -130,9 +134,11 @@ def part_page(
 ) -> Response:
     """Return the page of an object; of one that is not there for this person, the way to the others."""
     with reading() as read:
-        desk = Desk(read, workspace(read, cycle, unit, or_parts=True))
+        space = workspace(read, cycle, unit, or_parts=True)
+        basis = basis_of(space.whole)
+        desk = Desk(read, replace(space, may_write=False) if basis and basis.source_plan else space)
         content, item = desk.content, desk.content.items.get(uid)
-        if item is None or not desk.is_written_here(item):
+        if item is None or item.body is basis or not desk.is_written_here(item):
             if item is None:
                 flash(_("This part has been removed, or is not given to your office."), "due")
             return redirect(content_address(content, uid), code=303)

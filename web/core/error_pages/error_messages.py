@@ -9,6 +9,15 @@ from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
 RULES: Final[Mapping[str, LazyString]] = {
+    "action_plan_not_submitted": _l("This needs the plan's latest submitted edition. Check the plan's status."),
+    "agency_objection_open": _l("An objection to this plan awaits a reply. Wait for it, or record its withdrawal."),
+    "ministry_entry_missing": _l("This record needs this entry. Fill it in."),
+    "ministry_funding_invalid": _l(
+        "Only an accepted request has an amount and a year. Enter a positive amount, and the plan's year or one of "
+        "the next ten."
+    ),
+    "screening_invalid": _l("Some screening results are not valid. Correct them in the grid."),
+    "screening_source_missing": _l("Enter the number of the letter, in at most 300 characters."),
     "already_requested": _l("Another record of this is waiting. Confirm, return or withdraw that one first."),
     "analytics_filter_unknown": _l("This version, cycle, region or unit does not exist. Choose one from the list."),
     "body_works_here": _l("This body works in this system and records its own work. Ask it to do so."),
@@ -31,6 +40,14 @@ RULES: Final[Mapping[str, LazyString]] = {
     "paper_incomplete": _l("This is needed for the record. Copy it from the paper."),
     "plan_moved_on": _l("The plan has changed, is paused or is at another step. Check the plan page."),
     "process_blocked": _l("An added or failing step is in the way. Record the earlier stages, then do that step."),
+    "project_change_empty": _l("The request changes nothing. Edit a detail or an amount, or choose a project to fund."),
+    "project_change_pending": _l("Another change to this project is pending. Wait for its result, or withdraw it first."),
+    "project_change_skips": _l("A Y2 project of a higher rank still needs funds. Choose it, or give a reason for skipping it."),
+    "project_change_form_outdated": _l("The project or its route changed while this form was open. Review the request again before you send it."),
+    "project_change_outdated": _l("The project or its budget is no longer what was decided on. Withdraw the request and send it again."),
+    "project_change_closed": _l("This request is closed or at another step. Check its page."),
+    "project_change_decision_missing": _l("An earlier opinion or approval is not on record. Ask an administrator to return the process to that step."),
+    "project_change_no_rule": _l("The decision table names no body for this case. Ask an administrator to correct the table."),
     "refusal_note_required": _l("Say what needs correcting, in at most 1,000 characters."),
     "stage_missing": _l("Enter the date of this stage. Every stage up to the last finished one needs its date."),
     "wet_signatures_off": _l("The signer has not allowed signatures on paper. Ask them to allow it or to sign online."),

@@ -64,7 +64,7 @@ def source_of(session: Session, document: Document) -> Source | None:
 
 
 def start_content(uow: UnitOfWork, document: Document) -> None:
-    """Record the envelope, and copy the development plan's structure once. The caller has checked permissions."""
+    """Add the basis, and copy the development plan's structure once. The caller has checked permissions."""
     basis = basis_of(content_of(uow.session, document))
     source = None if _recorded(basis) else newest_source(uow.session, document)
     if source or basis is None:

@@ -2,21 +2,15 @@
 
 from __future__ import annotations
 
-import datetime as dt
 from dataclasses import dataclass
 from typing import Annotated, Final
+
+from workflows.content.rule_facts import Facts
 
 PARTS: Final = range(1, 3)
 ORDER_KEYS: Final = range(-(2**53), 2**53)
 BASIS_UID: Final = "annual-basis"
-
-
-@dataclass(frozen=True, slots=True, kw_only=True)
-class Fact:
-    """The answer to one question of the decision tables: `true`, `false`, a number or a text."""
-
-    name: str
-    value: str
+_NO_FACTS: Final = Facts()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -32,36 +26,6 @@ class Evidence:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Override:
-    """A planner's decision to go ahead although a rule objects."""
-
-    rule: str
-    reason: str
-    by: str
-    capacity: str = ""
-    on: dt.date
-
-
-@dataclass(frozen=True, slots=True, kw_only=True)
-class RuleResult:
-    """What one rule of a decision table said."""
-
-    table: str
-    rule: str = ""
-    outcome: str = ""
-    message: str = ""
-
-
-@dataclass(frozen=True, slots=True, kw_only=True)
-class RuleVersion:
-    """The version of a decision table with which the plan was checked."""
-
-    table: str
-    version: int
-    sha256: str = ""
-
-
-@dataclass(frozen=True, slots=True, kw_only=True)
 class Request:
     """A project's request for one year's budget."""
 
@@ -71,7 +35,5 @@ class Request:
     administration: bool = False  # the administration budget, which has no rank
     from_plan: bool = False  # it was picked from the development plan
     order: Annotated[int, ORDER_KEYS] | None = None  # sparse; projects without one come last
-    facts: tuple[Fact, ...] = ()
+    facts: Facts = _NO_FACTS
     evidence: tuple[Evidence, ...] = ()
-    overrides: tuple[Override, ...] = ()
-    results: tuple[RuleResult, ...] = ()

@@ -112,6 +112,10 @@ def looks_like(opened: Opened, frame: Frame, *, instead_of: ListKind | None) -> 
 
 def _projects(file: Opened, frame: Frame, members: Collection[str], said: Said, choices: Choices) -> Listed:
     found = read_projects(file, province=frame.unit, members=members, said=said, choices=choices)
+    undated = [one.field for one in found.findings if one.kind == "no_budget_year" and one.field]
+    if undated and is_action_key(frame.plan):  # an action plan has only one year, so nobody needs to be asked
+        choices = {**dict.fromkeys(undated, str(frame.fiscal_year)), **choices}
+        found = read_projects(file, province=frame.unit, members=members, said=said, choices=choices)
     typed = _unreadable(found.findings)
     further: defaultdict[Place | None, list[tuple[str, Value]]] = defaultdict(list)
     for one in (one for one in found.findings if one.code is Code.JOINED):

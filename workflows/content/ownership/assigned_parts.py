@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import select
 
-from engine import Task, TaskFilter, TaskState
+from engine import Task, TaskFilter
 from workflows.content.models import ContentAssignment
-from workflows.plans.models import Document
+from workflows.plans.models import Document, Step
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -44,14 +44,12 @@ def assigned_parts(read: UnitOfWork, document: Document, *, to: Collection[str] 
 
 def _asked_for_proposals(read: UnitOfWork, document: Document, to: Collection[str] | None) -> dict[str, Assigned]:
     """Return an entry without an object for each position that was asked. An open task replaces an ended one."""
-    found = {}
-    for state in (TaskState.CANCELLED, TaskState.COMPLETED, None):
-        wanted = TaskFilter(business_key=document.plan_key, element_id=PROPOSE, candidate_groups=to, state=state)
-        for task in read.tasks.find(wanted, limit=_MAX_ASKED):
-            for position in (one for one in task.candidate_groups if to is None or one in to):
-                uid = f"{PROPOSE}:{position}"
-                found[uid] = Assigned(uid, position, task.instance_id, None if state else task)
-    return found
+    steps = select(Step.groups).filter_by(document_id=document.id, element_id=PROPOSE).limit(_MAX_ASKED)
+    asked: dict[str, Task | None] = {one: None for groups in read.session.scalars(steps) for one in groups.split(",")}
+    wanted = TaskFilter(business_key=document.plan_key, element_id=PROPOSE, candidate_groups=to)
+    asked |= {one: task for task in read.tasks.find(wanted, limit=_MAX_ASKED) for one in task.candidate_groups}
+    found = (Assigned(f"{PROPOSE}:{one}", one, task.instance_id if task else "", task) for one, task in asked.items())
+    return {one.uid: one for one in found if one.position and (to is None or one.position in to)}
 
 
 def take_back_parts(uow: UnitOfWork, document: Document, uids: Collection[str] | None, *, reason: str) -> None:

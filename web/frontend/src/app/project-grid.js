@@ -5,6 +5,7 @@ const baseOf = (field) => field.parentElement.querySelector("[type=hidden]")?.va
 const isEdited = (field) => field.value !== baseOf(field);
 
 export function startProjectGrid() {
+  document.querySelectorAll("form[data-ticks]").forEach(startTicks);
   const form = document.querySelector("form[data-project-grid]");
   if (!form) return;
   const fields = [...form.querySelectorAll(FIELD)];
@@ -62,10 +63,10 @@ export function startProjectGrid() {
 
 // Shift and a click tick a range.
 function startTicks(form) {
-  const boxes = [...form.querySelectorAll("[name=uid]")];
+  const boxes = [...form.querySelectorAll("[name=uid]:not([data-singly])")];
   const all = form.querySelector("[data-tick-all]");
   let previous = -1;
-  all.hidden = false;
+  (all.closest("label[hidden]") ?? all).hidden = false;
   form.addEventListener("click", ({ target, shiftKey }) => {
     const at = boxes.indexOf(target);
     if (at < 0 && target !== all) return;
