@@ -8,6 +8,7 @@ if TYPE_CHECKING:
     from flask import Flask
 
     from engine import ProcessEngine
+    from web.budget.ledger import views as budget
     from web.core.config.settings import Settings
     from web.core.users.directory_port import Directory
 
@@ -49,8 +50,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
         tasks,
         writing,
     )
-    from web.action_plans import proposals, ranking
-    from web.action_plans.overview.views import blueprint as action_plans
+    from web.action_plans import overview, proposals, ranking
     from web.action_plans.rules import views as action_rules
     from web.core import changes, confirm_effects, kept_pages, people_picker
     from web.core.application import configured_application
@@ -106,17 +106,17 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
         people_picker.blueprint,
         help.blueprint,
         registration.blueprint,
-        action_plans,
         approvals.blueprint,
         public.blueprint,
         projects.sealed,
         opinions.blueprint,
+        budget.blueprint,
         *DATA_BLUEPRINTS,
     ):
         app.register_blueprint(shared)
     accounts.install_accounts(app)
-    of_content = (action_rules, findings, ranking, paper_records, papers, proposals, writing)
-    for room in (*of_content, projects, plans, data_requests, processes, opinions):
+    of_content = (action_rules, findings, overview, ranking, paper_records, papers, proposals, writing)
+    for room in (*of_content, projects, plans, data_requests, budget, processes, opinions):
         room.install_panels(parts.panels)
     for room in (
         tasks, plans, processes, operations, cycles, holidays, deadlines, clocks, ladders, enclosures, staffing,

@@ -33,6 +33,16 @@ _STEPS = (
 )
 
 
+def add_project(uow, key, name="ปรับปรุงแหล่งน้ำเพื่อการเกษตร", satang=5_000_000_00):
+    """Add a project with one activity to an action plan."""
+    uid = uid_of(key, name)
+    with writing(uow, key) as copy:
+        copy.add(Item(uid=uid, body=Project(name=name, request=Request(facts=Facts(works=Works.OTHER)))))
+        money = (Money(year=copy.frame.fiscal_year, satang=satang),)
+        copy.add(Item(uid=uid_of(uid), parent=uid, body=Activity(name=name, money=money)))
+    return uid
+
+
 class ActionOffice(LoneOffice):
     """The accounts are admin, planner, secretary, governor and agency. The action plan is at its first task."""
 
@@ -55,12 +65,8 @@ class ActionOffice(LoneOffice):
 
     def add_project(self, name="ปรับปรุงแหล่งน้ำเพื่อการเกษตร", satang=5_000_000_00, by="planner"):
         """Add a project that passes the shipped rules, and return its uid."""
-        uid = uid_of(self.key, name)
-        with self.engine.unit_of_work(self.actor(by)) as uow, writing(uow, self.key) as copy:
-            copy.add(Item(uid=uid, body=Project(name=name, request=Request(facts=Facts(works=Works.OTHER)))))
-            money = (Money(year=copy.frame.fiscal_year, satang=satang),)
-            copy.add(Item(uid=uid_of(uid), parent=uid, body=Activity(name=name, money=money)))
-        return uid
+        with self.engine.unit_of_work(self.actor(by)) as uow:
+            return add_project(uow, self.key, name, satang)
 
     def play_to(self, element):
         """Complete the usual steps until this task is open, or until "end". An empty plan gets one project."""

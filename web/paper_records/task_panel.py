@@ -59,7 +59,7 @@ def _link(read: Reading, task: Task, document: Document) -> tuple[str, str, str]
         return _("Record the letter"), plan_url("paper_records.record", key, task.id), subject_of(task.id)
     if task.element_id in LETTER_TASKS or not drafts_for(groups, document.level, document.unit):
         return None
-    if task.element_id == _COLLECTING:
+    if task.element_id == _COLLECTING and not document.is_action_plan:
         return _("Record an agency's reply from paper"), plan_url("paper_records.index", key), ""
     if served(read.session) == NATION or not before_adoption.stages_ahead(read, document):
         return None

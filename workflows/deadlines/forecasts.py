@@ -16,8 +16,9 @@ from workflows.calendar import DaysOff, day_of
 from workflows.deadlines.outlook import Outlook, outlook_of_path, outlook_of_step
 from workflows.deadlines.survival import Durations
 from workflows.deadlines.worklist import WorkItem
+from workflows.plans.families import DEVELOPMENT_PLAN
 from workflows.plans.models import Document, PaperKind, PaperRecord, Step
-from workflows.plans.states import FINAL_STATES, Level, StepState
+from workflows.plans.states import FINAL_STATES, Level, StepState, is_action_key
 from workflows.plans.steps import STAGES
 
 ENDED_LOOKED_AT: Final = 100
@@ -62,14 +63,14 @@ def forecast_steps(
 
 
 def forecast_plan(session: Session, document_id: int, *, now: dt.datetime, days_off: DaysOff) -> Outlook | None:
-    """Return when a plan is likely to come to its end; None where it has, or has not begun.
+    """Return when a plan is likely to come to its end; None where it has, has not begun, or is an action plan.
 
     A stage lasts from its beginning to that of the next one, with all that was sent back and waited for between; one
     that a plan passed by took no time. What stages last is learnt from the latest plans of the same level.
     """
-    plan = session.execute(select(_D.level, _D.state, _D.submitted_at).where(_D.id == document_id)).one()
+    plan = session.execute(select(_D.level, _D.state, _D.plan_key).where(_D.id == document_id)).one()
     begun = _begun(session, [document_id]).get(document_id)
-    if not begun or plan.state in FINAL_STATES:
+    if not begun or plan.state in FINAL_STATES or is_action_key(plan.plan_key):
         return None
     codes = [stage.code for stage in STAGES[Level(plan.level)] if stage.code != _ASIDE]
     reached = [code for code in codes if code in begun]
@@ -143,7 +144,7 @@ def _passages(
 def _latest_plans(session: Session, level: str) -> list[Row[Any]]:
     """Return the latest ended plans of a level, and those that were begun since."""
     of_level = select(_D.id, _D.state, _D.announced_on).where(_D.level == level, _D.opened_at.is_not(None))
-    of_level = of_level.where(~_EARLIER_WORK.where(PaperRecord.document_id == _D.id).exists())
+    of_level = of_level.where(DEVELOPMENT_PLAN, ~_EARLIER_WORK.where(PaperRecord.document_id == _D.id).exists())
     over = _D.state.in_(sorted(FINAL_STATES))
     connection = session.connection()
     ended = connection.execute(of_level.where(over).order_by(_D.id.desc()).limit(ENDED_LOOKED_AT)).all()

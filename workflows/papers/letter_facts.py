@@ -10,9 +10,11 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from workflows.action_plans.ranking.ranked_list import ranked_list
 from workflows.calendar import day_of
 from workflows.content.projects.budget_totals import totals_of
-from workflows.content.sealing import file_of
+from workflows.content.rows import from_file
+from workflows.content.sealing import file_of, sealed_bytes
 from workflows.data_requests.selection import VARIABLE, requested_names
 from workflows.organization.capacities import holders_of
 from workflows.organization.models import Unit
@@ -130,6 +132,10 @@ def _of_edition(read: UnitOfWork, it: Occasion) -> Said:
     file = file_of(read.session, edition)
     if file is None or (totals := totals_of(read.session, file.id, file.sha256)) is None or not totals.projects:
         return said
+    if it.document.is_action_plan:  # requests to ministries and other funders' shares are not part of the request
+        ranked = ranked_list(from_file(sealed_bytes(read.session, file.sha256)))
+        requested = f"{PLAIN.number(PLAIN.amount(ranked.total))} บาท"
+        return {**said, "จำนวนโครงการ": f"{len(ranked.rows):,}", "งบรวม": requested}
     unread = f" (ไม่รวมจำนวนเงินที่ตัวเลข หน่วยนับ หรือปีไม่ชัดเจน {totals.unread} รายการ)" if totals.unread else ""
     money = f"{PLAIN.number(PLAIN.amount(totals.satang))} บาท{unread}"
     return {**said, "จำนวนโครงการ": f"{totals.projects:,}", "งบรวม": money}

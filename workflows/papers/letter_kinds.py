@@ -173,4 +173,6 @@ STEPS: Final = frozenset(step for sort in SORTS.values() for step in sort.steps)
 
 def kinds_at(process_id: str, element_id: str) -> list[LetterKind]:
     """Return the letters that a step can end in, in whichever version of its diagram."""
+    if (process_id, element_id) == ("action-plan", "correct"):  # its form has no answers to print
+        return []
     return [kind for kind, sort in SORTS.items() if process_id in PROCESSES and element_id in sort.steps]

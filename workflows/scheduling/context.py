@@ -85,7 +85,8 @@ class Context:
             engine.ADD_WORKING_DAYS: partial(working.add, session),
             engine.WORKING_DAYS_BETWEEN: partial(working.between, session),
         }
-        code, kind = (cycle.code, cycle.kind) if cycle else ("", str(CycleKind.NEW_PLAN))
+        assumed = CycleKind.ACTION_PLAN if "ranking" in days else CycleKind.NEW_PLAN
+        code, kind = (cycle.code, cycle.kind) if cycle else ("", str(assumed))
         self.variables: dict[str, object] = {"unit": unit}
         if days:
             self.variables |= {"cycle": code, "kind": kind, "plan_key": plan_key(code, unit)}

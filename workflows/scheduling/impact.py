@@ -12,8 +12,10 @@ from engine import Bundle, Process, UnitOfWork, walk_from
 from workflows.calendar import day_of, read_calendar
 from workflows.definitions import ORDER
 from workflows.organization.areas import areas_of
+from workflows.organization.doers import ACTION_CYCLE, ACTION_PLAN
 from workflows.organization.geography import NATION, provinces
 from workflows.organization.scope import served
+from workflows.plans.families import in_family
 from workflows.plans.models import Cycle
 from workflows.plans.schedule.cycles import USUAL_NOTICE_DAYS
 from workflows.plans.schedule.local_calendar import proposed_calendar
@@ -74,7 +76,8 @@ class _Calculation:
         self._history = History(read, sight)
         self._unit = served(read.session)
         newest = select(Cycle).where(Cycle.state == CycleState.ISSUED).order_by(Cycle.id.desc()).limit(1)
-        self._cycle = read.session.scalar(newest)
+        self._kind = CycleKind.ACTION_PLAN if drafted.keys() & {ACTION_PLAN, ACTION_CYCLE} else CycleKind.NEW_PLAN
+        self._cycle = read.session.scalar(newest.where(in_family(self._kind)))
         self._own = sorted({*drafted, *(one.key for one in definitions(read))} - set(ORDER))
 
     def impact(self) -> DraftImpact:
@@ -112,7 +115,7 @@ class _Calculation:
 
         inside = self._used([root])
         own = [key for key in walk_from(sorted(inside), senders) if key not in inside]
-        return [NATIONAL, *own] if root in {PROVINCE, CLUSTER} else own
+        return [NATIONAL, *own] if root in {PROVINCE, CLUSTER, ACTION_PLAN} else own
 
     def _context(self, root: str) -> Context:
         session, start, cycle = self._read.session, day_of(self._read.now), self._cycle
@@ -121,7 +124,7 @@ class _Calculation:
         if cycle is None:
             days_off = read_calendar(session, areas_of(session, self._unit)).days_off
             rows = proposed_calendar(
-                self._unit, CycleKind.NEW_PLAN, "", today=start, days_off=days_off, notice_days=USUAL_NOTICE_DAYS
+                self._unit, self._kind, "", today=start, days_off=days_off, notice_days=USUAL_NOTICE_DAYS
             )
             days = {str(row["step"]): (day(row, "due") or start, False) for row in rows}
         else:
@@ -146,7 +149,7 @@ class _Calculation:
 
         Only the shipped process moves dates. Otherwise, any added step would silently shorten the work before it.
         """
-        if root not in {PROVINCE, CLUSTER, CYCLE}:
+        if root not in {PROVINCE, CLUSTER, CYCLE, ACTION_PLAN, ACTION_CYCLE}:
             return {}
         nodes, _last = self._network(root, Library(self._read, {key: shipped(key) for key in ORDER}), context)
         targets: dict[str, dt.date] = {}

@@ -77,7 +77,7 @@ class DemoRun(Player):
         )
         task = self._find(scene)
         actor = self.actor(task.candidate_groups[0])
-        if element in _SUBMIT_AN_EDITION:
+        if element in _SUBMIT_AN_EDITION and task.process_id != "action-plan":
             answers["edition"] = self._upload(replace(scene, upload=BESIDE_CONTENT), actor)
         self.visit(task, scene)
         if self.is_open(task):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from pathlib import Path
 
 from lxml import etree
@@ -9,8 +10,11 @@ from sqlalchemy import select
 
 import workflows
 from engine import SYSTEM, DiagramSteps
+from tests.support.action_plans import add_project
 from web.processes.drafts.new_diagram import new_diagram
 from web.processes.editor.pieces import READY
+from workflows.action_plans.process.opening import open_action_plans
+from workflows.budget.years import open_year
 from workflows.content.copying import carry_over
 from workflows.demo import CYCLE
 from workflows.install import units_for_cycle
@@ -102,8 +106,20 @@ def every_task(run):
     _finish_consultation(run, MAE_HONG_SON)  # the unfinished plan has other concerns
     _submit(run, MAE_HONG_SON)
     _ready_pieces(run)
+    _action_plan(run)
+    _budget_documents(run)
     _next_cycle(run)
     _single_unit_installations(run)
+
+
+def _budget_documents(run):
+    with run.engine.unit_of_work(SYSTEM) as uow:
+        instance_id = str(open_year(uow, "TH-52", 2560, []).process_instance_id)
+    for _document in ("bill", "act", "allotment"):
+        (task,) = run.engine.tasks(instance_id=instance_id)
+        run.visit(task, None)
+        if run.is_open(task):
+            run.engine.complete(task.id, {}, run.actor(task.candidate_groups[0]))
 
 
 def _meeting(run):
@@ -142,31 +158,32 @@ def _submit(run, key):
     run.do(key, "sign_submission", "sign", **_letter(run))
 
 
-def _meet(run, element, decision, **remarks):
+def _meet(run, element, decision, cycle=CYCLE, **remarks):
     run.wait(1)
-    run.do(CYCLE, element, outcomes={"*": {"decision": decision, **remarks}}, **_meeting(run))
+    run.do(cycle, element, outcomes={"*": {"decision": decision, **remarks}}, **_meeting(run))
 
 
-def _national_review(run, plans):
-    run.do(CYCLE, "close_intake", "close", comment="ปิดรับตามกำหนด")
-    _meet(run, "regional_review", "defer", comment=REMARK, observations=REMARK)
+def _national_review(run, plans, cycle=CYCLE):
+    if run.engine.tasks(business_key=cycle, element_id="close_intake"):
+        run.do(cycle, "close_intake", "close", comment="ปิดรับตามกำหนด")
+    _meet(run, "regional_review", "defer", cycle, comment=REMARK, observations=REMARK)
     for key in plans:
         run.show("answer_postponement", key)
-    _meet(run, "regional_review", "agree")
-    _meet(run, "policy_resolution", "agree")
-    _meet(run, "cabinet_resolution", "reject", comment=REMARK)
+    _meet(run, "regional_review", "agree", cycle)
+    _meet(run, "policy_resolution", "agree", cycle)
+    _meet(run, "cabinet_resolution", "reject", cycle, comment=REMARK)
     for key in plans:
         run.do(key, "answer_rejection", "object", comment=REPLY)
     for element in ("regional_review", "policy_resolution"):
-        while run.engine.tasks(business_key=CYCLE, element_id=element):
-            _meet(run, element, "agree")
-    _approve_and_announce(run, plans)
+        while run.engine.tasks(business_key=cycle, element_id=element):
+            _meet(run, element, "agree", cycle)
+    _approve_and_announce(run, plans, cycle)
 
 
-def _approve_and_announce(run, plans):
-    while run.engine.tasks(business_key=CYCLE, element_id="cabinet_resolution"):
-        _meet(run, "cabinet_resolution", "approve")
-        run.do(CYCLE, "circulate", **_letter(run))
+def _approve_and_announce(run, plans, cycle=CYCLE):
+    while run.engine.tasks(business_key=cycle, element_id="cabinet_resolution"):
+        _meet(run, "cabinet_resolution", "approve", cycle)
+        run.do(cycle, "circulate", **_letter(run))
     for key in plans:
         run.do(key, "announce", announced_on=run.day(), url="https://example.go.th/plan", notified=True)
 
@@ -195,6 +212,25 @@ def _open_cycle(run, year, units, serves="TH"):
         found = units_for_cycle(uow.session, units, uow.now)
         new = NewCycle(fiscal_year=year, kind=CycleKind.REVISION, plan_from=2571, plan_to=2575, units=found)
         return open_cycle(uow, new)
+
+
+def _action_plan(run):
+    with run.engine.unit_of_work(SYSTEM) as uow:
+        units = units_for_cycle(uow.session, ["TH-52"], uow.now)
+        cycle = open_action_plans(uow, 2575, units, envelopes={"TH-52": 3_000_000_00})
+    key = f"{cycle}/TH-52"
+    run.do(key, "call", instructions=SUMMARY)
+    run.write(key, add_project)
+    run.show("propose", key)
+    run.do(key, "close_collection")
+    run.do(key, "rank")
+    _submit(run, key)
+    run.do(cycle, "screen", "return", plan=key, comment=REMARK)
+    run.write(key, partial(add_project, name="ก่อสร้างฝาย", satang=500_000_00))
+    run.do(key, "correct")
+    _submit(run, key)
+    run.do(cycle, "screen", "approve", plan=key)
+    _national_review(run, [key], cycle)
 
 
 def _next_cycle(run):

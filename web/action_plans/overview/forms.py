@@ -35,8 +35,11 @@ def opening_form(read: Reading, units: Mapping[str, str]) -> TaskForm:
         hint = _("Last year's amount is enough for now. You can change it later.")
         near, further = [_amount(envelope_key(code), _("Budget envelope (baht)"), hint) for code in units], []
     else:
-        labels = {code: _("Envelope of %(unit)s (baht)", unit=name) for code, name in units.items()}
-        near, further = [], [folded(_amount(envelope_key(code), label)) for code, label in labels.items()]
+        amounts = [_amount(envelope_key(code), name) for code, name in units.items()]
+        near, further = (
+            [],
+            [folded({"type": "group", "label": _("Envelope of each unit (baht)"), "components": amounts})],
+        )
     fields = (
         year_field("fiscal_year", _("Fiscal year (B.E.)")),
         *near,

@@ -33,10 +33,11 @@ from workflows.plans.models import Document
 from workflows.plans.schedule.cycle_permissions import may_open_cycle
 from workflows.plans.schedule.cycles import find_cycle
 from workflows.plans.schedule.local_calendar import proposed_calendar
-from workflows.plans.states import CycleKind
+from workflows.plans.states import CycleKind, is_action_key
 
 blueprint = Blueprint("action_plans", __name__, url_prefix="/action-plans")
 blueprint.add_app_template_global(action_plan_tabs)
+blueprint.add_app_template_test(is_action_key, "action_key")
 blueprint.add_app_template_global(action_plan_request)
 
 

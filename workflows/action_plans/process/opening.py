@@ -46,8 +46,7 @@ def open_action_plans(
     cycle = get_cycle(uow.session, code)
     pin_tables(uow.session, cycle.id, uow.actor.id, uow.now)
     for document in documents_of(uow.session, cycle):
-        document.envelope = envelopes.get(document.unit)
-        start_content(uow, document)
+        start_content(uow, document, envelopes.get(document.unit))
     return code
 
 
@@ -71,4 +70,3 @@ def set_envelope(uow: UnitOfWork, plan_key: str, satang: int | None, *, provisio
         if not copy.document.is_action_plan:
             raise PlanNotFound(f"Expected an action plan, but {plan_key} is a development plan.", plan=plan_key)
         update_basis(copy, envelope=satang, envelope_provisional=provisional)
-        copy.document.envelope = satang

@@ -63,12 +63,12 @@ def source_of(session: Session, document: Document) -> Source | None:
     return _recorded(basis_of(content_of(session, document))) or newest_source(session, document)
 
 
-def start_content(uow: UnitOfWork, document: Document) -> None:
+def start_content(uow: UnitOfWork, document: Document, envelope: int | None = None) -> None:
     """Add the basis, and copy the development plan's structure once. The caller has checked permissions."""
     basis = basis_of(content_of(uow.session, document))
     source = None if _recorded(basis) else newest_source(uow.session, document)
     if source or basis is None:
-        _write(uow, document, source)
+        _write(uow, document, source, envelope)
 
 
 def open_proposals(uow: UnitOfWork, plan_key: str) -> Document:
@@ -93,14 +93,14 @@ def _recorded(basis: AnnualBasis | None) -> Source | None:
     return Source(basis.source_plan, basis.source_edition, basis.source_sha256)
 
 
-def _write(uow: UnitOfWork, document: Document, source: Source | None) -> None:
+def _write(uow: UnitOfWork, document: Document, source: Source | None, envelope: int | None = None) -> None:
     uow.session.flush()
     uow.session.refresh(document, with_for_update=True)
     with uow.as_system():  # so that undoing one's own changes never removes the structure
         copy = WorkingCopy(uow, document)
         copy.is_structure_locked = False
         if basis_of(copy.content()) is None:
-            update_basis(copy, envelope=document.envelope)
+            update_basis(copy, envelope=envelope)
         if source:
             update_basis(copy, source_plan=source.plan, source_edition=source.edition, source_sha256=source.sha256)
             _copy_structure(copy, source.content(uow.session))

@@ -34,7 +34,6 @@ class Document(Base):
     announced_on: Mapped[Day | None]
     url: Mapped[Txt | None]
     emenscr_code: Mapped[Txt | None]
-    envelope: Mapped[int | None] = mapped_column(BIG)  # of an action plan, in satang; None until it is known
 
     @property
     def is_action_plan(self) -> bool:
