@@ -24,6 +24,8 @@ from engine import (
     Ports,
     TaskHandler,
 )
+from workflows.action_plans.ministries.answers import RecordAnswer
+from workflows.action_plans.ministries.objections import OBJECTION_COMMANDS, follow_objections
 from workflows.action_plans.process.handlers import with_action_plans
 from workflows.action_plans.rules.checks import objections, record_of
 from workflows.approvals.commands import register
@@ -95,6 +97,9 @@ from workflows.plans.states import FileRole
 from workflows.plans.submissions import check_submission
 from workflows.plans.tracking.progress import Progress, WorkingDays
 from workflows.plans.undo_handlers import INVERSES
+from workflows.project_changes.decisions import follow_changes
+from workflows.project_changes.paper import RecordChangeDecision
+from workflows.project_changes.queries import is_paper_decision
 from workflows.recounts import Recounting
 from workflows.registration.commands import RegisterPlan
 from workflows.shipped.commands import deploy_if_missing, upgrade_all
@@ -128,6 +133,10 @@ def known_work() -> list[str]:
 def _handlers(parties: Parties) -> dict[str, TaskHandler]:
     by_letter: dict[str, TaskHandler] = {external_decisions.WORK: external_decisions.store_decisions}
     return guarded(with_action_plans(Handlers(parties).table())) | ConsultationHandlers(parties).table() | by_letter
+
+
+def _is_from_paper(session: Session, task_id: str) -> bool:
+    return is_from_paper(session, task_id) or is_paper_decision(session, task_id)
 
 
 def rules() -> tuple[DefinitionRule, ...]:
@@ -164,7 +173,7 @@ def open_engine(
     follow_terms(tell_of_other_end)
     know_authors(partial(authors_among, changed_by=changed_by))
     directory = Directory()
-    authority = Authority(directory, wrote=partial(wrote, changed_by=changed_by), from_paper=is_from_paper)
+    authority = Authority(directory, wrote=partial(wrote, changed_by=changed_by), from_paper=_is_from_paper)
     positions = OrganizationPositions()
     engine = open_with(
         url,
@@ -232,7 +241,8 @@ def open_with(
     from engine import ProcessEngine
 
     keep_words()
-    register(*PAPER_COMMANDS, *STAFFING_COMMANDS, *UNDO_COMMANDS, RegisterPlan)
+    register(*PAPER_COMMANDS, *STAFFING_COMMANDS, *UNDO_COMMANDS, RecordChangeDecision, RegisterPlan)
+    register(RecordAnswer, *OBJECTION_COMMANDS)
     register_configuration()
     written_by(FileRole.CONTENT, seal_and_index)
     examined_by(FileRole.CONTENT, objections)
@@ -270,7 +280,9 @@ def open_with(
             leave_parts_of_stopped,
             hand_in,
             follow_owners,
+            follow_objections,
             follow_requests,
+            follow_changes,
             Progress(working_days=working_days, stage_of=stage_of),
             tell_of_signing,
             expire_requests,

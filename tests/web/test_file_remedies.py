@@ -18,6 +18,7 @@ from tests.support.with_law import FIRST, SECOND, files_of
 from tests.web.test_four_eyes import revision
 from web.processes.drafts.archives import packed
 from web.processes.editor.remedies import REMEDIES, Act
+from workflows.deploy_rules.table_contracts import TABLE_RULES
 
 
 def _diagram(key: str) -> bytes:
@@ -143,7 +144,8 @@ def test_no_rule_is_without_an_example() -> None:
     def rules(act: Act) -> set[str]:
         return {rule for rule, remedy in REMEDIES.items() if remedy.act is act}
 
-    assert rules(Act.FILES) == {*FAULTY, *NEVER_IN_A_DRAFT, "start_event_value"}
+    of_tables = (rule.code for rule in TABLE_RULES)  # test_table_contracts.py has their examples
+    assert rules(Act.FILES) == {*FAULTY, *NEVER_IN_A_DRAFT, *of_tables, "start_event_value"}
     assert rules(Act.LAW) == set(AGAINST_THE_LAW)
     assert rules(Act.NONE) == {
         "too_many_problems",

@@ -43,7 +43,7 @@ def filled(admin, source, english):
 
 
 def test_every_shipped_text_has_a_translation_with_the_same_formulas(drafting):
-    paths = (path for path in Path(definitions.__file__).parent.rglob("*") if path.suffix in {".bpmn", ".form"})
+    paths = (path for path in Path(definitions.__file__).parent.rglob("*") if path.suffix in {".bpmn", ".form", ".dmn"})
     texts = source_texts({str(path): path.read_bytes() for path in paths})
     assert len(texts) > 700
     texts += [*CALENDAR_NAMES.values(), *STAGE_NAMES.values()]

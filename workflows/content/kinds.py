@@ -8,7 +8,7 @@ from typing import ClassVar, Final, Self
 
 from typing_extensions import override
 
-from workflows.content.annual.values import Override, Request, RuleResult, RuleVersion
+from workflows.content.annual.values import Request
 from workflows.content.values import (
     Alignment,
     Answer,
@@ -208,9 +208,6 @@ class AnnualBasis(Body):
     source_sha256: str = ""  # of that edition's content
     envelope: Satang | None = None
     envelope_provisional: bool = False
-    rules: tuple[RuleVersion, ...] = ()
-    results: tuple[RuleResult, ...] = ()
-    overrides: tuple[Override, ...] = ()
 
 
 BODIES: Final[Mapping[Kind, type[Body]]] = {

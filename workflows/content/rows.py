@@ -127,11 +127,12 @@ def schema_of(chapters: Iterable[str]) -> int:
     return SCHEMA if any(map(_NEEDS_SCHEMA_2.search, chapters)) else 1
 
 
-def as_file(frame: Frame, rows: Iterable[ContentObject]) -> bytes:
+def as_file(frame: Frame, rows: Iterable[ContentObject], checks: object = None) -> bytes:
     """Return ordered rows as the canonical file: the same content is the same bytes, in whichever edition."""
     rows = list(rows)
     schema = schema_of(row.body for row in rows if row.kind == Kind.SECTION)
-    return encoded({"schema": schema, "frame": plain(frame), "objects": [entry_of(row) for row in rows]})
+    file = {"schema": schema, "frame": plain(frame), "objects": [entry_of(row) for row in rows]}
+    return encoded({**file, "checks": checks} if checks else file)
 
 
 def file_of_items(frame: Frame, items: Iterable[Item[Body]]) -> bytes:

@@ -19,7 +19,7 @@ from workflows.content.values import Kind
 from workflows.files.intact import Damage
 from workflows.plans.editions.documents import files_changed
 from workflows.plans.models import Document, Edition, PlanFile
-from workflows.plans.states import EditionState, FileRole
+from workflows.plans.states import EditionState, FileRole, is_action_key
 
 NAME: Final = "เนื้อหาแผน.json"
 MEDIA_TYPE: Final = "application/json"
@@ -28,6 +28,13 @@ LIVE_MARK: Final = '"live":{'
 
 Resolver = Callable[[Session, Frame, Sequence[ContentObject], dt.datetime | None], Sequence[ContentObject]]
 _resolver: Final[list[Resolver]] = []
+Checker = Callable[[Session, Frame, Sequence[ContentObject]], object]
+_checker: Final[list[Checker]] = []
+
+
+def checked_by(checker: Checker) -> None:
+    """Register the function that evaluates an action plan's decision tables for its content file."""
+    _checker[:] = [checker]
 
 
 def resolved_by(resolver: Resolver) -> None:
@@ -42,7 +49,8 @@ def has_live_blocks(row: ContentObject) -> bool:
 
 def draft_file(session: Session, frame: Frame, rows: Sequence[ContentObject], at: dt.datetime | None = None) -> bytes:
     """Return ordered rows as sealing would keep them, now or at an earlier moment: with their live blocks filled."""
-    return as_file(frame, _resolver[0](session, frame, rows, at) if any(map(has_live_blocks, rows)) else rows)
+    filled = _resolver[0](session, frame, rows, at) if any(map(has_live_blocks, rows)) else rows
+    return as_file(frame, filled, _checker[0](session, frame, rows) if is_action_key(frame.plan) else None)
 
 
 def file_of(session: Session, edition: Edition) -> PlanFile | None:

@@ -31,6 +31,7 @@ from workflows.deploy_rules.lost_results import ANSWER_GONE, RESULT_GONE, answer
 from workflows.deploy_rules.outcomes import OUTCOME_NOT_RECORDABLE, OUTCOME_WITHOUT_WAY, OUTCOMES_ALIKE, Outcomes
 from workflows.deploy_rules.required_steps import LAW_RULES
 from workflows.deploy_rules.shared_results import ANSWERS_NOT_COLLECTED, RESULT_SHARED, not_collected, shared_results
+from workflows.deploy_rules.table_contracts import TABLE_RULES, table_contracts
 from workflows.organization.doers import OWN_WORK, kinds_of, roles_at_values
 from workflows.organization.roles import WITHOUT_TASKS, find_role, is_added, role_of, split_group
 from workflows.organization.vacancies import existing
@@ -118,6 +119,7 @@ DOMAIN_RULES: Final = {
         UNKNOWN_DUE_STEP,
         BUDDHIST_YEAR,
         *LAW_RULES,
+        *TABLE_RULES,
         STEP_ON_ONE_WAY,
         UNIT_FIXED,
         RESULT_GONE,
@@ -142,7 +144,7 @@ _ONLY_TEXTS = re.compile(r'[\s\[]*"[^"]*"(?:\s*,\s*"[^"]*")*[\s\]]*')
 
 def definition_rules(*, roles: Collection[str], handlers: Collection[str]) -> tuple[DefinitionRule, ...]:
     """Return the domain's rules over these roles and handler types."""
-    known = (KnownRoles(roles), KnownForms(), KnownHandlers(handlers))
+    known = (KnownRoles(roles), KnownForms(), KnownHandlers(handlers), table_contracts)
     return (
         *known,
         roles_that_are_there,

@@ -22,7 +22,7 @@ _OPTION_TEXT: Final = re.compile(r'\b(?:label|explain)"?\s*:\s*"([^"\\]*)"')
 
 
 def source_texts(files: Mapping[str, bytes]) -> list[str]:
-    """Return each Thai text of a process's diagrams and forms once. Unreadable files are skipped."""
+    """Return each Thai text of a process's diagrams, forms and decision tables once. Unreadable files are skipped."""
     found: list[str] = []
     for name, content in sorted(files.items(), key=lambda file: file[0].endswith(".form")):
         try:
@@ -30,6 +30,8 @@ def source_texts(files: Mapping[str, bytes]) -> list[str]:
                 found += _diagram_texts(content)
             elif name.lower().endswith(".form"):
                 found += _form_texts("", json.loads(content))
+            elif name.lower().endswith(".dmn"):
+                found += _decision_texts(content)
         except (etree.XMLSyntaxError, ValueError, RecursionError):
             continue  # the draft's validation reports the file
     return list(dict.fromkeys(text.strip() for text in found if has_thai(text)))
@@ -63,6 +65,15 @@ def _diagram_texts(xml: bytes) -> Iterator[str]:
         yield from (node.get(name, "") for name in _ATTRIBUTES)
         if node.tag in {f"{_BPMN}documentation", f"{_BPMN}text"}:
             yield node.text or ""
+
+
+def _decision_texts(xml: bytes) -> Iterator[str]:
+    root = _parse(xml)
+    yield from (node.get("name", "") for node in root.iter("{*}decision"))
+    yield from (node.get("label", "") for node in root.iter("{*}input", "{*}output"))
+    yield from (node.findtext("{*}text", "") for node in root.iter("{*}annotationEntry"))
+    for node in root.iter("{*}outputEntry"):
+        yield from re.findall(r'^"([^"\\]*)"$', node.findtext("{*}text", "").strip())
 
 
 def _form_texts(key: str, value: object) -> Iterator[str]:

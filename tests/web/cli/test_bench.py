@@ -68,6 +68,7 @@ def test_the_list_names_every_measure() -> None:
         "validation",
         "feel",
         "decision",
+        "eligibility",
         "lists",
         "opinions",
         "data-grid",

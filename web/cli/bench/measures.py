@@ -35,6 +35,7 @@ MEASURES: Final = {
     "validation": "reading and checking a diagram of 50, 500 and 5,000 elements",
     "feel": "FEEL conditions evaluated per second",
     "decision": "evaluations per second of a decision table with 20 rules and three inputs",
+    "eligibility": "checking 2,000 projects against the eligibility and readiness tables",
     "public": "public site: page size with 1,000 projects, 50 opinions per second for 10 minutes, and a spam flood",
     "lists": "reading workbooks of staff, projects and indicators: 1,000 and 10,000 rows",
     "opinions": "pages, bulk answers and concurrent submissions in a consultation round with 5,000 opinions",

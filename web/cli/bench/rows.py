@@ -111,6 +111,7 @@ _BARS: Final = {
     ("content/seal", ""): Bar(500, 200, of_ratio=False),
     ("content/compare", ""): Bar(150, 75, of_ratio=False),
     ("content/section-redline", ""): Bar(100, 50, of_ratio=False),
+    ("eligibility", ""): Bar(500, 250, of_ratio=False),
     ("content/findings", ""): Bar(500, 250, of_ratio=False),
     ("content/pairs-2000", ""): Bar(2_000, 300, of_ratio=False),
     ("content/pairs-10000", ""): Bar(30_000, 3_000, of_ratio=False),

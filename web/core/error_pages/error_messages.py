@@ -21,6 +21,13 @@ RULES: Final[Mapping[str, LazyString]] = {
     "already_requested": _l("Another record of this is waiting. Confirm, return or withdraw that one first."),
     "analytics_filter_unknown": _l("This version, cycle, region or unit does not exist. Choose one from the list."),
     "body_works_here": _l("This body works in this system and records its own work. Ask it to do so."),
+    "budget_changed": _l("Someone else changed this budget record in the meantime. Review it and save again."),
+    "budget_entry_invalid": _l("An entry is missing, too long or out of range. Correct it and try again."),
+    "budget_total_mismatch": _l("The lines do not add up to the document's total. Check the amounts."),
+    "budget_shares_exceed_line": _l("The shares add up to more than the budget line. Reduce one of them."),
+    "budget_funds_insufficient": _l("Not enough money is available. Reduce the amount or choose another source."),
+    "budget_funds_in_use": _l("A project change holds or has moved this money. Withdraw or reverse it first."),
+    "budget_letter_recorded": _l("A letter with this number is already recorded. Check the list of statements."),
     "data_area_unknown": _l("This area code does not exist. Check the province, district or tambon."),
     "data_changed": _l("Someone else changed this data in the meantime. Review it and save again."),
     "data_field_invalid": _l("An entry is missing, too long or out of range. Correct it and try again."),
@@ -41,13 +48,25 @@ RULES: Final[Mapping[str, LazyString]] = {
     "plan_moved_on": _l("The plan has changed, is paused or is at another step. Check the plan page."),
     "process_blocked": _l("An added or failing step is in the way. Record the earlier stages, then do that step."),
     "project_change_empty": _l("The request changes nothing. Edit a detail or an amount, or choose a project to fund."),
-    "project_change_pending": _l("Another change to this project is pending. Wait for its result, or withdraw it first."),
-    "project_change_skips": _l("A Y2 project of a higher rank still needs funds. Choose it, or give a reason for skipping it."),
-    "project_change_form_outdated": _l("The project or its route changed while this form was open. Review the request again before you send it."),
-    "project_change_outdated": _l("The project or its budget is no longer what was decided on. Withdraw the request and send it again."),
+    "project_change_pending": _l(
+        "Another change to this project is pending. Wait for its result, or withdraw it first."
+    ),
+    "project_change_skips": _l(
+        "A Y2 project of a higher rank still needs funds. Choose it, or give a reason for skipping it."
+    ),
+    "project_change_form_outdated": _l(
+        "The project or its route changed while this form was open. Review the request again before you send it."
+    ),
+    "project_change_outdated": _l(
+        "The project or its budget is no longer what was decided on. Withdraw the request and send it again."
+    ),
     "project_change_closed": _l("This request is closed or at another step. Check its page."),
-    "project_change_decision_missing": _l("An earlier opinion or approval is not on record. Ask an administrator to return the process to that step."),
-    "project_change_no_rule": _l("The decision table names no body for this case. Ask an administrator to correct the table."),
+    "project_change_decision_missing": _l(
+        "An earlier opinion or approval is not on record. Ask an administrator to return the process to that step."
+    ),
+    "project_change_no_rule": _l(
+        "The decision table names no body for this case. Ask an administrator to correct the table."
+    ),
     "refusal_note_required": _l("Say what needs correcting, in at most 1,000 characters."),
     "stage_missing": _l("Enter the date of this stage. Every stage up to the last finished one needs its date."),
     "wet_signatures_off": _l("The signer has not allowed signatures on paper. Ask them to allow it or to sign online."),

@@ -110,6 +110,7 @@ TABLES: Final = (
         RECORD,
     ),
     table("content_file", Way.BY_LAW, "plain:sha256 data:body", RECORD),
+    table("plan_cycle_rules", Way.BY_LAW, "person:actor", RECORD),
     table("content_finding_rule", Way.BY_LAW, "plain:process_id,element_id,code,demand,capacity person:actor", RECORD),
     table("reference_tree", Way.NONE, "plain:code,title,area,source,sha256", NOTHING),
     table("reference_node", Way.NONE, "plain:code,parent,name,kpi", NOTHING),

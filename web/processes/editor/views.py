@@ -42,8 +42,9 @@ from web.processes.editor.remedies import with_remedies
 from web.processes.text.choices import choices_of
 from web.processes.text.diagrams import diagrams_in, lane_names
 from web.processes.text.editor import editor_words
+from web.processes.text.editor_values import ToldValues
 from web.processes.text.grouped_findings import grouped_findings
-from web.processes.text.known_values import ToldValues, known_in
+from web.processes.text.known_values import known_in
 from web.processes.text.lanes import Lanes, lanes_of
 from web.processes.versions.exports import answer_file
 from web.text.formatting import date_time

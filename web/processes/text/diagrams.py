@@ -6,8 +6,11 @@ from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from typing import Final
 
+from flask_babel import gettext as _
+
 from engine import DeploymentRejected, DiagramSteps
 from web.processes.text.step_names import names_of
+from workflows.definitions import TABLES
 
 DIAGRAMS: Final = (".bpmn", ".xml")
 
@@ -50,6 +53,9 @@ def used_at(files: Mapping[str, bytes], setting: str) -> dict[str, list[str]]:
         for step in steps:
             if used := step.settings.get(setting):
                 found.setdefault(used, []).append(names[step.id])
+    for process, tables in TABLES.items():
+        if setting == "decision" and f"{process}.bpmn" in files:
+            found = {key: [_("Criteria check")] for key in tables} | found
     return found
 
 

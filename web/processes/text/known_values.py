@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from decimal import Decimal
 from itertools import islice
-from typing import Final, TypedDict
+from typing import Final
 
 from flask_babel import gettext as _
 
@@ -16,6 +16,7 @@ from engine import ONE_WORD, Element, ElementKind, EventKind, Process, form_ids
 from web.core.composition import Reading
 from web.processes.text.choices import WORK, Choice
 from web.processes.text.decisions import decisions_in
+from web.processes.text.editor_values import ToldValue, ToldValues
 from web.processes.text.step_order import StepOrder, steps_before, walk_back
 from web.processes.text.work_results import RESULTS
 from web.task_forms import parse_form
@@ -23,6 +24,7 @@ from web.task_forms.numbers import unit_in
 from web.task_forms.schema import Field, FieldType, FormSchemaError
 from web.text.labels import OUTCOMES
 from web.text.names import translated
+from workflows.decision_tables.contracts import Contract, contracts_of
 from workflows.deploy_rules.outcomes import Stance, stance_of
 from workflows.plans.states import CycleKind, Level
 
@@ -85,26 +87,6 @@ Known = Mapping[str, KnownValue]
 """Known values by name."""
 
 
-class ToldValue(TypedDict):
-    """A known value as the editor of diagrams takes it."""
-
-    value: str
-    label: str
-    kind: str
-    choices: list[Choice]
-    unit: str
-    against: list[str]
-    is_given: bool  # by a step, not at the beginning
-
-
-class ToldValues(TypedDict):
-    """All known values, and which of them are known at a place, by their numbers."""
-
-    values: list[ToldValue]
-    places: dict[str, list[int]]
-    before: dict[str, list[int]]  # of tasks: what earlier steps have given
-
-
 class KnownValues:
     """The values of a draft's or a version's processes."""
 
@@ -151,6 +133,8 @@ class KnownValues:
 
     def before_decision(self, decision_id: str) -> tuple[KnownValue, ...]:
         """Return what is known when a run comes to the steps that make a decision; all where none does."""
+        if contract := contracts_of(*{one.id for one in self._process_of.values()}).get(decision_id):
+            return tuple(contract_values(contract))
         steps = [
             (process, name)
             for name, process in self._process_of.items()
@@ -294,6 +278,14 @@ class _Sources:
 def known_in(read: Reading, draft_id: int) -> KnownValues:
     """Return the values of a draft as it is now."""
     return KnownValues([bundle.process for bundle in read.drafts.bundles(draft_id)], read.drafts.files(draft_id))
+
+
+def contract_values(contract: Contract) -> Iterator[KnownValue]:
+    """Yield the inputs that the application gives one of its own tables."""
+    for name, one in contract.inputs.items():
+        kind = "choice" if one.choices else "number" if one.numbers else "yes-no"
+        choices = tuple((value, translated(label)) for value, label in one.choices.items())
+        yield KnownValue(name, translated(one.label), kind, choices, is_whole=bool(one.numbers))
 
 
 def is_of_cycles(value: KnownValue) -> bool:

@@ -29,9 +29,10 @@ def follow_release(session: Session, catalogue: str, now: dt.datetime) -> None:
 
 
 def refresh_draft(session: Session, file: PlanFile, now: dt.datetime) -> None:
-    """Hash a draft's content again if it has live blocks. Its author stays the same."""
+    """Hash a draft's content again if it has live blocks or results of decision tables. Its author stays the same."""
     chapters = select(ContentObject.uid).filter_by(document_id=file.document_id, kind=Kind.SECTION)
-    if session.scalar(chapters.where(ContentObject.body.contains(LIVE_MARK)).limit(1)) is None:
+    is_live = session.scalar(chapters.where(ContentObject.body.contains(LIVE_MARK)).limit(1)) is not None
+    if not is_live and not session.get_one(Document, file.document_id).is_action_plan:
         return
     written = bytes_of(session, file)
     if (sha256 := hashlib.sha256(written).hexdigest()) != file.sha256:

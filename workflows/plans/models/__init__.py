@@ -6,6 +6,7 @@ from workflows.plans.models.carrying import Carrying
 from workflows.plans.models.cluster import ClusterInput, DataReturn
 from workflows.plans.models.consultation import Attendance, Consultation, Invitation
 from workflows.plans.models.cycle import Cycle, CycleDue, CycleReissue, CycleUnit, Setting
+from workflows.plans.models.cycle_rules import CycleRules
 from workflows.plans.models.decision import STANDS, Decision, LeftOutStep, Observation, Pin
 from workflows.plans.models.document import Document, Edition, PlanFile, Sending, Withholding
 from workflows.plans.models.enclosure import EnclosureRule
@@ -26,6 +27,7 @@ __all__ = [
     "Cycle",
     "CycleDue",
     "CycleReissue",
+    "CycleRules",
     "CycleUnit",
     "DataReturn",
     "Decision",

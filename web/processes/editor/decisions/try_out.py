@@ -15,9 +15,10 @@ from flask_babel import lazy_gettext as _l
 from engine import ONE_WORD, ExpressionError, FeelError, Grid, GridColumn, compile_expression
 from web.core.composition import Reading, evaluate
 from web.processes.editor.decisions.sent import Typed, column_for
-from web.processes.text.cells import unit_of, value_of, words_of
+from web.processes.text.cells import YES_NO, unit_of, value_of, words_of
 from web.processes.text.known_values import Known, KnownValue
 from web.text.formatting import long_date
+from workflows.decision_tables.contracts import CONTRACTS
 
 _PATH: Final = re.compile(rf"{ONE_WORD}(?:\.{ONE_WORD})*")
 FAILURES: Final[dict[str, LazyString]] = {
@@ -74,6 +75,8 @@ def try_table(read: Reading, draft_id: int, grid: Grid, questions: Sequence[Ques
             words_of(column, known),
             unit_of(column, known),
         )
+        if value is None and column.type == YES_NO and grid.id in CONTRACTS:
+            value = False  # the application never leaves these inputs empty
         *around, name = question.name.split(".")
         holder = values
         for step in around:

@@ -1,0 +1,57 @@
+"""A table that the application could not evaluate is refused at deployment."""
+
+from __future__ import annotations
+
+import pytest
+
+from engine import validate
+from workflows import definitions
+from workflows.action_plans.rules.envelope import Envelope, range_by
+from workflows.decision_tables.contracts import CONTRACTS
+from workflows.decision_tables.evaluation import Table
+from workflows.deploy_rules.table_contracts import table_contracts
+from workflows.translations.catalogue import SHIPPED
+
+FILES = definitions.bundle("action-plan") | definitions.task_of_an_office("project-change")
+
+
+def refusals(files):
+    return {one.rule for one in validate(files, rules=[table_contracts]).errors if one.rule.startswith("table_")}
+
+
+@pytest.mark.parametrize(
+    ("key", "old", "new", "rule"),
+    [
+        ("eligibility", 'decision id="eligibility"', 'decision id="other"', "table_missing"),
+        ("eligibility", "</definitions>", "", "table_missing"),
+        ("eligibility", "<text>handouts<", "<text>handout<", "table_unknown_input"),
+        ("eligibility", "&lt; 500000", "&lt; today().year", "table_unknown_input"),
+        ("eligibility", 'name="blocks"', 'name="stops"', "table_output_missing"),
+        ("readiness", '"land"</text>', "</text>", "table_output_missing"),
+        ("eligibility", "COLLECT", "UNIQUE", "table_fails"),
+        ("eligibility", "amount / 100", "works", "table_fails"),
+        ("envelope", ">150<", ">250<", "table_fails"),
+        ("envelope", '>"cluster"<', '>"region"<', "table_fails"),
+        ("change-authority", "<text>4<", "<text>7<", "table_fails"),
+        ("change-authority", '"national"', '"cabinet"', "table_fails"),
+    ],
+)
+def test_a_broken_table_is_refused(key, old, new, rule):
+    name = f"{key}.dmn"
+    assert refusals(FILES | {name: FILES[name].replace(old.encode(), new.encode())}) == {rule}
+
+
+def test_the_shipped_tables_pass_and_cannot_be_left_out():
+    assert refusals(FILES) == set()
+    assert refusals({name: data for name, data in FILES.items() if name != "readiness.dmn"}) == {"table_missing"}
+
+
+def test_every_input_has_an_english_label():
+    inputs = [one for contract in CONTRACTS.values() for one in contract.inputs.values()]
+    assert [text for one in inputs for text in (one.label, *one.choices.values()) if not SHIPPED.find(text)] == []
+
+
+def test_the_envelope_is_exact_to_the_satang():
+    table = Table("envelope", FILES["envelope.dmn"])
+    assert range_by(table, "cluster", 2**53 + 1) == Envelope(3 * 2**52 + 2, 2**54 + 2)
+    assert range_by(table, "province", None) is None

@@ -1,0 +1,91 @@
+"""The inputs that the application gives each table, and the outputs that it reads. Labels are Thai source texts."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, field
+from typing import Any, Final
+
+Row = Mapping[str, Any]
+ACTION_PLAN: Final = "action-plan"
+UNANSWERED: Final = "unanswered"
+_MAX_PERCENT: Final = 10_000
+
+
+@dataclass(frozen=True, slots=True)
+class Input:
+    """A choice, a whole number, or otherwise yes or no."""
+
+    label: str
+    choices: Mapping[str, str] = field(default_factory=dict)  # labels by value
+    numbers: tuple[int, ...] = ()  # typical values, with which a table is tried at deployment
+
+    @property
+    def samples(self) -> tuple[object, ...]:
+        """The values with which a table is tried."""
+        return tuple(self.choices) or self.numbers or (False, True)
+
+
+@dataclass(frozen=True, slots=True)
+class Contract:
+    """What the application expects of one table of a process."""
+
+    process: str
+    inputs: Mapping[str, Input]
+    outputs: Mapping[str, str]  # FEEL types by name; every rule must give all of them
+    is_list: bool = False  # any number of rules may match; otherwise there is exactly one result
+    accepts: Callable[[Row], bool] = lambda _row: True
+
+
+WORKS: Final = {
+    UNANSWERED: "ยังไม่ได้ตอบ",
+    "construction": "ก่อสร้างหรือปรับปรุง",
+    "equipment": "จัดซื้อครุภัณฑ์",
+    "training": "ฝึกอบรมหรือดูงาน",
+    "study": "ศึกษาวิจัย",
+    "other": "งานอื่น",
+}
+_LEVEL: Final = Input("ระดับของแผน", {"province": "จังหวัด", "cluster": "กลุ่มจังหวัด"})
+_AMOUNTS: Final = (100_000_00, 5_000_000_00, 300_000_000_00)
+PROJECT_INPUTS: Final = {
+    "works": Input("ลักษณะงานหลัก", WORKS),
+    "handouts": Input("ซื้อของเพื่อแจกจ่าย"),
+    "routine_equipment": Input("ซื้อครุภัณฑ์สำหรับงานประจำ"),
+    "own_premises": Input("สร้างหรือซ่อมอาคารของหน่วยงาน"),
+    "travel_abroad": Input("เดินทางไปต่างประเทศ"),
+    "priority_purpose": Input("เพื่ออาชีพ ความมั่นคง หรือประเด็นสำคัญ"),
+    "continues": Input("ต่อเนื่องจากปีก่อน"),
+    "amount": Input("วงเงินที่ขอ (สตางค์)", numbers=(0, *_AMOUNTS)),
+    "part": Input("ส่วนของคำขอ", numbers=(1, 2)),
+    "flagship": Input("โครงการสำคัญ"),
+    "from_plan": Input("อยู่ในแผนพัฒนา"),
+    "level": _LEVEL,
+}
+CONTRACTS: Final = {
+    "eligibility": Contract(ACTION_PLAN, PROJECT_INPUTS, {"message": "string", "blocks": "boolean"}, is_list=True),
+    "readiness": Contract(
+        ACTION_PLAN, PROJECT_INPUTS, {"topic": "string", "message": "string", "blocks": "boolean"}, is_list=True
+    ),
+    "envelope": Contract(
+        ACTION_PLAN,
+        {"level": _LEVEL, "amount": Input("กรอบวงเงิน (สตางค์)", numbers=_AMOUNTS)},
+        {"least_percent": "number", "most_percent": "number"},
+        accepts=lambda row: 0 <= row["least_percent"] <= row["most_percent"] <= _MAX_PERCENT,
+    ),
+    "change-authority": Contract(
+        "project-change",
+        {
+            "change_case": Input("กรณีที่", numbers=(1, 2, 3, 4, 5, 6)),
+            "amount": Input("เงินที่โอน (สตางค์)", numbers=(0, *_AMOUNTS)),
+            "level": _LEVEL,
+        },
+        {"authority": "string"},
+        accepts=lambda row: row["authority"] in {"committee", "regional", "national"},
+    ),
+}
+"""By decision id. Each table is in the file `<id>.dmn` of its process."""
+
+
+def contracts_of(*process_ids: str) -> dict[str, Contract]:
+    """Return the contracts of some processes by decision id."""
+    return {key: one for key, one in CONTRACTS.items() if one.process in process_ids}
