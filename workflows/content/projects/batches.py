@@ -51,6 +51,13 @@ class Batch:
             Log(self._uow.session, self._document.id).label(last, label)
         return Saved(before + 1, last) if last > before else None
 
+    def remove(self, uid: str) -> Saved:
+        """Remove an object with its parts."""
+        copy, before = WorkingCopy(self._uow, self._document, share=self.share), self._last_entry()
+        copy.remove(uid)
+        copy.save()
+        return Saved(before + 1, self._last_entry())
+
     def _last_entry(self) -> int:
         newest = select(func.max(ContentChange.id)).where(ContentChange.document_id == self._document.id)
         return self._uow.session.scalar(newest) or 0
