@@ -8,7 +8,6 @@ if TYPE_CHECKING:
     from flask import Flask
 
     from engine import ProcessEngine
-    from web.budget.ledger import views as budget
     from web.core.config.settings import Settings
     from web.core.users.directory_port import Directory
 
@@ -39,6 +38,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
         plans,
         privacy,
         processes,
+        project_changes,
         projects,
         public,
         references,
@@ -50,8 +50,10 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
         tasks,
         writing,
     )
-    from web.action_plans import overview, proposals, ranking
+    from web.action_plans import ministries, overview, proposals, ranking, screening
     from web.action_plans.rules import views as action_rules
+    from web.budget.ledger import views as budget
+    from web.budget.statements.views import blueprint as budget_statements
     from web.core import changes, confirm_effects, kept_pages, people_picker
     from web.core.application import configured_application
     from web.core.assets import install_assets
@@ -106,16 +108,30 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
         people_picker.blueprint,
         help.blueprint,
         registration.blueprint,
+        ministries.answers.blueprint,
         approvals.blueprint,
         public.blueprint,
         projects.sealed,
         opinions.blueprint,
         budget.blueprint,
+        budget_statements,
         *DATA_BLUEPRINTS,
     ):
         app.register_blueprint(shared)
     accounts.install_accounts(app)
-    of_content = (action_rules, findings, overview, ranking, paper_records, papers, proposals, writing)
+    of_content = (
+        project_changes,
+        ministries,
+        screening,
+        action_rules,
+        findings,
+        overview,
+        ranking,
+        paper_records,
+        papers,
+        proposals,
+        writing,
+    )
     for room in (*of_content, projects, plans, data_requests, budget, processes, opinions):
         room.install_panels(parts.panels)
     for room in (

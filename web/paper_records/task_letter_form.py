@@ -34,7 +34,7 @@ from workflows.plans.values import rows
 
 def form_of(read: Reading, task: Task, kind: type[TaskLetter]) -> CommandForm:
     """Return the form for one task."""
-    form, earlier = _task_form(read, task, kind), earlier_command(read, kind)
+    form, earlier = task_form(read, task, kind), earlier_command(read, kind)
     known = form.without_decision(composition().panels.variables(read, task))
     bound = bind(form, {**known, **(earlier.variables if earlier else {})})
     return CommandForm(unmark_optional(bound, NUMBER, DATE), [scan_field(earlier.letter if earlier else None)])
@@ -71,7 +71,8 @@ def signer_warnings(read: Reading, task: Task) -> list[Concern]:
     return fill_slots(task, composition().panels.of(read, task)).concerns if task.ended_at is None else []
 
 
-def _task_form(read: Reading, task: Task, kind: type[TaskLetter]) -> TaskForm:
+def task_form(read: Reading, task: Task, kind: type[TaskLetter]) -> TaskForm:
+    """Return the fields of a task together with those of a letter."""
     own: Sequence[Mapping[str, object]] = []
     if kind is RecordClusterLetter:
         projects = long_text("projects", _("Projects in the letter, one per line"), required=True)
@@ -98,7 +99,7 @@ def _keys(components: Sequence[Mapping[str, object]]) -> Iterator[object]:
 
 def _describe(read: Reading, command: TaskLetter) -> Description:
     task, kind = read.tasks.get(command.task_id), type(command)
-    answered = _task_form(read, task, kind).answered({**task.variables, **command.variables})
+    answered = task_form(read, task, kind).answered({**task.variables, **command.variables})
     facts = [(_("Task"), title_of(read, task, kind)), *told(answered, recorded=True)]
     effect = _("When you confirm, the task is completed from this letter.")
     if isinstance(command, RecordSignature):

@@ -13,6 +13,8 @@ from web.operations import models as operations
 from web.privacy import models as privacy
 from web.processes import models as processes
 from web.tasks import models as tasks
+from workflows.action_plans.ministries import models as ministries
+from workflows.action_plans.screening import models as screening
 from workflows.calendar import models as calendar
 from workflows.clocks import models as clocks
 from workflows.content import models as content
@@ -25,12 +27,15 @@ from workflows.notifications import models as notifications
 from workflows.opinions import models as opinions
 from workflows.organization import models as organization
 from workflows.plans import models as plans
+from workflows.project_changes import models as project_changes
 from workflows.recounts import models as recounts
 from workflows.trials import models as trials
 
 ROOMS: Final = (
     accounts, operations, privacy, processes, tasks, calendar, clocks, content, deadlines, notifications,
     opinions, organization, plans, recounts, trials, core, imports, data_requests, releases, subscriptions,
+    ministries, screening,
+    project_changes,
 )  # fmt: skip
 """The modules whose import registers the tables."""
 

@@ -41,6 +41,8 @@ TABLE_WORDS: Final[dict[str, LazyString]] = {
     "budget_share": _l("Line assigned to activities"),
     "budget_movement": _l("Funds moved"),
     "budget_reservation": _l("Funds held"),
+    "project_change": _l("Project changes"),
+    "project_change_decision": _l("A resolution on a project change"),
     "budget_event": _l("History of a budget year"),
     "data_batch": _l("Entries in the data catalogue"),
     "data_measure_change": _l("Changes to measures"),
@@ -187,6 +189,8 @@ _PROOF: Final = (
     "budget_movement",
     "budget_reservation",
     "budget_event",
+    "project_change",
+    "project_change_decision",
     "data_batch",
     "data_measure_change",
 )

@@ -11,13 +11,17 @@ from collections.abc import Iterable
 from typing import Final
 
 from web.accounts import access as accounts
+from web.action_plans.ministries import access as ministries
 from web.action_plans.overview import access as action_overview
 from web.action_plans.proposals import access as proposals
 from web.action_plans.ranking import access as ranking
 from web.action_plans.rules import access as action_rules
+from web.action_plans.screening import access as screening
 from web.analytics import access as analytics
 from web.approvals import access as approvals
 from web.audit import access as audit
+from web.budget.ledger import access as budget
+from web.budget.statements import access as budget_statements
 from web.clocks import access as clocks
 from web.core import access as core
 from web.core.access_terms import Route
@@ -39,6 +43,7 @@ from web.papers import access as papers
 from web.plans import access as plans
 from web.privacy import access as privacy
 from web.processes import access as processes
+from web.project_changes import access as project_changes
 from web.projects import access as projects
 from web.public import access as public
 from web.references import access as references
@@ -54,14 +59,19 @@ _ROOMS: Final = (
     core, accounts, tasks, plans, writing, cycles, processes, audit, clocks, deadlines,
     approvals,
     data,
+    budget,
+    budget_statements,
     findings,
     action_rules,
     guide,
     paper_records,
     opinions,
     papers,
+    project_changes,
     projects,
     public,
+    screening,
+    ministries,
     registration,
     action_overview,
     ranking,

@@ -30,6 +30,10 @@ DATA_UPDATE: Final = "data-update"
 """The process that asks an office for new values of its expired measures."""
 FOLLOW_UP_YEAR: Final = "follow-up-year"
 """The process that accompanies a budget year."""
+AGENCY_OBJECTION: Final = "agency-objection"
+"""The process in which an agency replies to the governor's objection."""
+PROJECT_CHANGE: Final = "project-change"
+"""The process that decides a change to the projects of a budget year."""
 REGISTRATION: Final = "plan-registration"
 """The process that holds the audit trail of a registered plan."""
 _AREAS: Final = (UnitKind.PROVINCE, UnitKind.CLUSTER, UnitKind.REGION)
@@ -83,8 +87,10 @@ def stands_alone(process: Process) -> bool:
         *PLANNING,
         PART_OF_A_PLAN,
         ANSWERS_OF_AN_OFFICE,
+        AGENCY_OBJECTION,
         DATA_UPDATE,
         FOLLOW_UP_YEAR,
+        PROJECT_CHANGE,
         REGISTRATION,
     } or any(map(_is_work_on_plans, process.elements.values()))
     return not needs_plan and bool(_starts(process))

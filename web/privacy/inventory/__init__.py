@@ -8,12 +8,36 @@ from __future__ import annotations
 
 from typing import Final
 
-from web.privacy.inventory import catalogue, changes, clocks, engine, notifications, opinions, organization, plans, web
+from web.privacy.inventory import (
+    catalogue,
+    changes,
+    clocks,
+    engine,
+    ledger,
+    notifications,
+    opinions,
+    organization,
+    plans,
+    screening,
+    web,
+)
 from web.privacy.kept import Way
 
 INVENTORY: Final = tuple(
     kept
-    for part in (organization, web, notifications, clocks, plans, opinions, catalogue, changes, engine)
+    for part in (
+        organization,
+        web,
+        notifications,
+        clocks,
+        plans,
+        opinions,
+        catalogue,
+        screening,
+        ledger,
+        changes,
+        engine,
+    )
     for kept in part.TABLES
 )
 """Every table of the product; diagrams and forms (`bpm_resource`) may not name persons, which is the author's duty."""

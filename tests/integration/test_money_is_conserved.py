@@ -1,0 +1,175 @@
+"""No satang appears or vanishes between random proposals and simultaneously approved changes.
+
+The model is plain counters. It derives every amount from what the test asked for, never from the product's figures.
+"""
+
+import random
+from collections import Counter
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
+from functools import partial
+from threading import Barrier
+
+import pytest
+
+from engine import InstanceNotActive, TaskNotActive
+from tests.support.paper_records import ago
+from tests.support.project_changes import ChangeOffice
+from workflows.budget.errors import FundsInUse, InsufficientFunds
+from workflows.budget.models import YearProject
+from workflows.budget.positions import position_of
+from workflows.budget.statements import NewLine, NewStatement, record_statement
+from workflows.budget.states import Outcome, StatementKind
+from workflows.budget.years import activities_of, find_year, set_screening
+from workflows.project_changes.errors import ChangeClosed, ChangePending
+from workflows.project_changes.proposals import Edit
+from workflows.project_changes.values import Step
+
+ROUNDS = 4
+
+
+def at_once(calls, refusals):
+    """Start all calls together, each in its own thread and transaction, and return their results or refusals."""
+    barrier = Barrier(len(calls))
+
+    def run(call):
+        barrier.wait()
+        try:
+            return call()
+        except refusals as refusal:
+            return refusal
+
+    with ThreadPoolExecutor(len(calls)) as pool:
+        return list(pool.map(run, calls))
+
+
+class Simulation:
+    def __init__(self, office, seed):
+        self.office, self.random = office, random.Random(seed)
+        self.act, self.moved, self.pending, self.statements = Counter(), Counter(), {}, 0
+        self.remainder = self.random.randrange(1, 1000)
+
+    def budget(self, uid):
+        return self.act[uid] + self.moved[uid]
+
+    def propose_and_screen(self):
+        office = self.office
+        office.open_action_plan()
+        asked = {}
+        for index in range(14):
+            amount = self.random.randrange(10**7, 10**9)
+            asked[office.add_project(f"โครงการ {index}", amount)] = amount
+        office.play_to("record_letter")
+        uids = {one.id: one.uid for one in office.rows(YearProject)}
+        with office.engine.unit_of_work(office.actor("planner")) as uow:
+            office.year_id = find_year(uow.session, office.unit, 2571).id
+            stored = activities_of(uow.session, office.year_id)
+            self.ids = {uid: one.id for uid, one in stored.items()}
+            self.projects = {uid: uids[one.project_id] for uid, one in stored.items()}
+            results = {
+                uid: (Outcome.Y1 if index < 11 else Outcome.Y2, self.random.randint(10**6, asked[project]))
+                for index, (uid, project) in enumerate(self.projects.items())
+            }
+            set_screening(uow, office.year_id, results, on=ago(90))
+        supported = {uid: amount for uid, (outcome, amount) in results.items() if outcome == Outcome.Y1}
+        assert (sum(office.money("requested").values()), office.money("supported")) == (sum(asked.values()), supported)
+        self.record(StatementKind.BILL, supported)
+        assert office.money() == {}
+        self.act.update({uid: amount - self.random.randrange(1000) for uid, amount in supported.items()})
+        self.record(StatementKind.ACT, self.act)
+
+    def record(self, kind, amounts):
+        """Split each amount over two lines that all activities share."""
+        first = {self.ids[uid]: self.random.randint(0, amount) for uid, amount in amounts.items()}
+        second = {self.ids[uid]: amount - first[self.ids[uid]] for uid, amount in amounts.items()}
+        lines = [
+            NewLine("งบลงทุน", sum(first.values()), shares=first),
+            NewLine("งบดำเนินงาน", sum(second.values()) + self.remainder, shares=second),
+        ]
+        self.statements += 1
+        with self.office.engine.unit_of_work(self.office.actor("planner")) as uow:
+            record_statement(uow, self.office.year_id, NewStatement(kind, ago(80 - self.statements), lines))
+
+    def correct_act(self):
+        uid = self.random.choice(list(self.act))
+        corrected = Counter({**self.act, uid: self.random.randint(0, self.act[uid])})
+        if corrected[uid] + self.moved[uid] < 0:
+            with pytest.raises(FundsInUse):
+                self.record(StatementKind.ACT, corrected)
+        else:
+            self.record(StatementKind.ACT, corrected)
+            self.act = corrected
+        self.record(StatementKind.ALLOTMENT, {uid: amount // 2 for uid, amount in self.act.items()})
+
+    def send(self, source, target, taken, given):
+        """Take from one activity and give to another. A target of None is a new project."""
+        gains, edits = Counter({None: taken - given}), []
+        for uid, gain in ((source, -taken), (target, given)):
+            if uid:
+                gains[uid] += gain
+                budget = self.budget(uid) + gain
+                edits.append(Edit(self.projects[uid], budgets={uid: budget}, cancel=not budget))
+        if not target:
+            edits.append(Edit(texts={"name": f"นอกแผน {given}"}, added=[("กิจกรรม", given)]))
+        change = self.office.send(*edits, skip_reason="เร่งด่วน")
+        if not target:
+            gains[change.proposal.projects[-1].after.activities[0].uid] = given
+        return change, gains
+
+    def send_rivals(self):
+        """Two requests want the same project, and two want more than half of the free funds each."""
+        choose = self.random
+        sources = choose.sample([uid for uid in self.projects if self.budget(uid) > 2], 3)
+        targets = choose.sample([uid for uid in self.projects if uid not in sources], 5)
+        calls = []
+        for source, target in zip([*sources, sources[0]], [None, *targets[:3]], strict=True):
+            whole = source == sources[1] and choose.random() < 0.5
+            taken = self.budget(source) if whole else choose.randrange(2, self.budget(source))
+            calls.append(partial(self.send, source, target, taken, choose.randrange(1, taken)))
+        free = self.budget(None)
+        calls += [partial(self.send, None, target, 0, free // 2 + 1) for target in targets[3:]]
+        results = at_once(calls, (ChangePending, InsufficientFunds))
+        refused = Counter(type(one) for one in results if isinstance(one, Exception))
+        assert refused == {ChangePending: 1, InsufficientFunds: 1 if free else 2}
+        self.pending = dict(one for one in results if not isinstance(one, Exception))
+
+    def decide_all(self):
+        """Reject one change. Each other one is applied in a race with a second click or a withdrawal."""
+        office = self.office
+        rejected = self.random.choice(list(self.pending))
+        office.decide(rejected)
+        office.decide(rejected, self.random.choice(["reject", "return"]))
+        del self.pending[rejected]
+        at_once([partial(office.approve, change, Step.TRANSFER) for change in self.pending], ())
+        self.check()
+        calls = []
+        for index, change in enumerate(self.pending):
+            apply = partial(office.answer, office.task_of(change), "planner")
+            calls += [apply, partial(office.withdraw, change) if index == 1 else apply]
+        results = at_once(calls, (TaskNotActive, InstanceNotActive, ChangeClosed))
+        for index, gains in enumerate(self.pending.values()):
+            assert results[2 * index : 2 * index + 2].count(None) == 1
+            if index != 1 or results[2] is None:
+                self.moved.update(gains)
+                self.projects = {uid: one for uid, one in self.projects.items() if self.budget(uid) or not gains[uid]}
+        self.pending = {}
+
+    def check(self):
+        assert self.office.money() == self.act + self.moved
+        assert self.office.money("reserved") == sum((-gains for gains in self.pending.values()), Counter())
+        assert min(self.office.money("available").values()) > 0
+        with self.office.engine.reading() as read:
+            position = position_of(read.session, self.office.year_id)
+        assert position.total.budget == self.act.total() + self.remainder
+        assert position.unassigned.budget == self.remainder
+
+
+@pytest.mark.parametrize("seed", range(2))
+def test_no_satang_appears_or_vanishes(database_url, tmp_path, seed):
+    with closing(ChangeOffice(database_url, tmp_path)) as office:
+        year = Simulation(office, seed)
+        year.propose_and_screen()
+        for step in (year.send_rivals, year.decide_all, year.correct_act) * ROUNDS:
+            step()
+            year.check()
+        assert +year.moved

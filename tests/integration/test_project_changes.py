@@ -1,0 +1,173 @@
+"""Project changes, from the request to the plan in force."""
+
+from contextlib import closing
+from dataclasses import replace
+
+import pytest
+
+from engine import SYSTEM, NotAuthorized
+from tests.support.budget import DAY, MILLION, project_rows
+from tests.support.paper_records import ago
+from tests.support.project_changes import CUT, ChangeOffice
+from workflows.budget.editions import brief_of
+from workflows.budget.errors import BudgetNotFound, InsufficientFunds
+from workflows.budget.statements import NewLine, NewStatement, record_statement
+from workflows.budget.states import StatementKind
+from workflows.budget.years import open_year
+from workflows.definitions import task_of_an_office
+from workflows.paper_records.errors import BodyWorksHere, DateOutOfOrder
+from workflows.plans.errors import LetterRequired
+from workflows.project_changes import errors
+from workflows.project_changes.projects import find_project
+from workflows.project_changes.proposals import Edit
+from workflows.project_changes.queries import report
+from workflows.project_changes.routes import position_for
+from workflows.project_changes.values import BODIES, Step
+
+FUNDED = {"paving": 6 * MILLION, "lights": 2 * MILLION, "weir": 4 * MILLION}
+CUT_FLAGSHIP = Edit("water", budgets={"weir": 3 * MILLION})
+MARKET = Edit("market", budgets={"fair": MILLION})
+OUTSIDE = Edit(texts={"name": "ซ่อมสะพาน"}, added=[("ซ่อมสะพาน", MILLION)])
+
+
+@pytest.fixture
+def office(database_url, tmp_path):
+    with closing(ChangeOffice(database_url, tmp_path)) as opened:
+        yield opened
+
+
+def deploy_edited(office, name, old, new):
+    files = task_of_an_office("project-change")
+    assert old in files[name]
+    with office.engine.unit_of_work(SYSTEM) as uow:
+        uow.deployments.deploy(files | {name: files[name].replace(old, new)})
+
+
+def test_the_difference_decides_the_case_and_the_bodies(office):
+    for edits, case, bodies in (
+        ([CUT, MARKET], 1, 1),
+        ([Edit("road", cancel=True)], 2, 2),
+        ([Edit("road", budgets={"paving": 0, "lights": 0})], 2, 2),
+        ([CUT, OUTSIDE], 2, 2),
+        ([CUT_FLAGSHIP, MARKET], 3, 2),
+        ([CUT_FLAGSHIP, OUTSIDE], 4, 3),
+        ([Edit("water", cancel=True)], 4, 3),
+    ):
+        change = office.send(*edits)
+        assert change.proposal.case == case
+        assert office.approve(change, Step.TRANSFER) == [Step.OPINION, *BODIES[:bodies]]
+        office.withdraw(change)
+    assert (office.money(), office.money("reserved")) == (FUNDED, {})
+
+
+@pytest.mark.parametrize("unit", ["TH-55", "NU2"])
+def test_an_approved_change_updates_the_plan_in_force(sqlite_url, tmp_path, unit):
+    with closing(ChangeOffice(sqlite_url, tmp_path, unit)) as office:
+        texts = {"place": "บ้านดู่", "district": "5502", "owner": "TH-55-A1", "output": "ฝาย 1 แห่ง"}
+        change = office.send(replace(CUT_FLAGSHIP, texts=texts), OUTSIDE)
+        assert (office.money(), office.money("reserved")) == (FUNDED, {"weir": MILLION})
+        office.approve(change)
+        added = change.proposal.projects[1].after.activities[0].uid
+        assert office.money() == FUNDED | {"weir": 3 * MILLION, added: MILLION}
+        with office.engine.reading() as read:
+            water = find_project(read.session, office.year_id, "water")
+            brief = brief_of(water)
+            (entry,) = report(read.session, office.year_id)
+        body = brief.items["water"].body
+        assert (water.district, water.owner_name) == ("5502", "สำนักงานเกษตรจังหวัดน่าน")
+        assert (body.output, body.places[0].text, brief.money()) == ("ฝาย 1 แห่ง", "บ้านดู่", {2025: 3 * MILLION})
+        assert (entry.change.state, list(entry.decisions)) == ("applied", list(Step))
+
+
+def test_every_ending_frees_the_reservation(office):
+    for state, end in {
+        "returned": lambda change: office.decide(change, "return"),
+        "rejected": lambda change: office.confirm(office.submit(office.on_paper(office.task_of(change), "reject"))),
+        "withdrawn": lambda change: office.withdraw(change, "agency"),
+        "stopped": lambda change: office.engine.cancel(change.instance_id, reason="ส่งผิด"),
+    }.items():
+        change = office.send(CUT, by="agency")
+        office.decide(change)
+        end(change)
+        assert (office.state(change), office.money("reserved"), office.money()) == (state, {}, FUNDED)
+
+
+def test_undoing_a_return_reserves_the_funds_again(office):
+    change = office.send(CUT)
+    task = office.task_of(change)
+    office.decide(change, "return")
+    with office.engine.unit_of_work(office.actor("planner")) as uow:
+        uow.reopenings.reopen(task.id, reason="กดผิด")
+    assert (office.state(change), office.money("reserved")) == ("pending", {"paving": MILLION})
+    office.approve(change)
+    assert office.money()[None] == MILLION
+
+
+def test_y2_projects_are_funded_in_rank_order_and_only_once_from_the_same_money(office):
+    office.approve(office.send(CUT))
+    craft = Edit("craft", budgets={"course": MILLION})
+    with pytest.raises(errors.SkipUnexplained):
+        office.send(craft)
+    assert office.send(craft, skip_reason="ตลาดยังไม่พร้อม").proposal.skipped == (3,)
+    with pytest.raises(InsufficientFunds):
+        office.send(MARKET)
+
+
+def test_a_change_overwrites_neither_another_change_nor_a_later_list(office):
+    change = office.send(Edit("road", {"name": "ชื่อใหม่"}))
+    with pytest.raises(errors.ChangePending):
+        office.send(CUT)
+    with office.engine.unit_of_work(SYSTEM) as uow:
+        open_year(uow, "TH-55", 2568, [replace(row, name="ชื่อจากบัญชี") for row in project_rows()])
+    with pytest.raises(errors.ChangeOutdated):
+        office.approve(change)
+
+
+def test_a_cancelled_project_keeps_what_it_has_committed_and_paid(office):
+    line = NewLine("ฝาย", 4 * MILLION, committed=7, paid=MILLION, shares={office.year.activities["weir"]: 4 * MILLION})
+    with office.engine.unit_of_work(SYSTEM) as uow:
+        record_statement(uow, office.year_id, NewStatement(StatementKind.SPENDING, DAY, [line]))
+    office.approve(office.send(Edit("water", cancel=True)))
+    assert office.money() == FUNDED | {"weir": MILLION + 7, None: 3 * MILLION - 7}
+
+
+def test_only_the_right_people_request_and_decide(office):
+    with pytest.raises(BudgetNotFound):
+        office.send(CUT_FLAGSHIP, by="agency")
+    with pytest.raises(NotAuthorized):
+        office.send(CUT, by="governor")
+    change = office.send(CUT, OUTSIDE)
+    with pytest.raises(NotAuthorized):
+        office.withdraw(change, "agency")
+    office.approve(change, Step.REGIONAL)
+    with pytest.raises(LetterRequired):
+        office.answer(office.task_of(change), "planner")
+
+
+def test_a_body_that_works_here_decides_online(sqlite_url, tmp_path):
+    with closing(ChangeOffice(sqlite_url, tmp_path, serves="TH")) as office:
+        office.employ("region", position_for(Step.REGIONAL, "TH-55"))
+        change = office.send(CUT_FLAGSHIP)
+        office.approve(change, Step.REGIONAL)
+        with pytest.raises(BodyWorksHere):
+            office.decide(change)
+        with pytest.raises(DateOutOfOrder):
+            office.answer(office.task_of(change), "region", document_date=ago(1))
+        office.answer(office.task_of(change), "region")
+        assert office.approve(change) == [Step.TRANSFER]
+
+
+def test_an_edited_table_changes_the_route_of_later_requests_only(office):
+    earlier = office.send(CUT)
+    deploy_edited(office, "change-authority.dmn", b'<text>"committee"</text>', b'<text>"national"</text>')
+    assert len(office.approve(earlier)) == 3
+    later = office.send(CUT_FLAGSHIP, MARKET)
+    assert (later.proposal.case, office.approve(later)) == (1, list(Step))
+
+
+def test_an_edited_diagram_cannot_skip_a_required_body(office):
+    deploy_edited(office, "project-change.bpmn", b'authority != "committee"', b'authority = "national"')
+    change = office.send(CUT_FLAGSHIP)
+    with pytest.raises(errors.DecisionMissing):
+        office.approve(change)
+    assert (office.task_of(change).element_id, office.money()) == (Step.TRANSFER, FUNDED)

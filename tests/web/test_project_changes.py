@@ -1,0 +1,86 @@
+"""The form and the pages of project changes."""
+
+from contextlib import closing
+
+import pytest
+from lxml import html
+
+from tests.support.budget import MILLION
+from tests.support.data_requests import found
+from tests.support.project_changes import CUT, ChangeOffice
+from workflows.project_changes.models import ProjectChange
+from workflows.project_changes.proposals import Edit
+
+
+@pytest.fixture
+def office(sqlite_url, tmp_path):
+    with closing(ChangeOffice(sqlite_url, tmp_path)) as opened:
+        yield opened
+
+
+def form_url(office):
+    return f"/budget/{office.year_id}/changes/new?project={office.year.projects['road']}"
+
+
+def submit(browser, page, **typed):
+    (form,) = html.fromstring(page.text).xpath("//form[contains(@action, '/changes/new')][.//*[@name='seen']]")
+    values = {name: value or "" for name, value in form.form_values() if name != "csrf_token"}
+    return browser.post(form.action, values | {f"v:{key}": value for key, value in typed.items()})
+
+
+def test_the_route_and_funds_are_shown_before_one_change_is_sent(office):
+    planner = office.browser("planner")
+    form = planner.get(form_url(office))
+    assert found(form, "//select[@name='v:target']/option/@value")[1:3] == ["y2:market", "y2:craft"]
+    preview = submit(planner, form, budget_0="4,999,999.99", target="y2:market", reason="ราคาลดลง")
+    assert found(preview, "//*[@data-moved or @data-free]") == ["1,000,000.01", "+0.01"]
+    assert (len(found(preview, "//*[@data-route]/li")), office.money("reserved")) == (3, {})
+    sent = submit(planner, preview)
+    submit(planner, preview)
+    assert office.money("reserved") == {"paving": MILLION + 1}
+    assert found(planner.get(sent.location), "//main//@data-state") == ["pending"]
+    agency = office.browser("agency")
+    for url in (sent.location, f"/budget/{office.year_id}/changes", form_url(office)):
+        assert "เส้นทางท่องเที่ยว" in (text := agency.get(url).text)
+        assert "ตลาดชุมชน" not in text
+
+
+def test_bad_input_is_marked_at_its_field_and_kept(office):
+    planner = office.browser("planner")
+    form = planner.get(form_url(office))
+    for field, typed in (
+        ("budget_0", {"budget_0": "-1"}),
+        ("budget_0", {"budget_0": "1000.005"}),
+        ("budget_1", {"budget_1": "2000000.01"}),
+        ("amount", {"target": "y2:market"}),
+        ("target", {"amount": "5"}),
+        ("new_name", {"target": "new", "amount": "5"}),
+        ("brief_name", {"brief_name": " "}),
+        ("added_budget", {"added_name": "ป้าย"}),
+        ("skip_reason", {"budget_0": "0", "target": "y2:craft"}),
+    ):
+        page = submit(planner, form, reason="เหตุผลที่พิมพ์", **typed)
+        assert (page.status_code, found(page, "//*[@aria-invalid]/@name")) == (422, [f"v:{field}"])
+        assert found(page, "//textarea[@name='v:reason']") == ["เหตุผลที่พิมพ์"]
+    assert submit(planner, form, reason="ไม่ได้แก้").status_code == 422
+
+
+def test_an_old_form_does_not_silently_revert_a_change(office):
+    planner = office.browser("planner")
+    form = planner.get(form_url(office))
+    office.approve(office.send(CUT))
+    assert submit(planner, form, brief_place="บ้านดู่", reason="ย้ายพื้นที่").status_code == 422
+
+
+def test_a_returned_request_is_sent_again_without_retyping(office):
+    name = "=1+1 {{x}} <b>"
+    road = Edit("road", {"output": "ถนน\n2 กม."}, {"paving": 101}, {"lights": name}, [("ป้าย", 5)])
+    first = office.send(road, Edit(texts={"name": name, "owner": "TH-55-A1"}, added=[(name, 7)]), by="agency")
+    office.decide(first, "return")
+    agency = office.browser("agency")
+    (url,) = found(agency.get(f"/tasks/{office.task_of(first).id}"), "//a[contains(@href, 'again=')]/@href")
+    assert submit(agency, submit(agency, agency.get(url))).status_code == 303
+    second = office.rows(ProjectChange)[1]
+    assert (second.proposal, office.task_of(first)) == (first.proposal, None)
+    office.approve(second)
+    assert any(name in label for label in found(agency.get(form_url(office)), "//label"))

@@ -1,0 +1,67 @@
+"""Derives the case of a change from its differences, and asks the decision table who decides."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from typing import Final
+
+from sqlalchemy.orm import Session
+
+from workflows.budget.states import Outcome
+from workflows.decision_tables.evaluation import compiled, latest_version, table
+from workflows.definitions import task_of_an_office
+from workflows.organization.doers import PROJECT_CHANGE
+from workflows.organization.roles import near
+from workflows.organization.scope import planner_of
+from workflows.project_changes.errors import NoAuthorityRule
+from workflows.project_changes.projects import level_of
+from workflows.project_changes.values import BODIES, Case, Difference, Step
+
+_TABLE: Final = "change-authority"
+_BODY_COUNTS: Final = {"committee": 1, "regional": 2, "national": 3}
+
+
+def cases_of(differences: Sequence[Difference]) -> set[Case]:
+    """Return every case that applies. Taking all of a project's money counts as cancelling it."""
+    leaves_plan = any(map(_is_outside_plan, differences))
+    cases = set()
+    for one in differences:
+        gives = one.after.budget < one.before.budget
+        if _is_outside_plan(one) or not one.after.active or (gives and (leaves_plan or not one.after.budget)):
+            cases.add(Case.REPLACE_FLAGSHIP if one.before.flagship else Case.REPLACE)
+        else:
+            cases.add(Case.EDIT_FLAGSHIP if one.before.flagship else Case.EDIT)
+    return cases
+
+
+def _is_outside_plan(difference: Difference) -> bool:
+    return difference.is_new or any(
+        old.outcome == Outcome.UNSUPPORTED and new.budget and not old.budget for old, new in difference.activities
+    )
+
+
+def table_inputs(unit: str, case: Case, amount: int) -> dict[str, object]:
+    """Return what the decision table reads."""
+    return {"change_case": int(case), "amount": amount, "level": level_of(unit)}
+
+
+def route_of(session: Session, unit: str, cases: Collection[Case], amount: int) -> tuple[Case, tuple[Step, ...]]:
+    """Return the case that needs the highest body, with all its steps."""
+    if latest_version(session, PROJECT_CHANGE):
+        rules = table(session, _TABLE)
+    else:
+        rules = compiled(_TABLE, task_of_an_office(PROJECT_CHANGE)[f"{_TABLE}.dmn"])
+    answers = []
+    for case in cases:
+        rows = rules.rows(table_inputs(unit, case, amount))
+        if not rows or rows[0]["authority"] not in _BODY_COUNTS:
+            raise NoAuthorityRule(case=int(case))
+        answers.append((_BODY_COUNTS[rows[0]["authority"]], case))
+    count, case = max(answers)
+    return case, (Step.OPINION, *BODIES[:count], Step.TRANSFER)
+
+
+def position_for(step: Step, unit: str) -> str:
+    """Return the position whose record of a step counts, whatever the diagram says."""
+    roles = dict(zip(BODIES, (f"{level_of(unit)}_committee", "regional_subcommittee", "policy_committee"), strict=True))
+    return (near(roles[step], unit) or "") if step in roles else planner_of(unit)
