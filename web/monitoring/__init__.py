@@ -1,0 +1,1 @@
+"""The pages for monitoring a budget year."""

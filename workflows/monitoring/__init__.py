@@ -1,0 +1,1 @@
+"""Monitoring of a budget year: reports, spending, visits and early warnings."""
