@@ -19,6 +19,7 @@ ROUTES: Final = under(
     "administration",
     Route("GET", "audit.index", _l("Search all histories"), page_lines(AUDITORS)),
     Route("GET", "audit.files", _l("File access log"), page_lines(AUDITORS)),
+    Route("GET", "audit.budget", _l("Budget"), page_lines(AUDITORS)),
     Route("GET", "audit.data", _l("Data catalogue"), page_lines(AUDITORS)),
     Route("GET", "audit.open_data", _l("Open data"), page_lines(AUDITORS)),
     Route("GET", "audit.accounts", _l("Account activity"), page_lines(AUDITORS)),

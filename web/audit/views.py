@@ -13,6 +13,7 @@ from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from web.audit.authority import AUTHORITY
+from web.audit.budget_ledger import LEDGER
 from web.audit.data_changes import DATA_CHANGES
 from web.audit.data_releases import RELEASES
 from web.audit.forms import Asked, search_form
@@ -34,7 +35,7 @@ IN_A_SHEET: Final = 10_000
 _AT_ONCE: Final = 500
 _PERSON: Final = "v:person"
 _DAYS: Final = ("v:first", "v:last")
-REGISTERS: Final = (HISTORIES, READINGS, AUTHORITY, ACCOUNTS, DATA_CHANGES, RELEASES)
+REGISTERS: Final = (HISTORIES, READINGS, AUTHORITY, ACCOUNTS, DATA_CHANGES, RELEASES, LEDGER)
 blueprint = Blueprint("audit", __name__, url_prefix="/audit")
 
 
@@ -57,6 +58,13 @@ def files() -> ResponseReturnValue:
 def accounts() -> ResponseReturnValue:
     """Search what was done with accounts."""
     return _search(ACCOUNTS)
+
+
+@blueprint.get("/budget")
+@requires_role(AUDITOR)
+def budget() -> ResponseReturnValue:
+    """Search who changed the budget ledgers."""
+    return _search(LEDGER)
 
 
 @blueprint.get("/data")

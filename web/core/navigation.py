@@ -45,6 +45,7 @@ PLACES: Final = (
     Place("tasks.inbox", _l("My work"), "inbox", "KeyI", _l("Tasks for you and your office")),
     Place("plans.index", _l("Plans"), "journal-text", "KeyP", _l("Every plan that you may see, with its documents")),
     Place("cycles.index", _l("Planning cycles"), "kanban", "KeyB", _l("Each cycle's progress and schedule")),
+    Place("budget.index", _l("Budget"), "table", "", _l("What each year's projects requested and received.")),
     Place("data.index", _l("Data"), "graph-up", "KeyK", _l("Statistics with their sources")),
     Place(
         "deadlines.index",
@@ -218,5 +219,6 @@ def _here() -> Place | None:
     """Return the place of the present page: that of its address, else the first of its room."""
     endpoint = request.endpoint or ""
     room = "data" if endpoint.startswith("data_") else endpoint.partition(".")[0]
+    room = "budget" if room.startswith(("budget_", "project_changes")) else room
     exact = next((place for place in PLACES if place.endpoint == endpoint), None)
     return exact or next((place for place in PLACES if place.endpoint.partition(".")[0] == room), None)

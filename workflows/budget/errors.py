@@ -45,3 +45,9 @@ class BudgetChanged(DomainError):
     """Someone else changed or withdrew this record in the meantime."""
 
     code = "budget_changed"
+
+
+class AlreadyRecorded(DomainError):
+    """An allotment letter with this number is already recorded."""
+
+    code = "budget_letter_recorded"

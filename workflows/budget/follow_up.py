@@ -1,10 +1,80 @@
-"""Keeps the process `follow-up-year` in step with the ledger."""
+"""Keeps the process `follow-up-year` in step with the ledger, which never waits for it."""
 
 from __future__ import annotations
 
-from engine import UnitOfWork
+import datetime as dt
+from typing import Final
+
+from sqlalchemy import select
+
+from engine import Prepared, UnitOfWork
+from workflows.budget.lines import current_statements
 from workflows.budget.models import BudgetYear
+from workflows.budget.states import StatementKind
+from workflows.budget.writing import lock_year
+from workflows.definitions import task_of_an_office
+from workflows.duties import TimedDuty
+from workflows.matters import matter_key
+from workflows.organization.doers import FOLLOW_UP_YEAR, PROJECT_CHANGE
+from workflows.organization.scope import planner_of
+from workflows.organization.units import get_unit
+from workflows.shipped.commands import deploy_if_missing
+
+DOCUMENTS: Final = (StatementKind.BILL, StatementKind.ACT, StatementKind.ALLOTMENT)
+_MAKES_NEEDLESS: Final[dict[str, tuple[StatementKind, ...]]] = {
+    StatementKind.BILL: DOCUMENTS[:1],
+    StatementKind.ACT: DOCUMENTS[:2],
+    StatementKind.ALLOTMENT: DOCUMENTS,
+    StatementKind.REGISTERED: DOCUMENTS,
+}
+_UNSTARTED: Final = (
+    select(BudgetYear.opened_at, BudgetYear.id)
+    .where(BudgetYear.process_instance_id.is_(None))
+    .order_by(BudgetYear.opened_at)
+    .limit(1)
+)
+
+
+class StartFollowUp(TimedDuty):
+    """Starts the process of a year that a service task opened, because a handler cannot start one."""
+
+    next_due = Prepared(_UNSTARTED)
+
+    def run(self, uow: UnitOfWork) -> int:
+        """Start the process of one year."""
+        row = uow.session.execute(_UNSTARTED).first()
+        if row is not None:
+            synchronize(uow, lock_year(uow, row.id))
+        return int(row is not None)
+
+
+def first_day(year: BudgetYear) -> dt.date:
+    """Return the 1 October on which a fiscal year begins."""
+    return dt.date(year.fiscal_year - 544, 10, 1)
+
+
+def hold_process(uow: UnitOfWork, year_id: int) -> None:
+    """Lock a year's process. Its own steps lock it before the year, so commands that advance it must do the same."""
+    if instance_id := uow.session.scalar(select(BudgetYear.process_instance_id).where(BudgetYear.id == year_id)):
+        uow.instances.hold(str(instance_id))
 
 
 def synchronize(uow: UnitOfWork, year: BudgetYear) -> None:
-    """Start a year's process if it has none, and tell it which documents are recorded."""
+    """Start a locked year's process if it has none, and tell it which documents it need not ask for."""
+    key = f"budget-{year.id}"
+    recorded = current_statements(uow.session, [year.id])[year.id]
+    with uow.as_system():
+        if year.process_instance_id is None:
+            deploy_if_missing(uow, FOLLOW_UP_YEAR, task_of_an_office)
+            deploy_if_missing(uow, PROJECT_CHANGE, task_of_an_office)  # so that its table can be edited before use
+            subject = matter_key(f"งบประมาณ พ.ศ. {year.fiscal_year}", get_unit(uow.session, year.unit).name_th)
+            variables = {
+                "unit": year.unit,
+                "position": planner_of(year.unit),
+                "year_key": key,
+                "year_starts": f"{first_day(year)}T08:30:00+07:00",
+            }
+            year.process_instance_id = int(uow.instances.start(FOLLOW_UP_YEAR, variables, subject).id)
+            uow.session.flush()
+        for kind in max((_MAKES_NEEDLESS.get(one, ()) for one in recorded), key=len, default=()):
+            uow.messages.correlate(f"budget-{kind}-recorded", key, message_id=key)

@@ -14,7 +14,7 @@ from typing import NamedTuple
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from engine import UnitOfWork
+from workflows.budget.context import Context
 from workflows.budget.errors import BudgetNotFound, InsufficientFunds, InvalidEntry
 from workflows.budget.models import Movement, Reservation
 from workflows.budget.positions import MARKS, YearPosition, position_of
@@ -40,7 +40,7 @@ def reserved_for(session: Session, year_id: int, reference: str) -> dict[int | N
     return {activity_id: int(amount) for activity_id, amount in rows if amount}
 
 
-def reserve(uow: UnitOfWork, year_id: int, reference: str, amounts: Mapping[int | None, int]) -> None:
+def reserve(uow: Context, year_id: int, reference: str, amounts: Mapping[int | None, int]) -> None:
     """Hold exactly these amounts under a reference, or raise `InsufficientFunds` before anything is written."""
     lock_year(uow, year_id)
     for amount in amounts.values():
@@ -54,13 +54,13 @@ def reserve(uow: UnitOfWork, year_id: int, reference: str, amounts: Mapping[int 
             log(uow, year_id, Action.RESERVED if amount > 0 else Action.FREED, activity_name(uow, key), abs(amount))
 
 
-def free(uow: UnitOfWork, year_id: int, reference: str) -> None:
+def free(uow: Context, year_id: int, reference: str) -> None:
     """Free whatever is held under a reference."""
     reserve(uow, year_id, reference, {})
 
 
 def move(
-    uow: UnitOfWork,
+    uow: Context,
     year_id: int,
     moves: Sequence[Move],
     *,
@@ -94,7 +94,7 @@ def move(
         log(uow, year_id, Action.MOVED, " → ".join(names).strip(), one.amount)
 
 
-def _require(uow: UnitOfWork, position: YearPosition, needed: Mapping[int | None, int]) -> None:
+def _require(uow: Context, position: YearPosition, needed: Mapping[int | None, int]) -> None:
     for key, amount in needed.items():
         if key is not None and key not in position.activities:
             raise BudgetNotFound(activity_id=key)
@@ -104,6 +104,10 @@ def _require(uow: UnitOfWork, position: YearPosition, needed: Mapping[int | None
         if amount > available:
             name = activity_name(uow, key)
             raise InsufficientFunds(activity_id=key, name=name, available=available, missing=amount - available)
+    # Spending that belongs to no activity yet still limits what the year as a whole can give up.
+    taken, left = sum(max(0, amount) for amount in needed.values()), max(0, position.total.available or 0)
+    if (position.unassigned.paid or position.unassigned.committed) and taken > left:
+        raise InsufficientFunds(activity_id=None, name="", available=left, missing=taken - left)
 
 
 def _check_marks(position: YearPosition, moves: Iterable[Move]) -> None:

@@ -108,7 +108,8 @@ def _assign(line: Line, paired: Mapping[int, _Confirmation]) -> AssignedLine:
     equal = (one for one in newest if one.line_amount == line.amount and named and one.portions.keys() >= named)
     source = next(equal, newest[0])
     shares = previous = {activity: portion.amount for activity, portion in source.portions.items()}
-    if list(shares.values()) == [source.line_amount]:
+    is_shared = any(one.portions.keys() > shares.keys() for one in newest) and line.amount > source.line_amount
+    if list(shares.values()) == [source.line_amount] and not is_shared:
         shares = dict.fromkeys(shares, line.amount)
     elif not min(0, line.amount) <= sum(shares.values()) <= max(0, line.amount):
         shares = {}

@@ -7,7 +7,8 @@ from dataclasses import dataclass
 from sqlalchemy import ColumnElement, or_, select, true
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM, Actor, NotAuthorized, UnitOfWork
+from engine import SYSTEM, Actor, NotAuthorized
+from workflows.budget.context import Context
 from workflows.budget.errors import BudgetNotFound
 from workflows.budget.models import BudgetYear, YearProject
 from workflows.data.permissions import OWNER_ROLES
@@ -60,7 +61,7 @@ class Access:
         return (YearProject.year_id == year.id) & readable
 
 
-def access_of(uow: UnitOfWork, actor: Actor | None = None) -> Access:
+def access_of(uow: Context, actor: Actor | None = None) -> Access:
     """Return what the actor may do in the capacity in which they act."""
     actor = actor or uow.actor
     return Access(Directory().groups_of(uow.session, actor, uow.now), system=actor.id == SYSTEM.id)

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 
 from sqlalchemy import func, select
 
-from engine import UnitOfWork
+from workflows.budget.context import Context
 from workflows.budget.errors import BudgetChanged, BudgetNotFound, SharesExceedLine
 from workflows.budget.lines import Portion, assigned_lines, is_valid
 from workflows.budget.models import Line, Share, Statement, YearActivity
@@ -17,7 +17,7 @@ Shares = Mapping[int, int | Portion]
 
 
 def confirm_shares(
-    uow: UnitOfWork, year_id: int, shares: Mapping[int, Shares], *, versions: Mapping[int, int] | None = None
+    uow: Context, year_id: int, shares: Mapping[int, Shares], *, versions: Mapping[int, int] | None = None
 ) -> int:
     """Replace the shares of lines, given by line id and activity id, and return how many lines changed.
 
@@ -40,7 +40,7 @@ def confirm_shares(
     return len(changed)
 
 
-def append_shares(uow: UnitOfWork, year_id: int, shares: Mapping[Line, Shares]) -> None:
+def append_shares(uow: Context, year_id: int, shares: Mapping[Line, Shares]) -> None:
     """Check and store shares. The caller holds the year's lock."""
     session = uow.session
     activities = set(session.scalars(select(YearActivity.id).where(YearActivity.year_id == year_id)))

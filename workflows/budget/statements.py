@@ -10,14 +10,14 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Final, NamedTuple
 
-from sqlalchemy import func, select
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import UnitOfWork
 from workflows.budget import follow_up
 from workflows.budget.errors import BudgetChanged, BudgetNotFound, InvalidEntry, TotalMismatch
 from workflows.budget.lines import is_valid
-from workflows.budget.models import Line, Movement, Statement, Withdrawal
+from workflows.budget.models import Line, Statement, Withdrawal
 from workflows.budget.shares import Shares, append_shares
 from workflows.budget.states import Action, Expense, StatementKind
 from workflows.budget.writing import check_amount, checked_text, keeping_funds, log, stamp, writable_year
@@ -55,7 +55,7 @@ class NewStatement:
     file_sha256: str = ""
     stated_total: int | None = None
     supersedes_id: int | None = None
-    includes_transfers: bool = False
+    last_movement: int = 0  # see `Statement.last_movement`
 
     @property
     def sha256(self) -> str:
@@ -80,13 +80,12 @@ def duplicate_of(session: Session, year_id: int, new: NewStatement) -> Statement
     elif new.kind in {*_SPENDING, StatementKind.ALLOTMENT}:
         wanted = wanted.where(Statement.as_of == new.as_of)
     last = session.scalar(wanted.order_by(Statement.as_of.desc(), Statement.id.desc()).limit(1))
-    if last and new.supersedes_id and bool(last.last_movement) != bool(_last_movement(session, year_id, new)):
-        return None
     return last if last and last.sha256 == new.sha256 else None
 
 
 def record_statement(uow: UnitOfWork, year_id: int, new: NewStatement) -> Recorded:
     """Append a statement, unless the ledger already has it."""
+    follow_up.hold_process(uow, year_id)
     session, year = uow.session, writable_year(uow, year_id)
     total = _checked_total(new)
     if same := duplicate_of(session, year_id, new):
@@ -99,7 +98,7 @@ def record_statement(uow: UnitOfWork, year_id: int, new: NewStatement) -> Record
         **{name: checked_text(getattr(new, name), name) for name in ("reference", "file_name", "file_sha256")},
         **{name: getattr(new, name) for name in ("kind", "as_of", "sha256", "stated_total", "supersedes_id")},
         total=total,
-        last_movement=_last_movement(session, year_id, new),
+        last_movement=new.last_movement,
     )
     with keeping_funds(uow, year_id):
         session.add(statement)
@@ -126,7 +125,7 @@ def statement_of(session: Session, year_id: int, statement_id: int) -> Statement
 
 def withdraw_statement(uow: UnitOfWork, year_id: int, statement_id: int, reason: str) -> None:
     """Mark a statement as recorded in error, so that the previous one counts again. Repeating this changes nothing."""
-    year = writable_year(uow, year_id)
+    writable_year(uow, year_id)
     statement = statement_of(uow.session, year_id, statement_id)
     reason = checked_text(reason, "reason", required=True)
     if uow.session.scalar(select(Withdrawal.id).where(Withdrawal.statement_id == statement_id)):
@@ -134,12 +133,6 @@ def withdraw_statement(uow: UnitOfWork, year_id: int, statement_id: int, reason:
     with keeping_funds(uow, year_id):
         uow.session.add(Withdrawal(**stamp(uow, year_id), statement_id=statement_id, reason=reason))
     log(uow, year_id, Action.STATEMENT_WITHDRAWN, statement.kind, statement.total)
-    follow_up.synchronize(uow, year)
-
-
-def _last_movement(session: Session, year_id: int, new: NewStatement) -> int:
-    last = select(func.max(Movement.id)).where(Movement.year_id == year_id)
-    return (session.scalar(last) or 0) if new.includes_transfers else 0
 
 
 def _checked_total(new: NewStatement) -> int:

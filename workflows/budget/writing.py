@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Final
 
-from engine import UnitOfWork
+from workflows.budget.context import Context
 from workflows.budget.errors import BudgetNotFound, FundsInUse, InvalidEntry
 from workflows.budget.models import BudgetYear, YearActivity, YearEvent
 from workflows.budget.permissions import access_of
@@ -17,7 +17,7 @@ MAX_SATANG: Final = 10**14
 MAX_TEXT: Final = 4000
 
 
-def lock_year(uow: UnitOfWork, year_id: int) -> BudgetYear:
+def lock_year(uow: Context, year_id: int) -> BudgetYear:
     """Return a year after waiting for other transactions that write to it. This checks no permission."""
     uow.session.flush()
     year = uow.session.get(BudgetYear, year_id, with_for_update={"key_share": True}, populate_existing=True)
@@ -26,20 +26,20 @@ def lock_year(uow: UnitOfWork, year_id: int) -> BudgetYear:
     return year
 
 
-def writable_year(uow: UnitOfWork, year_id: int) -> BudgetYear:
+def writable_year(uow: Context, year_id: int) -> BudgetYear:
     """Lock and return a year, or raise `NotAuthorized` unless the actor keeps its ledger."""
     year = lock_year(uow, year_id)
     access_of(uow).require_write(year.unit)
     return year
 
 
-def stamp(uow: UnitOfWork, year_id: int) -> dict[str, object]:
+def stamp(uow: Context, year_id: int) -> dict[str, object]:
     """Return the columns that every ledger entry has."""
     actor = uow.actor
     return {"year_id": year_id, "recorded_by": actor.id, "capacity": actor.capacity or "", "recorded_at": uow.now}
 
 
-def log(uow: UnitOfWork, year_id: int, action: Action, detail: str = "", amount: int | None = None) -> None:
+def log(uow: Context, year_id: int, action: Action, detail: str = "", amount: int | None = None) -> None:
     """Append to a year's audit trail."""
     uow.session.add(YearEvent(**stamp(uow, year_id), action=action, detail=detail, amount=amount))
     uow.session.flush()
@@ -59,13 +59,13 @@ def checked_text(text: str, field: str, *, required: bool = False) -> str:
     return text
 
 
-def activity_name(uow: UnitOfWork, activity_id: int | None) -> str:
+def activity_name(uow: Context, activity_id: int | None) -> str:
     """Return an activity's name, or an empty text for the year's pool."""
     return uow.session.get_one(YearActivity, activity_id).name if activity_id else ""
 
 
 @contextmanager
-def keeping_funds(uow: UnitOfWork, year_id: int) -> Iterator[None]:
+def keeping_funds(uow: Context, year_id: int) -> Iterator[None]:
     """Raise `FundsInUse` if the block leaves less money than is reserved or moved. The caller must then roll back."""
     basis = position_of(uow.session, year_id).basis
     yield

@@ -12,6 +12,7 @@ from sqlalchemy.orm import Session, undefer
 
 from engine import UnitOfWork
 from workflows.budget import follow_up
+from workflows.budget.context import Context
 from workflows.budget.errors import InvalidEntry
 from workflows.budget.models import BudgetYear, YearActivity, YearProject
 from workflows.budget.permissions import access_of
@@ -65,7 +66,7 @@ def activities_of(session: Session, year_id: int) -> dict[str, YearActivity]:
     return {one.uid: one for one in session.scalars(wanted.order_by(YearActivity.project_id, YearActivity.position))}
 
 
-def open_year(uow: UnitOfWork, unit: str, fiscal_year: int, rows: Sequence[ProjectRow]) -> BudgetYear:
+def open_year(uow: Context, unit: str, fiscal_year: int, rows: Sequence[ProjectRow]) -> BudgetYear:
     """Open a year with these projects, or refresh it. Absent projects are marked as dropped and keep their money."""
     if unit not in provinces() and unit not in clusters():
         raise InvalidEntry(field="unit")
@@ -80,11 +81,12 @@ def open_year(uow: UnitOfWork, unit: str, fiscal_year: int, rows: Sequence[Proje
     lock_year(uow, year.id)
     _store(session, year.id, rows, amending=False)
     log(uow, year.id, Action.PROJECTS_SET)
-    follow_up.synchronize(uow, year)
+    if isinstance(uow, UnitOfWork) and year.process_instance_id is None:
+        follow_up.synchronize(uow, year)
     return year
 
 
-def amend_project(uow: UnitOfWork, year_id: int, row: ProjectRow, *, state: State = State.ACTIVE) -> YearProject:
+def amend_project(uow: Context, year_id: int, row: ProjectRow, *, state: State = State.ACTIVE) -> YearProject:
     """Add, replace or cancel a project after an approved change. The caller checks the permission."""
     lock_year(uow, year_id)
     project = _store(uow.session, year_id, [row], amending=True, state=state)[row.uid]
@@ -101,7 +103,7 @@ def row_of(session: Session, project: YearProject) -> ProjectRow:
 
 
 def set_screening(
-    uow: UnitOfWork, year_id: int, results: Mapping[str, tuple[Outcome, int] | None], *, on: dt.date
+    uow: Context, year_id: int, results: Mapping[str, tuple[Outcome, int] | None], *, on: dt.date
 ) -> None:
     """Copy screening results by activity uid, where None clears one. The caller checks the permission."""
     lock_year(uow, year_id)

@@ -1,0 +1,83 @@
+"""The frame that all pages of a budget year share, and the places where other features extend it."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Final, NamedTuple
+
+from flask_babel import LazyString
+
+from web.core.composition import Reading, present_user
+from workflows.budget.models import BudgetYear, YearProject
+from workflows.budget.permissions import Access, readable_year
+
+
+class Tab(NamedTuple):
+    """A page of a year. With `whole`, offices that read only their own projects do not see it."""
+
+    order: int
+    endpoint: str
+    label: LazyString
+    whole: bool
+
+
+@dataclass(frozen=True, slots=True)
+class YearFrame:
+    """A year, and what the user may do with it."""
+
+    year: BudgetYear
+    access: Access
+
+    @property
+    def may_write(self) -> bool:
+        """Whether the user keeps the ledger."""
+        return self.access.may_write(self.year.unit)
+
+    @property
+    def reads_all(self) -> bool:
+        """Whether the user reads more than their office's projects."""
+        return self.access.may_read(self.year.unit)
+
+    @property
+    def tabs(self) -> list[Tab]:
+        """The tabs that the user may open."""
+        return sorted(tab for tab in _TABS.values() if self.reads_all or not tab.whole)
+
+
+Loader = Callable[[Reading, YearFrame, YearProject], object]
+_TABS: Final[dict[str, Tab]] = {}
+_SECTIONS: Final[dict[str, Loader]] = {}
+
+
+def current_access() -> Access:
+    """Return what the user may do in their current position."""
+    return Access(present_user().actor.groups)
+
+
+def year_frame(read: Reading, year_id: int, *, whole: bool = True) -> YearFrame:
+    """Return the frame of a year that the user may read. Any other gives 404."""
+    access = current_access()
+    return YearFrame(readable_year(read.session, year_id, access, whole=whole), access)
+
+
+def writable_frame(read: Reading, year_id: int) -> YearFrame:
+    """Return the frame of a year whose ledger the user keeps. Its other readers get 403."""
+    frame = year_frame(read, year_id)
+    frame.access.require_write(frame.year.unit)
+    return frame
+
+
+def add_tab(endpoint: str, label: LazyString, order: int, *, whole: bool = True) -> None:
+    """Add a tab for an endpoint that takes `year_id`."""
+    _TABS[endpoint] = Tab(order, endpoint, label, whole)
+
+
+def add_project_section(template: str, load: Loader) -> None:
+    """Add a template to the project page. It receives the loaded value as `section`, and None hides it."""
+    _SECTIONS[template] = load
+
+
+def project_sections(read: Reading, frame: YearFrame, project: YearProject) -> list[tuple[str, object]]:
+    """Return the added templates with their values."""
+    return [(name, value) for name, load in _SECTIONS.items() if (value := load(read, frame, project)) is not None]

@@ -1,0 +1,1 @@
+"""The pages of a budget year: overview, projects, statements and history."""

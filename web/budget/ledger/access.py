@@ -1,0 +1,50 @@
+"""A unit's staff and those above it read its ledger, and its planners keep it. Offices read their own projects."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from web.core.access_terms import (
+    CLUSTER,
+    NATION,
+    PLANNERS,
+    PROVINCE,
+    REGION,
+    Answer,
+    Line,
+    Route,
+    Thing,
+    page_lines,
+    under,
+)
+from workflows.data.permissions import OWNER_ROLES
+
+READERS: Final = PROVINCE | CLUSTER | REGION | NATION
+READER_ROLES: Final = READERS | set(OWNER_ROLES.values())
+_UNKNOWN: Final = Line(Thing.UNKNOWN, {}, Answer.UNKNOWN)
+READ_LINES: Final = (Line(Thing.KNOWN, {Answer.YES: READERS}, Answer.UNKNOWN), _UNKNOWN)
+"""The answers about a province's year in which the asking office owns no project."""
+
+
+def write_lines(answer: Answer = Answer.YES) -> tuple[Line, ...]:
+    """Return the answers to a request that only the province's planners may make."""
+    return (Line(Thing.KNOWN, {answer: PLANNERS, Answer.FORBIDDEN: READERS - PLANNERS}, Answer.UNKNOWN), _UNKNOWN)
+
+
+ROUTES: Final = under(
+    "budget",
+    Route("GET", "budget.index", _l("Budget"), page_lines(READER_ROLES)),
+    Route("GET", "budget.overview", _l("Overview"), READ_LINES),
+    Route("GET", "budget.history", _l("History"), READ_LINES),
+    Route("GET", "budget.projects", _l("Projects"), READ_LINES),
+    Route("GET", "budget.export", _l("Projects"), READ_LINES),
+    Route("GET", "budget.project", _l("Project"), READ_LINES),
+    Route("POST", "budget.correct", _l("Correct the details"), write_lines(Answer.CONFLICT)),
+    Route("GET", "budget.statements", _l("Budget statements"), READ_LINES),
+    Route("GET", "budget.statement", _l("Budget statements"), READ_LINES),
+    Route("GET", "budget.entry", _l("Type a statement"), write_lines()),
+    Route("POST", "budget.record", _l("Type a statement"), write_lines(Answer.CHECKED)),
+    Route("POST", "budget.withdraw", _l("Withdraw this statement"), write_lines(Answer.CHECKED)),
+)

@@ -1,0 +1,114 @@
+"""The form for typing a statement: an amount for each known line, and any further lines."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask import request
+from flask_babel import gettext as _
+
+from web.core.composition import Reading
+from web.core.forms.page_forms import add_error, date_field, mark, page_form, schema, text_field
+from web.task_forms.bound import FormError
+from web.text.lists import baht
+from workflows.budget.errors import BudgetChanged
+from workflows.budget.follow_up import DOCUMENTS
+from workflows.budget.manual_entry import EntryRow, after_letter, entry_rows
+from workflows.budget.models import BudgetYear
+from workflows.budget.statements import NewLine, NewStatement
+from workflows.budget.states import StatementKind
+from workflows.budget.writing import MAX_SATANG, MAX_TEXT
+from workflows.calendar import day_of
+from workflows.lists.values.amounts import read_money, says_nothing, would_be_cut
+from workflows.plans.values import as_day, rows, text
+
+MAX_ROWS: Final = 600
+
+
+class EntryForm:
+    """An allotment letter adds to the earlier ones. Any other entry replaces the current statement of its kind."""
+
+    def __init__(self, read: Reading, year: BudgetYear) -> None:
+        self._read = read
+        self.kind = next((one for one in DOCUMENTS if one == request.args.get("kind")), StatementKind.ALLOTMENT)
+        self.previous, self.rows = entry_rows(read.session, year.id, self.kind)
+        self.previous_id = self.previous.id if self.previous else 0
+        self.is_letter = self.kind == StatementKind.ALLOTMENT and not (self.previous and "correct" in request.args)
+        self.corrected = None if self.is_letter else self.previous
+        self.is_too_long = len(self.rows) > MAX_ROWS
+        self.typed = {row.name: baht(row.recorded) for row in self.rows if self.corrected and row.recorded is not None}
+        self.problems: dict[str, str] = {}
+        self._form = page_form(read, schema("statement", *self._fields()))
+        old = self.corrected
+        self.form = self._form.open({"as_of": old.as_of.isoformat(), "reference": old.reference} if old else {})
+
+    def submit(self) -> NewStatement | None:
+        """Return the submitted statement, or None after marking what is wrong."""
+        self.form = form = self._form.submit({}, request.form.to_dict(flat=False))
+        self.typed = {row.name: request.form.get(row.name, "").strip() for row in self.rows}
+        lines = [row.with_amount(amount) for row in self.rows if (amount := self._amount(row)) is not None]
+        form.errors = (*form.errors, *(FormError(name, message) for name, message in self.problems.items()))
+        self._check_other_amounts()
+        if form.errors:
+            return None
+        lines += [
+            NewLine(text(one, "text"), _satang(text(one, "amount")) or 0) for one in rows(form.values.get("lines"))
+        ]
+        as_of, total = as_day(form.values["as_of"]), sum(line.amount for line in lines)
+        stated = _satang(text(form.values, "stated_total"))
+        if as_of > day_of(self._read.now):
+            add_error(form, "as_of", _("The document's date cannot be in the future."))
+        if not lines:
+            add_error(form, "in_full", _("Enter an amount for at least one line."))
+        elif stated not in {None, total}:
+            add_error(form, "stated_total", _("The lines add up to %(baht)s baht. Check them.", baht=baht(total)))
+        if form.errors:
+            return None
+        if not self.is_letter and request.form.get("revision", type=int) != self.previous_id:
+            raise BudgetChanged
+        new = NewStatement(
+            self.kind,
+            as_of,
+            lines,
+            reference=text(form.values, "reference"),
+            stated_total=stated,
+            supersedes_id=self.corrected.id if self.corrected else None,
+            last_movement=self.previous.last_movement if self.previous else 0,
+        )
+        return after_letter(self._read.session, self.previous, self.rows, new) if self.is_letter else new
+
+    def _amount(self, row: EntryRow) -> int | None:
+        typed, before = self.typed[row.name], (row.recorded or 0) if self.is_letter else 0
+        if not typed and self.form.values.get("in_full"):
+            return max(0, (row.expected or 0) - before) or None
+        if says_nothing(typed):
+            return None
+        amount = _satang(typed)
+        if amount is None:
+            self.problems[row.name] = _("Enter an amount in baht, such as 1,250,000.50.")
+        elif before + amount < 0:
+            self.problems[row.name] = _("A line's total cannot fall below zero. Check the amount.")
+        return amount
+
+    def _fields(self) -> list[dict[str, object]]:
+        line = [text_field("text", _("Budget line"), longest=MAX_TEXT), text_field("amount", _("Amount (baht)"))]
+        further = {"type": "dynamiclist", "path": "lines", "label": _("Further lines"), "components": line}
+        return [
+            text_field("reference", _("Document number"), required=self.is_letter),
+            date_field("as_of", _("Document date")),
+            text_field("stated_total", _("Total in the document (baht)"), required=False),
+            {"type": "checkbox", "key": "in_full", "label": _("Lines that I leave empty receive their full amount")},
+            further | {"saanphaen": {"paste": True}},
+        ]
+
+    def _check_other_amounts(self) -> None:
+        for control in self.form.walk():
+            if control.field.key in {"amount", "stated_total"} and (typed := control.value().strip()):
+                amount = _satang(typed)
+                if amount is None or (amount < 0 and control.field.key == "amount"):
+                    mark(self.form, control, _("Enter an amount in baht, such as 1,250,000.50."))
+
+
+def _satang(typed: str) -> int | None:
+    amount = read_money(typed)
+    return None if amount is None or would_be_cut(typed) or abs(amount) > MAX_SATANG else amount

@@ -1,0 +1,174 @@
+"""A year's project list with its export, and the page of one project."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from decimal import Decimal
+
+from flask import Blueprint, flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from sqlalchemy import select
+from werkzeug.wrappers import Response
+
+from web.budget.layout import YearFrame, project_sections, writable_frame, year_frame
+from web.budget.ledger.words import AMOUNTS, STATES
+from web.core.composition import Reading, reading, unit_of_work
+from web.core.forms.page_forms import choice_field, choices, folded, page_form, schema, text_field
+from web.core.http.downloads import download_sheet
+from web.core.pagination import offset_page
+from web.core.route_guards import signed_in
+from web.task_forms import BoundForm, TaskForm
+from web.text.content import SCHEMES
+from workflows.budget.corrections import Details, correct_project, issues_in, possible_districts
+from workflows.budget.editions import brief_of
+from workflows.budget.models import YearActivity, YearProject
+from workflows.budget.permissions import readable_project
+from workflows.budget.positions import Position, YearPosition, position_of, summed
+from workflows.budget.states import State
+from workflows.data.measures import possible_owners
+from workflows.lists.values.areas import full_name
+from workflows.plans.values import text
+from workflows.spreadsheets import Sheet, Value
+
+
+def add_routes(blueprint: Blueprint) -> None:
+    """Add these pages to the ledger's blueprint."""
+    blueprint.get("/<int:year_id>/projects")(projects)
+    blueprint.get("/<int:year_id>/projects.<any(csv, xlsx):kind>")(export)
+    blueprint.get("/<int:year_id>/projects/<int:project_id>")(project)
+    blueprint.post("/<int:year_id>/projects/<int:project_id>")(correct)
+
+
+@signed_in
+def projects(year_id: int) -> str:
+    """List the projects that the user may read."""
+    with reading() as read:
+        frame = year_frame(read, year_id, whole=False)
+        position = position_of(read.session, year_id)
+        rows, others = _listed(read, frame, position), _outside_projects(frame, position)
+        page = offset_page("page", len(rows))
+        total = summed(money for _name, money in (*rows, *others))
+        return render_template(
+            "budget/projects.html", frame=frame, rows=page.slice(rows), others=others, total=total, page=page
+        )
+
+
+@signed_in
+def export(year_id: int, kind: str) -> Response:
+    """Download the same list with all amounts, in baht."""
+
+    def amounts(money: Position) -> list[Value]:
+        return [None if (satang := getattr(money, name)) is None else Decimal(satang) / 100 for name in AMOUNTS]
+
+    with reading() as read:
+        frame = year_frame(read, year_id, whole=False)
+        position = position_of(read.session, year_id)
+        headings = [_("Project"), _("Rank"), _("Code"), _("Responsible office"), _("Development issue"), _("District")]
+        headings += [_("Status"), *SCHEMES.values()]
+        rows: list[list[Value]] = [
+            [
+                *(one.name, one.rank, one.code, one.owner_name, one.issue_name, full_name(one.district)),
+                *(str(STATES.get(State(one.state), "")), *map(one.codes.get, SCHEMES), *amounts(money)),
+            ]
+            for one, money in _listed(read, frame, position)
+        ]
+        gap = [None] * (len(headings) - 1)
+        rows += [[name, *gap, *amounts(money)] for name, money in _outside_projects(frame, position)]
+        headings += [f"{label} ({_('baht')})" for label in AMOUNTS.values()]
+        return download_sheet(Sheet(f"budget-{frame.year.fiscal_year}-{frame.year.unit}", headings, rows), kind)
+
+
+@signed_in
+def project(year_id: int, project_id: int) -> str:
+    """Show a project's money from the request to the payments."""
+    with reading() as read:
+        frame = year_frame(read, year_id, whole=False)
+        shown = readable_project(read.session, frame.year, project_id, frame.access)
+        values = {**shown.codes, "owner": shown.owner, "issue": shown.issue_name, "district": shown.district}
+        return _page(read, frame, shown, _form(read, frame, shown).open(values) if frame.may_write else None)
+
+
+@signed_in
+def correct(year_id: int, project_id: int) -> Response | tuple[str, int]:
+    """Save a project's owner, issue, district and outside codes."""
+    with reading() as read:
+        frame = writable_frame(read, year_id)
+        shown = readable_project(read.session, frame.year, project_id, frame.access)
+        form = _form(read, frame, shown).submit({}, request.form.to_dict(flat=False))
+        if form.errors:
+            return _page(read, frame, shown, form), 422
+        codes = shown.codes | {scheme: text(form.values, scheme) for scheme in SCHEMES}
+    details = Details(
+        owner=text(form.values, "owner"),
+        issue_name=text(form.values, "new_issue") or text(form.values, "issue"),
+        district=text(form.values, "district"),
+        codes={scheme: code for scheme, code in codes.items() if code},
+    )
+    with unit_of_work() as uow:
+        correct_project(uow, year_id, project_id, details, revision=request.form.get("revision", 0, type=int))
+    flash(_("The project's details were saved."), "done")
+    return redirect(url_for(".project", year_id=year_id, project_id=project_id), 303)
+
+
+def _listed(read: Reading, frame: YearFrame, position: YearPosition) -> list[tuple[YearProject, Position]]:
+    """Return the projects that match the search. A dropped project is listed only while it has money."""
+    terms = request.args.get("q", "")[:100].casefold().split()
+    order = (YearProject.state == State.DROPPED, YearProject.rank.nulls_last(), YearProject.id)
+    rows = []
+    for one in read.session.scalars(select(YearProject).where(frame.access.projects(frame.year)).order_by(*order)):
+        money = position.projects.get(one.id, Position())
+        texts = (one.name, one.code, one.owner_name, one.issue_name, full_name(one.district), *one.codes.values())
+        matches = all(term in " ".join(texts).casefold() for term in terms)
+        if matches and (one.state != State.DROPPED or any(getattr(money, name) for name in AMOUNTS)):
+            rows.append((one, money))
+    return rows
+
+
+def _outside_projects(frame: YearFrame, position: YearPosition) -> list[tuple[str, Position]]:
+    if not frame.reads_all or not position.statements or request.args.get("q", "").strip():
+        return []
+    pool = [(_("Freed from projects"), position.pool)] if position.pool.budget else []
+    return [*pool, (_("Not assigned to a project"), position.unassigned)]
+
+
+def _page(read: Reading, frame: YearFrame, shown: YearProject, form: BoundForm | None) -> str:
+    position, brief = position_of(read.session, frame.year.id), brief_of(shown)
+    activities = read.session.scalars(select(YearActivity).filter_by(project_id=shown.id).order_by("position")).all()
+    ids = {one.id for one in activities}
+    lines = [
+        (position.statements[kind], one.line, sum(one.portions[key].amount for key in own))
+        for kind, assigned in position.lines.items()
+        for one in assigned
+        if (own := ids & one.portions.keys())
+    ]
+    return render_template(
+        "budget/project.html",
+        frame=frame,
+        project=shown,
+        brief=brief.items[shown.uid].body if brief and shown.uid in brief.items else None,
+        district=full_name(shown.district),
+        schemes=SCHEMES,
+        position=position,
+        money=position.projects.get(shown.id, Position()),
+        activities=activities,
+        lines=lines,
+        sections=project_sections(read, frame, shown),
+        form=form,
+    )
+
+
+def _form(read: Reading, frame: YearFrame, shown: YearProject) -> TaskForm:
+    def choice(key: str, label: str, options: Mapping[str, str]) -> list[dict[str, object]]:
+        values = choices([(code, name or code) for code, name in options.items() if code])
+        return [choice_field(key, label, required=False, values=values)] if values else []
+
+    unit = frame.year.unit
+    owners = {one.code: one.name_th for one in possible_owners(read.session, unit)}
+    fields = [
+        *choice("owner", _("Responsible office"), {shown.owner: shown.owner_name} | owners),
+        *choice("district", _("District"), {shown.district: full_name(shown.district)} | possible_districts(unit)),
+        *choice("issue", _("Development issue"), {name: name for name in issues_in(read.session, frame.year.id)}),
+        text_field("new_issue", _("Development issue, if it is not listed"), required=False),
+        *(folded(text_field(scheme, name, required=False)) for scheme, name in SCHEMES.items()),
+    ]
+    return page_form(read, schema("project", *fields))

@@ -1,0 +1,104 @@
+"""Lists, shows, types and withdraws the statements of a year."""
+
+from __future__ import annotations
+
+from flask import Blueprint, flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from sqlalchemy import func, select
+from werkzeug.wrappers import Response
+
+from web.budget.layout import writable_frame, year_frame
+from web.budget.ledger.entry_form import EntryForm
+from web.core.composition import directory, reading, unit_of_work
+from web.core.pagination import offset_page
+from web.core.route_guards import signed_in
+from workflows.budget.errors import BudgetChanged
+from workflows.budget.follow_up import DOCUMENTS, hold_process
+from workflows.budget.lines import current_statements, lines_of
+from workflows.budget.models import Statement, Withdrawal
+from workflows.budget.statements import record_statement, statement_of, withdraw_statement
+from workflows.budget.writing import lock_year
+from workflows.budget.years import activities_of
+
+
+def add_routes(blueprint: Blueprint) -> None:
+    """Add these pages to the ledger's blueprint."""
+    blueprint.get("/<int:year_id>/statements")(statements)
+    blueprint.get("/<int:year_id>/statements/new")(entry)
+    blueprint.post("/<int:year_id>/statements/new")(record)
+    blueprint.get("/<int:year_id>/statements/<int:statement_id>")(statement)
+    blueprint.post("/<int:year_id>/statements/<int:statement_id>/withdraw")(withdraw)
+
+
+@signed_in
+def statements(year_id: int) -> str:
+    """List all statements, including those that no longer count."""
+    with reading() as read:
+        session, frame = read.session, year_frame(read, year_id)
+        page = offset_page("page", session.scalar(select(func.count()).where(Statement.year_id == year_id)) or 0)
+        wanted = select(Statement, Withdrawal).outerjoin(Withdrawal).where(Statement.year_id == year_id)
+        wanted = wanted.order_by(Statement.as_of.desc(), Statement.id.desc()).offset(page.offset).limit(page.size)
+        rows, current = session.execute(wanted).all(), current_statements(session, [year_id])[year_id]
+        return render_template("budget/statement_list.html", frame=frame, rows=rows, current=current, page=page)
+
+
+@signed_in
+def statement(year_id: int, statement_id: int) -> str:
+    """Show a statement's lines with their shares and remainders."""
+    with reading() as read:
+        session, frame = read.session, year_frame(read, year_id)
+        shown = statement_of(session, year_id, statement_id)
+        lines = lines_of(session, shown)
+        page = offset_page("page", len(lines), size=100)
+        return render_template(
+            "budget/statement.html",
+            frame=frame,
+            statement=shown,
+            lines=page.slice(lines),
+            page=page,
+            remainder=sum(one.remainder for one in lines),
+            activities={one.id: one for one in activities_of(session, year_id).values()},
+            current=current_statements(session, [year_id])[year_id],
+            withdrawal=session.scalar(select(Withdrawal).filter_by(statement_id=statement_id)),
+            author=directory().names_of(session, {shown.recorded_by}).get(shown.recorded_by),
+            is_document=shown.kind in DOCUMENTS,
+        )
+
+
+@signed_in
+def entry(year_id: int) -> str:
+    """Show the form for typing or correcting a statement."""
+    with reading() as read:
+        frame = writable_frame(read, year_id)
+        return render_template("budget/entry.html", frame=frame, entry=EntryForm(read, frame.year))
+
+
+@signed_in
+def record(year_id: int) -> Response | tuple[str, int]:
+    """Record a typed statement, unless the one that it builds on has changed."""
+    with reading() as read:
+        frame = writable_frame(read, year_id)
+        form = EntryForm(read, frame.year)
+        new, previous_id = form.submit(), form.previous_id
+        if new is None:
+            return render_template("budget/entry.html", frame=frame, entry=form), 422
+    with unit_of_work() as uow:
+        hold_process(uow, year_id)
+        lock_year(uow, year_id)
+        current = current_statements(uow.session, [year_id])[year_id].get(new.kind)
+        if (current.id if current else 0) != previous_id:
+            raise BudgetChanged
+        recorded, created = record_statement(uow, year_id, new)
+        url = url_for(".statement", year_id=year_id, statement_id=recorded.id)
+    flash(_("The statement was recorded.") if created else _("This statement is already recorded."), "done")
+    return redirect(url, 303)
+
+
+@signed_in
+def withdraw(year_id: int, statement_id: int) -> Response:
+    """Withdraw a statement that was recorded in error."""
+    with unit_of_work() as uow:
+        writable_frame(uow, year_id)
+        withdraw_statement(uow, year_id, statement_id, request.form.get("reason", ""))
+    flash(_("The statement was withdrawn."), "done")
+    return redirect(url_for(".statements", year_id=year_id), 303)

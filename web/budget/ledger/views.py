@@ -1,0 +1,102 @@
+"""The list of budget years, and a year's overview and history."""
+
+from __future__ import annotations
+
+from flask import Blueprint, redirect, render_template, request, url_for
+from flask_babel import lazy_gettext as _l
+from sqlalchemy import select
+from werkzeug.wrappers import Response
+
+from engine import Task
+from web.budget.layout import add_tab, current_access, year_frame
+from web.budget.ledger import projects, statements, words
+from web.budget.ledger.access import READER_ROLES
+from web.core.composition import Reading, directory, reading
+from web.core.pagination import cursor_page, int_cursor
+from web.core.panels import Panels
+from web.core.route_guards import requires_role, signed_in
+from web.core.task_slots import Contribution
+from web.data.words import area_label
+from workflows.budget.follow_up import DOCUMENTS
+from workflows.budget.models import BudgetYear, YearEvent
+from workflows.budget.positions import position_of, positions_of
+from workflows.calendar import day_of, fiscal_year
+from workflows.organization.doers import FOLLOW_UP_YEAR
+from workflows.plans.models import Document
+
+blueprint = Blueprint("budget", __name__, url_prefix="/budget")
+blueprint.record_once(lambda state: state.app.jinja_env.globals.update(budget_words=words, budget_unit=area_label))
+projects.add_routes(blueprint)
+statements.add_routes(blueprint)
+add_tab("budget.overview", _l("Overview"), 10)
+add_tab("budget.projects", _l("Projects"), 20, whole=False)
+add_tab("budget.statements", _l("Budget statements"), 30)
+add_tab("budget.history", _l("History"), 90)
+
+
+@blueprint.get("")
+@requires_role(*READER_ROLES)
+def index() -> Response | str:
+    """List the units' budgets of one fiscal year. Someone who sees only one unit goes straight to its current year."""
+    access = current_access()
+    with reading() as read:
+        visible = read.session.scalars(select(BudgetYear).where(access.years()).order_by(BudgetYear.unit)).all()
+        numbers = sorted({one.fiscal_year for one in visible}, reverse=True)
+        wanted = int_cursor("year") or fiscal_year(day_of(read.now))
+        chosen = min(numbers, key=lambda number: abs(number - wanted), default=None)
+        is_alone = len({one.unit for one in visible}) == 1
+        years = [one for one in visible if one.fiscal_year == chosen]
+        urls = {
+            one.id: url_for(".overview" if access.may_read(one.unit) else ".projects", year_id=one.id)
+            for one in visible
+        }
+        if is_alone and "year" not in request.args:
+            return redirect(urls[years[0].id], 303)
+        if is_alone:
+            years, numbers = sorted(visible, key=lambda one: -one.fiscal_year), []
+        positions = positions_of(read.session, [one.id for one in years if access.may_read(one.unit)])
+        return render_template(
+            "budget/index.html", years=years, numbers=numbers, chosen=chosen, positions=positions, urls=urls
+        )
+
+
+@blueprint.get("/<int:year_id>")
+@signed_in
+def overview(year_id: int) -> str:
+    """Show a year's money from the request to the allotments."""
+    with reading() as read:
+        frame = year_frame(read, year_id)
+        position, plan_url = position_of(read.session, year_id), ""
+        if frame.year.document_id:
+            cycle, unit = read.session.get_one(Document, frame.year.document_id).plan_key.split("/")
+            plan_url = url_for("plans.plan", cycle=cycle, unit=unit)
+        return render_template("budget/overview.html", frame=frame, position=position, plan_url=plan_url)
+
+
+@blueprint.get("/<int:year_id>/history")
+@signed_in
+def history(year_id: int) -> str:
+    """List who changed a year's records, newest first."""
+    with reading() as read:
+        frame = year_frame(read, year_id)
+        wanted = select(YearEvent).where(YearEvent.year_id == year_id).order_by(YearEvent.id.desc())
+        if before := int_cursor("before"):
+            wanted = wanted.where(YearEvent.id < before)
+        events, page = cursor_page("before", read.session.scalars(wanted.limit(51)).all(), 50, lambda one: one.id)
+        names = directory().names_of(read.session, {one.recorded_by for one in events})
+        return render_template("budget/history.html", frame=frame, events=events, page=page, names=names)
+
+
+def install_panels(panels: Panels) -> None:
+    """Link the tasks that ask for a budget document to the pages that record it."""
+    panels.contribute(_document_slots, order=10)
+
+
+def _document_slots(read: Reading, task: Task) -> Contribution | None:
+    kind = task.element_id.removeprefix("record_")
+    if task.process_id != FOLLOW_UP_YEAR or kind not in DOCUMENTS or task.ended_at:
+        return None
+    year = read.session.scalar(select(BudgetYear).where(BudgetYear.process_instance_id == int(task.instance_id)))
+    if year is None or not current_access().may_write(year.unit):
+        return None
+    return Contribution("budget/slots/document.html", {"year_id": year.id, "kind": kind})

@@ -1,0 +1,35 @@
+"""The personal data in the tables of budget years."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from web.privacy.inventory.terms import NOTHING, OFFICE, table
+from web.privacy.kept import Way
+
+_PROOF: Final = ("who kept the budget ledger", OFFICE, "the unit's staff and those above it", "for good, as proof")
+TABLES: Final = (
+    table("budget_year", Way.NONE, "plain:unit", NOTHING),
+    table(
+        "budget_project",
+        Way.BY_LAW,
+        "plain:uid,code,issue_uid,issue_name,owner,district,state,codes,corrected text:name,owner_name,brief",
+        ("the projects in force", OFFICE, "the unit's staff, those above it and the owner", "for good, as proof"),
+    ),
+    table("budget_activity", Way.NONE, "plain:uid,name,state,outcome", NOTHING),
+    table("project_change_project", Way.NONE, "plain:uid", NOTHING),
+    table("budget_line", Way.NONE, "plain:key,text,umbrella,category,code,expense", NOTHING),
+    *(
+        table(name, Way.BY_LAW, f"{columns} person:recorded_by", _PROOF)
+        for name, columns in (
+            ("budget_statement", "plain:capacity,kind,file_sha256,sha256 text:reference,file_name"),
+            ("budget_withdrawal", "plain:capacity text:reason"),
+            ("budget_share", "plain:capacity"),
+            ("budget_movement", "plain:capacity,kind,reference text:basis"),
+            ("budget_reservation", "plain:capacity,reference"),
+            ("project_change", "plain:sha256,state,instance_id,requester text:content,note"),
+            ("project_change_decision", "plain:capacity,task_id,step,outcome text:reference,comment"),
+            ("budget_event", "plain:capacity,action text:detail"),
+        )
+    ),
+)
