@@ -24,6 +24,7 @@ if TYPE_CHECKING:
     from workflows.lists.interpretation.model import Interpretation
     from workflows.lists.opinions import OpinionLine, OpinionList
     from workflows.lists.projects import ProjectLine, ProjectList
+    from workflows.lists.reading.driver import Reading
     from workflows.lists.staff import StaffLine, StaffList
 
 
@@ -73,6 +74,21 @@ def projects(*, file: Path, province: str, **how: Any) -> None:
         return read_projects(content, province=province, members=provinces_around(province), choices=choices)
 
     _tell("projects", file, province, read=read, fields=_project, show=_show_projects, **how)
+
+
+@_kind
+def budget(*, file: Path, province: str, **how: Any) -> None:
+    """Preview the lines of a budget bill, act or allotment.
+
+    Only the lines of one fiscal year and one province or cluster (such as NU1) are read. JSON amounts are in satang.
+    """
+    from web.cli.read_budget import line_as_json, show_lines
+    from workflows.lists.budget.reader import read_budget
+
+    def read(content: bytes, choices: Choices) -> Reading[Any]:
+        return read_budget(content, province=province, choices=choices)
+
+    _tell("budget", file, province, read=read, fields=line_as_json, show=show_lines, **how)
 
 
 @_kind
@@ -153,7 +169,9 @@ def _tell(
     file: Path,
     province: str | None,
     *,
-    read: Callable[[bytes, Choices], StaffList | ProjectList | IndicatorList | OpinionList | HolidayList],
+    read: Callable[
+        [bytes, Choices], StaffList | ProjectList | IndicatorList | OpinionList | HolidayList | Reading[Any]
+    ],
     fields: Callable[[Any], Mapping[str, object]],
     show: Callable[[Any], None],
     choices: Choices,

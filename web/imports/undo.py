@@ -36,6 +36,7 @@ _LABELS = {
     "deleted": _l("Removed by the import"),
     "removed": _l("Removed from the plan"),
     "restored": _l("As before the import"),
+    "withdrawn": _l("Withdrawn from the ledger"),
     "withheld": _l("Withheld as entered by mistake"),
 }
 

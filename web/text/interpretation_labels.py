@@ -141,6 +141,16 @@ COLUMNS: Final[Labels] = {
     "end_time": _l("End time"),
 }
 COLUMNS_BY_KIND: Final[Mapping[str, Labels]] = {
+    "screening": {
+        "name": _l("Project name"),
+        "remark": _l("Reason"),
+        "result": _l("Screening result"),
+        "requested": _l("Requested"),
+        "supported": _l("Supported amount"),
+        "funded": _l("Y1: within the envelope"),
+        "reserve": _l("Y2: on standby"),
+        "unsupported": _l("Cut or unsupported"),
+    },
     "projects": {
         "name": _l("Project name"),
     },
@@ -159,6 +169,14 @@ COLUMNS_BY_KIND: Final[Mapping[str, Labels]] = {
         "kpi": _l("Indicator"),
         "selectable": _l("Can be selected"),
         "detail": _l("Note"),
+    },
+    "budget": {
+        "text": _l("Budget line"),
+        "project": _l("Umbrella project"),
+        "category": _l("Expense category"),
+        "category_money": _l("Amount of one expense category"),
+        "code": _l("Budget code"),
+        "budget_unit": _l("Budget unit"),
     },
     "holidays": {
         "area": _l("Area"),

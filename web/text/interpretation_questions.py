@@ -22,6 +22,14 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
         "The file says %(stated)s at %(cell)s; we read %(read)s. The difference depends on “%(label)s”. "
         "Which option is right?"
     ),
+    "budget_amount": _l("The amount at %(cell)s is negative or unreadable. Correct it, or its row is left out."),
+    "line_or_subtotal": _l("Row %(subject)s differs from the sum of the rows below it. Is it data or their heading?"),
+    "other_budget_sheet": _l("The sheet “%(text)s” may be another version or year. Should its amounts be added?"),
+    "other_budget_year": _l(
+        "The file seems to be for fiscal year %(text)s, not %(other)s. "
+        "If it is the right file, choose the year to read."
+    ),
+    "several_budget_years": _l("The file has amounts for several fiscal years. Which year should be read?"),
     "date_order": _l("Does the day or the month come first in the dates of column %(column)s, such as %(text)s?"),
     "sheet_office": _l("The sheet “%(value)s” has no column for the office. Which office do its people work in?"),
     "short_years": _l("The date at %(cell)s is in %(text)s. Was it typed with a two-digit Buddhist year?"),

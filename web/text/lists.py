@@ -42,6 +42,14 @@ _REASONS: Final[Mapping[Reason, tuple[LazyString, LazyString]]] = {
         _l("“%(file)s” exceeds the list limits: %(rows)s rows, %(columns)s columns and %(megabytes)s MB."),
         _l("Copy the list alone into a new workbook, in several files if need be, and send those."),
     ),
+    Reason.NO_DATA: (
+        _l("“%(file)s” has no data for %(unit)s. It lists: %(text)s."),
+        _l("This does not mean that the budget was cut. Check that it is the right file and volume."),
+    ),
+    Reason.AMBIGUOUS_UNIT: (
+        _l("In “%(file)s”, the name “%(text)s” is ambiguous: it fits %(unit)s and another unit."),
+        _l("Write the full name, including a cluster's number, in those rows and upload the file again."),
+    ),
     Reason.NO_TABLE: (
         _l("No people were found in “%(file)s”."),
         _l("Check that people appear below headings such as name, position, office and email, and send it again."),
@@ -60,6 +68,14 @@ _NONE_FOUND: Final[Mapping[object, tuple[LazyString, LazyString]]] = {
         _l("No opinions were found in “%(file)s”."),
         _l("Check that they appear below headings such as date, sector and opinion, and send it again."),
     ),
+    "budget": (
+        _l("No budget lines were found in “%(file)s”."),
+        _l("Check that it has headings such as item and amount, and upload it again."),
+    ),
+    "screening": (
+        _l("No screening results were found in “%(file)s”."),
+        _l("The list needs project names, and either a result column or amount columns for Y1 and Y2."),
+    ),
     "references": (
         _l("No goals were found in “%(file)s”."),
         _l("Check that it has headings such as code and name, or one heading for each level, and send it again."),
@@ -73,6 +89,7 @@ _LISTS: Final[Mapping[str, LazyString]] = {
     "projects": _l("a list of projects"),
     "indicators": _l("a list of indicators"),
     "projects or indicators": _l("a list of projects or indicators"),
+    "budget": _l("a budget file (import it under Budget, or preview it with “saanphaen read budget”)"),
     "staff": _l("a staff list"),
 }
 FIELDS: Final[Mapping[str, LazyString]] = {
@@ -154,6 +171,8 @@ _FINDINGS: Final[Mapping[Code, LazyString]] = {
     Code.OTHER_PROVINCE: _l(
         "Most locations in this list are in %(text)s, outside this plan's area. Check that it is the right file."
     ),
+    Code.OTHER_UNITS: _l("The lines of other budget units were left out: %(text)s."),
+    Code.OTHER_YEARS: _l("These rows belong to other fiscal years and were left out: %(text)s."),
     Code.PERIOD_REVERSED: _l("The last day is before the first."),
     Code.PERSONAL_DATA: _l("Column %(column)s contains %(numbers)s; it was left out."),
     Code.RATINGS_ONLY: _l("These rows have only ratings and no written opinion, so they were skipped: %(text)s."),
@@ -232,6 +251,8 @@ def refusal_words(error: FileUnreadable, file: str) -> list[str]:
     if other := error.facts.get("looks_like"):
         return [other_kind_words(file, str(error.facts["kind"]), str(other)), _("Nothing has been changed.")]
     limits = {"rows": f"{MOST_ROWS:,}", "columns": MOST_COLUMNS, "megabytes": LARGEST // 1_000_000}
+    if error.reason in (Reason.NO_DATA, Reason.AMBIGUOUS_UNIT):
+        limits |= {"unit": area_name(str(error.facts["unit"])), "text": error.facts["text"]}
     remedies = [*map(_with_place, error.causes), str(remedy)]
     return [str(wrong) % {"file": file, **limits}, *remedies, _("Nothing has been changed.")]
 

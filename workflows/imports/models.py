@@ -20,6 +20,8 @@ class ImportKind(StrEnum):
     OPINIONS = "opinions"  # The id of the consultation.
     REFERENCES = "references"  # Empty.
     HOLIDAYS = "holidays"  # Empty.
+    BUDGET = "budget"  # The id of the budget year.
+    SCREENING = "screening"  # The id of the action plan's document.
     DATA = "data"  # The code of the catalogue's province or cluster.
 
 

@@ -22,6 +22,8 @@ class Reason(StrEnum):
     BROKEN = "broken"
     GARBLED = "garbled"  # its Thai letters were lost when it was saved
     TOO_LARGE = "too_large"
+    NO_DATA = "no_data"  # a budget file has no line of the `unit`, only of those in `text`
+    AMBIGUOUS_UNIT = "ambiguous_unit"  # the name `text` fits the `unit` and another one
     NO_TABLE = "no_table"  # it is a spreadsheet, but nothing in it is the list that was asked for
 
 

@@ -32,6 +32,8 @@ class Code(StrEnum):
     OTHER_CATALOGUE = "other_catalogue"  # a table covers the province `text` and not the one that imports it
     OTHER_PROVINCE = "other_province"  # most places lie in the province `text`; of the `kind` `title`: that names it
     OTHER_REGION = "other_region"  # the region `text` has other provinces than the planning region of that name
+    OTHER_UNITS = "other_units"  # the lines of the budget units `text` were left out
+    OTHER_YEARS = "other_years"  # the rows `text` belong to other fiscal years and were left out
     PARENT_MISSING = "parent_missing"  # a dotted code implies the parent `text`, which the file lacks
     PERIOD_REVERSED = "period_reversed"  # it ends before it begins
     PERSONAL_DATA = "personal_data"  # phone or ID numbers, which are not taken over; `kind` says which

@@ -5,16 +5,20 @@ from __future__ import annotations
 from typing import Final
 
 from workflows.imports.models import StoredImport
+from workflows.undo.budget import UndoBudgetImport
 from workflows.undo.command import UndoImport
 from workflows.undo.content import UndoContentImport
 from workflows.undo.data import UndoDataImport
 from workflows.undo.holidays import UndoHolidayImport
 from workflows.undo.opinions import UndoOpinionImport
 from workflows.undo.references import UndoTreeImport
+from workflows.undo.screening import UndoScreeningImport
 from workflows.undo.staff import UndoStaffImport
 
 UNDO_COMMANDS: Final[tuple[type[UndoImport], ...]] = (
+    UndoBudgetImport,
     UndoContentImport, UndoDataImport, UndoHolidayImport, UndoOpinionImport, UndoStaffImport, UndoTreeImport,
+    UndoScreeningImport,
 )  # fmt: skip
 
 

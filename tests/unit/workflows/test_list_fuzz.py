@@ -14,6 +14,7 @@ from zipfile import ZIP_DEFLATED, ZipFile
 
 import pytest
 
+from tests.support.budget_files import EXTRACT, PRINTED
 from tests.support.formatted_files import FORMATTED, STRAY_QUOTES
 from tests.support.list_files import (
     HEADS,
@@ -29,6 +30,7 @@ from tests.support.list_files import (
 )
 from web.text.areas import find_area
 from workflows.calendar.imports import decode, read_lines
+from workflows.lists.budget.reader import read_budget
 from workflows.lists.errors import FileUnreadable
 from workflows.lists.indicators import read_indicators
 from workflows.lists.opinions import read_opinions
@@ -72,6 +74,7 @@ HEARD = [
     ("รวม", 2),
 ]
 PACKED = (
+    workbook(*PRINTED, more={"รายการ": EXTRACT}),
     workbook(*HEARD, merged=["A3:E3", "C4:C6"], hidden="B"),
     workbook(*PLANNED, merged=["A2:A3", "F2:H2", "B5:B6"], more={"ตัวชี้วัด": MEASURED}),
     workbook(*ROWS, merged=["A2:A3", "F2:G2", "A4:H4"], hidden="D", more={"อื่น": [HEADS, *PEOPLE]}),
@@ -81,6 +84,8 @@ PACKED = (
     FORMATTED["ods"],
 )
 PLAIN = (
+    separated(*EXTRACT).encode(),
+    separated(*PRINTED).encode(),
     separated(*HEARD).encode(),
     separated(*PLANNED).encode(),
     separated(*MEASURED, by=";").encode("cp874"),
@@ -141,7 +146,7 @@ def test_a_damaged_list_is_read_or_refused_in_time(block: int) -> None:
         content = damaged_file(random.Random(f"{SEED}:{number}"))
         began = time.process_time()
         try:
-            for read in (read_staff, read_projects, read_indicators):
+            for read in (read_staff, read_projects, read_indicators, read_budget):
                 with suppress(FileUnreadable):
                     assert read(content, province="TH-52").lines
             with suppress(FileUnreadable):

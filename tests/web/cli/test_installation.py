@@ -29,6 +29,7 @@ NEED_NONE = {
     "read documents",
     "read holidays",
     "read indicators",
+    "read budget",
     "read opinions",
     "read projects",
     "read staff",

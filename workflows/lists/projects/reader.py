@@ -7,7 +7,9 @@ from dataclasses import dataclass, field, replace
 from decimal import Decimal
 from functools import partial
 
+from workflows.lists.budget.headings import is_budget_extract
 from workflows.lists.columns import Said
+from workflows.lists.errors import no_table
 from workflows.lists.figures import read_figures
 from workflows.lists.findings import Finding
 from workflows.lists.formats.format_detection import open_file
@@ -65,6 +67,8 @@ def read_projects(
     """
     areas = Areas(province, members)
     opened = open_file(content) if isinstance(content, bytes) else content
+    if not choices and not said and is_budget_extract(opened):
+        raise no_table("projects", (), looks_like="budget")
     found = interpret(opened, with_said(opened, TABLE_KIND, said, choices), partial(_read, areas=areas))
     return ProjectList(found.lines, [*found.findings, *pairs(found.lines, areas)], found.interpretation)
 

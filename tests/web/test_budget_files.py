@@ -1,0 +1,95 @@
+"""A lone province imports its budget files, compares them and matches their lines."""
+
+from contextlib import closing
+from io import BytesIO
+
+import pytest
+from lxml import html
+
+from tests.support.action_plans import ActionOffice
+from tests.support.budget import MILLION, funded_year
+from tests.support.budget_files import ACT, BILL
+from tests.support.list_files import workbook
+from workflows.budget.funds import reserve
+from workflows.budget.positions import position_of
+
+MATCHING, BUNDLE = "/budget/1/matching", "/budget/1/lines/2"
+
+
+@pytest.fixture
+def office(database_url, tmp_path):
+    with closing(ActionOffice(database_url, tmp_path, opened=False)) as made:
+        with made.engine.unit_of_work() as uow:
+            funded_year(uow, made.unit, 2570, act=False)
+        yield made
+
+
+def position(office):
+    with office.engine.reading() as read:
+        return position_of(read.session, 1)
+
+
+def submit(browser, url, ending, **values):
+    form = next(one for one in html.fromstring(browser.get(url).text).forms if (one.action or "").endswith(ending))
+    return browser.post(form.action, dict(form.form_values()) | values)
+
+
+def upload(browser, stage, rows):
+    return browser.post("/budget/1/import", {"stage": stage, "file": (BytesIO(workbook(*rows)), f"{stage}.xlsx")})
+
+
+def imported(browser, stage, rows):
+    url = upload(browser, stage, rows).location
+    assert submit(browser, url, url.replace("imports", "import")).status_code == 303
+    return url
+
+
+def test_confirmed_shares_follow_the_lines_from_bill_to_act(office):
+    planner = office.browser("planner")
+    imported(planner, "bill", BILL)
+    assert position(office).unassigned.bill == 12 * MILLION
+    submit(planner, MATCHING, "matching")
+    submit(planner, BUNDLE, BUNDLE, action="save")
+    assert position(office).unassigned.bill == 0
+
+    act = imported(planner, "act", ACT)
+    changes = html.fromstring(planner.get("/budget/1/comparison").text).xpath("//@data-change")
+    assert changes == ["cut", "new", "unchanged"]
+    assert [position(office).activities[key].act for key in (1, 2, 3)] == [6 * MILLION, 2 * MILLION, 3 * MILLION]
+    for _click in range(2):
+        planner.post("/budget/1/lines/3/project", {"name": "ซื้อรถพยาบาล"})
+    assert (position(office).unassigned.act, len(position(office).projects)) == (0, 5)
+
+    assert "บันทึกไว้แล้ว" in planner.get(imported(planner, "act", ACT)).text
+    corrected = imported(planner, "act", BILL)
+    assert planner.post(f"{act}/undo", {}).status_code == 409
+    submit(planner, f"{corrected}/undo", "undo")
+    assert position(office).total.act == 12_500_000_25
+    with office.engine.unit_of_work() as uow:
+        reserve(uow, 1, "change:1", {1: MILLION})
+    refused = planner.post(f"{act}/undo", {})
+    assert (refused.status_code, position(office).total.act) == (409, 12_500_000_25)
+    assert not html.fromstring(refused.text).xpath("//main//form")
+
+
+def test_bad_input_is_explained_and_kept(office):
+    planner = office.browser("planner")
+    assert "ไม่มีข้อมูลของ" in upload(planner, "act", [("จังหวัดลำปาง",), *BILL]).text
+    assert upload(planner, "", BILL).status_code == 422
+    imported(planner, "bill", BILL)
+    for typed in ("หก", "-5", "1000.005", "8,000,000.01"):
+        answer = submit(planner, BUNDLE, BUNDLE, action="save", **{"share-1": typed})
+        assert html.fromstring(answer.text).xpath("//input[@aria-invalid]/@value") == [typed]
+    assert 'value="2,000,000"' in submit(planner, BUNDLE, BUNDLE, q="เซรามิก").text
+    assert position(office).unassigned.bill == 12 * MILLION
+
+    submit(planner, BUNDLE, BUNDLE, action="save")
+    assert submit(planner, BUNDLE, BUNDLE, action="save", version="0", **{"share-1": "5"}).status_code == 409
+    planner.post(MATCHING, {"match": "2:3"})
+    assert position(office).activities[1].bill == 6 * MILLION
+
+    url = upload(planner, "act", ACT).location
+    answer = planner.post(f"/budget/1{url.replace('imports', 'import')}", {"v:reference": "นร 0716/9"})
+    assert (answer.status_code, position(office).total.act) == (422, None)
+    assert "นร 0716/9" in answer.text
+    assert office.browser("governor").get(url).status_code == 403

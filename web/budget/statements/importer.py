@@ -1,0 +1,127 @@
+"""The import of a bill, an act or an allotment."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping
+from typing import Any, Final, Self
+
+from flask import request, url_for
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from typing_extensions import override
+
+from engine import UnitOfWork
+from web.budget.layout import writable_frame
+from web.budget.statements import words
+from web.budget.statements.comparison import Comparison, statement_label
+from web.core.composition import Reading
+from web.core.forms.page_forms import UNTIL_TODAY, date_field, page_form, schema, text_field
+from web.imports.flow import ReadingRefused
+from web.imports.importer import Page, TableImporter
+from web.imports.pages import reasons_workbook
+from web.task_forms import BoundForm, TaskForm
+from web.text.formatting import bangkok_date
+from web.text.lists import finding_words, tree_notices
+from workflows.budget import imports
+from workflows.budget.lines import current_statements, lines_of
+from workflows.budget.states import StatementKind
+from workflows.budget.writing import writable_year
+from workflows.imports.models import ImportKind, StoredImport
+from workflows.imports.store import outcome_of
+from workflows.lists.findings import Code
+
+_REJECTED: Final = (Code.UNREADABLE, Code.ROW_UNUSED)
+
+
+class BudgetImporter(TableImporter):
+    """Imports a statement into a budget year, for the planners of its unit."""
+
+    kind = ImportKind.BUDGET
+    title = _l("Import a budget file")
+
+    def __init__(self, read: Reading, year_id: int) -> None:
+        frame = writable_frame(read, year_id)
+        self.year_id, self.scope = year_id, str(year_id)
+        self.province, self.fiscal_year = frame.year.unit, frame.year.fiscal_year
+        self._details: BoundForm | None = None
+
+    @classmethod
+    @override
+    def for_scope(cls, read: Reading, scope: str, /) -> Self:
+        return cls(read, int(scope))
+
+    @override
+    def url(self, import_id: int | None = None, /) -> str:
+        if import_id:
+            return url_for("imports.show", import_id=import_id)
+        return url_for("budget_statements.upload", year_id=self.year_id)
+
+    @override
+    def form(self, _read: Reading, /) -> Page:
+        chosen = request.form.get("stage") or request.args.get("kind")
+        return Page("budget/statements/upload.html", {"stages": imports.STAGES, "chosen": chosen, "words": words})
+
+    @override
+    def reader(self, _name: str, options: Mapping[str, Any], /) -> imports.BudgetReader:
+        if options.get("stage") not in imports.STAGES:
+            raise ReadingRefused(_("Choose whether the file is the bill, the act or an allotment."))
+        return imports.BudgetReader(self.province, self.fiscal_year, options["stage"])
+
+    @override
+    def preview(self, read: Reading, stored: StoredImport, /) -> Page:
+        stage = imports.stage_of(stored)
+        related = imports.related_statements(read.session, self.year_id, stage)
+        base = next((one for one in related if one.kind in imports.STAGES[: imports.STAGES.index(stage) + 1]), None)
+        replaces = base is not None and base.kind == stage
+        compared = Comparison(
+            [one.line for one in lines_of(read.session, base)] if base else [],
+            imports.paired_lines(read.session, stored, related),
+            is_instalment=stage is StatementKind.ALLOTMENT and not replaces,
+        )
+        context = {
+            "compared": compared, "base": statement_label(base) if base else "", "replaces": replaces,
+            "details": self._details or _details_form(read).open({"as_of": bangkok_date(read.now)}),
+        }  # fmt: skip
+        return Page("budget/statements/preview.html", context | _about(stored))
+
+    def accepts_details(self, read: Reading) -> bool:
+        """Validate the preview's fields, which `apply` or the next `preview` then uses."""
+        self._details = _details_form(read).submit({}, request.form.to_dict(flat=False))
+        return not self._details.errors
+
+    @override
+    def lock(self, uow: UnitOfWork, /) -> None:
+        writable_year(uow, self.year_id)
+
+    @override
+    def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        values = self._details.values if self._details else {}
+        as_of = dt.date.fromisoformat(str(values["as_of"]))
+        imports.apply_statement(uow, stored, as_of, str(values.get("reference") or ""))
+
+    @override
+    def result(self, read: Reading, stored: StoredImport, /) -> Page:
+        current = current_statements(read.session, [self.year_id])[self.year_id].get(imports.stage_of(stored))
+        other = statement_label(current) if current and current.file_sha256 != stored.sha256 else ""
+        return Page("budget/statements/result.html", {"outcome": outcome_of(stored), "other": other, **_about(stored)})
+
+    @override
+    def rejected(self, _read: Reading, stored: StoredImport, /) -> bytes:
+        findings = (one for one in imports.file_of(stored).findings if one.code in _REJECTED)
+        return reasons_workbook((one.at, one.text, finding_words(one)) for one in findings if one.at)
+
+
+def _about(stored: StoredImport) -> dict[str, Any]:
+    findings = sorted(imports.file_of(stored).findings, key=lambda one: one.code is Code.COLUMN_UNUSED)
+    return {
+        "stage": imports.stage_of(stored),
+        "words": words,
+        "notices": tree_notices(findings),
+        "has_rejected": any(one.code in _REJECTED for one in findings),
+    }
+
+
+def _details_form(read: Reading) -> TaskForm:
+    day = date_field("as_of", _("Date of the document"), within=UNTIL_TODAY)
+    return page_form(read, schema("statement", day, text_field("reference", _("Reference number"), required=False)))

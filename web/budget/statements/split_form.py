@@ -1,0 +1,67 @@
+"""The form that divides one budget line among activities."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Final
+
+from flask_babel import gettext as _
+
+from web.text.lists import baht
+from workflows.budget.lines import AssignedLine
+from workflows.budget.matching.suggestions import Matcher, Target
+from workflows.lists.budget.names import folded
+from workflows.lists.values.amounts import SATANG, read_money, read_number, says_nothing
+
+_MOST_OTHERS: Final = 30
+
+
+class SplitForm:
+    """The typed or prefilled amounts by activity id, their errors, and what they leave of the line."""
+
+    def __init__(
+        self,
+        one: AssignedLine,
+        lines: Sequence[AssignedLine],
+        targets: Sequence[Target],
+        sent: Mapping[str, str] | None,
+    ) -> None:
+        self.assigned = one
+        self._targets = {target.activity.id: target for target in targets}
+        self.reasons: dict[int, Sequence[str]] = {}
+        if sent is None:
+            matcher = Matcher(targets)
+            self.reasons = {found.target.activity.id: found.reasons for found in matcher.suggest(one.line)}
+            sent = {f"share-{key}": baht(satang) for key, satang in matcher.prefill(one, lines).items()}
+        self.typed = {key: text for key in self._targets if not says_nothing(text := sent.get(f"share-{key}", ""))}
+        self.query, self.version = sent.get("q", "")[:100], sent.get("version", str(one.version))
+        amounts = {key: _satang(text) for key, text in self.typed.items()}
+        self.shares = {key: satang for key, satang in amounts.items() if satang}
+        self.remainder = one.line.amount - sum(self.shares.values())
+        wrong = _("Enter an amount in baht, such as 1,250,000.50.")
+        self.errors = {key: wrong for key, satang in amounts.items() if satang is None}
+        if self.remainder < 0:
+            excess = _("The shares exceed the line by %(amount)s baht. Reduce them.", amount=baht(-self.remainder))
+            self.errors[max(self.shares, key=self.shares.__getitem__)] = excess
+
+    def rows(self) -> tuple[list[Target], int]:
+        """Return the filled and suggested activities, then others that fit the search, and how many more there are."""
+        first = dict.fromkeys([*self.typed, *self.assigned.shares, *self.reasons])
+        wanted = [folded(word) for word in self.query.split()]
+        others = [one for key, one in self._targets.items() if key not in first and _has_words(one, wanted)]
+        others.sort(key=lambda one: (not one.open, not one.is_planned))
+        return [*(self._targets[key] for key in first), *others[:_MOST_OTHERS]], len(others[_MOST_OTHERS:])
+
+
+def _has_words(target: Target, words: Sequence[str]) -> bool:
+    project = target.project
+    text = folded(f"{target.activity.name} {project.name} {project.code} {project.owner_name}") if words else ""
+    return all(word in text for word in words)
+
+
+def _satang(text: str) -> int | None:
+    """Refuse negative amounts, percentages and fractions of a satang."""
+    satang, number = read_money(text), read_number(text)
+    if satang is None or satang < 0 or "%" in text or (number is not None and number * SATANG != satang):
+        return None
+    return satang
