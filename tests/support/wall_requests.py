@@ -159,13 +159,18 @@ def _parts(world: Walls, who: Identity, address: str, thing: str) -> Iterator[tu
     if "/images/<sha256>" in address:
         yield "<sha256>", hashlib.sha256(picture()).hexdigest()
     yield "<int:document_id>", world.action_plans.get(thing, UNKNOWN_ID)
-    yield "<int:cycle_id>", world.action_cycle if thing == "own_plan" else UNKNOWN_ID
+    yield "<int:cycle_id>", world.action_cycle if thing == "cycle" else UNKNOWN_ID
+    yield "<int:agency_plan_id>", 1
+    yield "/answers/<uid>", "/answers/proposal"
     yield "<int:sent_id>", UNKNOWN_ID
+    yield "<int:year_id>/import/<int:import_id>", f"<int:year_id>/import/{world.budget_import}"
+    yield "<int:line_id>", 1
     yield "<int:import_id>", UNKNOWN_ID
     yield "/data/requests/<int:request_id>", f"/data/requests/{1 if known else UNKNOWN_ID}"
+    yield from ((f"<int:{name}_id>", 1 if known else UNKNOWN_ID) for name in ("year", "project", "statement", "change"))
     yield "<int:measure_id>", 1 if known else UNKNOWN_ID
     yield "/proposals/<uid>", "/proposals/proposal"
-    yield "/evidence/<sha256>", f"/evidence/{'0' * 64}"
+    yield "/evidence/<sha256>", f"/evidence/{hashlib.sha256(PDF).hexdigest()}"
     yield "/projects/<uid>", "/projects/none"
     yield "/p/receipt/<code>", f"/p/receipt/{world.receipt if known else UNKNOWN_ID}"
     yield "<any(correct, withdraw, tell, forget):act>", "withdraw"

@@ -17,16 +17,20 @@ from werkzeug.test import TestResponse
 
 from engine import SYSTEM, Actor, RepairAct, RepairPlan, RepairStep, Task, sqlite3
 from tests.support.bpmn import process
+from tests.support.budget import funded_year
+from tests.support.budget_files import previewed_bill
 from tests.support.data import record_values
 from tests.support.identities import FAR, HOME, NO_POSITION, identities, office_of, person_of
 from tests.support.images import picture
 from tests.support.product import Product, leave_to_one
+from tests.support.project_changes import change_at_committee
 from tests.support.web import token_of
 from web.accounts import service
 from web.accounts.models import WebSession
 from web.core.http.cookies import NAME, SECURE_NAME
 from web.notifications.feeds import FEED, lookup_of
 from web.staffing.import_store import dump_staff
+from workflows.action_plans.ministries.objections import AddAgencyPlan
 from workflows.action_plans.process.opening import open_action_plans
 from workflows.approvals import changes
 from workflows.approvals.commands import Attachment
@@ -34,6 +38,7 @@ from workflows.approvals.requests import submit
 from workflows.clocks.models import Clock
 from workflows.configuration.step_rules import ChangeRequiredFiles, RuleChange
 from workflows.content import sealing
+from workflows.content.annual.values import Evidence, Request
 from workflows.content.image_uses import inherit_uses
 from workflows.content.kinds import Project
 from workflows.content.rows import as_file, frame_of
@@ -97,6 +102,7 @@ class Walls:
     remarks: dict[str, int] = field(default_factory=dict)
     deadlines: dict[str, int] = field(default_factory=dict)  # the clock of a plan's open step, by the plan's key
     rounds: dict[str, int] = field(default_factory=dict)  # the id of a round, its group and its opinion, by plan
+    budget_import: int = 0
     action_plans: dict[str, int] = field(default_factory=dict)  # document ids, by the access table's thing
     action_cycle: int = 0
     receipt: str = ""  # the code for one of these opinions
@@ -233,6 +239,7 @@ def build_walls(path: Path, folder: Path) -> Walls:
     _absences(world)
     _staff_list(world)
     _measure(world)
+    _budget(world)
     product.clock.advance(seconds=40)  # the orders of some expire
     _sign_in(world)
     return world
@@ -372,7 +379,10 @@ def _action_plans(world: Walls) -> None:
         cycle = open_action_plans(uow, 2570, chosen, envelopes={})
         world.action_cycle = get_document(uow.session, f"{cycle}/TH-52").cycle_id
         with writing(uow, f"{cycle}/TH-52") as copy:
-            copy.add(Item(uid="proposal", body=Project(name="ฝายชะลอน้ำ")))
+            stored = world.product.app.extensions["saanphaen"].files.put(io.BytesIO(PDF))
+            inherit_uses(uow.session, copy.document.id, "proposal", [stored.sha256])
+            evidence = Evidence(topic="", file_name="a.pdf", sha256=stored.sha256, media_type=stored.media_type)
+            copy.add(Item(uid="proposal", body=Project(name="ฝายชะลอน้ำ", request=Request(evidence=(evidence,)))))
         world.action_plans = {thing: get_document(uow.session, f"{cycle}/{unit}").id for thing, unit in units.items()}
 
 
@@ -381,6 +391,7 @@ def _paper_record(world: Walls) -> None:
     scan = Attachment("scan.pdf", world.product.app.extensions["saanphaen"].files.put(io.BytesIO(PDF)))
     with world.product.engine.unit_of_work(Actor(_colleague("province_strategy"), "province_strategy@TH-52")) as uow:
         submit(uow, RecordEarlierWork(LAMPANG, (DoneStage("work_plan", world.product.day(-9), file=scan),)))
+        submit(uow, AddAgencyPlan(document_id=world.action_plans["own_plan"], office="TH-52-AGRI", reference="แผนงาน"))
         uow.session.execute(delete(Delivery))
         uow.session.execute(delete(Notification))  # `_messages` gives everybody exactly one
 
@@ -404,6 +415,13 @@ def _absences(world: Walls) -> None:
         uow.session.add(gone)
         uow.session.flush()
         world.absence = gone.id
+
+
+def _budget(world: Walls) -> None:
+    """Give Lampang budget year 1, with projects and an act."""
+    with world.product.engine.unit_of_work() as uow:
+        change_at_committee(uow, funded_year(uow, fiscal_year=2575).id)
+        world.budget_import = previewed_bill(uow, 1)
 
 
 def _measure(world: Walls) -> None:

@@ -141,11 +141,12 @@ def test_other_editors_stale_forms_and_undo_keep_the_rest_of_a_request(office):
     agency.post(f"/plans/{office.key}/projects/weir", brief | {"output": "ฝาย 1 แห่ง"})
     import_list(office, agency, ("ชื่อโครงการ", "พื้นที่ดำเนินการ", "งบประมาณ (บาท)"), (WEIR, "อ.ปัว", 2_500_000.25))
     (grid,) = found(agency.get(f"/plans/{office.key}/projects"), "//form[@data-project-grid]")
-    agency.post(grid.action, dict(grid.form_values()) | {grid.xpath(".//textarea/@name")[0]: "ฝายใหม่"})
+    agency.post(grid.action, dict(grid.form_values()) | {grid.xpath(".//td/input/@name")[0]: "5,000,000"})
+    assert do(office, working_copy).money("weir") == {2028: 5_000_000_00}
     weir = do(office, working_copy).items["weir"].body
 
     assert (before.part, before.flagship, before.facts.works) == (1, True, "construction")
-    assert (weir.request, weir.name, weir.output, len(weir.places)) == (before, "ฝายใหม่", "ฝาย 1 แห่ง", 1)
+    assert (weir.request, weir.output, len(weir.places)) == (before, "ฝาย 1 แห่ง", 1)
     assert do(office, undo, entry, entry, by="agency") is True
     assert (request(office).part, request(office).flagship, request(office).order) == (2, True, before.order)
     assert office.browser("planner").get(f"/plans/{office.key}/content/changes").status_code == 200

@@ -13,7 +13,7 @@ from web.text.content import GAPS, KINDS
 from workflows.content.checks.findings import Gap, findings_of
 from workflows.content.codec import checked, dumps, plain, read
 from workflows.content.errors import ContentRefused
-from workflows.content.kinds import Activity, Indicator, Project, ProjectSet, Section
+from workflows.content.kinds import Activity, AnnualBasis, Indicator, Project, ProjectSet, Section
 from workflows.content.tree import Item
 from workflows.content.values import (
     Baseline,
@@ -31,9 +31,10 @@ from workflows.content.values import (
 
 
 def test_every_kind_comes_back_from_its_json_and_has_words() -> None:
-    assert {item.body.kind for item in WHOLE} == set(Kind) == set(KINDS)
+    bodies = [*(one.body for one in WHOLE), AnnualBasis(source_edition=1, envelope=0)]
+    assert {one.kind for one in bodies} == set(Kind) == set(KINDS)
     assert set(GAPS) == set(Gap)
-    assert [read(type(one.body), json.loads(dumps(plain(one.body)))) for one in WHOLE] == [one.body for one in WHOLE]
+    assert [read(type(one), json.loads(dumps(plain(one)))) for one in bodies] == bodies
 
 
 def test_the_same_content_is_the_same_text() -> None:

@@ -11,7 +11,11 @@ from web.core.access_terms import PLANNERS, PROVINCE, SEES, Answer, Line, Route,
 _UNKNOWN: Final = Line(Thing.UNKNOWN, {}, Answer.UNKNOWN)
 _PLANS: Final = (Thing.OWN_PLAN, Thing.FAR_PLAN)
 _LIST: Final = (*(Line(one, {Answer.YES: SEES[one]}, Answer.UNKNOWN) for one in _PLANS), _UNKNOWN)
-_UNCITED: Final = (*(Line(one, {}, Answer.UNKNOWN) for one in _PLANS), _UNKNOWN)
+_IN_A_DRAFT: Final = (
+    Line(Thing.OWN_PLAN, {Answer.YES: PROVINCE}, Answer.UNKNOWN),
+    Line(Thing.FAR_PLAN, {}, Answer.UNKNOWN),
+    _UNKNOWN,
+)
 
 
 def _lines(answer: Answer, *, writes: bool = True) -> tuple[Line, ...]:
@@ -32,5 +36,5 @@ ROUTES: Final = under(
     Route("POST", "proposals.pick_projects", _l("Propose the ticked projects"), _lines(Answer.CHECKED)),
     Route("GET", "proposals.show", _l("This year's request"), _lines(Answer.YES, writes=False)),
     Route("POST", "proposals.save", _l("Save and check"), _lines(Answer.CHECKED)),
-    Route("GET", "proposals.evidence_file", _l("Evidence of readiness"), _UNCITED),
+    Route("GET", "proposals.evidence_file", _l("Evidence of readiness"), _IN_A_DRAFT),
 )

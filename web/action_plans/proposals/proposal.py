@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
+from typing import Any
 
 from flask import flash, redirect, request, url_for
 from flask_babel import gettext as _
@@ -66,7 +67,7 @@ def save(document_id: int, uid: str) -> Response | tuple[str, int]:
 def _save_with_evidence(form: Form, key: str, uid: str, edit: editing.Edit) -> None:
     topics = [name.removeprefix("note.") for name in request.form if name.startswith("note.")]
     added = {one: Evidence(topic=one, note=form.text(f"note.{one}", editing.MAX_NOTE)) for one in topics}
-    sent = {one: file for one in topics if (file := request.files.get(f"file.{one}"))}
+    sent = {one: upload for one in topics if (upload := request.files.get(f"file.{one}"))}
     with receiving(composition().files, list(sent.values()), photographs=True) as coming:
         for problem in coming.problems:
             form.refuse("evidence", problem.message)
@@ -99,7 +100,7 @@ def _page(
         saved, check = request_of(project.body), checks_of(read.session, space.document, whole).get(project.uid)
         seen, typed = refused or (saved, saved)
         pairs = [] if office else [one for one in waiting_in(whole, among=[project.uid]) if one.finding.other]
-        context = {
+        context: dict[str, Any] = {
             "saved": saved, "typed": typed, "seen": to_json(replace(seen, evidence=())).decode(), "errors": errors,
             "check": check, "amount": requested_amount(whole, project), "ministries": ministries_in(space.content),
             "evidence_key": editing.evidence_key,

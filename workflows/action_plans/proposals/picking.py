@@ -45,7 +45,7 @@ class Candidate:
         return share is not None and any(one.unit == share.office.unit for one in self.leads)
 
     def is_open_to(self, share: Share | None) -> bool:
-        """Tell whether it may be picked. An office picks its own projects, and those that no registered office leads."""
+        """Tell whether it may be picked. An office picks its own projects and those that no registered office leads."""
         if share is None:
             return True
         if self.namesake and self.namesake.uid not in share.projects:

@@ -100,7 +100,7 @@ def _write(uow: UnitOfWork, document: Document, source: Source | None, envelope:
         copy = WorkingCopy(uow, document)
         copy.is_structure_locked = False
         if basis_of(copy.content()) is None:
-            update_basis(copy, envelope=envelope)
+            update_basis(copy, envelope=envelope, envelope_provisional=True)
         if source:
             update_basis(copy, source_plan=source.plan, source_edition=source.edition, source_sha256=source.sha256)
             _copy_structure(copy, source.content(uow.session))
