@@ -23,7 +23,13 @@ OFFICES = ["agency", "district_office", "local_government"]
 ROLES_BY_VARIABLE = {
     "secretariat": PLANNERS,
     "convener": ["governor", "cluster_head"],
+    "signer": ["governor", "cluster_head"],
+    "committee_secretary": ["province_committee", "cluster_committee"],
     "recorders": PLANNERS,
+    "committee_position": ["province_committee", "cluster_committee"],
+    "regional_position": ["regional_subcommittee"],
+    "national_position": ["policy_committee"],
+    "requester": OFFICES,
     "position": OFFICES,
     "participant": [*OFFICES, "civil_society", "business"],
 }

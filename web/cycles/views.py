@@ -42,7 +42,7 @@ from workflows.plans.queries import (
 )
 from workflows.plans.schedule.cycle_permissions import is_own_cycle, may_open_cycle
 from workflows.plans.schedule.cycles import find_cycle, get_cycle
-from workflows.plans.states import CycleState, Level
+from workflows.plans.states import CycleState, Level, is_action_key
 from workflows.plans.tracking.plan_status import SET_BACK
 
 blueprint = Blueprint("cycles", __name__, url_prefix="/cycles")
@@ -219,6 +219,7 @@ def frame_of(read: Reading, code: str) -> dict[str, object]:
         "now": read.now,
         "may_join": may_manage(read, code) and (served is None or bool(served - {one.unit for one in page.units})),
         "is_national": served is None,
+        "action_cycle_id": get_cycle(read.session, code).id if is_action_key(code) else None,
         "waiting": _waiting(page.waiting if sight().is_national else _of_all(page.waiting)),
         "whom": cache(partial(whom, read)),
         "intake_closed": may_run() and commands.is_intake_closed(read, get_cycle(read.session, code)),

@@ -47,8 +47,6 @@ def planning_data(session: Session, unit: str, cycle: str, day: dt.date) -> dict
         "cluster_key": plan_key(code, home) if home and not is_cluster else None,
         "level": str(Level.CLUSTER if is_cluster else Level.PROVINCE),
         "convener": group("cluster_head" if is_cluster else "governor", unit),
-        "signer": group("cluster_head" if is_cluster else "governor", unit),
-        "committee_secretary": group("cluster_committee" if is_cluster else "province_committee", unit),
         "secretariat": group("cluster_office" if is_cluster else "province_strategy", unit),
         "recorders": group("cluster_office" if is_cluster else "province_strategy", unit),
         "edition": 1,

@@ -7,6 +7,10 @@ from collections.abc import Callable, Mapping
 from typing import Final
 
 from engine import HandlerContext, TaskHandler, Variables
+from workflows.action_plans.process.handlers import positions_in
+from workflows.organization.geography import clusters
+from workflows.plans.models import Document
+from workflows.plans.states import Level
 from workflows.plans.values import text
 
 PROVINCE: Final = "TH-52"
@@ -69,6 +73,11 @@ def _opened(variables: Variables) -> Mapping[str, object]:
     return {"agencies": [_AGENCY], "members": [member], "external_members": [], "external_cluster": None}
 
 
+def _action_opened(variables: Variables) -> Mapping[str, object]:
+    unit = text(variables, "plan_key").rpartition("/")[2]
+    return positions_in(Document(unit=unit, level=Level.CLUSTER if unit in clusters() else Level.PROVINCE))
+
+
 def _issued(variables: Variables) -> Mapping[str, object]:
     cycle = text(variables, "cycle")
     cluster = {"unit": CLUSTER, "plan_key": f"{cycle}/{CLUSTER}", "name": "แผนพัฒนากลุ่มจังหวัดตัวอย่าง"}
@@ -112,6 +121,8 @@ _ANSWERS: Final[Mapping[str, Answers]] = {
     "cycle.issue": _issued,
     "cycle.apply_reissue": _always(calendar=[]),
     "cycle.close": _nothing,
+    "action.open": _action_opened,
+    "action.ask_agencies": lambda known: {"agencies": [] if known.get("asks_agencies") is False else [_AGENCY]},
     "plan.open": _opened,
     "plan.ask_agencies": _always(agencies=[_AGENCY]),
     "plan.keep_return": _nothing,

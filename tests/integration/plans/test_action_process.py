@@ -152,3 +152,21 @@ def test_national_bodies_review_online_with_customised_diagrams_and_a_late_unit(
             office.do(step, step, outcome, outcomes=rows, comment="ตามเสนอ", **MEETING)
         office.play_to("end")
         assert [one.state for one in office.rows(Document)] == ["announced", "drafting"]
+
+
+def test_an_added_step_after_the_meeting_does_not_change_which_list_was_approved(database_url, tmp_path):
+    with closing(ActionOffice(database_url, tmp_path, opened=False)) as office:
+        files, flow = bundle("action-plan"), b'sourceRef="committee_resolution" targetRef="record_committee"/>'
+        added = (
+            b'sourceRef="committee_resolution" targetRef="check"/><bpmn:userTask id="check"><bpmn:extensionElements>'
+            b'<zeebe:formDefinition formId="action-rank"/><zeebe:assignmentDefinition candidateGroups="=secretariat"/>'
+            b'</bpmn:extensionElements></bpmn:userTask>'
+            b'<bpmn:sequenceFlow id="checked" sourceRef="check" targetRef="record_committee"/>'
+        )
+        office.engine.deploy(files | {"action-plan.bpmn": files["action-plan.bpmn"].replace(flow, added)})
+        office.open_action_plan()
+        office.play_to("check")
+        office.add_project("เพิ่มหลังมติ")
+        office.do("planner", "check")
+        office.play_to("record_letter")
+        assert decisions(office) == [("province_committee", "approve", 1), ("governor", "sign", 1)]

@@ -21,7 +21,9 @@ from workflows.deploy_rules.exempting_answers import exempting_answers
 from workflows.deploy_rules.required_steps import NEED_GROUNDS, laws_of, required_steps
 
 Edit = Callable[[str], str]
-IN_THE_RELEASE = [process_id for process_id in ORDER if process_id != "external-review"]
+IN_THE_RELEASE = [
+    process_id for process_id in ORDER if process_id not in {"external-review", "action-plan", "action-cycle"}
+]
 RELEASED = Path(__file__).parents[2] / "fixtures/releases/1a77777/files"
 COMMITTEE, SIGNATURE, CONSULTATION, REVIEW = "committee_resolution", "sign_submission", "consult", "await_outcome"
 

@@ -22,6 +22,8 @@ def test_the_shipped_processes_are_deployed_once(prepared: Command) -> None:
         "external-review",
         "national-review",
         "planning-cycle",
+        "action-plan",
+        "action-cycle",
     ]
     assert second.stdout.count("unchanged, the same bytes are deployed already") == 6
 

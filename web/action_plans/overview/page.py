@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from flask import current_app, url_for
+from flask import url_for
 from flask_babel import gettext as _
 from flask_login import current_user
 from sqlalchemy import select
@@ -29,7 +29,7 @@ def action_plan(read: Reading, document_id: int) -> Document:
 
 
 def action_plan_tabs(document: Document) -> list[tuple[str, str, str]]:
-    """Return the code, name and URL of each tab that the user may open."""
+    """Return the code, name and URL of each tab."""
     place = place_of(document.plan_key)
     pages = (
         ("proposals", _("Proposals"), "proposals.index"),
@@ -39,11 +39,7 @@ def action_plan_tabs(document: Document) -> list[tuple[str, str, str]]:
     )
     return [
         ("overview", _("Overview"), url_for("plans.plan", **place)),
-        *(
-            (code, name, url_for(page, document_id=document.id))
-            for code, name, page in pages
-            if page in current_app.view_functions
-        ),
+        *((code, name, url_for(page, document_id=document.id)) for code, name, page in pages),
         ("documents", _("Documents"), url_for("plans.plan", **place, tab="documents")),
     ]
 

@@ -12,6 +12,7 @@ from workflows.organization.capacities import filled
 from workflows.organization.roles import UnitKind, group
 from workflows.organization.units import members_at, units_below
 from workflows.plans.editions.documents import committee_of, drafters_of, get_document, open_document, signer_of
+from workflows.plans.models import Document
 from workflows.plans.states import Level
 from workflows.plans.values import number, text
 
@@ -23,9 +24,13 @@ _PROPOSING: Final[Mapping[str, str]] = {
 
 
 def _open(context: HandlerContext) -> Mapping[str, object]:
-    """Open the plan, and return the positions that differ between a province and a cluster."""
     document = get_document(context.session, text(context.variables, "plan_key"))
     open_document(context.session, document, instance_id=context.instance_id, now=context.now)
+    return positions_in(document)
+
+
+def positions_in(document: Document) -> Mapping[str, object]:
+    """Return the process variables that differ between a province and a cluster."""
     return {
         "level": str(document.level),
         "secretariat": drafters_of(document),
