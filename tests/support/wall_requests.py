@@ -158,10 +158,15 @@ def _parts(world: Walls, who: Identity, address: str, thing: str) -> Iterator[tu
     yield "<int:clock_id>", world.deadlines.get(PLANS.get(thing, ""), UNKNOWN_ID)
     if "/images/<sha256>" in address:
         yield "<sha256>", hashlib.sha256(picture()).hexdigest()
+    if thing == "own_plan":
+        submitted, preview = world.screening
+        yield "<int:document_id>/screening", f"{submitted}/screening"
+        yield "<int:document_id>/answers", f"{submitted}/answers"
+        yield "/screening/import/<int:import_id>", f"/screening/import/{preview}"
     yield "<int:document_id>", world.action_plans.get(thing, UNKNOWN_ID)
     yield "<int:cycle_id>", world.action_cycle if thing == "cycle" else UNKNOWN_ID
     yield "<int:agency_plan_id>", 1
-    yield "/answers/<uid>", "/answers/proposal"
+    yield "/answers/<uid>", "/answers/bridge"
     yield "<int:sent_id>", UNKNOWN_ID
     yield "<int:year_id>/import/<int:import_id>", f"<int:year_id>/import/{world.budget_import}"
     yield "<int:line_id>", 1

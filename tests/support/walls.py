@@ -24,6 +24,7 @@ from tests.support.identities import FAR, HOME, NO_POSITION, identities, office_
 from tests.support.images import picture
 from tests.support.product import Product, leave_to_one
 from tests.support.project_changes import change_at_committee
+from tests.support.screening import plan_with_preview
 from tests.support.web import token_of
 from web.accounts import service
 from web.accounts.models import WebSession
@@ -104,6 +105,7 @@ class Walls:
     rounds: dict[str, int] = field(default_factory=dict)  # the id of a round, its group and its opinion, by plan
     budget_import: int = 0
     action_plans: dict[str, int] = field(default_factory=dict)  # document ids, by the access table's thing
+    screening: tuple[int, int] = (0, 0)  # a submitted action plan and its import
     action_cycle: int = 0
     receipt: str = ""  # the code for one of these opinions
     mark: str = ""  # on the papers of the finished plan
@@ -383,6 +385,7 @@ def _action_plans(world: Walls) -> None:
             inherit_uses(uow.session, copy.document.id, "proposal", [stored.sha256])
             evidence = Evidence(topic="", file_name="a.pdf", sha256=stored.sha256, media_type=stored.media_type)
             copy.add(Item(uid="proposal", body=Project(name="ฝายชะลอน้ำ", request=Request(evidence=(evidence,)))))
+        world.screening = plan_with_preview(uow, 2569, "TH-52")
         world.action_plans = {thing: get_document(uow.session, f"{cycle}/{unit}").id for thing, unit in units.items()}
 
 

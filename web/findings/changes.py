@@ -36,6 +36,7 @@ from workflows.plans.carrying import PROMISED_IN
 from workflows.plans.editions.documents import find_edition, get_document, last_edition
 from workflows.plans.editions.edition_status import unanswered_returns
 from workflows.plans.errors import PlanNotFound
+from workflows.plans.families import kind_of, remarks_in_family
 from workflows.plans.models import Decision, Document, Edition, Observation
 from workflows.plans.queries.remarks import ObservationView, observations
 from workflows.plans.states import FINAL_STATES
@@ -125,6 +126,7 @@ def differences(
     listed = compared.changes[:MOST] if shown is None else shown
     first = [became(old, new, one.item.uid, one.act, is_moved=one.is_moved) for one in listed]
     about = select(Observation.about).where(Observation.unit == document.unit, Observation.about.is_not(None))
+    about = about.where(remarks_in_family(kind_of(read.session, document)))
     pinned = set(read.session.scalars(about.distinct())) if first and _reads_remarks(document) else set()
     remarked = {one.uid for one in first if one.uid in old.items and pinned & {it.uid for it in old.within(one.uid)}}
     unread = unread_amounts(old), unread_amounts(new.content)
@@ -198,7 +200,7 @@ def remarks_until(document: Document, number: int) -> dict[str, list[Observation
     if not _reads_remarks(document):
         return found
     with reading_at_hand() as read:
-        for one in observations(read.session, document.unit):
+        for one in observations(read.session, document.unit, kind=kind_of(read.session, document)):
             is_left = one.document_id < document.id and one.closed_document_id in {None, document.id}
             if one.about and (is_left or (one.document_id == document.id and (one.raised_on or 0) <= number)):
                 found[one.about].append(one)

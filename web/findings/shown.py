@@ -30,6 +30,7 @@ from workflows.content.values import Kind
 from workflows.plans.access.edition_access import Reader, reader_of
 from workflows.plans.editions.documents import get_document
 from workflows.plans.editions.required_files import Demand, Rule, signing_of
+from workflows.plans.families import kind_of
 from workflows.plans.models import Document
 from workflows.plans.queries.remarks import ObservationView, observations
 from workflows.thai import BUDDHIST_ERA
@@ -179,8 +180,9 @@ def remarks_at(content: Content, uid: str | None = None) -> list[ObservationView
     if content not in known:
         known[content] = defaultdict(list)
         with reading_at_hand() as read:
-            if is_own(get_document(read.session, content.frame.plan)):
-                for remark in observations(read.session, content.frame.unit, only_open=True):
+            if is_own(document := get_document(read.session, content.frame.plan)):
+                kind = kind_of(read.session, document)
+                for remark in observations(read.session, document.unit, kind=kind, only_open=True):
                     if not remark.is_promised_after(content.frame.fiscal_year + BUDDHIST_ERA):
                         known[content][remark.about].append(remark)
     return known[content][uid] if uid else [one for some in known[content].values() for one in some]

@@ -25,6 +25,7 @@ from web.text.areas import area_name
 from workflows.errors import DomainError
 from workflows.organization.geography import NATION, lead_of, provinces
 from workflows.organization.models import Person, Unit
+from workflows.plans.families import DEVELOPMENT_PLAN
 from workflows.plans.models import Document
 from workflows.plans.queries import any_cycle
 from workflows.plans.states import DocumentState
@@ -86,7 +87,7 @@ def _unit_page(bound: BoundForm | None = None) -> str:
     site = composition().settings.site_url or request.url_root
     with reading() as read:
         unit, form = own_unit(), colleague_form(read)
-        in_force = select(Document.id).where(Document.unit == unit, Document.state.in_(_IN_FORCE))
+        in_force = select(Document.id).where(Document.unit == unit, Document.state.in_(_IN_FORCE), DEVELOPMENT_PLAN)
         return render_template(
             "first_steps/unit.html",
             unit=unit,

@@ -16,6 +16,7 @@ from web.task_forms.values import clean_text
 from web.text.typed_text import whole
 from workflows.plans import commands
 from workflows.plans.errors import ObservationClosed, PlanNotFound
+from workflows.plans.families import concerns
 from workflows.plans.models import Document, Observation
 from workflows.plans.review.answering_editions import answerers_in
 from workflows.plans.schedule.cycles import plan_key
@@ -82,7 +83,7 @@ def _owned(read: Reading, key: str, observation_id: int) -> Document:
     if not may_draft(current_user, document):
         raise NotAuthorized
     observation = read.session.get(Observation, observation_id)
-    if observation is None or observation.unit != document.unit:
+    if observation is None or not concerns(read.session, observation, document):
         raise PlanNotFound(f"Expected a remark on {key}, but {observation_id} is none.", observation=observation_id)
     return document
 

@@ -14,6 +14,7 @@ from web.core.users.identity import SignedIn
 from web.tasks.inbox import Inbox
 from web.text.names import translated
 from workflows.plans.editions.documents import drafts_for
+from workflows.plans.families import DEVELOPMENT_CYCLE
 from workflows.plans.inputs import missing_of
 from workflows.plans.models import Cycle, Document
 from workflows.plans.states import DocumentState, Level
@@ -35,7 +36,7 @@ def owed_inputs(read: Reading, user: SignedIn) -> list[OwedInput]:
     """Return what has not come to the cluster for which somebody acts, while it takes input."""
     if user.capacity is None or not drafts_for(user.actor.groups, Level.CLUSTER, user.capacity.unit):
         return []
-    taking = (Document.state == DocumentState.DRAFTING, Document.inputs_closed_at.is_(None))
+    taking = (Document.state == DocumentState.DRAFTING, Document.inputs_closed_at.is_(None), DEVELOPMENT_CYCLE)
     plans = select(Document, Cycle).join(Cycle, Cycle.id == Document.cycle_id).order_by(Document.id).limit(_MOST_PLANS)
     return [
         OwedInput(translated(member.name), translated(plan.title), cycle.code, plan.unit)

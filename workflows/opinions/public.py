@@ -31,6 +31,7 @@ from workflows.organization.scope import is_external, served_units
 from workflows.organization.units import cluster_at, members_at
 from workflows.personal_data.masking import PUBLIC, PUBLIC_VENUE
 from workflows.plans.errors import PlanNotFound
+from workflows.plans.families import DEVELOPMENT_CYCLE
 from workflows.plans.models import IS_IN, Consultation, Cycle, Decision, Document, Edition, Opinion, PlanFile
 from workflows.plans.queries.left_out import CONSULTING, left_out_under
 from workflows.plans.queries.letters import called_in
@@ -159,10 +160,10 @@ def open_until(session: Session, *, now: dt.datetime) -> dict[str, dt.datetime |
 
 
 def plans_of(session: Session, unit: Unit) -> dict[str, Document]:
-    """Return the plans of a unit that have begun, by the codes of their cycles, the newest first."""
+    """Return the development plans of a unit that have begun, by the codes of their cycles, the newest first."""
     wanted = select(Cycle.code, Document).join(Cycle, Cycle.id == Document.cycle_id)
     hidden = (DocumentState.PLANNED, DocumentState.SUPERSEDED)
-    wanted = wanted.where(Document.unit == unit.code, Document.state.not_in(hidden))
+    wanted = wanted.where(Document.unit == unit.code, Document.state.not_in(hidden), DEVELOPMENT_CYCLE)
     found = session.execute(wanted.order_by(Cycle.fiscal_year.desc(), Cycle.id.desc()).limit(_MOST_LISTED))
     return {row[0]: row[1] for row in found}
 

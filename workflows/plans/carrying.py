@@ -10,6 +10,7 @@ from sqlalchemy.orm import Session
 
 from engine import Actor
 from workflows.plans.errors import ObservationClosed, ObservationNotDue, ReasonRequired
+from workflows.plans.families import kind_of, remarks_in_family
 from workflows.plans.models import Carrying, Cycle, Decision, Document, Observation
 from workflows.plans.states import FINAL_STATES, CarriedBy, ObservationState, Outcome
 
@@ -53,6 +54,7 @@ def carry_the_rest(
         of_reviewers = (Observation.document_id == document.id) & (Observation.body != PROMISED_IN)
         left = or_(left, of_reviewers, Observation.id.in_(carried))
     wanted = select(Observation).where(Observation.unit == document.unit, Observation.state == ObservationState.OPEN)
+    wanted = wanted.where(remarks_in_family(kind_of(session, document)))
     for remark in session.scalars(wanted.where(left).order_by(Observation.id).with_for_update()).all():
         _carry(session, remark, document, why, reason=reason, actor=actor, now=now)
 

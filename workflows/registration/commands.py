@@ -22,6 +22,7 @@ from workflows.files.kinds import DOCX, ODT, PDF
 from workflows.organization.scope import adopt, adopted_on
 from workflows.organization.units import get_unit
 from workflows.plans.editions.documents import add_edition, seal
+from workflows.plans.families import DEVELOPMENT_CYCLE
 from workflows.plans.letter_numbers import comparable_number
 from workflows.plans.models import Cycle, Document, PlanFile
 from workflows.plans.schedule.cycles import add_units, open_plans, unit_of_cycle
@@ -128,7 +129,7 @@ class RegisterPlan(Command):
             select(Document)
             .join(Cycle, Cycle.id == Document.cycle_id)
             .where(Document.unit == self.unit, Document.state == DocumentState.ANNOUNCED)
-            .where(Document.plan_key != self.supersedes)
+            .where(Document.plan_key != self.supersedes, DEVELOPMENT_CYCLE)
             .where(Cycle.plan_from <= self.period.last, Cycle.plan_to >= self.period.first)
             .where((Cycle.kind == CycleKind.NEW_PLAN) | (Cycle.fiscal_year <= self.period.first))
             .limit(1)

@@ -47,6 +47,6 @@ def applied_imports(session: Session, *, limit: int) -> list[AppliedImport]:
 
 def target_of(session: Session, stored: StoredImport) -> str:
     """Return the key of what a file was imported into."""
-    if stored.kind in (ImportKind.CONTENT, ImportKind.TEXT):
+    if stored.kind in (ImportKind.CONTENT, ImportKind.TEXT, ImportKind.SCREENING):
         return frame_of(session, session.get_one(Document, int(stored.scope))).plan
     return round_of(session, int(stored.scope)).key if stored.kind == ImportKind.OPINIONS else stored.scope

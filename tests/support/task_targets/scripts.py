@@ -11,9 +11,13 @@ from sqlalchemy import select
 import workflows
 from engine import SYSTEM, DiagramSteps
 from tests.support.action_plans import add_project
+from tests.support.budget import funded_year
 from web.processes.drafts.new_diagram import new_diagram
 from web.processes.editor.pieces import READY
+from workflows.action_plans.ministries.models import AgencyPlan
+from workflows.action_plans.ministries.objections import AddAgencyPlan, RaiseObjection
 from workflows.action_plans.process.opening import open_action_plans
+from workflows.approvals import requests
 from workflows.budget.years import open_year
 from workflows.content.copying import carry_over
 from workflows.demo import CYCLE
@@ -22,10 +26,13 @@ from workflows.opinions.admitting import let_in
 from workflows.opinions.rounds import get_round
 from workflows.organization.scope import serve
 from workflows.plans.commands import open_cycle
+from workflows.plans.editions.documents import get_document
 from workflows.plans.models import Opinion
 from workflows.plans.schedule.cycles import NewCycle
 from workflows.plans.states import CycleKind
 from workflows.plans.steps import usual_calendar
+from workflows.project_changes.commands import send
+from workflows.project_changes.proposals import Edit, Request
 from workflows.replay.answering import answer_rest, show_effects
 from workflows.replay.scenes import EVERYONE_CAME
 
@@ -108,6 +115,7 @@ def every_task(run):
     _ready_pieces(run)
     _action_plan(run)
     _budget_documents(run)
+    _project_changes(run)
     _next_cycle(run)
     _single_unit_installations(run)
 
@@ -120,6 +128,19 @@ def _budget_documents(run):
         run.visit(task, None)
         if run.is_open(task):
             run.engine.complete(task.id, {}, run.actor(task.candidate_groups[0]))
+
+
+def _project_changes(run):
+    with run.engine.unit_of_work(SYSTEM) as uow:
+        request = Request(funded_year(uow, fiscal_year=2561).id, [Edit("water", cancel=True)], REMARK)
+    for outcome in ("return", "approve"):
+        with run.engine.unit_of_work(SYSTEM) as uow:
+            instance_id = send(uow, request).instance_id
+        while tasks := run.engine.tasks(instance_id=instance_id):
+            run.visit(task := tasks[0], None)
+            if run.is_open(task):
+                answers = {"outcome": outcome, "comment": REMARK, **_letter(run)}
+                run.engine.complete(task.id, answers, run.actor(task.candidate_groups[0]))
 
 
 def _meeting(run):
@@ -214,11 +235,21 @@ def _open_cycle(run, year, units, serves="TH"):
         return open_cycle(uow, new)
 
 
+def _objection(run, key):
+    with run.engine.unit_of_work(run.actor("governor@TH-52")) as uow:
+        document_id = get_document(uow.session, key).id
+        requests.submit(uow, AddAgencyPlan(document_id=document_id, office="TH-52-AGRI", reference="แผนงานประจำปี"))
+        plan = uow.session.query(AgencyPlan).filter_by(document_id=document_id).one()
+        requests.submit(uow, RaiseObjection(agency_plan_id=plan.id, reason=REMARK, due_on=run.day(15)))
+    run.show("answer_objection")
+
+
 def _action_plan(run):
     with run.engine.unit_of_work(SYSTEM) as uow:
         units = units_for_cycle(uow.session, ["TH-52"], uow.now)
         cycle = open_action_plans(uow, 2575, units, envelopes={"TH-52": 3_000_000_00})
     key = f"{cycle}/TH-52"
+    _objection(run, key)
     run.do(key, "call", instructions=SUMMARY)
     run.write(key, add_project)
     run.show("propose", key)

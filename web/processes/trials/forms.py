@@ -36,6 +36,7 @@ from web.text.formatting import bangkok_date
 from web.text.names import translated
 from workflows.calendar import BANGKOK
 from workflows.plans.queries.cycle import cycles
+from workflows.plans.states import CycleKind
 from workflows.trials.beginnings import planning_data
 from workflows.trials.playing import Trial
 from workflows.trials.script import Script
@@ -55,7 +56,7 @@ def begin_form(read: Reading, known: Script | None, typed: Typed | None = None) 
     form, offered = page_form(read, _beginning(select_locale())), _offered(read)
     if typed is not None:
         return form.submit(offered, typed)
-    newest = next((one.code for one in cycles(read.session, limit=1)), None)
+    newest = next((one.code for one in cycles(read.session) if one.kind != CycleKind.ACTION_PLAN), None)
     data = known.variables if known is not None else {"cycle": newest} if newest else {}
     unit, cycle = data.get("unit") or _first_province(), data.get("cycle")
     day = bangkok_date(known.begins if known is not None else read.now)

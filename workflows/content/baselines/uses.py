@@ -20,6 +20,7 @@ from workflows.content.values import Kind
 from workflows.data.measures import name_key
 from workflows.data.models import Measure, MeasureName
 from workflows.organization.geography import provinces_around
+from workflows.plans.families import DEVELOPMENT_CYCLE
 from workflows.plans.models import Cycle, Document, Edition, PlanFile
 from workflows.plans.states import DocumentState, EditionState, FileRole
 
@@ -44,6 +45,7 @@ def _recent_contents(catalogue: str) -> Select[Document, Edition, PlanFile]:
         select(Document.id, Cycle.fiscal_year)
         .join(Cycle, Cycle.id == Document.cycle_id)
         .where(Document.unit.in_(units), Document.state.not_in((DocumentState.SUPERSEDED, DocumentState.REJECTED)))
+        .where(DEVELOPMENT_CYCLE)
         .order_by(Cycle.fiscal_year.desc(), Document.id.desc())
         .limit(_MOST_PLANS * len(units))
         .subquery()

@@ -18,6 +18,7 @@ from workflows.content.projects.budget_totals import SIGNS_OF_UNREAD, totals_of,
 from workflows.content.sealing import sealed_bytes
 from workflows.lists.values.areas import DISTRICT, PROVINCE
 from workflows.plans.access.edition_access import READS, Reached, reader_of
+from workflows.plans.families import DEVELOPMENT_CYCLE
 from workflows.plans.models import Consultation, Cycle, CycleUnit, Document, Edition, PlanFile
 from workflows.plans.states import DocumentState, EditionState, FileRole
 from workflows.plans.visibility import Sight
@@ -68,7 +69,7 @@ class Searched:
 
 
 def searched_by(session: Session, sight: Sight, capacity: str, *, cycle: str = "") -> Searched:
-    """Return the newest edition that somebody reads of each unit, in one cycle or in any."""
+    """Return the newest edition that somebody reads of each unit, in one cycle or among its development plans."""
     other, its_file = aliased(Edition), aliased(PlanFile)
     newest = (
         select(func.max(other.number))
@@ -81,6 +82,7 @@ def searched_by(session: Session, sight: Sight, capacity: str, *, cycle: str = "
     consulted = select(func.min(Consultation.edition_number)).where(Consultation.document_id == Document.id)
     wanted = (
         select(Document, Edition, PlanFile.id, PlanFile.sha256, consulted.scalar_subquery(), Cycle.code, Cycle.name)
+        .add_columns(DEVELOPMENT_CYCLE.label("is_development"))
         .select_from(Document)
         .join(CycleUnit, _OF_ITS_UNIT)
         .join(Cycle, Cycle.id == Document.cycle_id)
@@ -93,10 +95,10 @@ def searched_by(session: Session, sight: Sight, capacity: str, *, cycle: str = "
     )
     found: dict[str, tuple[str, Source]] = {}
     cycles: dict[str, str] = {}
-    for document, edition, file_id, sha256, first, code, name in session.execute(wanted):
+    for document, edition, file_id, sha256, first, code, name, is_development in session.execute(wanted):
         if reader_of(capacity, document) in READS[Reached(first, document.submitted_at).stage_of(edition)]:
             cycles[code] = name
-            if cycle in {"", code}:
+            if cycle == code or (not cycle and is_development):
                 found.setdefault(document.unit, (sha256, Source(document, edition.number, file_id)))
     return Searched(dict(found.values()), list(cycles.items()))
 

@@ -15,6 +15,7 @@ from workflows.plans.editions.documents import add_edition, files_changed, files
 from workflows.plans.editions.generated_files import refresh_copies
 from workflows.plans.editions.submission_package import ALSO_OF_THE_PLAN
 from workflows.plans.errors import PlanNotFound
+from workflows.plans.families import in_family
 from workflows.plans.models import Cycle, Document, Edition, PlanFile
 from workflows.plans.states import UPLOADED, CycleKind, DocumentState, EditionState
 
@@ -62,14 +63,14 @@ def edition_in_force(session: Session, document: Document) -> Edition | None:
 
 
 def announced_last(session: Session, document: Document) -> Edition | None:
-    """Return the edition that the unit of a plan has announced last in another cycle; None where none is here."""
+    """Return the edition of the same family that the unit announced last in another cycle, if any."""
     cycle = session.get_one(Cycle, document.cycle_id)
     return session.scalar(
         select(Edition)
         .join(Document, Document.id == Edition.document_id)
         .join(Cycle, Cycle.id == Document.cycle_id)
         .where(Document.unit == document.unit, Document.state == DocumentState.ANNOUNCED, Document.id != document.id)
-        .where(Cycle.fiscal_year <= cycle.fiscal_year, Edition.state == EditionState.DECIDED)
+        .where(Cycle.fiscal_year <= cycle.fiscal_year, Edition.state == EditionState.DECIDED, in_family(cycle.kind))
         .order_by(Cycle.fiscal_year.desc(), Cycle.id.desc(), Edition.number.desc())
         .limit(1)
     )

@@ -20,6 +20,7 @@ from workflows.plans.editions.files import Upload, upload_of, with_successors
 from workflows.plans.editions.printed_documents import stand_ins
 from workflows.plans.editions.required_files import INVITING
 from workflows.plans.editions.submission_package import asked_in_package, missing_of
+from workflows.plans.families import DEVELOPMENT_CYCLE
 from workflows.plans.models import (
     IS_COUNTED,
     Attendance,
@@ -232,9 +233,9 @@ def criteria_decisions(session: Session, cycle_id: int) -> tuple[DecisionView, .
 
 
 def plan_in_force(session: Session, document: Document) -> Document | None:
-    """Return the last plan of the same unit that was announced; None where none was here."""
+    """Return the last development plan of the same unit that was announced; None where none was here."""
     earlier = (Document.unit == document.unit, Document.state == DocumentState.ANNOUNCED, Document.id != document.id)
-    found = select(Document).join(Cycle, Cycle.id == Document.cycle_id).where(*earlier)
+    found = select(Document).join(Cycle, Cycle.id == Document.cycle_id).where(*earlier, DEVELOPMENT_CYCLE)
     return session.scalar(found.order_by(Cycle.fiscal_year.desc(), Document.id.desc()).limit(1))
 
 

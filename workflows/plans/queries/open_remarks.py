@@ -8,6 +8,7 @@ from collections.abc import Collection
 from sqlalchemy import exists, or_, select
 from sqlalchemy.orm import Session
 
+from workflows.plans.families import remarks_in_family
 from workflows.plans.models import Carrying, Cycle, CycleUnit, Document, Observation
 from workflows.plans.queries.remarks import RemarkStanding
 from workflows.plans.states import CarriedBy, ObservationState
@@ -24,6 +25,7 @@ def with_open_remarks(session: Session, cycle: Cycle, sight: Sight, *, after: st
         .correlate_except(Carrying),
     )
     is_left = exists().where(Observation.unit == Document.unit, Observation.state == ObservationState.OPEN, here)
+    is_left = is_left.where(remarks_in_family(cycle.kind))
     wanted = (
         select(Document)
         .join(CycleUnit, (CycleUnit.cycle_id == Document.cycle_id) & (CycleUnit.unit == Document.unit))

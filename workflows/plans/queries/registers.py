@@ -15,6 +15,7 @@ from workflows.plans.editions.edition_status import Verdict, verdicts_on
 from workflows.plans.editions.files import Upload, sealed_until, with_successors
 from workflows.plans.editions.printed_documents import stand_ins
 from workflows.plans.editions.submission_package import asked_in_package, kept_with, missing_of
+from workflows.plans.families import in_family, kind_of
 from workflows.plans.handover.seal_on_send import remarks_of, standing_return
 from workflows.plans.inputs import external_members
 from workflows.plans.models import (
@@ -338,7 +339,7 @@ def kept_for(session: Session, document: Document) -> tuple[InputView, ...]:
     earlier = session.scalars(
         select(Document)
         .join(Cycle, Cycle.id == Document.cycle_id)
-        .where(Document.unit == document.unit, Cycle.fiscal_year < year)
+        .where(Document.unit == document.unit, Cycle.fiscal_year < year, in_family(kind_of(session, document)))
         .order_by(Cycle.fiscal_year.desc(), Cycle.id.desc())
         .limit(_YEARS_BACK)
     )

@@ -13,6 +13,7 @@ from sqlalchemy import ColumnElement, func, or_, select
 from sqlalchemy.orm import Session
 
 from workflows.plans.carrying import PROMISED_IN
+from workflows.plans.families import in_family, remarks_in_family
 from workflows.plans.models import STANDS, Carrying, Cycle, Decision, Document, Observation
 from workflows.plans.states import FINAL_STATES, CarriedBy, CycleKind, CycleState, ObservationState, Outcome
 from workflows.plans.values import points_of
@@ -121,30 +122,33 @@ class RemarksOfPlan:
         return [one.remark for one in self.remarks if one.is_named]
 
 
-def observations(session: Session, unit: str, *, only_open: bool = False) -> tuple[ObservationView, ...]:
-    """Return the remarks on a unit's plans over the years, the open ones first."""
+def observations(
+    session: Session, unit: str, *, kind: str = CycleKind.NEW_PLAN, only_open: bool = False
+) -> tuple[ObservationView, ...]:
+    """Return the remarks on a unit's plans of one family over the years, the open ones first."""
     which = [Observation.state == ObservationState.OPEN] if only_open else []
-    return tuple(sorted(_read(session, [unit], *which), key=lambda one: one.state != ObservationState.OPEN))
+    return tuple(sorted(_read(session, [unit], kind, *which), key=lambda one: one.state != ObservationState.OPEN))
 
 
 def remarks_in(session: Session, plan_keys: Collection[str]) -> list[RemarksOfPlan]:
     """Return what is due in some plans, was answered or carried on there, or was said of them; each plan that is."""
     plans = session.execute(
-        select(Document, Cycle.fiscal_year)
+        select(Document, Cycle.fiscal_year, Cycle.kind)
         .join(Cycle, Cycle.id == Document.cycle_id)
         .where(Document.plan_key.in_(plan_keys))
         .order_by(Document.level, Document.unit)
     ).all()
-    ids = [document.id for document, _year in plans]
+    ids = [document.id for document, _year, _kind in plans]
     concerned = or_(
         Observation.state == ObservationState.OPEN,
         Observation.closed_document_id.in_(ids),
         Observation.id.in_(select(Carrying.observation_id).where(Carrying.document_id.in_(ids))),
     )
-    by_unit: dict[str, list[ObservationView]] = defaultdict(list)
-    for remark in _read(session, {document.unit for document, _year in plans}, concerned):
-        by_unit[remark.unit].append(remark)
-    return [_of_plan(document, year, by_unit[document.unit]) for document, year in plans]
+    by_unit: dict[tuple[str, str], list[ObservationView]] = defaultdict(list)
+    for kind in {row.kind for row in plans}:
+        for remark in _read(session, {row.Document.unit for row in plans if row.kind == kind}, kind, concerned):
+            by_unit[remark.unit, kind].append(remark)
+    return [_of_plan(document, year, by_unit[document.unit, kind]) for document, year, kind in plans]
 
 
 def _of_plan(document: Document, year: int, remarks: Sequence[ObservationView]) -> RemarksOfPlan:
@@ -171,11 +175,11 @@ def _standing(remark: ObservationView, document: Document, year: int, ways: set[
     return RemarkStanding.NEW if is_open and remark.document_id == document.id else None
 
 
-def _read(session: Session, units: Collection[str], *which: ColumnElement[bool]) -> list[ObservationView]:
+def _read(session: Session, units: Collection[str], kind: str, *which: ColumnElement[bool]) -> list[ObservationView]:
     rows = session.execute(
         select(Observation, Decision.remarks, Decision.outcome)
         .outerjoin(Decision, Decision.id == Observation.decision_id)
-        .where(Observation.unit.in_(units), *which)
+        .where(Observation.unit.in_(units), remarks_in_family(kind), *which)
         .order_by(Observation.state != ObservationState.OPEN, Observation.due_fiscal_year, Observation.id)
         .limit(MOST_OF_A_UNIT * len(units))
     ).all()
@@ -186,7 +190,7 @@ def _read(session: Session, units: Collection[str], *which: ColumnElement[bool])
     for unit, state, cycle in session.execute(
         select(Document.unit, Document.state, Cycle)
         .join(Cycle, Cycle.id == Document.cycle_id)
-        .where(Document.unit.in_(units))
+        .where(Document.unit.in_(units), in_family(kind))
         .order_by(Cycle.fiscal_year, Cycle.id)
     ):
         plans[unit].append((state, cycle))
@@ -257,4 +261,6 @@ def _due_in(year: int, plans: Sequence[tuple[str, Cycle]]) -> DueIn:
         return DueIn(year, CycleKind.REVISION)
     _state, last = plans[-1]
     coming = max(year, last.fiscal_year + 1)
+    if last.kind == CycleKind.ACTION_PLAN:
+        return DueIn(coming, CycleKind.ACTION_PLAN)
     return DueIn(coming, CycleKind.NEW_PLAN if coming > last.plan_to else CycleKind.REVISION)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from workflows.plans.families import DEVELOPMENT_CYCLE
 from workflows.plans.models import Cycle, Document
 from workflows.plans.states import DocumentState
 
@@ -16,6 +17,7 @@ def nearest_period(session: Session, unit: str, year: int) -> tuple[int, int] | 
         select(Cycle.plan_from, Cycle.plan_to)
         .join(Document, Document.cycle_id == Cycle.id)
         .where(Document.unit == unit, Document.state.not_in((DocumentState.SUPERSEDED, DocumentState.REJECTED)))
+        .where(DEVELOPMENT_CYCLE)
         .order_by(covers.desc(), Cycle.fiscal_year.desc(), Cycle.id.desc())
         .limit(1)
     ).first()

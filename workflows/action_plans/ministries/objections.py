@@ -1,0 +1,239 @@
+"""Agencies report their annual plans, the governor objects, and the agency gets a task to reply."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+from typing_extensions import override
+
+import engine
+from workflows.action_plans.ministries.errors import EntryMissing, ObjectionOpen
+from workflows.action_plans.ministries.models import AgencyPlan, Objection
+from workflows.approvals.commands import Attachment, Command, Target
+from workflows.approvals.models import ApprovalRequest
+from workflows.calendar import day_of
+from workflows.content.assignments.assign_parts import start_for_office
+from workflows.organization.capacities import filled
+from workflows.organization.doers import AGENCY_OBJECTION
+from workflows.organization.models import Unit
+from workflows.organization.roles import UnitKind, group
+from workflows.organization.units import get_unit, members_at
+from workflows.paper_records.errors import DateOutOfOrder, PlanMovedOn
+from workflows.paper_records.recording import ensure_date, ensure_position
+from workflows.plans.editions.documents import drafters_of, signer_of
+from workflows.plans.models import Document
+from workflows.plans.values import text
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+REPLYING: Final = (AGENCY_OBJECTION, "answer_objection")
+WITHDRAWN: Final = "withdrawn"
+OUTCOMES: Final = ("adjusted", "explained", WITHDRAWN)
+SUBJECT: Final = "ข้อทักท้วงแผนประจำปี"
+
+
+def governor_of(document: Document) -> str:
+    """Return the position that objects: the governor, or the head of a cluster."""
+    return group(signer_of(document), document.unit)
+
+
+def offices_for(read: UnitOfWork, document: Document, groups: Collection[str]) -> list[Unit]:
+    """Return the agencies whose plans these positions may add. An agency adds only its own."""
+    provinces = [document.unit, *members_at(read.session, document.unit, read.now)]
+    wanted = select(Unit).where(Unit.kind == UnitKind.AGENCY, Unit.parent.in_(provinces), Unit.closed_at.is_(None))
+    for_all = drafters_of(document) in groups or governor_of(document) in groups
+    found = (one for one in read.session.scalars(wanted) if for_all or group("agency", one.code) in groups)
+    return sorted(found, key=lambda one: one.name_order)
+
+
+@dataclass(frozen=True, kw_only=True)
+class _WithFile(Command):
+    needs_second = False
+
+    file: Attachment | None = None
+
+    @override
+    def attachments(self) -> Sequence[Attachment]:
+        return [self.file] if self.file else []
+
+
+@dataclass(frozen=True, kw_only=True)
+class AddAgencyPlan(_WithFile):
+    """Add an agency's annual plan as a file, a reference or both."""
+
+    kind = "agency_plan"
+
+    document_id: int
+    office: str
+    reference: str = ""
+
+    @override
+    def check(self, uow: UnitOfWork) -> Target:
+        document = uow.session.get_one(Document, self.document_id)
+        acting = uow.actor.capacity.partition("#")[0]
+        position = acting if acting in (governor_of(document), group("agency", self.office)) else drafters_of(document)
+        ensure_position(uow, position)
+        if self.office not in {one.code for one in offices_for(uow, document, [position])}:
+            raise EntryMissing(field="office")
+        if not (self.reference or self.file):
+            raise EntryMissing(field="reference")
+        return Target(document.unit, f"agency-plan:{self.office}", get_unit(uow.session, self.office).name_th)
+
+    @override
+    def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
+        reference = self.reference or self.attachments()[0].name
+        uow.session.add(
+            AgencyPlan(document_id=self.document_id, request_id=request.id, office=self.office, reference=reference)
+        )
+        uow.session.flush()
+
+
+@dataclass(frozen=True, kw_only=True)
+class RaiseObjection(_WithFile):
+    """Object as the governor. If the agency has no staff here, the planners get its task."""
+
+    kind = "agency_objection"
+
+    agency_plan_id: int
+    reason: str
+    due_on: dt.date
+    letter: str = ""
+    dated: dt.date | None = None
+
+    def authorize(self, uow: UnitOfWork, document: Document) -> None:
+        """Check that the actor may make this objection."""
+        ensure_position(uow, governor_of(document))
+
+    @override
+    def check(self, uow: UnitOfWork) -> Target:
+        plan, document = plan_with_document(uow.session, self.agency_plan_id)
+        self.authorize(uow, document)
+        if open_objection(uow.session, plan):
+            raise ObjectionOpen
+        if not self.reason.strip():
+            raise EntryMissing(field="reason")
+        dated = self.dated or day_of(uow.now)
+        ensure_date(uow, dated, earliest=None, field="dated")
+        if self.due_on < dated:
+            raise DateOutOfOrder(field="due_on", limit=dated)
+        return Target(document.unit, f"objection:{plan.id}", get_unit(uow.session, plan.office).name_th)
+
+    @override
+    def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
+        plan, document = plan_with_document(uow.session, self.agency_plan_id)
+        agency = group("agency", plan.office)
+        position = agency if filled(uow.session, [agency], uow.now) else drafters_of(document)
+        variables = {"position": position, "due": self.due_on.isoformat()}
+        objection = Objection(
+            agency_plan_id=plan.id, request_id=request.id, reason=self.reason, letter=self.letter,
+            dated=self.dated or day_of(uow.now), due_on=self.due_on, outcome="", reply="",
+            instance_id=start_for_office(uow, AGENCY_OBJECTION, document, SUBJECT, variables),
+        )  # fmt: skip
+        uow.session.add(objection)
+        uow.session.flush()
+
+
+@dataclass(frozen=True, kw_only=True)
+class RecordObjection(RaiseObjection):
+    """Record an objection that the governor has signed on paper. A second person compares it with the scan."""
+
+    kind = "agency_objection_letter"
+    needs_second = True
+
+    @override
+    def authorize(self, uow: UnitOfWork, document: Document) -> None:
+        ensure_position(uow, drafters_of(document))
+        for name, value in (("letter", self.letter), ("dated", self.dated), ("file", self.file)):
+            if not value:
+                raise EntryMissing(field=name)
+
+
+@dataclass(frozen=True, kw_only=True)
+class RecordObjectionReply(_WithFile):
+    """Record the agency's reply or the governor's withdrawal from a letter, which ends the agency's task."""
+
+    kind = "agency_objection_reply"
+
+    agency_plan_id: int
+    outcome: str
+    reply: str
+    letter: str
+    dated: dt.date
+
+    @override
+    def check(self, uow: UnitOfWork) -> Target:
+        plan, document = plan_with_document(uow.session, self.agency_plan_id)
+        ensure_position(uow, drafters_of(document))
+        for name, value in (("result", self.outcome in OUTCOMES), ("reason", self.reply), ("letter", self.letter)):
+            if not value:
+                raise EntryMissing(field=name)
+        ensure_date(uow, self.dated, earliest=self._objection(uow).dated, field="dated")
+        return Target(document.unit, f"objection:{plan.id}", get_unit(uow.session, plan.office).name_th)
+
+    @override
+    def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
+        objection = self._objection(uow)
+        with uow.as_system():
+            if self.outcome == WITHDRAWN:
+                uow.instances.cancel(objection.instance_id, reason=self.letter)
+            elif task := reply_task(uow, objection):
+                answers = {"outcome": self.outcome, "comment": self.reply}
+                uow.tasks.complete(task.id, answers, outcome=self.outcome, comment=self.letter)
+            else:
+                raise PlanMovedOn
+        objection.outcome, objection.reply = self.outcome, self.reply
+        objection.replied_on, objection.reply_request_id = self.dated, request.id
+        uow.session.flush()
+
+    def _objection(self, uow: UnitOfWork) -> Objection:
+        objection = open_objection(uow.session, uow.session.get_one(AgencyPlan, self.agency_plan_id))
+        if objection is None:
+            raise PlanMovedOn
+        return objection
+
+
+OBJECTION_COMMANDS: Final = (AddAgencyPlan, RaiseObjection, RecordObjection, RecordObjectionReply)
+
+
+def plan_with_document(session: Session, agency_plan_id: int) -> tuple[AgencyPlan, Document]:
+    """Return an agency's plan, and the action plan under which it is listed."""
+    plan = session.get_one(AgencyPlan, agency_plan_id)
+    return plan, session.get_one(Document, plan.document_id)
+
+
+def open_objection(session: Session, plan: AgencyPlan) -> Objection | None:
+    """Return the objection that awaits a reply."""
+    return session.scalar(select(Objection).filter_by(agency_plan_id=plan.id, outcome=""))
+
+
+def objection_of(session: Session, instance_id: str) -> Objection | None:
+    """Return the objection that started a process instance."""
+    return session.scalar(select(Objection).filter_by(instance_id=instance_id))
+
+
+def reply_task(read: UnitOfWork, objection: Objection) -> engine.Task | None:
+    """Return the agency's open task."""
+    wanted = engine.TaskFilter(instance_id=objection.instance_id, element_id=REPLYING[1])
+    return next(iter(read.tasks.find(wanted, limit=1)), None)
+
+
+def follow_objections(session: Session, event: object, now: dt.datetime) -> None:
+    """Keep an objection in step with its task. This is a listener of the engine."""
+    events = engine.events
+    if not isinstance(event, events.TaskCreated | events.TaskCompleted | events.TaskCancelled | events.TaskReopened):
+        return
+    if (event.process_id, event.element_id) != REPLYING or not (objection := objection_of(session, event.instance_id)):
+        return
+    if isinstance(event, events.TaskCreated | events.TaskReopened):
+        objection.outcome, objection.reply, objection.replied_on, objection.reply_request_id = "", "", None, None
+    elif objection.reply_request_id is None:
+        objection.outcome, objection.replied_on = WITHDRAWN, day_of(now)
+        if isinstance(event, events.TaskCompleted):
+            objection.outcome, objection.reply = event.outcome or "explained", text(event.variables, "comment")
+    session.flush()
