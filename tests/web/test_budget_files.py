@@ -80,6 +80,8 @@ def test_bad_input_is_explained_and_kept(office):
     for typed in ("หก", "-5", "1000.005", "8,000,000.01"):
         answer = submit(planner, BUNDLE, BUNDLE, action="save", **{"share-1": typed})
         assert html.fromstring(answer.text).xpath("//input[@aria-invalid]/@value") == [typed]
+    unnamed = submit(planner, BUNDLE, "project", name=" ")
+    assert html.fromstring(unnamed.text).xpath("//input[@aria-invalid]/@name") == ["name"]
     assert 'value="2,000,000"' in submit(planner, BUNDLE, BUNDLE, q="เซรามิก").text
     assert position(office).unassigned.bill == 12 * MILLION
 

@@ -19,5 +19,5 @@ ROUTES: Final = under(
     Route("POST", "budget_statements.confirm", _l("Confirm the selected matches"), write_lines()),
     Route("GET", "budget_statements.split", _l("Choose activities"), write_lines()),
     Route("POST", "budget_statements.save_split", _l("Save the shares"), write_lines()),
-    Route("POST", "budget_statements.add_project", _l("Add as a project"), write_lines(Answer.CHECKED)),
+    Route("POST", "budget_statements.add_project", _l("Add as a project"), write_lines(Answer.CONFLICT)),
 )

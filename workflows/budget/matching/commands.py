@@ -41,13 +41,12 @@ def add_project_for(uow: UnitOfWork, year_id: int, line_id: int, name: str) -> Y
     """Add an unranked project that receives a line's remainder. It has no requested amount."""
     year = writable_year(uow, year_id)
     one = statement_around(uow.session, year_id, line_id)[1][line_id]
-    name = checked_text(name, "name", required=True)
     if one.remainder <= 0:
         raise BudgetChanged
     uid = f"line-{line_id}-{one.version}"
     area = Areas(year.unit, provinces_around(year.unit)).in_text(one.line.text, may_be_bare=False).area or ""
     district = area[:DISTRICT] if area.isdecimal() else ""
-    row = ProjectRow(uid, name, (), district=district)
+    row = ProjectRow(uid, checked_text(name, "name", required=True), (), district=district)
     project = amend_project(uow, year_id, row)
     activity = activities_of(uow.session, year_id)[uid]
     confirm_shares(uow, year_id, {line_id: {**one.portions, activity.id: one.remainder}})
