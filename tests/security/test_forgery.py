@@ -44,6 +44,7 @@ LEFT_BY: Final = {
     **dict.fromkeys(("analytics.index", "analytics.cases", "analytics.export"), LEFT_BY_ANALYTICS),
     "notifications.follow": LEFT_BY_FOLLOWING,
     "findings.pins": LEFT_BY_DOWNLOADING,
+    "ranking.sealed": LEFT_BY_DOWNLOADING,
     "findings.summary": LEFT_BY_DOWNLOADING,
     "findings.compare": LEFT_BY_DOWNLOADING,
     "papers.download": LEFT_BY_DOWNLOADING,
@@ -54,6 +55,7 @@ LEFT_BY: Final = {
     "feeds.feed": {("note_address", "used_at")},
 }
 NOT_IN_THE_WALLS: Final = {
+    "ranking.sealed",
     "imports.show",
     "imports.rejected",
     "imports.confirm_undo",

@@ -10,6 +10,7 @@ import pytest
 from lxml import html
 
 from tests.support.action_plans import ActionOffice
+from tests.support.paper_records import decided
 from tests.support.ranking import MILLION, add_projects, content, order, submit_cycle
 from workflows.action_plans.ranking import commands
 from workflows.action_plans.ranking.ranked_list import ranked_list
@@ -144,6 +145,11 @@ def test_the_resolution_seals_the_order_of_the_meeting_with_its_overrides(office
     assert page.xpath("//tbody/@data-ranked") == list("dabce")
     assert page.xpath("//*[@data-rule]/span/text()") == ["ช่วยผู้ประสบภัย <b>"]
     assert len(office.rows(FileRead, FileRead.person_id == "agency")) == 1
+
+    office.receive(decided("central_team", "return", reason="ให้จัดลำดับใหม่"))
+    move(planner, page_of(planner, office.url), "a", "1")
+    assert order(office) == "adbce"
+    assert page_of(agency, office.url).xpath("//tbody/@data-ranked") == list("dabce")
 
 
 def test_the_list_of_a_cycle_pages_filters_exports_and_hides_other_units(database_url, tmp_path):

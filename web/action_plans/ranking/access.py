@@ -27,5 +27,5 @@ ROUTES: Final = under(
     Route("POST", "ranking.move", _l("Move a project in the ranked list"), _OUTDATED),
     Route("POST", "ranking.change", _l("Change the amount or drop the project"), _OUTDATED),
     Route("POST", "ranking.undo", _l("Undo"), _OUTDATED),
-    Route("GET", "ranking.cycle_projects", _l("Submitted projects"), seen_lines(Thing.OWN_PLAN)),
+    Route("GET", "ranking.cycle_projects", _l("Submitted projects"), seen_lines(Thing.CYCLE)),
 )

@@ -11,8 +11,9 @@ from flask_babel import gettext as _
 from web.core.composition import Reading
 from web.core.partners import as_read
 from workflows.action_plans.ranking.ranked_list import Ranked, RankedList, ranked_list
-from workflows.action_plans.rules.checks import Check, checks_of
+from workflows.action_plans.rules.checks import checks_of
 from workflows.action_plans.rules.envelope import envelope_of
+from workflows.action_plans.rules.results import Check
 from workflows.content.annual.requests import basis_of, requested_by_activity
 from workflows.content.kinds import Activity
 from workflows.content.projects.lead_offices import leads_of, office_name

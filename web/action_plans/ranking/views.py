@@ -28,6 +28,7 @@ from workflows.content.at_hand import content_of
 from workflows.content.projects.batches import Saved
 from workflows.content.rows import from_file
 from workflows.content.sealing import sealed_bytes
+from workflows.content.tree import Content
 from workflows.errors import DomainError
 from workflows.lists.values.amounts import read_money
 from workflows.plans.access.read_log import ReadingWay
@@ -52,9 +53,10 @@ def show(document_id: int) -> str | Response:
             return render_template("action_plans/ranking/unavailable.html", document=document)
         may_rank, (number, is_draft) = _may_rank(read, document), last_number(read.session, document)
         sealed_as = None if may_rank or is_draft else number or None
-        view = ListView(read, document, content_of(read.session, document), sealed_as, ministries=_is_ministries())
+        content = content_of(read.session, document)
+        view = ListView(read, document, content, sealed_as, ministries=_is_ministries())
         step = Saved(int_cursor("first") or 0, int_cursor("last") or 0)
-        return _render(view, editions=editions, may_rank=may_rank, state=f"{number}:{is_draft}", step=step)
+        return _render(view, editions=editions, may_rank=may_rank, state=_state(read, document, content), step=step)
 
 
 @blueprint.get("/<int:document_id>/ranking/sealed")
@@ -83,9 +85,9 @@ def version(document_id: int) -> dict[str, str]:
         document = action_plan(read, document_id)
         if not reads_working_copy(read, document):
             abort(HTTPStatus.FORBIDDEN)
-        number, is_draft = last_number(read.session, document)
-        ranking = ranked_list(content_of(read.session, document), ministries=_is_ministries())
-        return {"version": ranking.version, "state": f"{number}:{is_draft}"}
+        content = content_of(read.session, document)
+        ranking = ranked_list(content, ministries=_is_ministries())
+        return {"version": ranking.version, "state": _state(read, document, content)}
 
 
 @blueprint.post("/<int:document_id>/ranking/move")
@@ -112,9 +114,11 @@ def move(document_id: int) -> Response:
         return _back(document_id, uid)
     with reading() as read:
         document = read.session.get_one(Document, document_id)
-        lines = lines_of(read, document, content_of(read.session, document), ranking)
+        content = content_of(read.session, document)
+        lines, state = lines_of(read, document, content, ranking), _state(read, document, content)
     return jsonify(
         version=ranking.version,
+        state=state,
         message=message,
         former_rank=before.rank,
         rows=[(row.uid, baht(row.running)) for row in ranking.rows],
@@ -154,6 +158,12 @@ def _submitted(document_id: int) -> tuple[str, str, str]:
     """Return the plan's key, and the project and version that the form names."""
     with reading() as read:
         return action_plan(read, document_id).plan_key, request.form.get("uid", ""), request.form.get("version", "")
+
+
+def _state(read: Reading, document: Document, content: Content) -> str:
+    """Return a text that changes with sealing and with other edits, such as an override or a new envelope."""
+    number, is_draft = last_number(read.session, document)
+    return f"{number}:{is_draft}:{sum(item.revision for item in content.items.values())}"
 
 
 def _may_rank(read: Reading, document: Document) -> bool:

@@ -116,7 +116,7 @@ async function send() {
     const cell = rowOf(one).querySelector("[data-running]");
     if (cell.textContent !== running) cell.textContent = running;
   }
-  find("list").dataset.version = answer.version;
+  Object.assign(find("list").dataset, { version: answer.version, state: answer.state });
   for (const field of find("list").querySelectorAll("[name=version]")) field.value = answer.version;
   for (const line of lines()) line.dataset.after = answer.lines[line.dataset.line] ?? line.dataset.after;
   if (!isUndo) undoable.push({ uid, rank: answer.former_rank });
