@@ -1,0 +1,1 @@
+"""Owners' periodic progress reports on the projects of a budget year."""

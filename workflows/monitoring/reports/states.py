@@ -1,0 +1,27 @@
+"""The fixed choices of a progress report."""
+
+from __future__ import annotations
+
+from enum import StrEnum
+
+
+class Milestone(StrEnum):
+    """How far the work has come, in order."""
+
+    NOT_STARTED = "not_started"
+    PREPARED = "prepared"
+    PROCURING = "procuring"
+    CONTRACTED = "contracted"
+    STARTED = "started"
+    HALF = "half"
+    STOPPED = "stopped"  # for good, without being finished
+    FINISHED = "finished"
+
+
+class Source(StrEnum):
+    """How a report was made."""
+
+    FORM = "form"
+    UNCHANGED = "unchanged"
+    SHEET = "sheet"
+    WITHDRAWAL = "withdrawal"
