@@ -1,4 +1,4 @@
-"""The steps that cannot be undone, and that a person therefore confirms: signatures and publications."""
+"""The steps that cannot be undone, and that a person therefore confirms: signatures, publications and transfers."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ from workflows.plans.editions.required_files import SIGNINGS
 # A step is recognised by its form or by its ID, so that it stays protected when an office replaces one of them.
 _FORMS: Final = frozenset(
     {
+        "change-transfer",
         "consultation-publish",
         "consultation-sign",
         "cycle-announced",

@@ -5,10 +5,10 @@ from dataclasses import replace
 
 import pytest
 
-from engine import SYSTEM, NotAuthorized
+from engine import SYSTEM, NotAuthorized, RepairAct, RepairPlan, RepairStep
 from tests.support.budget import DAY, MILLION, project_rows
 from tests.support.paper_records import ago
-from tests.support.project_changes import CUT, ChangeOffice
+from tests.support.project_changes import ANSWERS, CUT, ChangeOffice
 from workflows.budget.editions import brief_of
 from workflows.budget.errors import BudgetNotFound, InsufficientFunds
 from workflows.budget.statements import NewLine, NewStatement, record_statement
@@ -95,7 +95,9 @@ def test_every_ending_frees_the_reservation(office):
 def test_undoing_a_return_reserves_the_funds_again(office):
     change = office.send(CUT)
     task = office.task_of(change)
-    office.decide(change, "return")
+    with office.engine.unit_of_work(office.actor("planner")) as uow, uow.reopenings.keeping(task.id):
+        uow.tasks.complete(task.id, ANSWERS, outcome="return")
+    assert office.money("reserved") == {}
     with office.engine.unit_of_work(office.actor("planner")) as uow:
         uow.reopenings.reopen(task.id, reason="กดผิด")
     assert (office.state(change), office.money("reserved")) == ("pending", {"paving": MILLION})
@@ -171,3 +173,12 @@ def test_an_edited_diagram_cannot_skip_a_required_body(office):
     with pytest.raises(errors.DecisionMissing):
         office.approve(change)
     assert (office.task_of(change).element_id, office.money()) == (Step.TRANSFER, FUNDED)
+
+
+def test_a_repair_that_skips_the_transfer_frees_the_funds_and_applies_nothing(office):
+    change = office.send(CUT)
+    office.approve(change, Step.TRANSFER)
+    tokens = tuple(one.id for one in office.engine.tokens(change.instance_id))
+    with office.engine.unit_of_work(SYSTEM) as uow:
+        uow.repairs.carry_out(RepairPlan(change.instance_id, (RepairStep(RepairAct.SKIP, tokens),)), reason="ค้าง")
+    assert (office.state(change), office.money("reserved"), office.money()) == ("stopped", {}, FUNDED)

@@ -173,11 +173,11 @@ class ChangeForm:
                 indexes = {activity.uid: index for index, activity in enumerate(self.project.activities)}
                 for _old, new in one.activities if one.after.active else ():
                     key = f"%s_{indexes[new.uid]}" if new.uid in indexes else "added_%s"
-                    values |= {key % "name": new.name, key % "budget": _in_baht(new.budget)}
+                    values |= {key % "name": new.name, key % "budget": baht(new.budget)}
                 continue
             single = f"activity:{''.join(one.amounts)}"
             target = single if single in dict(self._targets()) else f"y2:{one.after.uid}"
-            values |= {"target": NEW if one.is_new else target, "amount": _in_baht(sum(one.amounts.values()))}
+            values |= {"target": NEW if one.is_new else target, "amount": baht(sum(one.amounts.values()))}
             values |= {f"new_{name}": new for name, (_old, new) in one.texts.items()}
         return values
 
@@ -198,10 +198,6 @@ def _money(key: str, label: str, hint: str = "") -> Component:
     }
 
 
-def _in_baht(satang: int | None) -> Decimal | None:
-    return None if satang is None else Decimal(satang) / 100
-
-
 def _satang(values: Mapping[str, object], key: str) -> int | None:
     return None if values.get(key) is None else int(Decimal(str(values[key])) * 100)
 
@@ -213,7 +209,7 @@ def _texts(prefix: str, values: Mapping[str, object]) -> dict[str, str]:
 def _values_of(project: Snapshot) -> dict[str, object]:
     values: dict[str, object] = {f"brief_{name}": value for name, value in asdict(project.brief).items()}
     for index, one in enumerate(project.activities):
-        values |= {f"name_{index}": one.name, f"budget_{index}": _in_baht(one.budget)}
+        values |= {f"name_{index}": one.name, f"budget_{index}": baht(one.budget)}
     return values | {"cancel": not project.active} | ({"brief_owner_name": ""} if project.brief.owner else {})
 
 

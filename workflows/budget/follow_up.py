@@ -70,7 +70,7 @@ def synchronize(uow: UnitOfWork, year: BudgetYear) -> None:
             subject = matter_key(f"งบประมาณ พ.ศ. {year.fiscal_year}", get_unit(uow.session, year.unit).name_th)
             variables = {
                 "unit": year.unit,
-                "position": planner_of(year.unit),
+                "secretariat": planner_of(year.unit),
                 "year_key": key,
                 "year_starts": f"{first_day(year)}T08:30:00+07:00",
             }

@@ -42,7 +42,7 @@ class ReportEntry:
     decisions: dict[str, ChangeDecision]
 
 
-def readable_changes(year: BudgetYear, access: Access, project_uid: str = "") -> Select[tuple[ProjectChange]]:
+def readable_changes(year: BudgetYear, access: Access, project_uid: str = "") -> Select[ProjectChange]:
     """Select a year's changes, newest first. An office reads those that it sent or that concern its projects."""
     wanted = select(ProjectChange).filter_by(year_id=year.id).order_by(ProjectChange.number.desc())
     linked = select(ChangedProject.change_id)
