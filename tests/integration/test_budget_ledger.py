@@ -211,6 +211,7 @@ def test_a_submission_opens_the_year_and_its_process(ledger):
         project = read.session.get(YearProject, 5)
         assert (project.rank, brief_of(project).items[uid].body.name) == (1, project.name)
         assert position_of(read.session, project.year_id).total.requested == 123_456_789
+    assert ledger.key in ledger.browser("governor").get("/budget/2").text
     assert ledger.asked_on("2027-06-02") == ["record_bill"]
 
 

@@ -69,6 +69,8 @@ def test_letters_add_up_and_can_be_corrected_or_withdrawn(office):
     planner.post(f"{last}/withdraw", {"reason": "ผิดปี"})
     assert total(office).allotted == 1300_00
     assert "ผิดปี" in planner.get(last).text
+    send(planner, "13,000,000", reference="4")
+    assert "data-excess" in planner.get("/budget/1").text
 
 
 def test_bad_amounts_are_marked_and_kept(office):

@@ -51,9 +51,6 @@ def entry_rows(session: Session, year_id: int, kind: StatementKind) -> tuple[Sta
             key = f"activity-{activity.id}"
             expected = {None: activity.requested, Outcome.Y1.value: activity.supported}.get(activity.outcome)
             rows[key] = EntryRow(NewLine(activity.name, 0, key=key), expected, activity_id=activity.id)
-    keys = {one.line.key for one in own}
-    if not keys <= rows.keys():  # unpaired lines may already cover the others, so no amount is expected for those
-        rows = {key: row if key in keys else replace(row, expected=None) for key, row in rows.items()}
     for one in own:
         paired = rows.get(one.line.key)
         rows[one.line.key] = EntryRow(_copy(one), paired.expected if paired else None, one.line.amount)

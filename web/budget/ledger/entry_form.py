@@ -58,7 +58,11 @@ class EntryForm:
         stated = _satang(text(form.values, "stated_total"))
         if as_of > day_of(self._read.now):
             add_error(form, "as_of", _("The document's date cannot be in the future."))
-        if not lines:
+        if form.values.get("in_full") and any(row.recorded and row.expected is None for row in self.rows):
+            add_error(
+                form, "in_full", _("Some recorded lines have no full amount. Clear this box and type the amounts.")
+            )
+        elif not lines:
             add_error(form, "in_full", _("Enter an amount for at least one line."))
         elif stated not in {None, total}:
             add_error(form, "stated_total", _("The lines add up to %(baht)s baht. Check them.", baht=baht(total)))
