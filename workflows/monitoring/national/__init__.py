@@ -1,0 +1,1 @@
+"""The Comptroller General's spending figures of all provinces and clusters, and the national targets."""
