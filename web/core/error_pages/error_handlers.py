@@ -162,6 +162,7 @@ _ASK_FOR_IT_AGAIN = _l("To change it, ask the plan's writers to give it to you a
 DOMAIN_STATUS = {
     "not_authorized": 403,
     "conflict": 409,
+    "budget_changed": 409,
     "data_changed": 409,
     "request_answered": 409,
     "request_outdated": 409,
@@ -176,6 +177,8 @@ DOMAIN_STATUS = {
     "opinion_changed": 409,
     "nothing_to_pin": 409,
     "offer_changed": 409,
+    "ranking_changed": 409,
+    "ranking_sealed": 409,
     "data_release_outdated": 409,
     "comment_settled": 409,
     "shown_changed": 409,
