@@ -77,7 +77,9 @@ def facts_of(read: UnitOfWork, it: Occasion, head: Letterhead, site: str) -> Fac
         "ติดต่อ": head.contact,
         **dict(zip(("ผู้ลงนาม", "ตำแหน่ง", "ผู้บันทึก", "ตำแหน่งผู้บันทึก"), (*signer, *writer), strict=True)),
         "หนังสือเวียน": f"{canonical(cycle.circular_number)}{circular_date}" if cycle.circular_number else "",
-        "ผู้ออกหนังสือเวียน": _MINISTRY if (cycle.circular_number or "").startswith("มท") else _NESDC,
+        "ผู้ออกหนังสือเวียน": (_MINISTRY if (cycle.circular_number or "").startswith("มท") else _NESDC)
+        if cycle.circular_number
+        else "",
         "ที่อยู่ระบบ": site,
         **_of_edition(read, it),
     }

@@ -25,7 +25,7 @@ def test_the_shipped_processes_are_deployed_once(prepared: Command) -> None:
         "action-plan",
         "action-cycle",
     ]
-    assert second.stdout.count("unchanged, the same bytes are deployed already") == 6
+    assert second.stdout.count("unchanged, the same bytes are deployed already") == 11  # with three decision tables
 
 
 def test_files_and_folders_are_deployed_with_note_and_tag(prepared: Command, tmp_path: Path) -> None:

@@ -34,6 +34,8 @@ WORK: Final[dict[str, LazyString]] = {
     "cycle.apply_reissue": _l("Apply rescheduled dates"),
     "cycle.close": _l("Close the cycle"),
     "plan.open": _l("Open the file of the plan"),
+    "action.open": _l("Start the action plan"),
+    "action.ask_agencies": _l("Ask agencies for proposals"),
     "plan.ask_agencies": _l("Ask the offices of the province for data"),
     "plan.keep_return": _l("Store the data that an agency sent"),
     "plan.record_decision": _l("Record a resolution on the plan"),

@@ -7,6 +7,7 @@ from functools import partial
 from typing import Final
 
 from engine import HandlerContext, TaskHandler
+from workflows.budget.context import Acting
 from workflows.budget.editions import open_from_edition
 from workflows.organization.capacities import filled
 from workflows.organization.roles import UnitKind, group
@@ -60,7 +61,8 @@ def _submit(submit: TaskHandler, context: HandlerContext) -> Mapping[str, object
     result = submit(context)
     document = get_document(context.session, text(context.variables, "plan_key"))
     if document.is_action_plan:
-        open_from_edition(context, document, number(context.variables, "edition") or 0)
+        acting = Acting(context.session, context.actor, context.now)
+        open_from_edition(acting, document, number(context.variables, "edition") or 0)
     return result
 
 

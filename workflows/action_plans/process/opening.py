@@ -9,6 +9,8 @@ from workflows.action_plans.proposals.starting import start_content
 from workflows.action_plans.rules.versions import pin_tables
 from workflows.content.annual.basis import update_basis
 from workflows.content.working_copy import writing
+from workflows.definitions import bundle
+from workflows.organization.doers import ACTION_CYCLE, ACTION_PLAN
 from workflows.plans.commands import open_cycle
 from workflows.plans.editions.documents import get_document
 from workflows.plans.errors import PlanNotFound
@@ -16,6 +18,7 @@ from workflows.plans.joining import join_cycle
 from workflows.plans.review.national_review import documents_of
 from workflows.plans.schedule.cycles import NewCycle, UnitOfCycle, get_cycle
 from workflows.plans.states import CycleKind, is_action_key
+from workflows.shipped.commands import deploy_if_missing
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -42,6 +45,9 @@ def open_action_plans(
         CalendarRefused: A step has no date.
         NotAuthorized: The actor may not open cycles.
     """
+    with uow.as_system():  # an upgraded installation may not have deployed them yet
+        for process_id in (ACTION_PLAN, ACTION_CYCLE):
+            deploy_if_missing(uow, process_id, bundle)
     code = open_cycle(uow, action_cycle(year, units), calendar=calendar, circular=circular)
     cycle = get_cycle(uow.session, code)
     pin_tables(uow.session, cycle.id, uow.actor.id, uow.now)
