@@ -9,6 +9,7 @@ if TYPE_CHECKING:
 
     from engine import ProcessEngine
     from web.core.config.settings import Settings
+    from web.core.panels import Panels
     from web.core.users.directory_port import Directory
 
 
@@ -16,45 +17,11 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
     """Make the application: the order of wiring, nothing else."""
     # Imported here, so that commands that serve nothing start without them.
     from web import (
-        accounts,
-        analytics,
-        approvals,
-        audit,
-        clocks,
-        cycles,
-        deadlines,
         demo,
-        enclosures,
-        findings,
-        first_steps,
-        help,  # noqa: A004 (named after its URL)
-        holidays,
-        ladders,
         notifications,
-        operations,
-        opinions,
-        paper_records,
-        papers,
-        plans,
-        privacy,
-        processes,
-        project_changes,
-        projects,
-        public,
-        references,
         refused,
-        registration,
-        rights,
-        staffing,
-        substitutes,
-        tasks,
-        writing,
     )
-    from web.action_plans import ministries, overview, proposals, ranking, screening
-    from web.action_plans.rules import views as action_rules
-    from web.budget.ledger import views as budget
-    from web.budget.statements.views import blueprint as budget_statements
-    from web.core import changes, confirm_effects, kept_pages, people_picker
+    from web.core import changes, confirm_effects, kept_pages
     from web.core.application import configured_application
     from web.core.assets import install_assets
     from web.core.charts import install_charts
@@ -69,14 +36,9 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
     from web.core.http.security_headers import install_security_headers
     from web.core.http.submitted_forms import page_of_forms
     from web.core.logs import follow_requests
-    from web.core.navigation import blueprint as places
     from web.core.navigation import rail, rail_part
     from web.core.preferences import babel_locale, install_preferences, select_locale
     from web.core.route_guards import enforce_access, opens
-    from web.data.blueprints import BLUEPRINTS as DATA_BLUEPRINTS
-    from web.data.requests import task_page as data_requests
-    from web.imports import views as imports
-    from web.operations import healthz, metrics
     from web.text.formatting import install_formatting
 
     app = configured_application(settings)
@@ -103,6 +65,60 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
     app.context_processor(lambda: {"locale": select_locale()})
 
     install_preferences(app)
+    _register_pages(app, parts.panels)
+    notifications.install_notifications(app)
+    for part in (changes, signers, confirm_effects, confirm_questions, refused, demo):
+        part.register(app)
+    enforce_access(app)
+    kept_pages.register(app)
+    return app
+
+
+def _register_pages(app: Flask, panels: Panels) -> None:
+    """Register each feature's routes and its parts of the task page."""
+    from web import (
+        accounts,
+        analytics,
+        approvals,
+        audit,
+        clocks,
+        cycles,
+        deadlines,
+        enclosures,
+        findings,
+        first_steps,
+        help,  # noqa: A004 (named after its URL)
+        holidays,
+        ladders,
+        operations,
+        opinions,
+        paper_records,
+        papers,
+        plans,
+        privacy,
+        processes,
+        project_changes,
+        projects,
+        public,
+        references,
+        registration,
+        rights,
+        staffing,
+        substitutes,
+        tasks,
+        writing,
+    )
+    from web.action_plans import ministries, overview, proposals, ranking, screening
+    from web.action_plans.rules import views as action_rules
+    from web.budget.ledger import views as budget
+    from web.budget.statements.views import blueprint as budget_statements
+    from web.core import people_picker
+    from web.core.navigation import blueprint as places
+    from web.data.blueprints import BLUEPRINTS as DATA_BLUEPRINTS
+    from web.data.requests import task_page as data_requests
+    from web.imports import views as imports
+    from web.operations import healthz, metrics
+
     for shared in (
         places,
         people_picker.blueprint,
@@ -133,16 +149,10 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
         writing,
     )
     for room in (*of_content, projects, plans, data_requests, budget, processes, opinions):
-        room.install_panels(parts.panels)
+        room.install_panels(panels)
     for room in (
         tasks, plans, processes, operations, cycles, holidays, deadlines, clocks, ladders, enclosures, staffing,
         substitutes, audit, rights, privacy, first_steps, healthz, metrics, *of_content, projects, analytics,
         references, imports,
     ):  # fmt: skip
         app.register_blueprint(room.blueprint)
-    notifications.install_notifications(app)
-    for part in (changes, signers, confirm_effects, confirm_questions, refused, demo):
-        part.register(app)
-    enforce_access(app)
-    kept_pages.register(app)
-    return app

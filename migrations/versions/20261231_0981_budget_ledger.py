@@ -6,7 +6,7 @@ import sqlalchemy as sa
 from alembic import op
 
 revision = "20261231_0981"
-down_revision = "20261231_0980"
+down_revision = "20261231_0970"
 branch_labels = None
 depends_on = None
 
