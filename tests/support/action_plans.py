@@ -7,7 +7,7 @@ from sqlalchemy import select, update
 from tests.support.paper_records import ADOPTED, AGENCY, LoneOffice, decided
 from workflows import install
 from workflows.action_plans.process.opening import open_action_plans
-from workflows.content.annual.values import Request
+from workflows.content.annual_values import Request
 from workflows.content.kinds import Activity, Project
 from workflows.content.models import ContentObject
 from workflows.content.rule_facts import Facts, Works

@@ -12,7 +12,7 @@ from workflows.action_plans.process.opening import open_action_plans
 from workflows.action_plans.ranking.ranked_list import ranked_list
 from workflows.budget.states import Outcome
 from workflows.budget.years import ActivityRow, ProjectRow, open_year, set_screening
-from workflows.content.annual.values import Request
+from workflows.content.annual_values import Request
 from workflows.content.kinds import Activity, Project
 from workflows.content.queries import working_copy
 from workflows.content.rule_facts import Facts, Works

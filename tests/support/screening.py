@@ -5,7 +5,7 @@ from workflows.action_plans.screening.imports import ScreeningReader
 from workflows.action_plans.screening.results import results_of
 from workflows.action_plans.screening.submission import get_submission
 from workflows.budget.models import YearActivity
-from workflows.content.annual.values import Request
+from workflows.content.annual_values import Request
 from workflows.content.kinds import Activity, Project
 from workflows.content.rule_facts import Facts, Works
 from workflows.content.tree import Item

@@ -39,7 +39,7 @@ from workflows.approvals.requests import submit
 from workflows.clocks.models import Clock
 from workflows.configuration.step_rules import ChangeRequiredFiles, RuleChange
 from workflows.content import sealing
-from workflows.content.annual.values import Evidence, Request
+from workflows.content.annual_values import Evidence, Request
 from workflows.content.image_uses import inherit_uses
 from workflows.content.kinds import Project
 from workflows.content.rows import as_file, frame_of

@@ -15,7 +15,7 @@ from workflows import definitions
 from workflows.action_plans.rules import adoption, overrides
 from workflows.action_plans.rules.checks import RulesBlock, checks_of
 from workflows.action_plans.rules.envelope import envelope_of
-from workflows.content.annual.values import Evidence
+from workflows.content.annual_values import Evidence
 from workflows.content.queries import content_file, copy_of
 from workflows.content.rule_facts import Facts, Works
 from workflows.content.sealing import bytes_of

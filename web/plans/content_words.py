@@ -21,7 +21,7 @@ from web.text.formatting import number, short_date
 from web.text.lists import baht, year_words
 from web.text.periods import period_label
 from workflows.content.annual.requests import request_of
-from workflows.content.annual.values import Evidence
+from workflows.content.annual_values import Evidence
 from workflows.content.kinds import (
     Activity,
     AnnualBasis,

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from flask_babel import gettext as _
 
 from web.text.names import translated
-from workflows.content.annual.values import Request
+from workflows.content.annual_values import Request
 from workflows.content.rule_facts import FLAGS
 from workflows.decision_tables.contracts import PROJECT_INPUTS
 

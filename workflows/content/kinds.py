@@ -8,7 +8,7 @@ from typing import ClassVar, Final, Self
 
 from typing_extensions import override
 
-from workflows.content.annual.values import Request
+from workflows.content.annual_values import Request
 from workflows.content.values import (
     Alignment,
     Answer,

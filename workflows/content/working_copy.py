@@ -14,7 +14,7 @@ from sqlalchemy import insert
 from sqlalchemy.orm import make_transient_to_detached
 
 from engine import Actor, NotAuthorized
-from workflows.content.annual.values import BASIS_UID
+from workflows.content.annual_values import BASIS_UID
 from workflows.content.codec import checked, dumps, plain, to_json
 from workflows.content.errors import ContentMisplaced, ContentRefused, ContentTooLarge, PartHandedIn, StructureReadOnly
 from workflows.content.image_uses import hashes_in, record_uses

@@ -14,7 +14,7 @@ from web.plans.uploads import UploadProblem
 from web.text.typed_text import told_too_long
 from workflows.action_plans.proposals.editing import MAX_MINISTRY
 from workflows.content.annual.requests import request_of
-from workflows.content.annual.values import Request
+from workflows.content.annual_values import Request
 from workflows.content.codec import read
 from workflows.content.errors import ContentRefused
 from workflows.content.kinds import Project

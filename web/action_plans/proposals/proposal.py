@@ -23,7 +23,7 @@ from web.projects.project import page, project_of
 from workflows.action_plans.proposals import editing
 from workflows.action_plans.rules.checks import checks_of
 from workflows.content.annual.requests import request_of, requested_amount
-from workflows.content.annual.values import Evidence, Request
+from workflows.content.annual_values import Evidence, Request
 from workflows.content.codec import to_json
 from workflows.files.errors import FileRefused
 from workflows.files.kinds import KIND_OF_TYPE

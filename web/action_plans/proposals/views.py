@@ -22,7 +22,7 @@ from workflows.action_plans.proposals.editing import MAX_MINISTRY, MAX_NOTE, Edi
 from workflows.action_plans.proposals.starting import adopt_newest_source, newest_source, source_of
 from workflows.action_plans.rules.checks import checks_of
 from workflows.content.annual.requests import request_of, requested_amount
-from workflows.content.annual.values import Evidence
+from workflows.content.annual_values import Evidence
 from workflows.content.history.changes_by_others import done_by_others
 from workflows.content.kinds import Project
 from workflows.content.projects.summaries import summary_of

@@ -13,7 +13,7 @@ from web.cli.bench.timing import alternate
 from workflows import definitions
 from workflows.action_plans.rules.checks import checks_by
 from workflows.action_plans.rules.versions import Tables
-from workflows.content.annual.values import Request
+from workflows.content.annual_values import Request
 from workflows.content.kinds import Activity, Body, Project
 from workflows.content.rule_facts import FLAGS, Facts, Works
 from workflows.content.tree import Content, Frame, Item

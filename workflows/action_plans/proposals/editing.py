@@ -12,7 +12,7 @@ from sqlalchemy import func, select
 from engine import NotAuthorized
 from workflows.action_plans.proposals.starting import open_proposals
 from workflows.content.annual.requests import request_of
-from workflows.content.annual.values import Evidence, Request
+from workflows.content.annual_values import Evidence, Request
 from workflows.content.codec import to_json
 from workflows.content.errors import ContentRefused
 from workflows.content.kinds import Project

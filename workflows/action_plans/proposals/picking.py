@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Final
 from engine import NotAuthorized
 from workflows.action_plans.proposals.starting import open_proposals, source_of
 from workflows.content.annual.requests import Funder, funder_of, request_of
-from workflows.content.annual.values import Request
+from workflows.content.annual_values import Request
 from workflows.content.at_hand import content_of
 from workflows.content.kinds import Activity, Body, Indicator, Project
 from workflows.content.matching import key_of

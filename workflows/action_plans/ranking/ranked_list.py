@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 from workflows.content.annual.requests import request_of, requested_amount
-from workflows.content.annual.values import PARTS, Request
+from workflows.content.annual_values import PARTS, Request
 from workflows.content.kinds import Project
 from workflows.content.tree import Content, Item
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Any
 
-from workflows.content.annual.values import BASIS_UID
+from workflows.content.annual_values import BASIS_UID
 from workflows.content.kinds import AnnualBasis
 from workflows.content.tree import Item
 from workflows.content.working_copy import WorkingCopy

@@ -7,7 +7,7 @@ from enum import StrEnum
 from functools import lru_cache
 from typing import Final
 
-from workflows.content.annual.values import BASIS_UID, Evidence, Request
+from workflows.content.annual_values import BASIS_UID, Evidence, Request
 from workflows.content.kinds import Activity, AnnualBasis, Project
 from workflows.content.tree import Content, Frame, Item
 from workflows.content.values import Money, Stage

@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Mapping
 from typing import Any, Final
 
-from workflows.content.annual.values import Request
+from workflows.content.annual_values import Request
 from workflows.content.codec import plain, read
 from workflows.content.kinds import BODIES, Body
 from workflows.content.merging import Clash, merge, merged_order
