@@ -61,13 +61,13 @@ class _Page:
         for title in sheet.title:
             self._line(Cell(title, bold=True, align="center"))
         for label, said in sheet.lines:
-            self._line(Cell(f"{label}: {said}"))
+            self._line(Cell(": ".join(filter(None, (label, said))), bold=not said))
         for table in sheet.tables:
             self._table(table)
         self._row += 1
         for line in (*sheet.notes, *forms.foot):
             self._line(Cell(line))
-        if not forms.is_draft:
+        if forms.has_qr:
             page.row_dimensions[1].height = max(page.row_dimensions[1].height, _QR * 0.75)
             page.add_image(_picture(qr_code(forms.imprint.address)), "A1")
 

@@ -131,6 +131,13 @@ def as_pdf_letter(letter: Letter, style: Style) -> bytes:
     ).files[0]
 
 
+def as_pdf_report(page: Mapping[str, object], passages: Sequence[Passage], forms: Forms, style: Style) -> bytes:
+    """Return a report with the `page` settings that `report.typ` reads, or raise `NotPrinted`."""
+    data = {**page, "passages": [*map(_passage, passages)]}
+    source = shipped_source() + (_HERE / "report.typ").read_text("utf-8")
+    return _set(forms, replace(style, source=source), b"{}", {"report": data}, 2 * SECONDS).files[0]
+
+
 def _set(
     forms: Forms,
     style: Style,

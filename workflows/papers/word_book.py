@@ -33,7 +33,7 @@ def as_word_book(book: Book, style: Style, pages: Sequence[int]) -> bytes:
     charts = [one.svg for one in book.pictures() if one.svg]
     text = WordText(style, {**book.images, **dict(zip(charts, as_pngs(charts), strict=True))})
     body = "".join(_Writer(book, style, text).body(pages))
-    return word.packed(body, book.forms, style, book=text.parts(_styles(word.size_of(style))))
+    return word.packed(body, book.forms, style, book=text.parts(book_styles(word.size_of(style))))
 
 
 class _Writer:
@@ -136,7 +136,9 @@ def _bookmark(number: int, name: str) -> tuple[str, str]:
     return f'<w:bookmarkStart w:id="{number}" w:name="{name}"/>', f'<w:bookmarkEnd w:id="{number}"/>'
 
 
-def _styles(size: int) -> str:
+def book_styles(size: int) -> str:
+    """Return Word's style definitions for text of this size."""
+
     def style(name: str, looks: str, share: float = 1, *, bold: bool = False, colour: str = "auto") -> str:
         key = name.title().replace("Toc", "TOC").replace(" Of ", "of").replace(" ", "")
         return (
