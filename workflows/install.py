@@ -53,6 +53,8 @@ from workflows.deploy_rules.exempting_answers import exempting_answers
 from workflows.deploy_rules.gate import NOT_APPROVED, definition_rules, known_offices
 from workflows.deploy_rules.lost_results import lost_results
 from workflows.deploy_rules.required_steps import NEED_GROUNDS, lawful_steps, required_steps
+from workflows.monitoring.reports import periods
+from workflows.monitoring.reports.tasks import ReportTasks, follow_reports
 from workflows.notifications.orders import tell_of_other_end
 from workflows.notifications.proposals import ProposalNotices
 from workflows.opinions.guards import guard_rounds, guarded
@@ -132,7 +134,13 @@ def known_work() -> list[str]:
 
 def _handlers(parties: Parties) -> dict[str, TaskHandler]:
     by_letter: dict[str, TaskHandler] = {external_decisions.WORK: external_decisions.store_decisions}
-    return guarded(with_action_plans(Handlers(parties).table())) | ConsultationHandlers(parties).table() | by_letter
+    reports: dict[str, TaskHandler] = {periods.WORK: periods.request_reports}
+    return (
+        guarded(with_action_plans(Handlers(parties).table()))
+        | ConsultationHandlers(parties).table()
+        | by_letter
+        | reports
+    )
 
 
 def _is_from_paper(session: Session, task_id: str) -> bool:
@@ -202,6 +210,7 @@ def open_engine(
             TasksOfEndedRounds(),
             ExpiryTasks(),
             StartFollowUp(),
+            ReportTasks(),
             *duties,
         ),
         migrate=migrate,
@@ -283,6 +292,7 @@ def open_with(
             follow_objections,
             follow_requests,
             follow_changes,
+            follow_reports,
             Progress(working_days=working_days, stage_of=stage_of),
             tell_of_signing,
             expire_requests,

@@ -39,6 +39,7 @@ def upgrade() -> None:
         sa.Column("period_end", sa.Date(), nullable=False),
         sa.Column("office", sa.Text(), nullable=False),
         _reference("progress_request", "process_instance_id", "bpm_process_instance"),
+        sa.Column("task_id", sa.Text()),
         sa.PrimaryKeyConstraint("id", name="pk_progress_request"),
         sa.UniqueConstraint("process_instance_id", name="uq_progress_request_process_instance_id"),
     )
@@ -47,6 +48,7 @@ def upgrade() -> None:
         "progress_schedule",
         _reference("progress_schedule", "year_id", "budget_year"),
         sa.Column("period_end", sa.Date(), nullable=False),
+        sa.Column("last_event", BIG),
         sa.Column("check_at", sa.DateTime(timezone=True)),
         sa.PrimaryKeyConstraint("year_id", name="pk_progress_schedule"),
     )

@@ -30,6 +30,8 @@ DATA_UPDATE: Final = "data-update"
 """The process that asks an office for new values of its expired measures."""
 FOLLOW_UP_YEAR: Final = "follow-up-year"
 """The process that accompanies a budget year."""
+PROGRESS_REPORT: Final = "progress-report"
+"""The process that asks one office for the progress of its projects."""
 AGENCY_OBJECTION: Final = "agency-objection"
 """The process in which an agency replies to the governor's objection."""
 PROJECT_CHANGE: Final = "project-change"
@@ -90,6 +92,7 @@ def stands_alone(process: Process) -> bool:
         AGENCY_OBJECTION,
         DATA_UPDATE,
         FOLLOW_UP_YEAR,
+        PROGRESS_REPORT,
         PROJECT_CHANGE,
         REGISTRATION,
     } or any(map(_is_work_on_plans, process.elements.values()))

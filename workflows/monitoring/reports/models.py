@@ -41,6 +41,7 @@ class ReportRequest(Base):
     period_end: Mapped[Day]
     office: Mapped[Txt]  # empty for the planners
     process_instance_id: Mapped[Ref] = mapped_column(ForeignKey("bpm_process_instance.id"))
+    task_id: Mapped[Txt | None]  # while it is open
 
 
 class ReportSchedule(Base):
@@ -50,6 +51,7 @@ class ReportSchedule(Base):
 
     year_id: Mapped[Ref] = mapped_column(ForeignKey(BudgetYear.id), primary_key=True)
     period_end: Mapped[Day]
+    last_event: Mapped[Ref | None]  # the newest entry of the year's audit trail that its tasks reflect
     check_at: Mapped[Moment | None] = mapped_column(index=True)  # when its tasks are next compared with the projects
 
 

@@ -3,18 +3,20 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import asdict, dataclass
 
-from sqlalchemy import select
+from sqlalchemy import select, update
 
 from engine import NotAuthorized, UnitOfWork
+from workflows.budget.context import Context
 from workflows.budget.errors import BudgetNotFound, InvalidEntry
 from workflows.budget.models import BudgetYear, YearProject
 from workflows.budget.permissions import Access, access_of
 from workflows.budget.writing import checked_text, lock_year, stamp, writable_year
 from workflows.calendar.moments import day_of
-from workflows.monitoring.reports.models import Report
+from workflows.monitoring.reports.models import Report, ReportSchedule
+from workflows.monitoring.reports.queries import open_requests, progress_of
 from workflows.monitoring.reports.states import Milestone, Source
 from workflows.monitoring.reports.status import COMPLETE, FIELDS, in_force
 
@@ -56,17 +58,32 @@ def record_reports(uow: UnitOfWork, year_id: int, reports: Sequence[NewReport]) 
     """Append reports and return their ids. A report that is empty or repeats that day's last one is skipped."""
     year = lock_year(uow, year_id)
     reportable(uow, year, {one.project_id for one in reports})
+    tasks = {office: uow.tasks.get(one.task_id or "") for office, one in open_requests(uow.session, year_id).items()}
+    due = {
+        one.project.id: task.due_at
+        for one in (progress_of(uow.session, year_id, day_of(uow.now)) if tasks else ())
+        if one.waiting and (task := tasks.get(one.project.owner) or tasks.get(""))
+    }
+    return append_reports(uow, year_id, reports, due)
+
+
+def append_reports(
+    uow: Context, year_id: int, reports: Sequence[NewReport], due: Mapping[int, dt.datetime | None]
+) -> list[int]:
+    """Append reports to a locked year and mark those after their project's deadline. This checks no permission."""
     same_days = select(Report).where(in_force([year_id]), Report.as_of.in_({one.as_of for one in reports}))
     last = {_slot(row): _values(row) for row in uow.session.scalars(same_days.order_by(Report.id))}
     added = []
     for one in reports:
         row = _checked(uow, year_id, one)
+        deadline = due.get(one.project_id)
+        row.after_due = deadline is not None and one.as_of > day_of(deadline)
         empty = one.source == Source.SHEET and all(value in (None, "") for value in _values(row))
         if not empty and last.get(_slot(row)) != _values(row):
             last[_slot(row)] = _values(row)
             added.append(row)
     uow.session.add_all(added)
-    uow.session.flush()
+    _check_tasks(uow, year_id)
     return [row.id for row in added]
 
 
@@ -76,6 +93,11 @@ def withdraw_reports(uow: UnitOfWork, year_id: int, report_ids: Collection[int])
     common = {**stamp(uow, year.id), "as_of": day_of(uow.now), "source": Source.WITHDRAWAL}
     for row in uow.session.scalars(select(Report).where(in_force([year_id]), Report.id.in_(report_ids))).all():
         uow.session.add(Report(**common, project_id=row.project_id, withdraws_id=row.id))
+    _check_tasks(uow, year_id)
+
+
+def _check_tasks(uow: Context, year_id: int) -> None:
+    uow.session.execute(update(ReportSchedule).filter_by(year_id=year_id).values(check_at=uow.now))
     uow.session.flush()
 
 
@@ -87,7 +109,7 @@ def _values(row: Report) -> list[object]:
     return [getattr(row, name) for name in FIELDS]
 
 
-def _checked(uow: UnitOfWork, year_id: int, report: NewReport) -> Report:
+def _checked(uow: Context, year_id: int, report: NewReport) -> Report:
     if not 0 <= (report.percent or 0) <= COMPLETE:
         raise InvalidEntry(field="percent")
     if report.milestone not in (None, *Milestone):

@@ -1,0 +1,70 @@
+"""Lists a year's projects with their progress, and the open report tasks."""
+
+from __future__ import annotations
+
+import datetime as dt
+from dataclasses import dataclass
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.budget.models import YearProject
+from workflows.budget.positions import Position, position_of
+from workflows.monitoring.reports.models import ReportRequest, ReportSchedule
+from workflows.monitoring.reports.status import Status, is_followed, statuses_of
+
+
+@dataclass(frozen=True, slots=True)
+class ProjectProgress:
+    """A funded project. It is `waiting` while its report for the open period is missing."""
+
+    project: YearProject
+    money: Position
+    paid_on: dt.date | None
+    status: Status | None
+    waiting: bool
+
+    @property
+    def closed(self) -> bool:
+        """Whether it is reported as finished or stopped."""
+        return self.status is not None and self.status.closed
+
+
+def open_period(session: Session, year_id: int) -> dt.date | None:
+    """Return the last day of the latest period for which reports were requested."""
+    return session.scalar(select(ReportSchedule.period_end).filter_by(year_id=year_id))
+
+
+def progress_of(session: Session, year_id: int, today: dt.date) -> list[ProjectProgress]:
+    """Return a year's funded projects by rank."""
+    position, statuses = position_of(session, year_id), statuses_of(session, [year_id], today)
+    period_end, rows = open_period(session, year_id), []
+    projects = select(YearProject).filter_by(year_id=year_id).order_by(YearProject.rank.nulls_last(), YearProject.id)
+    for project in session.scalars(projects):
+        money, status = position.projects.get(project.id, Position()), statuses.get(project.id)
+        if is_followed(project, money):
+            waiting = period_end is not None and (status is None or (not status.closed and status.as_of < period_end))
+            rows.append(ProjectProgress(project, money, position.dates.get("paid"), status, waiting))
+    return rows
+
+
+def open_requests(session: Session, year_id: int) -> dict[str, ReportRequest]:
+    """Return the requests whose task is open, by office."""
+    wanted = select(ReportRequest).where(ReportRequest.year_id == year_id, ReportRequest.task_id.is_not(None))
+    wanted = wanted.order_by(ReportRequest.id).execution_options(populate_existing=True)
+    return {one.office: one for one in session.scalars(wanted)}
+
+
+def request_of(session: Session, instance_id: str) -> ReportRequest | None:
+    """Return the request for which a process instance was started."""
+    return session.scalar(select(ReportRequest).filter_by(process_instance_id=int(instance_id)))
+
+
+def projects_of(session: Session, request: ReportRequest, today: dt.date) -> list[ProjectProgress]:
+    """Return the funded projects that a request covers now. The planners get those that no office answers for."""
+    rows = progress_of(session, request.year_id, today)
+    if request.office:
+        return [one for one in rows if one.project.owner == request.office]
+    same_period = select(ReportRequest.office).filter_by(year_id=request.year_id, period_end=request.period_end)
+    asked, still_open = set(session.scalars(same_period)) - {""}, open_requests(session, request.year_id).keys() - {""}
+    return [one for one in rows if one.project.owner not in (still_open if one.waiting else asked)]
