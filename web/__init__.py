@@ -117,6 +117,8 @@ def _register_pages(app: Flask, panels: Panels) -> None:
     from web.data.blueprints import BLUEPRINTS as DATA_BLUEPRINTS
     from web.data.requests import task_page as data_requests
     from web.imports import views as imports
+    from web.monitoring.progress_sheet.views import blueprint as progress_sheet
+    from web.monitoring.reports import views as progress
     from web.operations import healthz, metrics
 
     for shared in (
@@ -130,12 +132,14 @@ def _register_pages(app: Flask, panels: Panels) -> None:
         projects.sealed,
         opinions.blueprint,
         budget.blueprint,
+        progress_sheet,
         budget_statements,
         *DATA_BLUEPRINTS,
     ):
         app.register_blueprint(shared)
     accounts.install_accounts(app)
     of_content = (
+        progress,
         project_changes,
         ministries,
         screening,

@@ -35,6 +35,8 @@ from web.help import access as guide
 from web.holidays import access as holidays
 from web.imports import access as imports
 from web.ladders import access as ladders
+from web.monitoring.progress_sheet import access as progress_sheet
+from web.monitoring.reports import access as progress
 from web.notifications import access as notifications
 from web.operations import access as operations
 from web.opinions import access as opinions
@@ -60,7 +62,9 @@ _ROOMS: Final = (
     approvals,
     data,
     budget,
+    progress_sheet,
     budget_statements,
+    progress,
     findings,
     action_rules,
     guide,

@@ -145,6 +145,7 @@ _ANSWERS: Final[Mapping[str, Answers]] = {
     "consultation.keep_answers": _always(must_amend=False),
     "consultation.close": _nothing,
     "review.open_bundle": _bundle,
+    "progress.request": _always(next_check=None),
     "review.log_arrival": _always(arrival=_SUBMISSION | {"settled": False, "objection": False, "recorders": None}),
     "review.record_screening": _always(review=_REVIEW | {"final": False}),
     "review.record_letter": _always(review=_REVIEW),

@@ -12,6 +12,7 @@ import workflows
 from engine import SYSTEM, DiagramSteps
 from tests.support.action_plans import add_project
 from tests.support.budget import funded_year
+from tests.support.progress import request_now
 from web.processes.drafts.new_diagram import new_diagram
 from web.processes.editor.pieces import READY
 from workflows.action_plans.ministries.models import AgencyPlan
@@ -116,6 +117,7 @@ def every_task(run):
     _action_plan(run)
     _budget_documents(run)
     _project_changes(run)
+    _progress_report(run)
     _next_cycle(run)
     _single_unit_installations(run)
 
@@ -128,6 +130,13 @@ def _budget_documents(run):
         run.visit(task, None)
         if run.is_open(task):
             run.engine.complete(task.id, {}, run.actor(task.candidate_groups[0]))
+
+
+def _progress_report(run):
+    with run.engine.unit_of_work(SYSTEM) as uow:
+        request_now(uow, funded_year(uow, fiscal_year=2549).id)
+    run.engine.run_due()
+    run.show("report_progress")
 
 
 def _project_changes(run):

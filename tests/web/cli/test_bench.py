@@ -71,6 +71,7 @@ def test_the_list_names_every_measure() -> None:
         "eligibility",
         "lists",
         "opinions",
+        "progress-report",
         "data-grid",
         "project-grid",
         "content",

@@ -40,7 +40,7 @@ def measure(run: Run) -> Iterator[Row]:
         settle(url)
         with signed_in(run, url, {"planner": person}) as (browsers, _clock), run.profiled():
             browser, path, versions = browsers["planner"], f"/tasks/{task}", count()
-            names = lxml.html.fromstring(_text(browser.get(path))).xpath("//table[@class='figure-grid']//input/@name")
+            names = lxml.html.fromstring(text_of(browser.get(path))).xpath("//table[@class='figure-grid']//input/@name")
             if len(names) != rows * months:
                 raise NotServed(f"Expected {rows * months} cells, but the task has {len(names)}.")
 
@@ -51,9 +51,9 @@ def measure(run: Run) -> Iterator[Row]:
 
             saving, opening, sending = Times(), Times(), Times()
             for _ in range(run.size(40, 1)):
-                saving.take(lambda: _text(browser.post(f"{path}/draft", fields())))
-                opening.take(lambda: _text(browser.get(path)))
-            sending.take(lambda: _text(browser.post(f"{path}/complete", fields()), HTTPStatus.SEE_OTHER))
+                saving.take(lambda: text_of(browser.post(f"{path}/draft", fields())))
+                opening.take(lambda: text_of(browser.get(path)))
+            sending.take(lambda: text_of(browser.post(f"{path}/complete", fields()), HTTPStatus.SEE_OTHER))
     yield run.row("data-grid", opening.p95)
     yield run.row("data-grid/save", saving.p95)
     yield run.row("data-grid/send", sending.p95)
@@ -74,7 +74,8 @@ def _open_task(url: str, rows: int, months: int) -> tuple[str, str]:
         return people[ROLES["planner"]][0], engine.tasks(process_id=DATA_UPDATE)[0].id
 
 
-def _text(answer: Answer, expected: HTTPStatus = HTTPStatus.OK) -> str:
+def text_of(answer: Answer, expected: HTTPStatus = HTTPStatus.OK) -> str:
+    """Return the body of a response, or raise `NotServed` if it has another status."""
     if answer.status != expected:
         raise NotServed(f"Expected the status {expected.value}, but it was {answer.status}.")
     return answer.text

@@ -40,6 +40,7 @@ MEASURES: Final = {
     "lists": "reading workbooks of staff, projects and indicators: 1,000 and 10,000 rows",
     "opinions": "pages, bulk answers and concurrent submissions in a consultation round with 5,000 opinions",
     "project-grid": "a plan with 500 projects: opening its grid, saving a column, and cutting every budget",
+    "progress-report": "opening and sending a report task with 100 projects, and the Progress tab",
     "data-grid": "opening, saving and sending a task with a grid of 60 series and 25 months",
     "content": "saving, copying, sealing, comparing, checking and printing the content of a plan",
 }

@@ -88,6 +88,7 @@ _BARS: Final = {
     ("memory/growth", ""): Bar(10, 3, of_ratio=False),
     ("project-grid", ""): Bar(500, 250, of_ratio=False),
     ("project-grid/cut", ""): Bar(3_000, 1_000, of_ratio=False),
+    ("progress-report", ""): Bar(300, 150, of_ratio=False),
     ("data-grid", ""): Bar(300, 150, of_ratio=False),
     ("data-grid/save", ""): Bar(200, 100, of_ratio=False),
     ("opinions", ""): Bar(200, 100, of_ratio=False),

@@ -18,17 +18,24 @@ TABLES: Final = (
     ),
     table("budget_activity", Way.NONE, "plain:uid,name,state,outcome", NOTHING),
     table("project_change_project", Way.NONE, "plain:uid", NOTHING),
+    table("progress_request", Way.NONE, "plain:office,task_id", NOTHING),
+    table("progress_schedule", Way.NONE, "", NOTHING),
+    table("progress_setting", Way.NONE, "plain:unit", NOTHING),
+    table("spending_figure", Way.NONE, "plain:unit", NOTHING),
     table("budget_line", Way.NONE, "plain:key,text,umbrella,category,code,expense", NOTHING),
     *(
         table(name, Way.BY_LAW, f"{columns} person:recorded_by", _PROOF)
         for name, columns in (
             ("budget_statement", "plain:capacity,kind,file_sha256,sha256 text:reference,file_name"),
+            ("spending_report", "plain:scope,sha256,targets text:file_name"),
+            ("spending_target", "plain:scope,expense,measure,percent text:source"),
             ("budget_withdrawal", "plain:capacity text:reason"),
             ("budget_share", "plain:capacity"),
             ("budget_movement", "plain:capacity,kind,reference text:basis"),
             ("budget_reservation", "plain:capacity,reference"),
             ("project_change", "plain:sha256,state,instance_id,requester text:content,note"),
             ("project_change_decision", "plain:capacity,task_id,step,outcome text:reference,comment"),
+            ("progress_report", "plain:capacity,source,milestone text:outputs,obstacles,risks,note"),
             ("budget_event", "plain:capacity,action text:detail"),
         )
     ),

@@ -57,6 +57,7 @@ WORK: Final[dict[str, LazyString]] = {
     "consultation.close_answers": _l("Check that every opinion is answered"),
     "consultation.publish": _l("Publish the report of a consultation"),
     "consultation.close": _l("Close a consultation"),
+    "progress.request": _l("Request progress reports"),
     "review.open_bundle": _l("Open the batch for the review"),
     "review.log_arrival": _l("Log a plan that arrived"),
     "review.record_letter": _l("Store the decisions of a letter"),

@@ -60,7 +60,7 @@ def milestones_for(kind: Works | None, status: Status | None) -> list[Milestone]
 
 
 def can_repeat(status: Status | None, today: dt.date) -> bool:
-    """Tell whether "No change" can be true: the last report names an expected end that has not passed."""
+    """Tell whether "Same as before" can be true: the last report names an expected end that has not passed."""
     return status is not None and (status.closed or (status.expected_end or dt.date.min) >= today)
 
 

@@ -6,7 +6,7 @@ import datetime as dt
 from dataclasses import dataclass
 
 from sqlalchemy import select
-from sqlalchemy.orm import Session
+from sqlalchemy.orm import Session, undefer
 
 from workflows.budget.models import YearProject
 from workflows.budget.positions import Position, position_of
@@ -35,12 +35,12 @@ def open_period(session: Session, year_id: int) -> dt.date | None:
     return session.scalar(select(ReportSchedule.period_end).filter_by(year_id=year_id))
 
 
-def progress_of(session: Session, year_id: int, today: dt.date) -> list[ProjectProgress]:
-    """Return a year's funded projects by rank."""
+def progress_of(session: Session, year_id: int, today: dt.date, *, briefs: bool = False) -> list[ProjectProgress]:
+    """Return a year's funded projects by rank. The report form needs their `briefs` too."""
     position, statuses = position_of(session, year_id), statuses_of(session, [year_id], today)
     period_end, rows = open_period(session, year_id), []
     projects = select(YearProject).filter_by(year_id=year_id).order_by(YearProject.rank.nulls_last(), YearProject.id)
-    for project in session.scalars(projects):
+    for project in session.scalars(projects.options(undefer(YearProject.brief)) if briefs else projects):
         money, status = position.projects.get(project.id, Position()), statuses.get(project.id)
         if is_followed(project, money):
             waiting = period_end is not None and (status is None or (not status.closed and status.as_of < period_end))
@@ -62,7 +62,7 @@ def request_of(session: Session, instance_id: str) -> ReportRequest | None:
 
 def projects_of(session: Session, request: ReportRequest, today: dt.date) -> list[ProjectProgress]:
     """Return the funded projects that a request covers now. The planners get those that no office answers for."""
-    rows = progress_of(session, request.year_id, today)
+    rows = progress_of(session, request.year_id, today, briefs=True)
     if request.office:
         return [one for one in rows if one.project.owner == request.office]
     same_period = select(ReportRequest.office).filter_by(year_id=request.year_id, period_end=request.period_end)

@@ -4,8 +4,9 @@ try {
   const CLOCKS_DIFFER = 20;
   const askedAt = Date.now() - performance.now();
   // On a busy machine a page is hidden so late that Back to it would seem to be its answer.
-  const isBack = performance.getEntriesByType("navigation")[0]?.type === "back_forward";
-  const answers = (one) => askedAt < one.at + CLOCKS_DIFFER && !(isBack && one.page === location.pathname + location.search);
+  const type = performance.getEntriesByType("navigation")[0]?.type;
+  const isBack = (one) => type === "back_forward" || (type === "reload" && one.onlyHere);
+  const answers = (one) => askedAt < one.at + CLOCKS_DIFFER && !(isBack(one) && one.page === location.pathname + location.search);
   const note = (one) => (answers(one) ? { ...one, answeredBy: location.pathname } : one);
   const kept = JSON.parse(sessionStorage.getItem("unsent"));
   if (kept) sessionStorage.setItem("unsent", JSON.stringify(kept.map(note)));

@@ -1,6 +1,8 @@
 // What was typed and is not known to have arrived outlives the browser's error page, and is there again after Back.
 // It stays in this tab only, for who typed it, and is forgotten as soon as the next page shows that the server was there.
 
+import { isCut } from "./line.js";
+
 const KEY = "unsent";
 const KEPT_FOR = 2 * 60 * 60 * 1000;
 const SECRETS = "[type=password], [autocomplete$=password], [autocomplete=one-time-code]";
@@ -43,7 +45,7 @@ export function startUnsent() {
 
   let left = 0;
   window.addEventListener("pagehide", () => {
-    const open = [...typed.keys()].filter((form) => form.isConnected && form.matches("[data-draft], [data-sent]"));
+    const open = [...typed.keys()].filter((form) => form.isConnected && form.matches("[data-draft], [data-keep-unsent], [data-sent]"));
     const kept = open.filter((form) => !form.querySelector(SECRETS)).map(describe);
     left = Date.now();
     write([...read(), ...[...kept, ...(returned ? [returned] : [])].map((one) => ({ ...one, at: left }))]);
@@ -72,7 +74,8 @@ function describe(form) {
   const texts = [...form.querySelectorAll(TEXTS)].filter((field) => field.value && names.includes(field.name));
   const title = document.title.replace(/ · [^·]*$/, ""); // without the name of the product
   const refused = !form.dataset.sent && form.querySelector("[data-draft-refused]") !== null; // a colleague has the task
-  return { person, refused, page: here(), title, to: form.getAttribute("action"), entries, names, texts: texts.map(({ value }) => value) };
+  const onlyHere = !form.dataset.sent && (isCut() || form.matches("[data-keep-unsent]")); // so a reload must keep it
+  return { person, refused, onlyHere, page: here(), title, to: form.getAttribute("action"), entries, names, texts: texts.map(({ value }) => value) };
 }
 
 function bringBack() {

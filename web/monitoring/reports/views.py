@@ -1,0 +1,199 @@
+"""The Progress tab with its export, reporting outside a task, and a project's history of reports."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable, Sequence
+from decimal import Decimal
+from typing import Final
+
+from flask import Blueprint, flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from sqlalchemy import select
+from werkzeug.wrappers import Response
+
+from web.budget.layout import YearFrame, add_project_section, add_tab, writable_frame, year_frame
+from web.budget.ledger.words import AMOUNTS
+from web.core.composition import Reading, directory, reading, unit_of_work
+from web.core.http.downloads import download_sheet
+from web.core.http.request_limits import takes_long_form
+from web.core.pagination import cursor_page, int_cursor, offset_page
+from web.core.panels import Panels
+from web.core.route_guards import signed_in
+from web.monitoring.reports import words
+from web.monitoring.reports.widget import ReportWidget, widget_of
+from web.task_forms.widgets import WidgetState
+from workflows.budget.errors import BudgetNotFound
+from workflows.budget.models import YearProject
+from workflows.calendar import day_of
+from workflows.monitoring.reports.answers import CHANGED
+from workflows.monitoring.reports.models import Report
+from workflows.monitoring.reports.periods import is_monthly, set_monthly
+from workflows.monitoring.reports.queries import ProjectProgress, open_period, open_requests, progress_of
+from workflows.monitoring.reports.recording import may_report, record_reports, withdraw_reports
+from workflows.monitoring.reports.status import in_force
+from workflows.spreadsheets import Sheet, Value
+
+blueprint = Blueprint("progress", __name__, url_prefix="/budget/<int:year_id>")
+blueprint.record_once(lambda state: state.app.jinja_env.globals.update(progress_words=words))
+add_tab("progress.index", _l("Progress"), 20, whole=False, area="monitoring")
+_MONEY: Final = ("budget", "committed", "paid")
+_HISTORY: Final = 20
+_FILTERS: Final[dict[str, Callable[[ProjectProgress], object]]] = {
+    "": lambda _row: True,
+    "late": lambda row: row.status and row.status.late,
+    "waiting": lambda row: row.waiting,
+    "unreported": lambda row: row.status is None,
+    "obstacles": lambda row: row.status and (row.status.obstacles or row.status.risks),
+    "finished": lambda row: row.status and row.status.finished_on,
+}
+
+
+def install_panels(panels: Panels) -> None:
+    """Supply the form of the report task."""
+    panels.add_widget("progress_report", widget_of)
+
+
+@blueprint.get("/progress")
+@signed_in
+def index(year_id: int) -> str:
+    """Show who has reported and where each project stands."""
+    with reading() as read:
+        frame = year_frame(read, year_id, whole=False)
+        rows, offices = _readable(read, frame), defaultdict(list)
+        for row in rows:
+            offices[row.project.owner, row.project.owner_name].append(row)
+        shown, requests = _filtered(rows), open_requests(read.session, year_id)
+        page = offset_page("page", len(shown))
+        return render_template(
+            "monitoring/reports/index.html",
+            frame=frame,
+            rows=page.slice(shown),
+            page=page,
+            counts={name: sum(bool(test(row)) for row in rows) for name, test in _FILTERS.items()},
+            offices=offices,
+            tasks={office: read.tasks.get(one.task_id or "") for office, one in requests.items()},
+            period_end=open_period(read.session, year_id),
+            monthly=is_monthly(read.session, frame.year.unit),
+            may_report=any(may_report(frame.access, frame.year, row.project) and not row.closed for row in rows),
+            now=read.now,
+        )
+
+
+@blueprint.get("/progress.<any(csv, xlsx):kind>")
+@signed_in
+def export(year_id: int, kind: str) -> Response:
+    """Download the filtered list."""
+    headings = [_("Project"), _("Responsible office"), *(f"{AMOUNTS[name]} ({_('baht')})" for name in _MONEY)]
+    headings += [_("Spending as of"), _("Milestone reached"), _("Last report"), _("Percent done")]
+    headings += [_("First expected end"), _("Expected or actual end"), _("Days late"), *map(str, words.TEXTS.values())]
+    with reading() as read:
+        frame = year_frame(read, year_id, whole=False)
+        cells = map(_cells, _filtered(_readable(read, frame)))
+        rows = [[*one, *[None] * (len(headings) - len(one))] for one in cells]
+        return download_sheet(Sheet(f"progress-{frame.year.fiscal_year}-{frame.year.unit}", headings, rows), kind)
+
+
+@blueprint.get("/progress/report")
+@signed_in
+def form(year_id: int) -> str:
+    """Show the form for one project, or for all on which the user may report."""
+    with reading() as read:
+        frame, widget = _form(read, year_id)
+        state = WidgetState(widget, widget.defaults())
+        if project_id := int_cursor("project"):
+            state.inputs[widget.name(project_id, "answer")] = [CHANGED]
+        return render_template("monitoring/reports/form.html", frame=frame, widget=widget, state=state, errors=[])
+
+
+@blueprint.post("/progress/reports")
+@takes_long_form
+@signed_in
+def record(year_id: int) -> Response | tuple[str, int]:
+    """Record the projects that have an answer."""
+    with reading() as read:
+        frame, widget = _form(read, year_id)
+        state = WidgetState(widget, request.form.to_dict(flat=False))
+        reply = widget.read(state)
+        if reply.problems or not reply.reports:
+            entries = state.entries or [("report-form", _("Answer for at least one project."))]
+            errors = [{"html_id": html_id, "message": message} for html_id, message in entries]
+            shown = {"frame": frame, "widget": widget, "state": state, "errors": errors}
+            return render_template("monitoring/reports/form.html", **shown), 422
+    with unit_of_work() as uow:
+        record_reports(uow, year_id, reply.reports)
+    flash(_("The progress is recorded."), "done")
+    return redirect(url_for(".index", year_id=year_id), 303)
+
+
+@blueprint.post("/progress/frequency")
+@signed_in
+def frequency(year_id: int) -> Response:
+    """Choose between quarterly and monthly reports."""
+    with reading() as read:
+        writable_frame(read, year_id)
+    with unit_of_work() as uow:
+        set_monthly(uow, year_id, monthly=request.form.get("every") == "month")
+    flash(_("The new frequency applies from next month."), "done")
+    return redirect(url_for(".index", year_id=year_id), 303)
+
+
+@blueprint.post("/progress/withdraw")
+@signed_in
+def withdraw(year_id: int) -> Response:
+    """Withdraw a report that was recorded in error."""
+    with reading() as read:
+        writable_frame(read, year_id)
+    if report_id := int_cursor("report"):
+        with unit_of_work() as uow:
+            withdraw_reports(uow, year_id, [report_id])
+        flash(_("The report is withdrawn."), "done")
+    return redirect(url_for(".index", year_id=year_id), 303)
+
+
+def _readable(read: Reading, frame: YearFrame) -> list[ProjectProgress]:
+    rows = progress_of(read.session, frame.year.id, day_of(read.now))
+    return rows if frame.reads_all else [row for row in rows if row.project.owner in frame.access.offices]
+
+
+def _filtered(rows: Sequence[ProjectProgress]) -> list[ProjectProgress]:
+    return list(filter(_FILTERS.get(request.args.get("show", ""), _FILTERS[""]), rows))
+
+
+def _cells(row: ProjectProgress) -> list[Value]:
+    money = [None if (satang := getattr(row.money, name)) is None else Decimal(satang) / 100 for name in _MONEY]
+    cells: list[Value] = [row.project.name, row.project.owner_name, *money, row.paid_on]
+    if (status := row.status) is None:
+        return [*cells, _("Never reported")]
+    cells += [str(words.MILESTONES.get(status.milestone or "", "")), status.as_of, status.percent, status.first_end]
+    cells += [status.finished_on or status.expected_end, status.days_late or None]
+    return [*cells, *(getattr(status, name) for name in words.TEXTS)]
+
+
+def _form(read: Reading, year_id: int) -> tuple[YearFrame, ReportWidget]:
+    frame = year_frame(read, year_id, whole=False)
+    rows = progress_of(read.session, year_id, day_of(read.now), briefs=True)
+    rows = [row for row in rows if may_report(frame.access, frame.year, row.project)]
+    if not rows:
+        frame.access.require_write(frame.year.unit)
+    if (project_id := int_cursor("project")) and not (rows := [row for row in rows if row.project.id == project_id]):
+        raise BudgetNotFound(project_id=project_id)
+    return frame, ReportWidget(rows, day_of(read.now), complete=False)
+
+
+def _section(read: Reading, frame: YearFrame, project: YearProject) -> dict[str, object] | None:
+    row = next((one for one in _readable(read, frame) if one.project.id == project.id), None)
+    wanted = select(Report).where(in_force([frame.year.id]), Report.project_id == project.id)
+    if before := int_cursor("reports_before"):
+        wanted = wanted.where(Report.id < before)
+    found = read.session.scalars(wanted.order_by(Report.id.desc()).limit(_HISTORY + 1)).all()
+    if row is None and not found:
+        return None
+    reports, page = cursor_page("reports_before", found, _HISTORY, lambda one: one.id)
+    names = directory().names_of(read.session, {one.recorded_by for one in reports})
+    allowed = may_report(frame.access, frame.year, project)
+    return {"row": row, "reports": reports, "page": page, "names": names, "may_report": allowed}
+
+
+add_project_section("monitoring/reports/_section.html", _section)

@@ -1,0 +1,111 @@
+"""The report form, which a task and the year's own report page share."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import dataclass
+
+from flask_babel import gettext as _
+from sqlalchemy import select
+
+from engine import Task
+from web.core.composition import Reading
+from web.monitoring.reports import words
+from web.task_forms.values import Raw
+from web.task_forms.widgets import WidgetState
+from workflows.budget.models import YearProject
+from workflows.budget.positions import Position
+from workflows.calendar.moments import buddhist_year, day_of
+from workflows.monitoring.reports import answers
+from workflows.monitoring.reports.queries import ProjectProgress, projects_of, request_of
+from workflows.monitoring.reports.status import statuses_of
+from workflows.monitoring.reports.tasks import STEP, VARIABLE
+from workflows.plans.values import mapping, text
+
+
+@dataclass(slots=True)
+class ReportWidget:
+    """The widget `progress_report`. With `complete`, every project that is waiting needs an answer."""
+
+    rows: Sequence[ProjectProgress]
+    today: dt.date
+    complete: bool
+    office: str | None = None  # whose name the form need not repeat
+    key: str = VARIABLE
+    template: str = "monitoring/reports/_widget.html"
+    makes_optional: Collection[str] = ()
+
+    def name(self, project_id: int | str, part: str) -> str:
+        """Return the name of an input."""
+        return f"v:{self.key}:{project_id}:{part}"
+
+    def can_repeat(self, row: ProjectProgress) -> bool:
+        """Tell whether "Same as before" is offered."""
+        return answers.can_repeat(row.status, self.today)
+
+    def milestones(self, row: ProjectProgress) -> list[str]:
+        """Return the milestones that fit a project."""
+        fitting = answers.milestones_for(answers.kind_of(row), row.status)
+        return [one for one in words.MILESTONES if one in fitting]
+
+    def inputs_of(self, value: object) -> dict[str, list[str]]:
+        """Return the inputs that show submitted answers."""
+        given = mapping(value).items()
+        return {self.name(key, part): [text(mapping(one), part)] for key, one in given for part in answers.INPUTS}
+
+    def defaults(self) -> dict[str, list[str]]:
+        """Return the last reports, with no answer chosen."""
+        last = {}
+        for row in self.rows:
+            if status := row.status:
+                end = status.finished_on or status.expected_end
+                values = {name: getattr(status, name) for name in ("milestone", "outputs", "obstacles", "risks")}
+                values["expected_end"] = f"{end.day}/{end.month}/{buddhist_year(end)}" if end else ""
+                last[str(row.project.id)] = values
+        return {name: texts for name, texts in self.inputs_of(last).items() if texts[0]}
+
+    def submit(self, state: WidgetState, typed: Raw) -> None:  # noqa: ARG002 - part of the protocol
+        """Validate the inputs of a task."""
+        self.read(state)
+
+    def read(self, state: WidgetState) -> answers.Reply:
+        """Return the reports, and put each problem at its input."""
+        state.value = {str(row.project.id): given for row in self.rows if (given := self._given(state, row))}
+        reply = answers.read_reply(self.rows, state.value, self.today, complete=self.complete)
+        names = {row.project.id: row.project.name for row in self.rows}
+        problems = [(key, part, str(words.PROBLEMS[code])) for (key, part), code in reply.problems.items()]
+        state.notes = {self.name(key, part): message for key, part, message in problems}
+        state.entries = [(f"report-{key}-{part}", f"{names[key]}: {message}") for key, part, message in problems]
+        state.error = state.entries[0][1] if problems else ""
+        return reply
+
+    def lines(self, state: WidgetState) -> Iterator[tuple[str, str]]:
+        """Return each answered project with its answers."""
+        for row in self.rows:
+            if given := self._given(state, row):
+                parts = [str(words.MILESTONES.get(given.get("milestone", ""), "")), given.get("expected_end")]
+                parts += [f"{label}: {given[name]}" for name, label in words.TEXTS.items() if given.get(name)]
+                said = _("Same as before") if given["answer"] == answers.SAME else " · ".join(filter(None, parts))
+                yield row.project.name, said
+
+    def _given(self, state: WidgetState, row: ProjectProgress) -> dict[str, str]:
+        changed = state.text(self.name(row.project.id, "answer")) == answers.CHANGED
+        parts = answers.INPUTS if changed else ("answer",)
+        return {part: typed for part in parts if (typed := state.text(self.name(row.project.id, part)))}
+
+
+def widget_of(read: Reading, task: Task) -> ReportWidget | None:
+    """Return the form of a report task. An ended task also shows projects that have since been cancelled."""
+    request, today = request_of(read.session, task.instance_id), day_of(read.now)
+    if request is None or task.element_id != STEP:
+        return None
+    if task.ended_at is None:
+        return ReportWidget(
+            projects_of(read.session, request, today), today, complete=True, office=request.office or None
+        )
+    projects = read.session.scalars(select(YearProject).filter_by(year_id=request.year_id).order_by(YearProject.id))
+    own = [one for one in projects if request.office in ("", one.owner)]
+    statuses = statuses_of(read.session, [request.year_id], today)
+    rows = [ProjectProgress(one, Position(), None, statuses.get(one.id), waiting=False) for one in own]
+    return ReportWidget(rows, today, complete=False)
