@@ -117,8 +117,12 @@ def _register_pages(app: Flask, panels: Panels) -> None:
     from web.data.blueprints import BLUEPRINTS as DATA_BLUEPRINTS
     from web.data.requests import task_page as data_requests
     from web.imports import views as imports
+    from web.monitoring.indicators.views import blueprint as plan_indicators
     from web.monitoring.progress_sheet.views import blueprint as progress_sheet
     from web.monitoring.reports import views as progress
+    from web.monitoring.signals import views as signals
+    from web.monitoring.year_end import views as year_end
+    from web.monitoring.spending.views import blueprint as spending
     from web.operations import healthz, metrics
 
     for shared in (
@@ -133,6 +137,8 @@ def _register_pages(app: Flask, panels: Panels) -> None:
         opinions.blueprint,
         budget.blueprint,
         progress_sheet,
+        spending,
+        plan_indicators,
         budget_statements,
         *DATA_BLUEPRINTS,
     ):
@@ -140,6 +146,8 @@ def _register_pages(app: Flask, panels: Panels) -> None:
     accounts.install_accounts(app)
     of_content = (
         progress,
+        signals,
+        year_end,
         project_changes,
         ministries,
         screening,

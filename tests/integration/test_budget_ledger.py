@@ -112,25 +112,18 @@ def test_a_late_act_counts_once_it_covers_the_moved_money(ledger):
         ledger.assign("act", {1: 24})
 
 
-def test_spending_and_the_end_of_a_year(ledger):
+def test_spending_limits_what_can_move(ledger):
     ledger.record("act", NewLine("a", 100, shares={1: 60, 2: 40}), NewLine("b", 50, shares={3: 50}))
     reversal = NewLine("refund", 0, paid=-5, shares={3: 0})
     ledger.record("spending", NewLine("a", 100, paid=30), NewLine("b", 50, committed=20, paid=15), reversal)
-    ledger.record("unit_spending", NewLine("all", 150, paid=44))
     position = ledger.position
-    assert (position.of(1).paid, position.of(3).paid, position.total.paid, position.control.paid) == (None, 10, 40, 44)
+    assert (position.of(1).paid, position.of(3).paid, position.total.paid) == (None, 10, 40)
     with pytest.raises(errors.InsufficientFunds):
         ledger.run(reserve, "all", {1: 60, 2: 40})
     ledger.assign("spending", {1: Portion(60, paid=30), 2: Portion(40, paid=0)})
     assert ledger.position.of(1).available == 30
     with pytest.raises(errors.InsufficientFunds):
         ledger.run(move, [Move(3, None, 21, "release")])
-    for source, kind in ((3, "release"), (None, "return"), (3, "carry_over"), (3, "lapse")):
-        ledger.run(move, [Move(source, None, 20, kind)])
-    total = ledger.position.total
-    assert (total.budget, total.returned, total.carried, total.lapsed) == (150, 20, 20, 20)
-    with pytest.raises(errors.InvalidEntry):
-        ledger.run(move, [Move(3, None, -21, "lapse")])
 
 
 def test_random_commands_neither_create_nor_lose_money(ledger):
@@ -189,13 +182,13 @@ def test_the_process_asks_in_season_for_what_is_missing(ledger):
     (task,) = ledger.engine.tasks()
     assert "/budget/1/statements/new?kind=allotment" in ledger.browser("planner").get(f"/tasks/{task.id}").text
     ledger.engine.complete(task.id, {}, ledger.actor("planner"))
-    assert ledger.asked_on("2029-10-02") == []
+    assert ledger.asked_on("2029-09-30") == []
     assert ledger.record("bill", NewLine("a", 1)).created
 
 
 def test_a_running_year_is_not_asked_for_its_documents(ledger):
     with ledger.engine.unit_of_work() as uow:
-        year = open_year(uow, ledger.unit, 2568, project_rows())
+        year = open_year(uow, ledger.unit, 2570, project_rows())
         record_statement(uow, year.id, NewStatement("registered", DAY, [NewLine("a", 1)]))
     ledger.engine.run_due()
     with ledger.engine.reading() as read:

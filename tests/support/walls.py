@@ -25,6 +25,7 @@ from tests.support.images import picture
 from tests.support.product import Product, leave_to_one
 from tests.support.project_changes import change_at_committee
 from tests.support.screening import plan_with_preview
+from tests.support.spending import previewed_report
 from tests.support.web import token_of
 from web.accounts import service
 from web.accounts.models import WebSession
@@ -103,6 +104,7 @@ class Walls:
     remarks: dict[str, int] = field(default_factory=dict)
     deadlines: dict[str, int] = field(default_factory=dict)  # the clock of a plan's open step, by the plan's key
     rounds: dict[str, int] = field(default_factory=dict)  # the id of a round, its group and its opinion, by plan
+    spending_import: int = 0
     budget_import: int = 0
     action_plans: dict[str, int] = field(default_factory=dict)  # document ids, by the access table's thing
     screening: tuple[int, int] = (0, 0)  # a submitted action plan and its import
@@ -425,6 +427,7 @@ def _budget(world: Walls) -> None:
     with world.product.engine.unit_of_work() as uow:
         change_at_committee(uow, funded_year(uow, fiscal_year=2575).id)
         world.budget_import = previewed_bill(uow, 1)
+        world.spending_import = previewed_report(uow, "TH-52")
 
 
 def _measure(world: Walls) -> None:

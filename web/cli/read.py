@@ -10,6 +10,7 @@ import click
 from web.cli.choice_options import choice_options, question_lines
 from web.cli.language import language_option, speaking
 from web.cli.output import say, say_json, table
+from web.cli.read_tables import row_label, show_indicators, show_projects
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
@@ -19,7 +20,6 @@ if TYPE_CHECKING:
     from workflows.lists.errors import FileUnreadable
     from workflows.lists.findings import Finding, Place
     from workflows.lists.indicators import IndicatorLine, IndicatorList
-    from workflows.lists.indicators.series import Figure
     from workflows.lists.interpretation.choices import Choices
     from workflows.lists.interpretation.model import Interpretation
     from workflows.lists.opinions import OpinionLine, OpinionList
@@ -73,7 +73,7 @@ def projects(*, file: Path, province: str, **how: Any) -> None:
     def read(content: bytes, choices: Choices) -> ProjectList:
         return read_projects(content, province=province, members=provinces_around(province), choices=choices)
 
-    _tell("projects", file, province, read=read, fields=_project, show=_show_projects, **how)
+    _tell("projects", file, province, read=read, fields=_project, show=show_projects, **how)
 
 
 @_kind
@@ -92,6 +92,21 @@ def budget(*, file: Path, province: str, **how: Any) -> None:
 
 
 @_kind
+def progress(*, file: Path, province: str, **how: Any) -> None:
+    """Preview an office's sheet of spending and progress by project.
+
+    JSON amounts are in satang. The field `committed` is as written, and `unpaid` is its part that is not yet paid.
+    """
+    from web.cli.read_progress import line_as_json, show_lines
+    from workflows.lists.progress.reader import read_progress
+
+    def read(content: bytes, choices: Choices) -> Reading[Any]:
+        return read_progress(content, province=province, choices=choices)
+
+    _tell("progress", file, province, read=read, fields=line_as_json, show=show_lines, **how)
+
+
+@_kind
 def indicators(*, file: Path, province: str, **how: Any) -> None:
     """Preview indicator values by area and year."""
     from workflows.lists.indicators import read_indicators
@@ -100,7 +115,7 @@ def indicators(*, file: Path, province: str, **how: Any) -> None:
     def read(content: bytes, choices: Choices) -> IndicatorList:
         return read_indicators(content, province=province, members=provinces_around(province), choices=choices)
 
-    _tell("indicators", file, province, read=read, fields=_indicator, show=_show_indicators, **how)
+    _tell("indicators", file, province, read=read, fields=_indicator, show=show_indicators, **how)
 
 
 @_kind
@@ -162,6 +177,32 @@ def documents(*, file: Path, province: str | None, as_json: bool, language: str 
             say_json({**about, "outcome": "read", **as_compared(text)})
         else:
             show_text(text)
+
+
+@command.command()
+@click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
+@click.option("--province", help="A province code, such as TH-52. All units are printed in any case.")
+@click.option("--json", "as_json", is_flag=True, help="Print the result as JSON, with amounts in satang.")
+@language_option
+def spending(*, file: Path, province: str | None, as_json: bool, language: str | None) -> None:
+    """Preview the Comptroller General's weekly spending report."""
+    from web.cli.read_spending import file_as_json, show_file
+    from web.text.lists import refusal_words
+    from workflows.lists.errors import FileUnreadable
+    from workflows.lists.formats.format_detection import load_file
+    from workflows.lists.spending.reader import read_spending
+
+    about = {"kind": "spending", "province": province}
+    with speaking(language):
+        try:
+            found = read_spending(load_file(file))
+        except FileUnreadable as error:
+            _refuse(error, refusal_words(error, file.name), about, as_json=as_json)
+            click.get_current_context().exit(1)
+        if as_json:
+            say_json({**about, "outcome": "read", **file_as_json(found)})
+        else:
+            show_file(found)
 
 
 def _tell(
@@ -235,46 +276,7 @@ def _show_people(lines: Sequence[StaffLine]) -> None:
     from web.text.lists import FIELDS
 
     heads = [_("Row"), _("Title before the name"), *map(str, FIELDS.values())]
-    table("", heads, [[cell or "" for cell in (_place(line.at), *_person(line).values())] for line in lines])
-
-
-def _show_projects(lines: Sequence[ProjectLine]) -> None:
-    from flask_babel import gettext as _
-
-    from web.text.lists import FIELDS, FIELDS_OF_PLANS, baht, year_words
-
-    years = sorted({year for line in lines for year in line.money})
-    money = [*map(year_words, years), str(FIELDS_OF_PLANS["total"])]
-    rows = [
-        [_place(line.at), line.name, line.unit or "", line.area or ""]
-        + [baht(amount) for amount in (*map(line.money.get, years), line.total)]
-        for line in lines
-    ]
-    heads = [_("Row"), FIELDS["name"], FIELDS["unit"], FIELDS_OF_PLANS["area"], *money]
-    table("", list(map(str, heads)), rows, right=money)
-
-
-def _show_indicators(lines: Sequence[IndicatorLine]) -> None:
-    from flask_babel import gettext as _
-
-    from web.text.lists import FIELDS_OF_PLANS, period_words
-
-    def value(figure: Figure | None) -> str:
-        if figure is None or figure.value is None:
-            return ""
-        return f"{figure.value.normalize():,f}{'*' if figure.is_provisional else ''}"
-
-    periods = sorted({period for line in lines for period in line.figures})
-    rows = [
-        [_place(line.at), line.measure or "", line.unit or "", line.area or line.place or ""]
-        + [value(line.figures.get(period)) for period in periods]
-        for line in lines
-    ]
-    labels = [period_words(period.text) for period in periods]
-    heads = [_("Row"), FIELDS_OF_PLANS["measure"], _("Unit of measure"), FIELDS_OF_PLANS["area"], *labels]
-    table("", list(map(str, heads)), rows, right=labels)
-    if any(figure.is_provisional for line in lines for figure in line.figures.values()):
-        say(_("* provisional"))
+    table("", heads, [[cell or "" for cell in (row_label(line.at), *_person(line).values())] for line in lines])
 
 
 def _show_opinions(lines: Sequence[OpinionLine]) -> None:
@@ -285,7 +287,7 @@ def _show_opinions(lines: Sequence[OpinionLine]) -> None:
 
     def cells(line: OpinionLine) -> list[object]:
         said = {**_opinion(line), "sector": SECTORS.get(line.sector or ""), "way": WAYS.get(line.way or "")}
-        return [_place(line.at), *(cell or "" for cell in said.values())]
+        return [row_label(line.at), *(cell or "" for cell in said.values())]
 
     table("", [_("Row"), *map(str, FIELDS_OF_OPINIONS.values())], map(cells, lines))
 
@@ -380,7 +382,3 @@ def finding_as_json(finding: Finding) -> Mapping[str, object]:
 
 def _at(place: Place | None) -> Mapping[str, object] | None:
     return {"sheet": place.sheet, "row": place.row} if place is not None else None
-
-
-def _place(place: Place) -> str:
-    return str(place.row) if place.sheet is None else f"{place.sheet} · {place.row}"

@@ -23,6 +23,7 @@ from workflows.data.subscriptions import models as subscriptions
 from workflows.data_requests import models as data_requests
 from workflows.deadlines import models as deadlines
 from workflows.imports import models as imports
+from workflows.monitoring.national import models as national
 from workflows.notifications import models as notifications
 from workflows.opinions import models as opinions
 from workflows.organization import models as organization
@@ -34,6 +35,7 @@ from workflows.trials import models as trials
 ROOMS: Final = (
     accounts, operations, privacy, processes, tasks, calendar, clocks, content, deadlines, notifications,
     opinions, organization, plans, recounts, trials, core, imports, data_requests, releases, subscriptions,
+    national,
     ministries, screening,
     project_changes,
 )  # fmt: skip

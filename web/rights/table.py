@@ -35,8 +35,12 @@ from web.help import access as guide
 from web.holidays import access as holidays
 from web.imports import access as imports
 from web.ladders import access as ladders
+from web.monitoring.indicators import access as plan_indicators
 from web.monitoring.progress_sheet import access as progress_sheet
 from web.monitoring.reports import access as progress
+from web.monitoring.signals import access as signals
+from web.monitoring.spending import access as spending
+from web.monitoring.year_end import access as year_end
 from web.notifications import access as notifications
 from web.operations import access as operations
 from web.opinions import access as opinions
@@ -63,8 +67,12 @@ _ROOMS: Final = (
     data,
     budget,
     progress_sheet,
+    spending,
+    plan_indicators,
     budget_statements,
     progress,
+    signals,
+    year_end,
     findings,
     action_rules,
     guide,

@@ -10,6 +10,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from web.text.areas import area_name
+from web.text.spending import spending_message
 from workflows.lists.errors import FileUnreadable, Reason
 from workflows.lists.findings import Code, Finding, Place
 from workflows.lists.sheets import LARGEST, MOST_COLUMNS, MOST_ROWS
@@ -50,6 +51,14 @@ _REASONS: Final[Mapping[Reason, tuple[LazyString, LazyString]]] = {
         _l("In “%(file)s”, the name “%(text)s” is ambiguous: it fits %(unit)s and another unit."),
         _l("Write the full name, including a cluster's number, in those rows and upload the file again."),
     ),
+    Reason.SPENDING_REPORT: (
+        _l("“%(file)s” is the Comptroller General's spending report for all provinces."),
+        _l("Import it on the Spending tab under Monitoring, or preview it with “saanphaen read spending”."),
+    ),
+    Reason.INVALID_SPENDING: (
+        _l("“%(file)s” cannot be used as the Comptroller General's spending report."),
+        _l("Use the weekly workbook as it was published, without changes."),
+    ),
     Reason.NO_TABLE: (
         _l("No people were found in “%(file)s”."),
         _l("Check that people appear below headings such as name, position, office and email, and send it again."),
@@ -71,6 +80,10 @@ _NONE_FOUND: Final[Mapping[object, tuple[LazyString, LazyString]]] = {
     "budget": (
         _l("No budget lines were found in “%(file)s”."),
         _l("Check that it has headings such as item and amount, and upload it again."),
+    ),
+    "progress": (
+        _l("No projects with spending or progress were found in “%(file)s”."),
+        _l("The sheet needs project names or codes, and a column for payments, commitments or progress."),
     ),
     "screening": (
         _l("No screening results were found in “%(file)s”."),
@@ -110,6 +123,15 @@ FIELDS_OF_PLANS: Final[Mapping[str, LazyString]] = {
     "output": _l("Outputs"),
     "outcome": _l("Expected outcomes"),
     "target_group": _l("Target group"),
+    "allotted": _l("Allotted"),
+    "committed": _l("Committed, including what is paid"),
+    "open_orders": _l("Committed, not yet paid"),
+    "paid": _l("Paid"),
+    "on_behalf": _l("Paid by another office on its behalf"),
+    "standby": _l("Y2: on standby"),
+    "progress": _l("Per cent of work done"),
+    "expected_end": _l("Expected end"),
+    "note": _l("Note"),
     "issue": _l("Development issue"),
     "indicator": _l("Indicator"),
     "measure": _l("Indicator"),
@@ -171,6 +193,9 @@ _FINDINGS: Final[Mapping[Code, LazyString]] = {
     Code.OTHER_PROVINCE: _l(
         "Most locations in this list are in %(text)s, outside this plan's area. Check that it is the right file."
     ),
+    Code.LATE: _l("The expected end has passed, but the work is not complete."),
+    Code.OVERSPENT: _l("More has been paid than was allotted."),
+    Code.WENT_BACK: _l("“%(field)s” is lower than in the period before."),
     Code.OTHER_UNITS: _l("The lines of other budget units were left out: %(text)s."),
     Code.OTHER_YEARS: _l("These rows belong to other fiscal years and were left out: %(text)s."),
     Code.PERIOD_REVERSED: _l("The last day is before the first."),
@@ -254,6 +279,8 @@ def refusal_words(error: FileUnreadable, file: str) -> list[str]:
     if error.reason in (Reason.NO_DATA, Reason.AMBIGUOUS_UNIT):
         limits |= {"unit": area_name(str(error.facts["unit"])), "text": error.facts["text"]}
     remedies = [*map(_with_place, error.causes), str(remedy)]
+    if problem := error.facts.get("problem"):
+        remedies.insert(0, spending_message(problem, error.facts["text"]))
     return [str(wrong) % {"file": file, **limits}, *remedies, _("Nothing has been changed.")]
 
 

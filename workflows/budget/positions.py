@@ -24,9 +24,11 @@ STAGES: Final[Mapping[str, str]] = {
 BASES: Final = (StatementKind.REGISTERED, StatementKind.ACT, StatementKind.ALLOTMENT)
 """The statements on which the current budget can rest, in order of preference."""
 
+TRANSFERS: Final = (MovementKind.TRANSFER, MovementKind.RELEASE)
 MARKS: Final[Mapping[str, str]] = {
     MovementKind.CARRY_OVER: "carried",
     MovementKind.LAPSE: "lapsed",
+    MovementKind.CONTRACT_LAPSE: "lapsed",
     MovementKind.RETURN: "returned",
 }
 """The movements that leave the budget as it is and mark a part of it."""
@@ -49,6 +51,19 @@ class Position:
     carried: int = 0
     lapsed: int = 0
     returned: int = 0
+    released: int = 0  # as leftover, and no longer part of the activity's budget
+    lapsed_contract: int = 0  # the part of `lapsed` that was committed
+    stated_committed: int | None = None  # unlike `committed`, this includes what has lapsed
+
+    @property
+    def outstanding(self) -> int:
+        """The budget that is not known to be paid, returned or lapsed."""
+        return (self.budget or 0) - (self.paid or 0) - self.returned - self.lapsed
+
+    @property
+    def uncommitted(self) -> int | None:
+        """The outstanding budget without a known commitment."""
+        return None if self.budget is None or self.paid is None else self.outstanding - (self.committed or 0)
 
     @property
     def available(self) -> int | None:
@@ -75,16 +90,33 @@ class YearPosition:
     basis: Statement | None = None
     shortfalls: dict[int | None, int] = field(default_factory=dict)  # commands keep this empty
     skipped: dict[str, dict[int | None, int]] = field(default_factory=dict)  # the shortfalls of preferred bases
+    leftover: int = 0  # the part of the pool that was released and is still free
+    extended_until: dt.date | None = None  # the last day of an extended carry-over
+
+    @property
+    def outside_activities(self) -> Position:
+        """The pool and the remainders, which the year end settles together."""
+        return summed((self.pool, self.unassigned))
+
+    @property
+    def balanced(self) -> bool:
+        """Whether budget = paid + returned + lapsed, for every activity and for the rest."""
+        parts = (*self.activities.values(), self.outside_activities)
+        return self.basis is not None and not any(one.outstanding for one in parts)
+
+    @property
+    def settled(self) -> bool:
+        """Whether the year end is recorded, or there is nothing to record."""
+        return bool(self.total.carried or self.total.lapsed) or self.balanced
+
+    def spending_date(self, activity_ids: Collection[int]) -> dt.date | None:
+        """Return the date of some activities' oldest spending figure. A later sheet may have omitted them."""
+        lines = (one.line for one in self.lines.get(StatementKind.SPENDING, ()) if one.portions.keys() & activity_ids)
+        return min((one.as_of or self.statements[StatementKind.SPENDING].as_of for one in lines), default=None)
 
     def of(self, activity_id: int | None) -> Position:
         """Return the position of an activity, or of the pool for None."""
         return self.pool if activity_id is None else self.activities[activity_id]
-
-    @property
-    def control(self) -> Position:
-        """What the latest statement for the whole unit says. It is never mixed with the office's own figures."""
-        lines = (one.line for one in self.lines.get(StatementKind.UNIT_SPENDING, ()))
-        return summed(Position(budget=line.amount, committed=line.committed, paid=line.paid) for line in lines)
 
 
 def summed(positions: Iterable[Position]) -> Position:
@@ -115,16 +147,16 @@ def positions_of(session: Session, year_ids: Collection[int]) -> dict[int, YearP
     for year_id, activity_id, amount in session.execute(held):
         years[year_id].of(activity_id).reserved = int(amount)
     transfers = defaultdict(list)
-    for move in session.scalars(select(Movement).where(Movement.year_id.in_(year_ids))):
-        if move.kind in MARKS:
-            _add(years[move.year_id].of(move.source_id), MARKS[move.kind], move.amount)
-        else:
+    for move in session.scalars(select(Movement).where(Movement.year_id.in_(year_ids)).order_by(Movement.id)):
+        _count(years[move.year_id], move)
+        if move.kind in TRANSFERS:
             transfers[move.year_id].append(move)
     for year_id, year in years.items():
         for kind in STAGES.keys() & year.statements.keys():
             _distribute(year, kind, STAGES[kind])
         _set_budget(year, transfers[year_id])
         _set_spending(year)
+        _set_year_end(year)
         year.total = summed([*year.activities.values(), year.pool, year.unassigned])
     for (year_id, project_id), parts in projects.items():
         years[year_id].projects[project_id] = summed(parts)
@@ -134,6 +166,20 @@ def positions_of(session: Session, year_ids: Collection[int]) -> dict[int, YearP
 def _add(position: Position, name: str, amount: int | None) -> None:
     if amount is not None:
         setattr(position, name, (getattr(position, name) or 0) + amount)
+
+
+def _count(year: YearPosition, move: Movement) -> None:
+    source = year.of(move.source_id)
+    if move.kind in MARKS:
+        _add(source, MARKS[move.kind], move.amount)
+        source.lapsed_contract += move.amount if move.kind == MovementKind.CONTRACT_LAPSE else 0
+    elif move.kind == MovementKind.EXTENSION:
+        year.extended_until = move.until
+    elif move.kind == MovementKind.RELEASE:
+        source.released += move.amount
+        year.leftover += move.amount
+    elif move.source_id is None:  # a change uses leftover money before the other free funds
+        year.leftover = max(0, year.leftover - move.amount)
 
 
 def _read_activities(session: Session, years: Mapping[int, YearPosition]) -> dict[tuple[int, int], list[Position]]:
@@ -173,8 +219,9 @@ def _set_budget(year: YearPosition, transfers: Sequence[Movement]) -> None:
     for basis in bases or [None]:
         _apply_basis(year, basis, transfers)
         missing: Counter[int | None] = Counter()
-        for key, one in (*year.activities.items(), (None, year.pool), (None, year.unassigned)):
+        for key, one in (*year.activities.items(), (None, year.outside_activities)):
             missing[key] += max(0, one.reserved + one.lapsed + one.returned - (one.budget or 0))
+        missing[None] = max(missing[None], *(one.reserved - (one.budget or 0) for one in (year.pool, year.unassigned)))
         year.shortfalls = dict(+missing)
         if basis is None or not year.shortfalls:
             return
@@ -188,6 +235,7 @@ def _apply_basis(year: YearPosition, basis: Statement | None, transfers: Sequenc
     if basis:
         _distribute(year, basis.kind, "budget")
         year.pool.budget = 0
+    freed = []
     for move in transfers:
         included = basis and move.id <= basis.last_movement and move.effective_on <= basis.as_of
         year.dates["budget"] = max(move.effective_on, year.dates.get("budget", dt.date.min))
@@ -197,6 +245,20 @@ def _apply_basis(year: YearPosition, basis: Statement | None, transfers: Sequenc
             elif key is None:  # a statement shows the pool as money without an activity
                 _add(year.pool, "budget", amount)
                 _add(year.unassigned, "budget", -amount)
+        if included and move.target_id is None:
+            freed.append(move)
+    _deduct_unused(year, freed)
+
+
+def _deduct_unused(year: YearPosition, freed: Sequence[Movement]) -> None:
+    """Take what the remainders lack from the latest donors, whose lines still show the money that nobody has used."""
+    given: Counter[int | None] = Counter()
+    for move in reversed(freed):
+        given[move.source_id] += move.amount
+    for key, amount in given.items():
+        if (taken := min(amount, -(year.unassigned.budget or 0))) > 0:
+            _add(year.of(key), "budget", -taken)
+            _add(year.unassigned, "budget", taken)
 
 
 def _set_spending(year: YearPosition) -> None:
@@ -213,3 +275,17 @@ def _set_spending(year: YearPosition) -> None:
                 _add(year.activities[activity_id], name, amount)
                 rest -= amount or 0
             _add(year.unassigned, name, rest)
+
+
+def _set_year_end(year: YearPosition) -> None:
+    """Charge the remainders with what the pool cannot cover, and end the commitments whose money has lapsed."""
+    pool = year.pool
+    for name in ("lapsed", "returned"):
+        excess = min(getattr(pool, name), max(0, -(pool.available or 0)))
+        _add(pool, name, -excess)
+        _add(year.unassigned, name, excess)
+    year.leftover = max(0, min(year.leftover - pool.reserved, pool.available or 0))
+    for one in (*year.activities.values(), year.unassigned):
+        one.stated_committed = one.committed
+        if one.lapsed and one.committed:
+            one.committed = min(one.committed, max(0, one.outstanding))

@@ -23,7 +23,6 @@ from workflows.budget.states import Action, Expense, StatementKind
 from workflows.budget.writing import check_amount, checked_text, keeping_funds, log, stamp, writable_year
 
 MAX_LINES: Final = 10_000
-_SPENDING: Final = (StatementKind.SPENDING, StatementKind.UNIT_SPENDING)
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,6 +40,7 @@ class NewLine:
     paid: int | None = None
     key: str = ""
     shares: Shares | None = None
+    as_of: dt.date | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -60,7 +60,7 @@ class NewStatement:
     @property
     def sha256(self) -> str:
         """The hash of what the lines say, in whichever order."""
-        lines = sorted(json.dumps(_columns(line), sort_keys=True) for line in self.lines)
+        lines = sorted(json.dumps(_columns(line), sort_keys=True, default=str) for line in self.lines)
         return hashlib.sha256("\n".join(lines).encode()).hexdigest()
 
 
@@ -77,7 +77,8 @@ def duplicate_of(session: Session, year_id: int, new: NewStatement) -> Statement
     if new.supersedes_id:
         wanted = wanted.where((Statement.id == new.supersedes_id) | (Statement.supersedes_id == new.supersedes_id))
         wanted = wanted.where(Statement.as_of == new.as_of, Statement.reference == new.reference.strip())
-    elif new.kind in {*_SPENDING, StatementKind.ALLOTMENT}:
+        wanted = wanted.where(Statement.last_movement == new.last_movement)
+    elif new.kind in {StatementKind.SPENDING, StatementKind.ALLOTMENT}:
         wanted = wanted.where(Statement.as_of == new.as_of)
     last = session.scalar(wanted.order_by(Statement.as_of.desc(), Statement.id.desc()).limit(1))
     return last if last and last.sha256 == new.sha256 else None
@@ -140,7 +141,7 @@ def _checked_total(new: NewStatement) -> int:
         raise InvalidEntry(field="lines")
     for line in new.lines:
         for amount in (line.amount, line.committed or 0, line.paid or 0):
-            check_amount(amount, signed=new.kind in _SPENDING)
+            check_amount(amount, signed=new.kind == StatementKind.SPENDING)
     total = sum(line.amount for line in new.lines)
     if new.stated_total not in {None, total}:
         raise TotalMismatch(field="stated_total", total=total, stated=new.stated_total)
@@ -151,7 +152,7 @@ def _columns(line: NewLine) -> dict[str, object]:
     return {
         "text": checked_text(line.text, "text", required=True),
         **{name: checked_text(getattr(line, name), name) for name in ("umbrella", "category", "code")},
-        **{name: getattr(line, name) for name in ("item_count", "expense", "amount", "committed", "paid")},
+        **{name: getattr(line, name) for name in ("item_count", "expense", "amount", "committed", "paid", "as_of")},
     }
 
 

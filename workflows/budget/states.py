@@ -13,7 +13,6 @@ class StatementKind(StrEnum):
     ALLOTMENT = "allotment"
     REGISTERED = "registered"  # the office's own list of a running year
     SPENDING = "spending"
-    UNIT_SPENDING = "unit_spending"  # totals of the whole unit, which name no projects
 
 
 class Expense(StrEnum):
@@ -29,7 +28,9 @@ class MovementKind(StrEnum):
     TRANSFER = "transfer"
     RELEASE = "release"  # from an activity to the year's pool of free money
     CARRY_OVER = "carry_over"
+    EXTENSION = "extension"  # of the whole year's carry-over, without an amount
     LAPSE = "lapse"
+    CONTRACT_LAPSE = "contract_lapse"  # of committed money, which a later year can compensate
     RETURN = "return"
 
 
@@ -60,3 +61,9 @@ class Action(StrEnum):
     RESERVED = "reserved"
     FREED = "freed"
     MOVED = "moved"
+    RELEASE = "release"
+    CARRY_OVER = "carry_over"
+    EXTENSION = "extension"
+    LAPSE = "lapse"
+    CONTRACT_LAPSE = "contract_lapse"
+    RETURN = "return"

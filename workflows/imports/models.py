@@ -21,6 +21,8 @@ class ImportKind(StrEnum):
     REFERENCES = "references"  # Empty.
     HOLIDAYS = "holidays"  # Empty.
     BUDGET = "budget"  # The id of the budget year.
+    SPENDING = "spending"  # The code of the importing province or cluster, or of the nation.
+    PROGRESS = "progress"  # The unit and fiscal year, as in TH-52/2570.
     SCREENING = "screening"  # The id of the action plan's document.
     DATA = "data"  # The code of the catalogue's province or cluster.
 

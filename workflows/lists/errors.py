@@ -24,6 +24,8 @@ class Reason(StrEnum):
     TOO_LARGE = "too_large"
     NO_DATA = "no_data"  # a budget file has no line of the `unit`, only of those in `text`
     AMBIGUOUS_UNIT = "ambiguous_unit"  # the name `text` fits the `unit` and another one
+    SPENDING_REPORT = "spending_report"  # the Comptroller General's report was given to another reader
+    INVALID_SPENDING = "invalid_spending"  # that report cannot be used; `problem` and `text` say why
     NO_TABLE = "no_table"  # it is a spreadsheet, but nothing in it is the list that was asked for
 
 

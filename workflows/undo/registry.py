@@ -11,13 +11,17 @@ from workflows.undo.content import UndoContentImport
 from workflows.undo.data import UndoDataImport
 from workflows.undo.holidays import UndoHolidayImport
 from workflows.undo.opinions import UndoOpinionImport
+from workflows.undo.progress import UndoProgressImport
 from workflows.undo.references import UndoTreeImport
 from workflows.undo.screening import UndoScreeningImport
+from workflows.undo.spending import UndoSpendingImport
 from workflows.undo.staff import UndoStaffImport
 
 UNDO_COMMANDS: Final[tuple[type[UndoImport], ...]] = (
     UndoBudgetImport,
     UndoContentImport, UndoDataImport, UndoHolidayImport, UndoOpinionImport, UndoStaffImport, UndoTreeImport,
+    UndoSpendingImport,
+    UndoProgressImport,
     UndoScreeningImport,
 )  # fmt: skip
 

@@ -28,13 +28,17 @@ from tests.support.list_files import (
     web_page,
     workbook,
 )
+from tests.support.progress_files import FIRST
+from tests.support.spending import report_file, report_rows
 from web.text.areas import find_area
 from workflows.calendar.imports import decode, read_lines
 from workflows.lists.budget.reader import read_budget
 from workflows.lists.errors import FileUnreadable
 from workflows.lists.indicators import read_indicators
 from workflows.lists.opinions import read_opinions
+from workflows.lists.progress.reader import read_progress
 from workflows.lists.projects import read_projects
+from workflows.lists.spending.reader import read_spending
 from workflows.lists.staff import read_staff
 
 RUNS = int(os.environ.get("FUZZ_RUNS", "300"))
@@ -74,6 +78,8 @@ HEARD = [
     ("รวม", 2),
 ]
 PACKED = (
+    workbook(*report_rows(count=4)),
+    workbook(*FIRST),
     workbook(*PRINTED, more={"รายการ": EXTRACT}),
     workbook(*HEARD, merged=["A3:E3", "C4:C6"], hidden="B"),
     workbook(*PLANNED, merged=["A2:A3", "F2:H2", "B5:B6"], more={"ตัวชี้วัด": MEASURED}),
@@ -84,6 +90,8 @@ PACKED = (
     FORMATTED["ods"],
 )
 PLAIN = (
+    report_file(count=4),
+    separated(*FIRST).encode(),
     separated(*EXTRACT).encode(),
     separated(*PRINTED).encode(),
     separated(*HEARD).encode(),
@@ -146,9 +154,11 @@ def test_a_damaged_list_is_read_or_refused_in_time(block: int) -> None:
         content = damaged_file(random.Random(f"{SEED}:{number}"))
         began = time.process_time()
         try:
-            for read in (read_staff, read_projects, read_indicators, read_budget):
+            for read in (read_staff, read_projects, read_indicators, read_progress, read_budget):
                 with suppress(FileUnreadable):
                     assert read(content, province="TH-52").lines
+            with suppress(FileUnreadable):
+                assert read_spending(content).lines
             with suppress(FileUnreadable):
                 assert read_opinions(content).lines
             with suppress(FileUnreadable):

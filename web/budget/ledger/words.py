@@ -19,7 +19,6 @@ KINDS: Final[Mapping[str, LazyString]] = {
     StatementKind.ALLOTMENT: _l("Allotment"),
     StatementKind.REGISTERED: _l("Registered project list"),
     StatementKind.SPENDING: _l("Spending report"),
-    StatementKind.UNIT_SPENDING: _l("Spending totals of the unit"),
 }
 AMOUNTS: Final = {
     "requested": _l("Budget request"),
@@ -33,6 +32,11 @@ AMOUNTS: Final = {
     "committed": _l("Committed, not yet paid"),
     "paid": _l("Paid"),
     "available": _l("Available budget"),
+    "carried": _l("Budget carried over"),
+    "returned": _l("Budget returned"),
+    "lapsed": _l("Budget lapsed"),
+    "lapsed_contract": _l("Lapsed with an unpaid contract"),
+    "outstanding": _l("Still to settle"),
 }
 STAGES: Final = ("requested", "supported", "bill", "act", "allotted")
 STATES: Final = {State.CANCELLED: _l("Cancelled by a change"), State.DROPPED: _l("No longer in the plan")}
@@ -46,6 +50,12 @@ ACTIONS: Final[Mapping[str, LazyString]] = {
     Action.RESERVED: _l("Funds held"),
     Action.FREED: _l("Hold on funds ended"),
     Action.MOVED: _l("Funds moved"),
+    Action.RELEASE: _l("Leftover money released"),
+    Action.CARRY_OVER: AMOUNTS["carried"],
+    Action.EXTENSION: _l("Carry-over extended"),
+    Action.LAPSE: AMOUNTS["lapsed"],
+    Action.CONTRACT_LAPSE: AMOUNTS["lapsed_contract"],
+    Action.RETURN: AMOUNTS["returned"],
 }
 
 

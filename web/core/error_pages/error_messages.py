@@ -24,10 +24,11 @@ RULES: Final[Mapping[str, LazyString]] = {
     "progress_report_incomplete": _l("A project has no valid answer. Open the report again and complete it."),
     "budget_changed": _l("Someone else changed this budget record in the meantime. Review it and save again."),
     "budget_entry_invalid": _l("An entry is missing, too long or out of range. Correct it and try again."),
+    "signal_date_invalid": _l("Choose a date between tomorrow and one year from today."),
     "budget_total_mismatch": _l("The lines do not add up to the document's total. Check the amounts."),
     "budget_shares_exceed_line": _l("The shares add up to more than the budget line. Reduce one of them."),
     "budget_funds_insufficient": _l("Not enough money is available. Reduce the amount or choose another source."),
-    "budget_funds_in_use": _l("A project change holds or has moved this money. Withdraw or reverse it first."),
+    "budget_funds_in_use": _l("This money is reserved, moved, returned or lapsed. Withdraw or reverse that first."),
     "spending_target_invalid": _l("Enter a percentage from 0 to 100. Targets are cumulative, so they cannot fall."),
     "budget_letter_recorded": _l("A letter with this number is already recorded. Check the list of statements."),
     "data_area_unknown": _l("This area code does not exist. Check the province, district or tambon."),
@@ -49,6 +50,19 @@ RULES: Final[Mapping[str, LazyString]] = {
     "paper_incomplete": _l("This is needed for the record. Copy it from the paper."),
     "plan_moved_on": _l("The plan has changed, is paused or is at another step. Check the plan page."),
     "process_blocked": _l("An added or failing step is in the way. Record the earlier stages, then do that step."),
+    "year_end_not_leftover": _l("Enter an amount for an activity whose contract or payment is already imported."),
+    "year_end_spending_unknown": _l(
+        "Some payments or commitments are unknown. Import them, or confirm that they count as zero."
+    ),
+    "year_end_amount_too_high": _l("These amounts exceed the unpaid budget or return committed money. Lower them."),
+    "year_end_reason_required": _l("Give a reason for changing the suggested amounts."),
+    "year_end_expired": _l("The carry-over has ended. Record its extension first, or enter 0."),
+    "year_end_compensated": _l(
+        "A later year compensates this lapse. Check the spending, or withdraw that request if it is pending."
+    ),
+    "project_change_not_compensable": _l(
+        "A contract can be compensated once, up to the lapsed amount. Check the contract and the amount."
+    ),
     "project_change_empty": _l("The request changes nothing. Edit a detail or an amount, or choose a project to fund."),
     "project_change_pending": _l(
         "Another change to this project is pending. Wait for its result, or withdraw it first."

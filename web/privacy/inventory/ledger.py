@@ -22,6 +22,9 @@ TABLES: Final = (
     table("progress_schedule", Way.NONE, "", NOTHING),
     table("progress_setting", Way.NONE, "plain:unit", NOTHING),
     table("spending_figure", Way.NONE, "plain:unit", NOTHING),
+    table("signal", Way.NONE, "plain:rule,state", NOTHING),
+    table("signal_check", Way.NONE, "plain:coverage", NOTHING),
+    table("signal_item", Way.NONE, "plain:key,name,evidence,first_evidence", NOTHING),
     table("budget_line", Way.NONE, "plain:key,text,umbrella,category,code,expense", NOTHING),
     *(
         table(name, Way.BY_LAW, f"{columns} person:recorded_by", _PROOF)
@@ -36,6 +39,7 @@ TABLES: Final = (
             ("project_change", "plain:sha256,state,instance_id,requester text:content,note"),
             ("project_change_decision", "plain:capacity,task_id,step,outcome text:reference,comment"),
             ("progress_report", "plain:capacity,source,milestone text:outputs,obstacles,risks,note"),
+            ("signal_decision", "plain:state,item_keys,position text:comment"),
             ("budget_event", "plain:capacity,action text:detail"),
         )
     ),

@@ -20,6 +20,7 @@ from workflows.lists.reading.accounting import account_for_rows
 from workflows.lists.reading.search import Search
 from workflows.lists.reading.validation import VALUES, validated
 from workflows.lists.sheets import Opened
+from workflows.lists.spending.recognition import refuse_spending_report
 
 _MAX_TRIALS: Final = 16
 _MAX_TRIAL_ROWS: Final = 40_000  # in all trials together
@@ -60,6 +61,7 @@ def interpret(
         InvalidChoice: A choice has an unknown key, sheet or value.
     """
     opened = open_file(content) if isinstance(content, bytes) else content
+    refuse_spending_report(opened)
     given = validated(choices or {}, opened)
 
     @lru_cache(maxsize=2)

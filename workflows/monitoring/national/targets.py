@@ -29,6 +29,11 @@ class Slot(NamedTuple):
     expense: str
     measure: str
 
+    @property
+    def name(self) -> str:
+        """Identifies the slot in a form or an error."""
+        return f"{self.measure}_{self.expense}_{self.month}"
+
 
 class Target(NamedTuple):
     """The share of the budget to reach by the last day of a month."""

@@ -1,0 +1,1 @@
+"""The Spending tab, the comparison of all units, their import and the national targets."""

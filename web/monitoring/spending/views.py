@@ -1,0 +1,149 @@
+"""The routes of the spending pages. Those without a budget year take `scope` and `fiscal_year` from the query."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from decimal import Decimal
+from itertools import product
+from typing import Any, Final
+
+from flask import Blueprint, abort, flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from werkzeug.wrappers import Response
+
+from web.budget.layout import add_tab, current_access, year_frame
+from web.budget.ledger.access import READERS
+from web.core.composition import Reading, reading, transact
+from web.core.http.downloads import download_sheet
+from web.core.http.request_limits import takes_files
+from web.core.pagination import int_cursor
+from web.core.route_guards import requires_role, signed_in
+from web.imports import flow, pages
+from web.monitoring.spending import page
+from web.monitoring.spending.access import RECORDERS
+from web.monitoring.spending.importer import SpendingImporter
+from workflows.budget.positions import position_of
+from workflows.budget.years import find_year
+from workflows.calendar import day_of, fiscal_year
+from workflows.lists.values.amounts import read_number
+from workflows.monitoring.national.commands import InvalidTarget, may_record, set_targets
+from workflows.monitoring.national.figures import Report, history_of, latest_report
+from workflows.monitoring.national.targets import MONTHS, Slot, month_end, targets_of
+from workflows.organization.geography import NATION, clusters, provinces
+
+blueprint: Final = Blueprint("spending", __name__)
+add_tab("spending.year", _l("Spending"), 30, area="monitoring")
+
+_YEARS: Final = range(2500, 2700)
+_SLOTS: Final = [Slot(month, expense, one) for month, one, expense in product(MONTHS, page.MEASURES, page.EXPENSES)]
+
+
+@blueprint.get("/budget/<int:year_id>/spending")
+@signed_in
+def year(year_id: int) -> str:
+    """Show the office's figures beside the control total, the targets and the other units."""
+    with reading() as read:
+        frame = year_frame(read, year_id)
+        key = (read.session, frame.year.unit, frame.year.fiscal_year)
+        return render_template(
+            "monitoring/spending/year.html", frame=frame, spending=page, position=position_of(read.session, year_id),
+            report=latest_report(*key), history=history_of(*key), targets=targets_of(*key),
+        )  # fmt: skip
+
+
+@blueprint.get("/spending")
+@requires_role(*READERS)
+def units() -> str:
+    """Rank all provinces and clusters."""
+    with reading() as read:
+        scope, number = _scope_and_year(read)
+        return render_template(
+            "monitoring/spending/units.html", report=latest_report(read.session, scope, number),
+            measure=_chosen("measure", page.MEASURES), expense=_chosen("expense", page.EXPENSES),
+            **_context(read, scope, number),
+        )  # fmt: skip
+
+
+@blueprint.get("/spending/units.<any(csv, xlsx):kind>")
+@requires_role(*READERS)
+def export(kind: str) -> Response:
+    """Download that ranking."""
+    with reading() as read:
+        report = latest_report(read.session, *_scope_and_year(read)) or Report(0, "", day_of(read.now), "", {})
+        sheet = page.sheet(report, _chosen("measure", page.MEASURES), _chosen("expense", page.EXPENSES))
+        return download_sheet(sheet, kind)
+
+
+@blueprint.get("/spending/targets")
+@requires_role(*READERS)
+def targets() -> str:
+    """Show a year's targets with their sources, as a form for those who may revise them."""
+    with reading() as read:
+        scope, number = _scope_and_year(read)
+        months = {month_end(number, month): [slot for slot in _SLOTS if slot.month == month] for month in MONTHS}
+        return render_template("monitoring/spending/targets.html", months=months, **_context(read, scope, number))
+
+
+@blueprint.post("/spending/targets")
+@requires_role(*RECORDERS)
+def save_targets() -> Response:
+    """Save the cells that the user has changed, so that an older page does not undo a colleague's entries."""
+    with reading() as read:
+        scope, number = _scope_and_year(read)
+    form = request.form
+    values = {one: _percent(one.name) for one in _SLOTS if form.get(one.name, "") != form.get(f"was_{one.name}", "")}
+    transact(lambda uow: set_targets(uow, scope, number, values, form.get("source", "")))
+    flash(_("The targets were saved.") if values else _("Nothing has been changed."), "done")
+    return redirect(url_for(".targets", scope=scope, fiscal_year=number), 303)
+
+
+@blueprint.get("/spending/import")
+@requires_role(*RECORDERS)
+def upload() -> str:
+    """Ask for the report."""
+    return pages.upload_page(SpendingImporter())
+
+
+@blueprint.post("/spending/import")
+@requires_role(*RECORDERS)
+@takes_files
+def read_file() -> Response | tuple[str, int]:
+    """Read an uploaded report."""
+    return flow.upload(SpendingImporter())
+
+
+@blueprint.post("/spending/import/<int:import_id>")
+@requires_role(*RECORDERS)
+def apply(import_id: int) -> Response:
+    """Record a previewed report."""
+    return flow.apply(SpendingImporter(), import_id)
+
+
+def _scope_and_year(read: Reading) -> tuple[str, int]:
+    access, known = current_access(), {*provinces(), *clusters()}
+    scope = request.args.get("scope") or min(access.homes & known, default=NATION)
+    if scope != NATION and not (scope in known and access.may_read(scope)):
+        abort(404)
+    number = int_cursor("fiscal_year") or 0
+    return scope, number if number in _YEARS else fiscal_year(day_of(read.now))
+
+
+def _context(read: Reading, scope: str, number: int) -> dict[str, Any]:
+    return {
+        "scope": scope, "number": number, "spending": page, "may_record": may_record(current_access(), scope),
+        "year": find_year(read.session, scope, number), "targets": targets_of(read.session, scope, number),
+    }  # fmt: skip
+
+
+def _chosen(name: str, options: Collection[str]) -> str:
+    value = request.args.get(name, "")
+    return value if value in options else next(iter(options))
+
+
+def _percent(name: str) -> Decimal | None:
+    text = request.form.get(name, "").strip(" %")
+    number = read_number(text)
+    if text and number is None:
+        raise InvalidTarget(field=name)
+    return number

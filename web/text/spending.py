@@ -1,0 +1,34 @@
+"""The warnings and refusals of the reader of the Comptroller General's report."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Final
+
+from flask_babel import LazyString
+from flask_babel import lazy_gettext as _l
+
+_MESSAGES: Final[Mapping[str, LazyString]] = {
+    "no_sheet": _l(
+        "No visible sheet lists the provinces with columns for the budget after transfers, PO and payments."
+    ),
+    "central": _l("It lists the money that central agencies allot to provinces, but not the provinces' own budgets."),
+    "sheets_differ": _l("These sheets have different figures for the same date: %(text)s."),
+    "unit": _l("Row %(text)s repeats a unit, or its name and code do not identify the same unit."),
+    "amount": _l("Cell %(text)s does not hold a valid amount."),
+    "parts": _l("Cell %(text)s is not the sum of current and capital expenditure."),
+    "total": _l("The rows do not add up to the total in cell %(text)s. Rows may have been changed or deleted."),
+    "date": _l("The report's date is in the future or before its fiscal year."),
+    "no_date": _l("The sheet does not state the date of its figures."),
+    "missing_units": _l("The report has no row for: %(text)s."),
+    "unknown_units": _l("These rows name no known province or cluster and were skipped: %(text)s."),
+    "rounded": _l("The amounts are rounded to %(text)s baht. The original workbook has the exact amounts."),
+    "no_total": _l("The sheet has no total row, so the sums could not be checked."),
+    "no_scale": _l("The sheet states no unit of money. The amounts were read in units of %(text)s baht."),
+    "several_sheets": _l("Several sheets list the provinces. Only the newest was read: %(text)s."),
+}
+
+
+def spending_message(code: object, text: object) -> str:
+    """Return the sentence for a notice or a problem."""
+    return str(_MESSAGES[str(code)]) % {"text": text}

@@ -1,0 +1,1 @@
+"""Reads the weekly spending report of the Comptroller General's Department."""
