@@ -1,0 +1,1 @@
+"""Early warnings and opportunities: fixed rules, the decisions on them, and their outcomes."""

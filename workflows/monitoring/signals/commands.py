@@ -1,0 +1,178 @@
+"""Assigns, postpones, dismisses and reopens signals, and follows their tasks."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections import defaultdict
+from collections.abc import Sequence
+from typing import Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+import engine
+from engine import NotAuthorized, UnitOfWork
+from workflows.budget.errors import BudgetChanged, BudgetNotFound, InvalidEntry
+from workflows.budget.models import BudgetYear, YearProject
+from workflows.budget.permissions import Access, access_of, readable_year
+from workflows.budget.writing import checked_text
+from workflows.calendar.moments import day_of
+from workflows.data.permissions import OWNER_ROLES
+from workflows.definitions import task_of_an_office
+from workflows.errors import DomainError
+from workflows.matters import matter_key
+from workflows.monitoring.signals.models import Signal, SignalDecision, SignalItem
+from workflows.monitoring.signals.queries import decision_of, signal_of
+from workflows.monitoring.signals.recompute import lock_check
+from workflows.monitoring.signals.states import Rule, State
+from workflows.monitoring.signals.summary import item_states, summarize
+from workflows.organization.capacities import filled
+from workflows.organization.doers import WARNING_ACTION
+from workflows.organization.models import Unit
+from workflows.organization.roles import group
+from workflows.organization.scope import planner_of
+from workflows.organization.units import get_unit
+from workflows.shipped.commands import deploy_if_missing
+
+STEP: Final = "act_on_warning"
+OWNERS: Final = "owners"
+LEADERS: Final = ("governor", "deputy_governor", "province_office_head", "cluster_head")
+_MAX_DAYS: Final = 366
+_QUIET_AFTER_TASK: Final = dt.timedelta(days=30)
+_SUBJECTS: Final[dict[str, str]] = {
+    Rule.NOT_CONTRACTED: "เร่งรัดการก่อหนี้ผูกพัน",
+    Rule.CARRY_OVER: "เร่งรัดการเบิกจ่าย",
+    Rule.SLIPPING: "แก้ไขงานล่าช้า",
+    Rule.OFF_PACE: "ทบทวนตัวชี้วัด",
+    Rule.LEFTOVER: "ขอใช้เงินเหลือจ่าย",
+    Rule.NEEDS: "เสนอโครงการตามความต้องการ",
+}
+
+
+class InvalidDate(DomainError):
+    """The date is not between tomorrow and one year from today."""
+
+    code = "signal_date_invalid"
+
+
+def may_decide(access: Access, unit: str) -> bool:
+    """Tell whether a person is one of the unit's planners or leaders."""
+    return access.may_write(unit) or any(group(role, unit) in access.groups for role in LEADERS)
+
+
+def decidable(uow: UnitOfWork, year_id: int, signal_id: int) -> Signal:
+    """Lock and return a signal, or raise `BudgetNotFound` or `NotAuthorized`."""
+    access = access_of(uow)
+    unit = readable_year(uow.session, year_id, access).unit
+    if not may_decide(access, unit):
+        message = f"Only the planners and leaders of {unit} may decide on its warnings."
+        raise NotAuthorized(message, act="keep_budget", unit=unit)
+    return _locked(uow.session, signal_of(uow.session, year_id, signal_id))
+
+
+def recipients(session: Session, unit: str, items: Sequence[SignalItem], now: dt.datetime) -> dict[str, list[str]]:
+    """Return the items' keys by the position of their owner. The planners stand in for an office without an account."""
+    query = select(YearProject.id, Unit.kind, Unit.code).join(Unit, Unit.code == YearProject.owner)
+    query = query.where(Unit.kind.in_(OWNER_ROLES), Unit.closed_at.is_(None))
+    query = query.where(YearProject.id.in_([one.project_id for one in items if one.project_id]))
+    owners = {key: group(OWNER_ROLES[kind], code) for key, kind, code in session.execute(query)}
+    staffed, found = filled(session, set(owners.values()), now), defaultdict(list)
+    for item in items:
+        position = owners.get(item.project_id or 0, "")
+        found[position if position in staffed else planner_of(unit)].append(item.key)
+    return found
+
+
+def assign(uow: UnitOfWork, year_id: int, signal_id: int, to: str, due_on: dt.date) -> None:
+    """Give the undecided items to the planners as one task. With `to=OWNERS`, each owner gets one for its projects."""
+    signal = decidable(uow, year_id, signal_id)
+    _check_date(uow, due_on, "due_on")
+    if to not in ("", OWNERS):
+        raise InvalidEntry(field="to")
+    if not (items := _undecided(uow, signal, State.ASSIGNED)):
+        return
+    year = uow.session.get_one(BudgetYear, year_id)
+    tasks = {planner_of(year.unit): [one.key for one in items]}
+    if to and not signal.is_opportunity:
+        tasks = recipients(uow.session, year.unit, items, uow.now)
+    subject = matter_key(f"{_SUBJECTS[signal.rule]} พ.ศ. {year.fiscal_year}", get_unit(uow.session, year.unit).name_th)
+    for position, keys in tasks.items():
+        with uow.as_system():
+            deploy_if_missing(uow, WARNING_ACTION, task_of_an_office)
+            variables = {"unit": year.unit, "position": position, "due": due_on.isoformat(), "rule": signal.rule}
+            instance = uow.instances.start(WARNING_ACTION, variables, subject)
+        _record(uow, signal, State.ASSIGNED, keys, position=position, process_instance_id=int(instance.id))
+
+
+def set_aside(uow: UnitOfWork, year_id: int, signal_id: int, reason: str, until: dt.date | None = None) -> None:
+    """Postpone a signal until a day. Without a day, dismiss its undecided items for the rest of the budget year."""
+    signal = decidable(uow, year_id, signal_id)
+    reason, state = checked_text(reason, "reason", required=True), State.POSTPONED if until else State.DISMISSED
+    if until:
+        _check_date(uow, until, "until")
+    if items := _undecided(uow, signal, state):
+        _record(uow, signal, state, [one.key for one in items], comment=reason, until=until)
+
+
+def reopen(uow: UnitOfWork, year_id: int, signal_id: int) -> None:
+    """Cancel a signal's postponements and dismissals."""
+    signal = decidable(uow, year_id, signal_id)
+    for one in signal.decisions:
+        one.cancelled |= one.state in (State.POSTPONED, State.DISMISSED)
+    summarize(signal, day_of(uow.now))
+
+
+def meet_need(uow: UnitOfWork, year_id: int, signal_id: int, key: str, project: str) -> None:
+    """Record the project that meets a voiced need. The published answer to the opinions does not change."""
+    signal = decidable(uow, year_id, signal_id)
+    project = checked_text(project, "project", required=True)
+    item = next((one for one in signal.items if one.key == key and signal.rule == Rule.NEEDS), None)
+    if item is None:
+        raise BudgetNotFound(signal_id=signal_id)
+    if not item.outcome:
+        item.outcome, item.active = True, False
+        _record(uow, signal, State.DONE, [key], comment=f"{item.name}: {project}")
+
+
+def follow_signals(session: Session, event: object, now: dt.datetime) -> None:
+    """Keep a decision in step with its task."""
+    events = engine.events
+    if not isinstance(event, events.TaskCreated | events.TaskCompleted | events.TaskCancelled | events.TaskReopened):
+        return
+    if (event.process_id, event.element_id) != (WARNING_ACTION, STEP):
+        return
+    if decision := decision_of(session, event.instance_id):
+        signal = _locked(session, session.get_one(Signal, decision.signal_id))
+        decision.state, decision.until, decision.comment = State.ASSIGNED, None, ""
+        decision.cancelled = isinstance(event, events.TaskCancelled)
+        if isinstance(event, events.TaskCompleted):
+            decision.state, decision.until = State.DONE, day_of(now) + _QUIET_AFTER_TASK
+            decision.comment = str(event.variables.get("comment") or "")
+        summarize(signal, day_of(now))
+        session.flush()
+
+
+def _locked(session: Session, signal: Signal) -> Signal:
+    lock_check(session, signal.year_id)
+    session.expire(signal)
+    return signal
+
+
+def _check_date(uow: UnitOfWork, day: dt.date, field: str) -> None:
+    if not 0 < (day - day_of(uow.now)).days <= _MAX_DAYS:
+        raise InvalidDate(field=field)
+
+
+def _undecided(uow: UnitOfWork, signal: Signal, wanted: State) -> list[SignalItem]:
+    """Return the open items, or none if the person repeats a decision. Raise `BudgetChanged` after any other one."""
+    items = [one for one, state in item_states(signal, day_of(uow.now)).items() if state == State.OPEN]
+    if not items and [(one.state, one.recorded_by) for one in signal.decisions[-1:]] != [(wanted, uow.actor.id)]:
+        raise BudgetChanged
+    return items
+
+
+def _record(uow: UnitOfWork, signal: Signal, state: State, keys: list[str], **values: object) -> None:
+    decision = SignalDecision(state=state, item_keys=keys, recorded_by=uow.actor.id, recorded_at=uow.now, **values)
+    signal.decisions.append(decision)
+    summarize(signal, day_of(uow.now))
+    uow.session.flush()
