@@ -9,7 +9,7 @@ from playwright.sync_api import Page, expect
 
 from tests.support.browser import Complaints, flaws, served, sign_in
 from tests.support.drafting import LAMPANG, open_drafting
-from web.papers.views import ONE_AT_A_TIME
+from web.papers.reports import ONE_AT_A_TIME
 from workflows.content import commands
 from workflows.content.kinds import Project
 

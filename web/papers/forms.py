@@ -20,7 +20,8 @@ from web.core.route_guards import oversees, requires_role
 from web.core.scope import served_choices
 from web.papers.page import trouble_words
 from web.papers.previews import LETTERS, SAMPLES, plans_to_preview, preview
-from web.papers.views import ONE_AT_A_TIME, blueprint
+from web.papers.reports import ONE_AT_A_TIME
+from web.papers.views import blueprint
 from web.text.areas import area_name
 from workflows.approvals.change_queries import get_change
 from workflows.approvals.changes import command_of_change

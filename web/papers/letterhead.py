@@ -15,7 +15,8 @@ from web.core.error_pages.field_errors import own_words
 from web.core.http.request_limits import takes_files
 from web.core.route_guards import signed_in
 from web.papers.letter_page import letters_page
-from web.papers.views import ONE_AT_A_TIME, blueprint
+from web.papers.reports import ONE_AT_A_TIME
+from web.papers.views import blueprint
 from web.plans.page import may_draft, visible_document
 from workflows.calendar import day_of
 from workflows.papers.errors import EmblemRefused

@@ -25,6 +25,7 @@ from workflows.papers.orders import SETTLED, papers_of
 from workflows.plans.editions.documents import find_document, find_edition, has_content
 from workflows.plans.editions.required_files import DECIDING, RESOLVING
 from workflows.plans.handover.seal_on_send import sent_last
+from workflows.plans.states import is_action_key
 
 FORMATS: Final[Mapping[str, str | LazyString]] = {
     Format.PDF: "PDF",
@@ -83,6 +84,11 @@ class Shelf:
     def is_of_cluster(self) -> bool:
         """Whether its forms are กจ.1 and กจ.1-1."""
         return self.unit in clusters()
+
+    @property
+    def is_annual(self) -> bool:
+        """Whether they belong to an annual action plan."""
+        return is_action_key(self.cycle)
 
     @property
     def is_coming(self) -> bool:

@@ -18,7 +18,8 @@ from web.core.composition import Reading, composition, reading
 from web.core.http.downloads import download
 from web.papers.letter_page import NAMES, answer_letter, readable_letters
 from web.papers.page import FORMATS
-from web.papers.views import ONE_AT_A_TIME, answer_paper
+from web.papers.reports import ONE_AT_A_TIME
+from web.papers.views import answer_paper
 from web.plans.page import visible_document
 from web.plans.readable import readable_contents
 from workflows.papers import versions

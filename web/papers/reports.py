@@ -2,13 +2,18 @@
 
 from __future__ import annotations
 
+import threading
+from typing import Final
+
 from flask import Response, abort, request
 
 from web.core.http.downloads import download
-from web.papers.views import ONE_AT_A_TIME
 from workflows.papers.forms import MEDIA_TYPES
 from workflows.papers.reports.model import Report
 from workflows.papers.reports.printing import SUFFIXES, print_report
+
+ONE_AT_A_TIME: Final = threading.Lock()
+"""Held while a request prints: each printer may take much memory."""
 
 
 def requested_format() -> str:

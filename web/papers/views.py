@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import hashlib
 import io
-import threading
 from typing import Final
 
 from flask import Blueprint, abort, flash, make_response, redirect, render_template, request
@@ -16,22 +15,26 @@ from web.core.composition import composition, reading, reading_at_hand, transact
 from web.core.forms.repair_fields import reason_problem
 from web.core.route_guards import background, signed_in
 from web.papers.page import Shelf, shelf_of, trouble_words, troubles_of
+from web.papers.reports import ONE_AT_A_TIME, requested_format
 from web.plans.files import answer_bytes, damaged
 from web.plans.page import may_draft
-from web.plans.readable import readable_content
+from web.plans.readable import readable_content, readable_contents
+from workflows.calendar import day_of
 from workflows.content.errors import SealBroken
 from workflows.papers import orders
-from workflows.papers.books import Bindery, ask_for_book, book_beside, kept_book
+from workflows.papers.annual.documents import AnnualPaper
+from workflows.papers.annual.facts import with_replies
+from workflows.papers.books import Bindery, ask_for_book, book_beside, book_manuscript, kept_book
 from workflows.papers.errors import NotPrinted
-from workflows.papers.forms import MEDIA_TYPES, BookFormat, Format, paper_name
+from workflows.papers.forms import MEDIA_TYPES, BookFormat, Format
+from workflows.papers.manuscripts import file_name
 from workflows.papers.press import Press
 from workflows.papers.queries import paper_or_manuscript
 from workflows.plans.access.edition_access import Reader, reader_of
-from workflows.plans.models import Edition, PlanFile
+from workflows.plans.editions.documents import last_number
+from workflows.plans.models import Document, Edition, PlanFile
 
 _PAPERS: Final = "/plans/<cycle>/<unit>/files/<int:file_id>/papers"
-ONE_AT_A_TIME: Final = threading.Lock()
-"""Held while a request prints: each printer may take much memory."""
 blueprint = Blueprint("papers", __name__)
 blueprint.add_app_template_global(troubles_of)
 
@@ -59,6 +62,10 @@ def download(cycle: str, unit: str, file_id: int, form: str) -> Response:
     """Answer a paper as it was made; of a working copy one that is printed now."""
     if form in set(BookFormat):
         return _book(cycle, unit, file_id, BookFormat(form))
+    if form == AnnualPaper.BOOK:
+        form = requested_format()
+    elif form in set(AnnualPaper):
+        return _annual(cycle, unit, file_id, AnnualPaper(form))
     if form not in set(Format):
         abort(404)
     with reading() as read:
@@ -73,7 +80,7 @@ def download(cycle: str, unit: str, file_id: int, form: str) -> Response:
             found = None
     if found is None:
         return damaged(file)
-    name = paper_name(document.level, Format(form))
+    name = file_name(document.level, Format(form), annual=document.is_action_plan)
     if not isinstance(found, bytes):
         try:
             with ONE_AT_A_TIME:
@@ -82,6 +89,32 @@ def download(cycle: str, unit: str, file_id: int, form: str) -> Response:
             flash(trouble_words(error.trouble, error.said, error.line), "late")
             return redirect(shelf.address(), code=303)
     return answer_paper(file, name, Format(form).suffix, found)
+
+
+def _annual(cycle: str, unit: str, file_id: int, paper: AnnualPaper) -> Response:
+    """Print a list or the briefs of an action plan, with the results and answers that are known today."""
+    suffix, project = requested_format(), request.args.get("project", "")
+    with reading() as read:
+        document, file = readable_content(read, cycle, unit, file_id)
+        source = book_manuscript(read.session, file, site=composition().settings.site_on_paper, now=read.now)
+        if source.annual is None:
+            abort(404)
+        edition = read.session.get_one(Edition, file.edition_id)
+        facts = with_replies(read.session, source.annual, edition, day_of(read.now))
+    with ONE_AT_A_TIME:
+        body, _style = source.print_annual(facts, lambda printer: printer.print(paper, suffix, project))
+    return answer_paper(file, f"{paper.label(document.level)}.{suffix}", suffix, body)
+
+
+@blueprint.app_template_global()
+def annual_place(document: Document, number: int | None) -> dict[str, object] | None:
+    """Return the URL arguments for an edition's documents, by default the last one's, if the user may read it."""
+    with reading_at_hand() as read:
+        files = {edition.number: file.id for edition, file in readable_contents(read, document)}
+        file_id = files.get(number or last_number(read.session, document)[0])
+    return (
+        {"cycle": document.plan_key.rpartition("/")[0], "unit": document.unit, "file_id": file_id} if file_id else None
+    )
 
 
 def _book(cycle: str, unit: str, file_id: int, form: BookFormat) -> Response:

@@ -13,6 +13,8 @@ ROUTES: Final = under(
     "budget",
     Route("GET", "project_changes.index", _l("Project changes"), READ_LINES),
     Route("GET", "project_changes.show", _l("Change request"), READ_LINES),
+    Route("GET", "project_changes.print_request", _l("Print the request"), READ_LINES),
+    Route("GET", "project_changes.print_changes", _l("Change reports"), READ_LINES),
     Route("GET", "project_changes.new", _l("Request a project change"), write_lines()),
     Route("POST", "project_changes.new", _l("Request a project change"), write_lines(Answer.CHECKED)),
     Route("POST", "project_changes.withdraw", _l("Withdraw the request"), write_lines(Answer.CHECKED)),

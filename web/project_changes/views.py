@@ -18,6 +18,7 @@ from web.core.route_guards import signed_in
 from web.project_changes import paper_form, words
 from web.project_changes.form import ChangeForm
 from web.project_changes.page import ChangePage
+from web.project_changes.reports import print_changes, print_request
 from workflows.approvals.queries import waiting_for
 from workflows.budget.models import YearProject
 from workflows.budget.permissions import access_of, readable_project
@@ -29,12 +30,14 @@ from workflows.project_changes import commands, queries
 from workflows.project_changes.errors import ChangeClosed, FormOutdated
 from workflows.project_changes.models import ProjectChange
 from workflows.project_changes.proposals import propose, requester_of
-from workflows.project_changes.values import BODIES, digest
+from workflows.project_changes.values import BODIES, ChangeState, digest
 
 blueprint = Blueprint("project_changes", __name__)
 blueprint.add_app_template_global(lambda: words, "project_change_words")
 blueprint.add_app_template_global(queries.readable_projects, "changed_projects")
 blueprint.add_app_template_global(full_name, "area_full_name")
+blueprint.get("/project-changes/<int:change_id>/report")(print_request)
+blueprint.get("/budget/<int:year_id>/changes/report")(print_changes)
 
 
 @blueprint.get("/budget/<int:year_id>/changes")
@@ -44,6 +47,8 @@ def index(year_id: int) -> str:
     with reading() as read:
         frame = year_frame(read, year_id, whole=False)
         wanted = queries.readable_changes(frame.year, frame.access).limit(PAGE_SIZE + 1)
+        if request.args.get("state") == ChangeState.PENDING:
+            wanted = wanted.where(ProjectChange.state == ChangeState.PENDING)
         if before := int_cursor("before"):
             wanted = wanted.where(ProjectChange.id < before)
         changes, page = cursor_page("before", read.session.scalars(wanted).all(), PAGE_SIZE, lambda one: one.id)

@@ -91,7 +91,7 @@ def of_submission(read: UnitOfWork, it: Occasion) -> Found:
     files = [one for one in package_of(session, document, edition).files if one.uploaded_at <= it.at] if edition else []
     there = {FileRole.PLAN, *roles_among(files, stand_ins(session, files))}
     waived = _went_without(read, it)
-    names = {role: name for role, name in names_in(document.level).items() if role in there and role not in waived}
+    names = {role: name for role, name in names_in(document).items() if role in there and role not in waived}
     names[FileRole.PLAN] += f" ฉบับที่ {wanted or BLANK}"
     if FileRole.MINUTES in names and said["วันรับฟัง"]:
         names[FileRole.MINUTES] = "รายงานการประชุมปรึกษาหารือ"

@@ -91,20 +91,23 @@ def _wording(file: bytes, imprint: Imprint, style: Style) -> Wording:
     return Wording(from_file(file), style, style.number(imprint.unit))
 
 
-def _filled(words: Wording, imprint: Imprint, *, briefs: bool = True) -> Forms:
-    style, layout = words.style, layout_of(words.style.layout)
-    issues = by_issue(words, layout)
+def footer_of(imprint: Imprint, style: Style) -> list[str]:
+    """Return the lines at the bottom of each page of an edition."""
     edition = style.number(f"{imprint.title} ฉบับที่ {imprint.edition}")
     if imprint.code:
-        foot = [
+        return [
             f"{edition} · เสนอเมื่อ {style.day(imprint.day)} · แม่แบบรุ่น {style.version}",
             f"ตรวจสอบเอกสาร {imprint.address}",
         ]
-    else:
-        foot = [f"{DRAFT} {edition} · พิมพ์เมื่อ {style.day(imprint.day)}", "ยังแก้ไขได้ ใช้อ้างอิงไม่ได้"]
+    return [f"{DRAFT} {edition} · พิมพ์เมื่อ {style.day(imprint.day)}", "ยังแก้ไขได้ ใช้อ้างอิงไม่ได้"]
+
+
+def _filled(words: Wording, imprint: Imprint, *, briefs: bool = True) -> Forms:
+    style, layout = words.style, layout_of(words.style.layout)
+    issues = by_issue(words, layout)
     return Forms(
         imprint=imprint,
-        foot=foot,
+        foot=footer_of(imprint, style),
         summary=list(summary_of(words, layout, issues)),
         briefs=[brief_of(layout, one) for _issue, projects in issues if briefs for one in projects],
     )

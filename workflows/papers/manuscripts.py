@@ -17,8 +17,10 @@ from workflows.content.rows import from_file
 from workflows.content.sealing import bytes_of
 from workflows.files.store import FileStore
 from workflows.organization.models import Unit
+from workflows.papers.annual.documents import AnnualPaper, AnnualPrinter, stored_as
+from workflows.papers.annual.facts import AnnualFacts, facts_of
 from workflows.papers.errors import NotPrinted
-from workflows.papers.forms import BookFiles, Done, Format, printed, printed_book
+from workflows.papers.forms import BookFiles, BookFormat, Done, Format, paper_name, printed, printed_book
 from workflows.papers.orders import CODE
 from workflows.papers.sheets import Imprint, Sheet
 from workflows.papers.style import Style
@@ -41,6 +43,7 @@ class Manuscript:
     imprint: Imprint
     styles: Sequence[Style]
     annex: Sequence[Sheet] = ()  # of the book
+    annual: AnnualFacts | None = None  # of an action plan
 
     def print(self, form: Format, failed: Failed = lambda _version, _error: None) -> tuple[bytes, Style]:
         """Return a paper in the first version that does not fail, and that version.
@@ -48,7 +51,17 @@ class Manuscript:
         Raises:
             NotPrinted: All fail.
         """
+        if self.annual:
+            return self.print_annual(self.annual, lambda printer: printer.print(stored_as(form), form.suffix), failed)
         return in_first_of(self.styles, lambda style: printed(form, self.file, self.imprint, style), failed)
+
+    def print_annual(
+        self, facts: AnnualFacts, make: Callable[[AnnualPrinter], T], failed: Failed = lambda _version, _error: None
+    ) -> tuple[T, Style]:
+        """Return an action plan's document in the same way."""
+        return in_first_of(
+            self.styles, lambda style: make(AnnualPrinter(self.file, self.imprint, facts, style)), failed
+        )
 
     def print_book(
         self, failed: Failed, done: Done = lambda _steps: None, *, files: FileStore | None = None
@@ -58,12 +71,23 @@ class Manuscript:
         Raises:
             SealBroken: An image is missing from `files`, or has been altered.
         """
+        if self.annual:
+            return self.print_annual(
+                self.annual,
+                lambda printer: {one: printer.print(AnnualPaper.BOOK, one.suffix) for one in BookFormat},
+                failed,
+            )
         hashes = {image.sha256 for one in from_file(self.file).every(Section) for image in images(one.body.blocks)}
         stored = {sha256: image_bytes(files, sha256) for sha256 in hashes} if files else {}
         make = partial(
             printed_book, self.file, self.imprint, done=done, annex=self.annex, images=stored, warn=partial(failed, "")
         )
         return in_first_of(self.styles, make, failed)
+
+
+def file_name(level: str, form: Format, *, annual: bool) -> str:
+    """Return the name of a stored document of a development plan or an annual action plan."""
+    return f"{stored_as(form).label(level)}.{form.suffix}" if annual else paper_name(level, form)
 
 
 def in_first_of(
@@ -101,4 +125,6 @@ def manuscript_of(session: Session, file: PlanFile, *, site: str, now: dt.dateti
         code=code,
         address=code and f"{site.rstrip('/')}/check/{code}",
     )
-    return Manuscript(bytes_of(session, file), document.level, imprint, styles_for(session, document))
+    content = bytes_of(session, file)
+    annual = facts_of(session, document, edition, from_file(content)) if document.is_action_plan else None
+    return Manuscript(content, document.level, imprint, styles_for(session, document), annual=annual)

@@ -16,8 +16,8 @@ from typing_extensions import override
 from workflows.content.errors import SealBroken
 from workflows.jobs.leases import AttemptsExhaustedError, Lease, LeasedRunner
 from workflows.papers.errors import NotPrinted, Trouble
-from workflows.papers.forms import Format, paper_name
-from workflows.papers.manuscripts import Failed, Manuscript, manuscript_of
+from workflows.papers.forms import Format
+from workflows.papers.manuscripts import Failed, Manuscript, file_name, manuscript_of
 from workflows.papers.models import Job, Paper, Printing, PrintState
 from workflows.papers.style import Style
 from workflows.plans.models import PlanFile
@@ -78,7 +78,8 @@ class Press(LeasedRunner):
         for form in Format:
             body, style = self._render(lease.job_id, manuscript, form, failed)
             manuscript = replace(manuscript, styles=[style])  # all papers are of one version
-            facts = {"name": paper_name(manuscript.level, form), "sha256": hashlib.sha256(body).hexdigest()}
+            name = file_name(manuscript.level, form, annual=bool(manuscript.annual))
+            facts = {"name": name, "sha256": hashlib.sha256(body).hexdigest()}
             papers.append(Paper(file_id=lease.job_id, format=form, size=len(body), body=body, **facts))
             if len(papers) < len(Format):
                 self._renew(lease, made=len(papers))

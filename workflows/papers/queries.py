@@ -6,14 +6,17 @@ import datetime as dt
 import hashlib
 import re
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Final
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from workflows.action_plans.ranking.ranked_list import ranked_list
 from workflows.content.errors import SealBroken
 from workflows.content.projects.budget_totals import Totals, totals_of
+from workflows.content.rows import from_file
+from workflows.content.sealing import bytes_of
 from workflows.files.intact import Damage
 from workflows.papers.books import book_beside
 from workflows.papers.forms import BookFormat, Format
@@ -78,6 +81,9 @@ def _checked(session: Session, file: PlanFile) -> Checked:
     last, book = sent_last(session, document), book_beside(session, file)
     of_book = {form.file_name: book.hashes[form.suffix] for form in BookFormat if book is not None and book.hashes}
     decided = session.scalar(considered.order_by(Decision.id.desc()).limit(1))
+    if (totals := totals_of(session, file.id, file.sha256)) and document.is_action_plan:
+        ranked = ranked_list(from_file(bytes_of(session, file)))
+        totals = replace(totals, projects=len(ranked.rows), satang=ranked.total)
     return Checked(
         document=document,
         edition=edition,
@@ -87,6 +93,6 @@ def _checked(session: Session, file: PlanFile) -> Checked:
         signature=signature_on(session, document, edition.number),
         newer=None if last == edition.number else last,
         sha256=file.sha256,
-        totals=totals_of(session, file.id, file.sha256),
+        totals=totals,
         papers={one.name: one.sha256 for one in papers_of(session, file.id)} | of_book,
     )

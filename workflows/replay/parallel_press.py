@@ -39,7 +39,7 @@ class ParallelPress(Press):
                 file = read.session.get_one(PlanFile, file_id)
                 self._plans[file_id] = read.session.get_one(Document, file.document_id).plan_key
                 source = manuscript_of(read.session, file, site=self._site, now=read.now)
-                for form in Format:
+                for form in () if source.annual else Format:  # `finish` renders action plans
                     result = self._pool.submit(printed, form, source.file, source.imprint, source.styles[0])
                     self._results[file_id, form] = result
 

@@ -60,6 +60,7 @@ def page(document_id: int) -> str:
         return render_template(
             "action_plans/ministries/answers.html", document=document, rows=rows, answers=answers, words=ANSWERS,
             part=offset_page("page", len(rows)), is_submitted=bool(submission),
+            edition=submission.edition.number if submission else None,
             is_planner=drafters_of(document) in actor.groups, reads_letters=may_read(actor.groups, document.unit),
             totals=BarChart(_("Requests to ministries"), bars, unit=_("Baht"), heading=_("Budget")),
         )  # fmt: skip

@@ -41,6 +41,8 @@ ROUTES: Final = under(
     Route("GET", "budget.projects", _l("Projects"), READ_LINES),
     Route("GET", "budget.export", _l("Projects"), READ_LINES),
     Route("GET", "budget.project", _l("Project"), READ_LINES),
+    Route("GET", "budget.copy_fields", _l("Copy to e-Budgeting and eMENSCR"), READ_LINES),
+    Route("GET", "budget.copy_sheet", _l("Copy to e-Budgeting and eMENSCR"), READ_LINES),
     Route("POST", "budget.correct", _l("Correct the details"), write_lines(Answer.CONFLICT)),
     Route("GET", "budget.statements", _l("Budget statements"), READ_LINES),
     Route("GET", "budget.statement", _l("Budget statements"), READ_LINES),

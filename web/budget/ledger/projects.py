@@ -11,9 +11,10 @@ from sqlalchemy import select
 from werkzeug.wrappers import Response
 
 from web.budget.layout import YearFrame, project_sections, writable_frame, year_frame
+from web.budget.ledger.copying import copy_fields, copy_sheet
 from web.budget.ledger.words import AMOUNTS, STATES
 from web.core.composition import Reading, reading, unit_of_work
-from web.core.forms.page_forms import choice_field, choices, folded, page_form, schema, text_field
+from web.core.forms.page_forms import choice_field, choices, page_form, schema, text_field
 from web.core.http.downloads import download_sheet
 from web.core.pagination import offset_page
 from web.core.route_guards import signed_in
@@ -37,6 +38,8 @@ def add_routes(blueprint: Blueprint) -> None:
     blueprint.get("/<int:year_id>/projects.<any(csv, xlsx):kind>")(export)
     blueprint.get("/<int:year_id>/projects/<int:project_id>")(project)
     blueprint.post("/<int:year_id>/projects/<int:project_id>")(correct)
+    blueprint.get("/<int:year_id>/projects/<int:project_id>/copy")(copy_fields)
+    blueprint.get("/<int:year_id>/copy.xlsx")(copy_sheet)
 
 
 @signed_in
@@ -169,6 +172,6 @@ def _form(read: Reading, frame: YearFrame, shown: YearProject) -> TaskForm:
         *choice("district", _("District"), {shown.district: full_name(shown.district)} | possible_districts(unit)),
         *choice("issue", _("Development issue"), {name: name for name in issues_in(read.session, frame.year.id)}),
         text_field("new_issue", _("Development issue, if it is not listed"), required=False),
-        *(folded(text_field(scheme, name, required=False)) for scheme, name in SCHEMES.items()),
+        *(text_field(scheme, name, required=False) for scheme, name in SCHEMES.items()),
     ]
     return page_form(read, schema("project", *fields))

@@ -24,11 +24,11 @@ _NOT_IN_TAB: Final = re.compile(r"[\\/*?:\[\]'\x00-\x20]+")
 _LONGEST_TAB: Final = 27  # Excel allows 31 characters, and a repeated name gets a number
 
 
-def passages_of(report: Report, style: Style, level: int = 2) -> Iterator[Passage]:
-    """Yield the body of a report, with headings of this level."""
+def passages_of(report: Report, style: Style) -> Iterator[Passage]:
+    """Yield the body of a report."""
     for block in report.blocks:
         if isinstance(block, Heading):
-            yield heading(block.text, level)
+            yield heading(block.text, 2)
         elif isinstance(block, str):
             yield from (Paragraph([Run(text=line)]) for line in block.splitlines() if line.strip())
         elif isinstance(block, Grid):

@@ -50,9 +50,11 @@ def asked_in_package(session: Session, document: Document) -> tuple[FileRole, ..
     return tuple(role for role, rule in rules.items() if role is FileRole.PLAN or rule.demand is not Demand.FREE)
 
 
-def names_in(level: str) -> Mapping[FileRole, str]:
-    """Return what letters and processes call the members of the package of a plan of this level."""
-    return _OF_A_CLUSTER if level == Level.CLUSTER else _NAMES
+def names_in(document: Document) -> Mapping[FileRole, str]:
+    """Return what letters and processes call the members of a plan's package."""
+    if document.is_action_plan:
+        return _NAMES | {FileRole.PLAN: "เล่มแผนปฏิบัติราชการประจำปี", FileRole.FORMS: "บัญชีลำดับความสำคัญของโครงการ"}
+    return _OF_A_CLUSTER if document.level == Level.CLUSTER else _NAMES
 
 
 def missing_of(asked: Iterable[FileRole], files: Iterable[PlanFile], also: StandIns) -> tuple[FileRole, ...]:
@@ -67,5 +69,5 @@ def package_of(session: Session, document: Document, edition: Edition) -> Packag
     files = (*own, *(file for file in kept if file.role in ALSO_OF_THE_PLAN))
     also = stand_ins(session, own)
     missing = missing_of(asked_in_package(session, document), (*own, *kept), also)
-    names = tuple(names_in(document.level)[role] for role in missing)
+    names = tuple(names_in(document)[role] for role in missing)
     return Package(files, names, FileRole.PLAN in roles_among(own, also))

@@ -1,0 +1,112 @@
+"""Prints the documents of an action plan's edition."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from enum import StrEnum
+
+from workflows.content.rows import from_file
+from workflows.papers.annual.briefs import briefs_as_grid, briefs_of
+from workflows.papers.annual.facts import AnnualFacts
+from workflows.papers.annual.lists import Lists
+from workflows.papers.forms import Format, footer_of
+from workflows.papers.passages import Appendix, Book, Passage, heading
+from workflows.papers.pdf import as_pdf, as_pdf_book
+from workflows.papers.reports.layout import PROVISIONAL, passages_of
+from workflows.papers.reports.model import Block, Heading, Report
+from workflows.papers.reports.printing import print_report
+from workflows.papers.sheets import Forms, Imprint
+from workflows.papers.style import MoneyUnit, Style
+from workflows.papers.word import as_word
+from workflows.papers.word_book import as_word_book
+from workflows.papers.wording import Wording
+from workflows.plans.states import Level
+
+
+class AnnualPaper(StrEnum):
+    """The documents, each of which exists in every format."""
+
+    BOOK = "annual-book"
+    RANKING = "ranking"
+    MINISTRIES = "ministries"
+    BRIEFS = "briefs"
+
+    def label(self, level: str) -> str:
+        """Return its Thai title."""
+        letter = "กจ" if level == Level.CLUSTER else "จ"
+        return {
+            AnnualPaper.BOOK: "แผนปฏิบัติราชการประจำปี",
+            AnnualPaper.RANKING: "บัญชีลำดับความสำคัญของโครงการ",
+            AnnualPaper.MINISTRIES: f"บัญชีคำขอถึงกระทรวง ({letter}.3)",
+            AnnualPaper.BRIEFS: f"โครงการแบบย่อ ({letter}.1-1)",
+        }[self]
+
+
+def stored_as(form: Format) -> AnnualPaper:
+    """Return the document that a sealed action plan stores in the place of a five-year form."""
+    return AnnualPaper.RANKING if form is Format.SUMMARY else AnnualPaper.BOOK
+
+
+class AnnualPrinter:
+    """Prints one edition in one template version. Amounts are always in baht, so that they stay exact."""
+
+    def __init__(self, file: bytes, imprint: Imprint, facts: AnnualFacts, style: Style) -> None:
+        self._file, self._style = file, replace(style, money=MoneyUnit.BAHT)
+        content = from_file(file)
+        self._lists = Lists(Wording(content, self._style, style.number(imprint.unit)), facts)
+        self._forms = Forms(imprint=imprint, foot=[*footer_of(imprint, style), PROVISIONAL], summary=[], briefs=[])
+        self._level, self._year = content.frame.level, f"ปีงบประมาณ พ.ศ. {style.year(content.frame.fiscal_year)}"
+
+    def print(self, paper: AnnualPaper, suffix: str, project: str = "") -> bytes:
+        """Return a document, or raise `NotPrinted`. A `project` uid limits the briefs to that project."""
+        lists, style = self._lists, self._style
+        blocks: list[Block]
+        if paper is AnnualPaper.BOOK:
+            if suffix != "xlsx":
+                return self._book(suffix)
+            blocks = [
+                *lists.direction(),
+                *lists.ranking(),
+                *(Heading(self._title(AnnualPaper.MINISTRIES)), *lists.ministries()),
+                *(Heading(self._title(AnnualPaper.BRIEFS)), briefs_as_grid(briefs_of(lists))),
+            ]
+        elif paper is AnnualPaper.BRIEFS:
+            forms = replace(self._forms, briefs=briefs_of(lists, project))
+            if forms.briefs and suffix != "xlsx":
+                return as_pdf(forms, style, self._file) if suffix == "pdf" else as_word(forms, style)
+            blocks = [briefs_as_grid(forms.briefs)]
+        else:
+            blocks = [*(lists.ranking() if paper is AnnualPaper.RANKING else lists.ministries())]
+        return print_report(self._report(paper, blocks), suffix, style, self._forms)
+
+    def _title(self, paper: AnnualPaper) -> str:
+        return self._style.number(paper.label(self._level))
+
+    def _report(self, paper: AnnualPaper, blocks: Sequence[Block]) -> Report:
+        subtitle, day = f"{self._lists.words.unit} {self._year}", self._forms.imprint.day
+        return Report(title=self._title(paper), subtitle=subtitle, day=day, blocks=blocks, wide=True)
+
+    def _book(self, suffix: str) -> bytes:
+        lists, style, imprint, briefs = self._lists, self._style, self._forms.imprint, briefs_of(self._lists)
+        chapters = {"เป้าหมายและประเด็นการพัฒนา": lists.direction(), "โครงการและงบประมาณ": lists.ranking()}
+        if lists.to_ministries.rows:
+            chapters[self._title(AnnualPaper.MINISTRIES)] = lists.ministries()
+        passages: list[Passage] = []
+        for number, (title, blocks) in enumerate(chapters.items(), 1):
+            passages.append(heading(f"บทที่ {style.number(number)} {title}", 1))
+            passages += passages_of(self._report(AnnualPaper.BOOK, [*blocks]), style)
+        code = [f"รหัสตรวจสอบ {imprint.code}"] if imprint.code else []
+        book = Book(
+            forms=replace(self._forms, briefs=briefs),
+            title=f"แผนปฏิบัติราชการ\nประจำ{self._year}",
+            cover=[lists.words.unit, style.number(f"ฉบับที่ {imprint.edition}"), *code],
+            contents="สารบัญ",
+            passages=[replace(one, landscape="chosen") for one in passages],
+            appendices=[Appendix(f"ภาคผนวก {self._title(AnnualPaper.BRIEFS)}", briefs)] if briefs else [],
+        )
+        if suffix == "pdf":
+            return as_pdf_book(book, style, self._file)[0]
+        # Word takes its page numbers from a PDF. The briefs come last, so that PDF can leave them out.
+        short = replace(book, appendices=[replace(one, sheets=[]) for one in book.appendices])
+        return as_word_book(book, style, as_pdf_book(short, style, self._file)[1])
