@@ -116,13 +116,17 @@ def _register_pages(app: Flask, panels: Panels) -> None:
     from web.core.navigation import blueprint as places
     from web.data.blueprints import BLUEPRINTS as DATA_BLUEPRINTS
     from web.data.requests import task_page as data_requests
+    from web.evaluation import next_plan
+    from web.evaluation import task_page as evaluation_tasks
+    from web.evaluation import views as evaluation
     from web.imports import views as imports
     from web.monitoring.indicators.views import blueprint as plan_indicators
+    from web.monitoring.overview.views import blueprint as monitoring
     from web.monitoring.progress_sheet.views import blueprint as progress_sheet
     from web.monitoring.reports import views as progress
     from web.monitoring.signals import views as signals
-    from web.monitoring.year_end import views as year_end
     from web.monitoring.spending.views import blueprint as spending
+    from web.monitoring.year_end import views as year_end
     from web.operations import healthz, metrics
 
     for shared in (
@@ -136,10 +140,13 @@ def _register_pages(app: Flask, panels: Panels) -> None:
         projects.sealed,
         opinions.blueprint,
         budget.blueprint,
+        evaluation.blueprint,
+        next_plan.blueprint,
         progress_sheet,
         spending,
         plan_indicators,
         budget_statements,
+        monitoring,
         *DATA_BLUEPRINTS,
     ):
         app.register_blueprint(shared)
@@ -160,7 +167,7 @@ def _register_pages(app: Flask, panels: Panels) -> None:
         proposals,
         writing,
     )
-    for room in (*of_content, projects, plans, data_requests, budget, processes, opinions):
+    for room in (*of_content, projects, plans, data_requests, evaluation_tasks, budget, processes, opinions):
         room.install_panels(panels)
     for room in (
         tasks, plans, processes, operations, cycles, holidays, deadlines, clocks, ladders, enclosures, staffing,

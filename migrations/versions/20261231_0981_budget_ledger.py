@@ -130,6 +130,7 @@ def _create_statements() -> None:
         sa.Column("statement_id", BIG, nullable=False),
         sa.Column("position", sa.Integer(), nullable=False),
         *_texts("key", "text", "umbrella", "category", "code"),
+        sa.Column("as_of", sa.Date(), nullable=True),
         sa.Column("item_count", sa.Integer(), nullable=True),
         sa.Column("expense", sa.Text(), nullable=True),
         sa.Column("amount", sa.BigInteger(), nullable=False),

@@ -168,9 +168,14 @@ def _parts(world: Walls, who: Identity, address: str, thing: str) -> Iterator[tu
     yield "<int:agency_plan_id>", 1
     yield "/answers/<uid>", "/answers/bridge"
     yield "<int:sent_id>", UNKNOWN_ID
+    if thing is Thing.KNOWN:
+        yield "/sheets/<int:import_id>", f"/sheets/{world.sheet_import}"
     yield "<int:year_id>/import/<int:import_id>", f"<int:year_id>/import/{world.budget_import}"
     yield "/spending/import/<int:import_id>", f"/spending/import/{world.spending_import if known else UNKNOWN_ID}"
     yield "<int:line_id>", 1
+    yield "<int:signal_id>", 1
+    yield "<scope>/<int:fiscal_year>", "TH-52/2575" if known else "TH-99/2575"
+    yield "/evaluations/<scope>", f"/evaluations/TH-{52 if known else 99}_2575-2575"
     yield "<int:import_id>", UNKNOWN_ID
     yield "/data/requests/<int:request_id>", f"/data/requests/{1 if known else UNKNOWN_ID}"
     yield from ((f"<int:{name}_id>", 1 if known else UNKNOWN_ID) for name in ("year", "project", "statement", "change"))

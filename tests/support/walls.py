@@ -23,8 +23,10 @@ from tests.support.data import record_values
 from tests.support.identities import FAR, HOME, NO_POSITION, identities, office_of, person_of
 from tests.support.images import picture
 from tests.support.product import Product, leave_to_one
+from tests.support.progress_files import previewed_sheet
 from tests.support.project_changes import change_at_committee
 from tests.support.screening import plan_with_preview
+from tests.support.signals import stored_signal
 from tests.support.spending import previewed_report
 from tests.support.web import token_of
 from web.accounts import service
@@ -106,6 +108,7 @@ class Walls:
     rounds: dict[str, int] = field(default_factory=dict)  # the id of a round, its group and its opinion, by plan
     spending_import: int = 0
     budget_import: int = 0
+    sheet_import: int = 0
     action_plans: dict[str, int] = field(default_factory=dict)  # document ids, by the access table's thing
     screening: tuple[int, int] = (0, 0)  # a submitted action plan and its import
     action_cycle: int = 0
@@ -426,7 +429,9 @@ def _budget(world: Walls) -> None:
     """Give Lampang budget year 1, with projects and an act."""
     with world.product.engine.unit_of_work() as uow:
         change_at_committee(uow, funded_year(uow, fiscal_year=2575).id)
+        stored_signal(uow, year_id=1, project_id=1)
         world.budget_import = previewed_bill(uow, 1)
+        world.sheet_import = previewed_sheet(uow, "TH-52")
         world.spending_import = previewed_report(uow, "TH-52")
 
 

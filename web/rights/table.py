@@ -29,6 +29,7 @@ from web.cycles import access as cycles
 from web.data import access as data
 from web.deadlines import access as deadlines
 from web.enclosures import access as enclosures
+from web.evaluation import access as evaluation
 from web.findings import access as findings
 from web.first_steps import access as first_steps
 from web.help import access as guide
@@ -36,6 +37,7 @@ from web.holidays import access as holidays
 from web.imports import access as imports
 from web.ladders import access as ladders
 from web.monitoring.indicators import access as plan_indicators
+from web.monitoring.overview import access as monitoring
 from web.monitoring.progress_sheet import access as progress_sheet
 from web.monitoring.reports import access as progress
 from web.monitoring.signals import access as signals
@@ -70,6 +72,7 @@ _ROOMS: Final = (
     spending,
     plan_indicators,
     budget_statements,
+    monitoring,
     progress,
     signals,
     year_end,
@@ -80,6 +83,7 @@ _ROOMS: Final = (
     opinions,
     papers,
     project_changes,
+    evaluation,
     projects,
     public,
     screening,

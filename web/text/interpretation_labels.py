@@ -141,6 +141,15 @@ COLUMNS: Final[Labels] = {
     "end_time": _l("End time"),
 }
 COLUMNS_BY_KIND: Final[Mapping[str, Labels]] = {
+    "progress": {
+        "name": _l("Project name"),
+        "code": _l("Project code"),
+        "category": _l("Expense category"),
+        "quarter": _l("Quarter"),
+        "rank": _l("Rank"),
+        "result": _l("Screening result"),
+        "flagship": _l("Flagship"),
+    },
     "screening": {
         "name": _l("Project name"),
         "remark": _l("Reason"),

@@ -29,6 +29,15 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
         "The file seems to be for fiscal year %(text)s, not %(other)s. "
         "If it is the right file, choose the year to read."
     ),
+    "other_progress_year": _l(
+        "This sheet seems to be for fiscal year %(text)s. Its rows are left out unless you enter %(other)s."
+    ),
+    "commitment_meaning": _l("Does “%(text)s” include what has already been paid?"),
+    "monthly_payments": _l(
+        "Projects have a row for each month. Is the last payment cumulative, or must they be added?"
+    ),
+    "progress_scale": _l("No progress figure is above 1. Which number means that the work is complete: 1 or 100?"),
+    "several_figure_columns": _l("Several columns hold the same kind of amount: %(text)s. What is the total so far?"),
     "several_budget_years": _l("The file has amounts for several fiscal years. Which year should be read?"),
     "date_order": _l("Does the day or the month come first in the dates of column %(column)s, such as %(text)s?"),
     "sheet_office": _l("The sheet “%(value)s” has no column for the office. Which office do its people work in?"),

@@ -13,6 +13,7 @@ from sqlalchemy.orm import Session
 from typing_extensions import override
 
 from engine import UnitOfWork
+from workflows.budget.funds import last_transfer
 from workflows.budget.lines import current_statements, is_valid, lines_of
 from workflows.budget.matching.pairing import with_keys
 from workflows.budget.models import Statement
@@ -30,6 +31,7 @@ from workflows.lists.cells.editing import values_at, with_values
 from workflows.lists.findings import Finding
 from workflows.lists.interpretation.choices import Choices
 from workflows.lists.masking import mask_cells
+from workflows.lists.reading.layouts import TableKind
 from workflows.lists.sheets import Opened
 from workflows.thai import BUDDHIST_ERA
 
@@ -69,13 +71,17 @@ class BudgetReader(TableReader):
 
     @override
     def mask(self, opened: Opened, _choices: Choices, /) -> Opened:
-        """Keep the budget codes, which can look like personal numbers."""
-        sheets = []
-        for sheet, masked in zip(opened.sheets, mask_cells(opened).sheets, strict=True):
-            tables = TABLE_KIND.detect(sheet)
-            codes = [(row.number, at) for table in tables for at in table.of_field(CODE) for row in table.rows]
-            sheets.append(with_values(masked, values_at(sheet, codes)))
-        return replace(opened, sheets=sheets)
+        return mask_except_codes(opened, TABLE_KIND)
+
+
+def mask_except_codes(opened: Opened, kind: TableKind) -> Opened:
+    """Keep the budget codes, which can look like personal numbers."""
+    sheets = []
+    for sheet, masked in zip(opened.sheets, mask_cells(opened).sheets, strict=True):
+        tables = kind.detect(sheet)
+        codes = [(row.number, at) for table in tables for at in table.of_field(CODE) for row in table.rows]
+        sheets.append(with_values(masked, values_at(sheet, codes)))
+    return replace(opened, sheets=sheets)
 
 
 def file_of(stored: StoredImport) -> BudgetFile:
@@ -107,7 +113,9 @@ def paired_lines(session: Session, stored: StoredImport, statements: Sequence[St
     return with_keys([_new_line(one) for one in file_of(stored).lines], earlier)
 
 
-def apply_statement(uow: UnitOfWork, stored: StoredImport, as_of: dt.date, reference: str = "") -> None:
+def apply_statement(
+    uow: UnitOfWork, stored: StoredImport, as_of: dt.date, reference: str = "", *, includes_transfers: bool = True
+) -> None:
     """Record the file, unless the ledger has the same lines. A bill or act replaces the previous one."""
     session, year_id, stage = uow.session, int(stored.scope), stage_of(stored)
     writable_year(uow, year_id)
@@ -115,6 +123,8 @@ def apply_statement(uow: UnitOfWork, stored: StoredImport, as_of: dt.date, refer
     related = related_statements(session, year_id, stage)
     lines = paired_lines(session, stored, related)
     new = NewStatement(stage, as_of, lines, reference, stored.name, stored.sha256 or "")
+    if stage is StatementKind.ALLOTMENT and includes_transfers:
+        new = replace(new, last_movement=last_transfer(session, year_id, as_of))
     if stage is not StatementKind.ALLOTMENT and not duplicate_of(session, year_id, new):
         new = replace(new, supersedes_id=next((one.id for one in related if one.kind == stage), None))
     statement, created = record_statement(uow, year_id, new)

@@ -130,6 +130,7 @@ class Line(Base):
     umbrella: Mapped[Txt]  # the umbrella project under which the budget lists it
     category: Mapped[Txt]
     code: Mapped[Txt]  # in GFMIS
+    as_of: Mapped[Day | None]  # of its spending, which can be older than the statement
     item_count: Mapped[int | None]
     expense: Mapped[Txt | None]
     amount: Mapped[Amount]

@@ -25,6 +25,7 @@ class Code(StrEnum):
     INCOMPLETE_YEAR = "incomplete_year"  # years, `text`, that lack months and so give no sum or mean
     JOINED = "joined"  # a row was taken as a part of the line at `other`
     JUMP = "jump"  # a value, `text`, is many times more or less than those beside it
+    LATE = "late"  # the expected end has passed, and the work is not done
     MISSING = "missing"  # a line without what it cannot be without
     NO_MONEY = "no_money"  # a project without money in any year
     OTHER_AREAS = "other_areas"  # the number, `text`, of areas outside a plan whose values were left out
@@ -34,6 +35,7 @@ class Code(StrEnum):
     OTHER_REGION = "other_region"  # the region `text` has other provinces than the planning region of that name
     OTHER_UNITS = "other_units"  # the lines of the budget units `text` were left out
     OTHER_YEARS = "other_years"  # the rows `text` belong to other fiscal years and were left out
+    OVERSPENT = "overspent"  # more is paid than allotted
     PARENT_MISSING = "parent_missing"  # a dotted code implies the parent `text`, which the file lacks
     PERIOD_REVERSED = "period_reversed"  # it ends before it begins
     PERSONAL_DATA = "personal_data"  # phone or ID numbers, which are not taken over; `kind` says which
@@ -57,6 +59,7 @@ class Code(StrEnum):
     UNKNOWN_AREA = "unknown_area"  # a place, `text`, names what is no area here, or fits several
     UNREADABLE = "unreadable"  # a cell that cannot be what its column says; `text` is what stands there
     VACANT = "vacant"  # a position that nobody has: `text`
+    WENT_BACK = "went_back"  # a cumulative `field` is lower than in the period before
     YEARLY_TOTAL_USED = "yearly_total_used"  # a plan gets the stated yearly values instead of their months
 
 

@@ -35,7 +35,7 @@ add_tab("budget_statements.matching", _l("Match lines"), 32)
 add_tab("budget_statements.comparison", _l("Compare budgets"), 34)
 
 _MATCH: Final = re.compile(r"([0-9]{1,18}):([0-9]{1,18})")
-_MATCHED: Final = (*STAGES, StatementKind.REGISTERED)
+_MATCHED: Final = (*STAGES, StatementKind.REGISTERED, StatementKind.SPENDING)
 
 
 @blueprint.get("/import")

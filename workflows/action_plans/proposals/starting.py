@@ -43,13 +43,17 @@ class Source:
 
 def newest_source(session: Session, document: Document) -> Source | None:
     """Return the newest sealed edition that covers the action plan's year. Revisions for later years come last."""
-    year = session.get_one(Cycle, document.cycle_id).fiscal_year
+    return source_for_year(session, document.unit, session.get_one(Cycle, document.cycle_id).fiscal_year)
+
+
+def source_for_year(session: Session, unit: str, year: int) -> Source | None:
+    """Return the same edition for a unit and a fiscal year (B.E.)."""
     found = session.execute(
         select(Document.plan_key, Edition.number, PlanFile.sha256)
         .join(Cycle, Cycle.id == Document.cycle_id)
         .join(Edition, Edition.document_id == Document.id)
         .join(PlanFile, PlanFile.edition_id == Edition.id)
-        .where(Document.unit == document.unit, Document.state.not_in(_NOT_IN_FORCE))
+        .where(Document.unit == unit, Document.state.not_in(_NOT_IN_FORCE))
         .where(DEVELOPMENT_CYCLE, Cycle.plan_from <= year, Cycle.plan_to >= year)
         .where(Edition.state != EditionState.DRAFT, PlanFile.role == FileRole.CONTENT)
         .order_by(Cycle.fiscal_year > year, Cycle.fiscal_year.desc(), Cycle.id.desc(), Edition.number.desc())

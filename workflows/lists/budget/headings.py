@@ -72,7 +72,7 @@ def _is_enough(fields: Collection[str]) -> bool:
     return (TEXT in fields or PROJECT in fields) and any(map(is_money, fields))
 
 
-def _is_line(row: Row) -> bool:
+def is_line(row: Row) -> bool:
     """A row with a figure, or with only the name of an expense category, is not part of the header."""
     values = [value for value in row.values if value is not None]
     numbers = (int(number) for value in values if (number := read_number(value)) is not None)
@@ -81,7 +81,7 @@ def _is_line(row: Row) -> bool:
 
 
 def _detect(sheet: Sheet) -> list[Table]:
-    return find_tables(sheet, field_of, _is_enough, _is_line)
+    return find_tables(sheet, field_of, _is_enough, is_line)
 
 
 TABLE_KIND: Final = TableKind(

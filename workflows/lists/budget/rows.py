@@ -24,7 +24,7 @@ from workflows.lists.values.amounts import SATANG, declared_scale, read_money, r
 from workflows.lists.values.years import split_years
 from workflows.thai import BUDDHIST_ERA, canonical
 
-_BULLET: Final = re.compile(r"(\(?\d{1,3}(?:\.\d{1,3})*\)|\d{1,3}(?:\.\d{1,3})+\.?(?= )|\d{1,3}\.(?!\d)|[-•–]) ?(?=\S)")
+BULLET: Final = re.compile(r"(\(?\d{1,3}(?:\.\d{1,3})*\)|\d{1,3}(?:\.\d{1,3})+\.?(?= )|\d{1,3}\.(?!\d)|[-•–]) ?(?=\S)")
 _TOTAL: Final = re.compile(
     r"(?:ยอด|ผล)?รวม(?:$|\d|ทัง|งบ|เงิน|เปน|วงเงิน|ยอด|ยอย|สุทธิ|จานวน|โครงการ|กิจกรรม|รายการ|รายจาย|แผน|ผลผลิต|หมวด|คา|หนา"
     r"|ประเดน|(?:กลุม)?จังหวัด|สานัก|บาท)|(?:ยอด)?ยก(?:ไป|มา)$|(?:grand|sub)?total|ทัง(?:หมด|สิน)$|งบประมาณรวม"
@@ -119,7 +119,7 @@ class TableRows:
         text = own or project or category or first
         number = canonical(self.text(cells, NUMBER))
         number = "" if any(map(str.isalpha, number)) else number
-        if bullet := _BULLET.match(text):
+        if bullet := BULLET.match(text):
             number, text = number or canonical(bullet[1]), text[bullet.end() :]
         entry = Entry(
             cells=cells, text=text, amounts=amounts, category=category, project=project if has_items else "",
@@ -132,7 +132,7 @@ class TableRows:
         raw = shown(cells.values[columns[-1]]) if columns else ""
         is_summary = not columns and not (project and category)
         entry.indent = (-1 if is_summary else 0, (len(raw) - len(raw.lstrip())) // 2)
-        if entry.role is None and (any(map(_is_total, (text, first))) or (amounts and not text and not number)):
+        if entry.role is None and (any(map(is_total, (text, first))) or (amounts and not text and not number)):
             entry.role = RowRole.TOTAL
         elif own and project and category and not entry.number:
             entry.role = entry.role or RowRole.DATA
@@ -207,7 +207,7 @@ def _column_year(column: Column) -> int | None:
     return years[0] if len(years) == 1 else None
 
 
-def _is_total(text: str) -> bool:
+def is_total(text: str) -> bool:
     """Other words can begin like a total, as in รวมกลุ่มเกษตรกร."""
     is_of_unit = text.startswith("รวม") and bool(units_named(text.removeprefix("รวม")))
     return (

@@ -1,0 +1,130 @@
+"""A lone province registers its running year from a sheet, and keeps importing that sheet."""
+
+import datetime as dt
+from contextlib import closing
+from io import BytesIO
+
+import pytest
+from lxml import html
+
+from tests.support.action_plans import ActionOffice
+from tests.support.budget import PROJECTS, funded_year
+from tests.support.list_files import workbook
+from tests.support.progress_files import FAIR, FIRST, WEIR, fair, sheet, weir
+from tests.support.proposals import register_plan
+from workflows.monitoring.progress_sheet.matching import Targets
+from workflows.monitoring.reports.status import statuses_of
+
+
+@pytest.fixture
+def office(database_url, tmp_path):
+    with closing(ActionOffice(database_url, tmp_path, opened=False)) as made:
+        made.client = made.browser("planner")
+        yield made
+
+
+def upload(office, rows, year=2569):
+    file = BytesIO(rows if isinstance(rows, bytes) else workbook(*rows))
+    return office.client.post("/budget/register", {"year": year, "file": (file, "ผล.xlsx")}).location
+
+
+def submit(office, url, *ticked, choice=None):
+    forms = html.fromstring(office.client.get(url).text).forms
+    form = next(one for one in forms if "/sheets/" in (one.action or "") or (one.action or "").endswith("undo"))
+    values = dict(form.form_values()) | {name: form.inputs[name].get("value") for name in ticked}
+    values |= {key: choice for key in values if choice and key.startswith("row:")}
+    return office.client.post(form.action, values).status_code
+
+
+def imported(office, rows, *ticked, year=2569, choice=None):
+    url = upload(office, rows, year)
+    assert submit(office, url, *ticked, choice=choice) == 303
+    assert f"{url}/undo" in office.client.get(url).text
+    return url
+
+
+def money(office, name="paid"):
+    """Return the baht of each project, and then of the year."""
+    with office.engine.reading() as read:
+        found = Targets(read.session, 1)
+        positions = [*(found.position.projects[one.id] for one in found.projects), found.position.total]
+        return [getattr(one, name) and getattr(one, name) / 100 for one in positions]
+
+
+def projects(office, *names):
+    with office.engine.reading() as read:
+        return [tuple(getattr(one, name) for name in names) for one in Targets(read.session, 1).projects]
+
+
+def progress(office):
+    with office.engine.reading() as read:
+        return [(one.percent, str(one.expected_end)) for one in statuses_of(read.session, [1], dt.date.max).values()]
+
+
+def test_one_upload_registers_the_year_and_can_be_undone(office):
+    assert "/budget/register" in office.client.get("/budget").text
+    file = workbook(*FIRST)
+    first = imported(office, file)
+    assert office.browser("agency").get(first).status_code == 404
+    assert projects(office, "owner", "district") == [("TH-55-A1", ""), ("", "5505")]
+    assert [money(office, name)[-1] for name in ("budget", "committed", "paid")] == [2_500_000, 1_850_000, 500_000]
+    assert progress(office) == [(25, "2026-09-30"), (40, "2026-08-31")]
+    assert "ไม่มีตัวเลขที่ใหม่กว่า" in office.client.get(imported(office, file)).text
+
+    second = imported(office, sheet(2, weir(900_000)))
+    assert office.client.post(f"{first}/undo", {}).status_code == 409
+    for url, paid in ((second, [400_000, 100_000, 500_000]), (first, [None])):
+        submit(office, f"{url}/undo")
+        assert money(office) == paid
+    assert not progress(office)
+    imported(office, FIRST)
+    assert money(office) == [400_000, 100_000, 500_000]
+
+
+def test_each_project_keeps_its_newest_figures(office):
+    imported(office, FIRST)
+    imported(office, sheet(3, weir(900_000, name="ฝายน้ำพาง")))
+    assert money(office) == [900_000, 100_000, 1_000_000]
+    with office.engine.reading() as read:
+        position = Targets(read.session, 1).position
+        assert [str(position.spending_date([key])) for key in (1, 2)] == ["2026-06-30", "2025-12-31"]
+    assert "31 ธ.ค." in office.client.get("/budget/1/projects/2").text
+    imported(office, sheet(2, weir(600_000), fair(200_000)))
+    assert money(office) == [900_000, 200_000, 1_100_000]
+
+
+def test_unusual_figures_and_other_budgets_need_consent(office):
+    imported(office, FIRST)
+    url = upload(office, sheet(2, weir(budget=20_000_000), fair(510_000)))
+    assert html.fromstring(office.client.get(url).text).xpath("//@data-doubt") == ["budget_jump", "overspent"]
+    assert [submit(office, url), submit(office, url, "confirmed")] == [422, 303]
+    assert money(office, "budget") == [2_000_000, 500_000, 2_500_000]
+    imported(office, sheet(3, weir(budget=1_900_000), ["N-03", "ขุดสระ", None, 70_000]), "budgets", choice="new")
+    assert money(office, "budget") == [1_900_000, 500_000, 70_000, 2_470_000]
+
+
+def test_rows_are_assigned_once_and_survive_the_prefilled_sheet(office):
+    with office.engine.unit_of_work() as uow:
+        funded_year(uow, office.unit, 2569)
+    head = ["โครงการ", "เบิกจ่าย (บาท)"]
+    imported(office, [head, ["งานน้ำ", 50_000], [PROJECTS["road"][0], 1_000_000.01]], choice="P2")
+    imported(office, [head, ["งานน้ำ", 70_000], ["ค่าเช่ารถ", 30_000]])
+    assert "ค่าเช่ารถ" in office.client.get("/budget/1/matching?kind=spending").text
+    expected = [1_000_000.01, 70_000, None, None, 1_100_000.01]
+    assert money(office) == expected
+    imported(office, office.client.get("/budget/1/sheet.xlsx").data)
+    assert money(office) == expected
+
+
+def test_a_plain_list_is_tied_to_the_development_plan(office):
+    register_plan(office)
+    rows = [
+        ["ลำดับความสำคัญ", "โครงการ", "ปี 2571", "ปี 2572", "Y1/Y2", "Flagship"],
+        [1, f"โครงการ{WEIR}", 2_000_000, 300_000, "Y1", "✓"],
+        [2, FAIR, 500_000, None, "Y2"],
+        [3, "ขุดสระ", None, 80_000],
+    ]
+    imported(office, rows, year=2571)
+    assert projects(office, "uid", "issue_uid", "owner")[0] == ("weir", "issue", "TH-55-A1")
+    assert projects(office, "rank", "flagship") == [(1, True), (2, False)]
+    assert (money(office, "budget"), money(office, "standby")) == ([2_000_000, 0, 2_000_000], [0, 500_000, 500_000])

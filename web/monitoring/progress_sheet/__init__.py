@@ -1,0 +1,1 @@
+"""The pages that register a running year and import its progress sheets."""

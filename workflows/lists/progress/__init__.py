@@ -1,0 +1,1 @@
+"""Reads an office's own sheet of projects with their spending and progress."""

@@ -1,0 +1,260 @@
+"""Reads the rows of one table, without its headings and subtotals."""
+
+from __future__ import annotations
+
+import datetime as dt
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from itertools import pairwise
+from typing import Final
+
+from workflows.lists.budget.names import category_of, units_named
+from workflows.lists.budget.outline import Entry, Level, assign_roles, level_of, subtotal_checks
+from workflows.lists.budget.rows import BULLET, is_total
+from workflows.lists.figures import NUMBER, OF_DISTRICT, OF_PROVINCE, PLACE, YEAR, Cells, Rows, unused_row
+from workflows.lists.findings import Code, Finding
+from workflows.lists.interpretation.choices import Aspect
+from workflows.lists.interpretation.interpreter import Interpreter
+from workflows.lists.interpretation.model import RowRole
+from workflows.lists.offices import title_office
+from workflows.lists.progress import headings as fields
+from workflows.lists.progress import periods
+from workflows.lists.progress.figures import Figures
+from workflows.lists.progress.marks import marks_of
+from workflows.lists.progress.records import ProgressLine, added
+from workflows.lists.projects.headings import group_of
+from workflows.lists.projects.proposals import Proposals
+from workflows.lists.tables import Table
+from workflows.lists.values.amounts import SATANG, says_nothing
+from workflows.lists.values.date_order import month_first_columns
+from workflows.lists.values.dates import ToldDate, month_of, read_cell
+from workflows.lists.values.years import read_year
+from workflows.thai import canonical
+
+_FIGURES: Final = (*fields.MONEY, fields.PROGRESS)
+_OFFICE: Final = re.compile("สำนักงาน|สนง|ที่ทำการ|ที่ว่าการ|อำเภอ|แขวงทางหลวง|เทศบาล|องค์การ|อบ[จต]|ตำรวจภูธร")
+_MAX_TEXT: Final = 1900
+
+
+class TableRows:
+    """One pass over a table. `wanted` is the fiscal year (C.E.) that the file is imported into, if any."""
+
+    def __init__(self, table: Table, interpreter: Interpreter, findings: list[Finding], wanted: int | None) -> None:
+        self._interpreter, self._findings, self._proposals = interpreter, findings, Proposals([table], interpreter)
+        self._rows, self._marks = Rows(table.sheet, findings, interpreter), marks_of(table)
+        self._columns = {name: table.of_field(name) for name in fields.TABLE_KIND.fields}
+        self._numeric = [at for name in _FIGURES for at in self._columns[name]]
+        self._width = max((one.at + 1 for one in table.columns), default=0)
+        taken = [at for columns in self._columns.values() for at in columns]
+        cells = self._rows.of(table, taken, [*self._numeric, *self._columns["code"]])
+        self._cells = [self._proposals.corrected(row, self._numeric) for row in cells]
+        self._figures = Figures(self._proposals, self._cells, self._rows.notes, findings)
+        self._month_first = month_first_columns(table, self._columns["expected_end"], interpreter)
+        years = set(filter(None, map(self._year_of, self._cells)))
+        months = [one.last for row in self._cells if (one := self._month(row))]
+        # GFMIS writes October to December with the fiscal year, and offices with the calendar year.
+        years = years or {one.year for one in months if one.month < periods.OCTOBER}
+        self._year, self._day = periods.table_period(self._proposals, years, wanted)
+        self._has_years = self._year in years
+
+    def lines(self, province: str) -> list[ProgressLine]:
+        """Return the rows of a province or cluster."""
+        entries = [self._entry(cells) for cells in self._cells]
+        self._flatten(entries)
+        assign_roles(entries, self._proposals)
+        self._keep_figures_of_parents(entries)
+        self._check_totals(entries)
+        sheet = self._proposals.table.sheet.name or ""
+        groups, lines = {"unit": _group(sheet).get("unit", "")}, []
+        for entry in entries:
+            cells = entry.cells
+            if entry.role is RowRole.HEADING:
+                groups.update(_group(entry.text))
+            elif entry.role is RowRole.DATA:
+                line, area = self._line(entry, groups), self._text(cells, OF_PROVINCE)
+                if province.startswith("TH-") and province not in (units_named(area) or {province}):
+                    self._findings.append(Finding(code=Code.OTHER_UNITS, text=area))
+                    entry.role = RowRole.REJECTED
+                elif line.title and len(cells.texts) > 1 and not self._is_split(cells):
+                    lines.append(line)
+                else:
+                    self._findings.append(unused_row(cells.at, list(cells.texts.values())))
+                    entry.role = RowRole.REJECTED
+            self._interpreter.roles[cells.at] = entry.role or RowRole.DATA
+        self._proposals.ask_about_cells(())
+        return self._cumulative(lines)
+
+    def _is_split(self, cells: Cells) -> bool:
+        """Tell whether an amount without quotes was split at its commas, which shifts the cells after it."""
+        is_long = self._proposals.table.sheet.delimiter == "," and max(cells.texts) >= self._width
+        return is_long and any(re.fullmatch(r"\d{3}(?:\.\d\d)?", cells.texts.get(at + 1, "")) for at in self._numeric)
+
+    def _text(self, cells: Cells, name: str) -> str:
+        texts = (self._rows.text(cells, at, name) for at in self._columns[name])
+        return " ".join(filter(None, texts))[:_MAX_TEXT]
+
+    def _has_figures(self, cells: Cells) -> bool:
+        columns = (at for at in self._numeric if at not in self._columns[fields.ALLOTTED])
+        return not all(says_nothing(cells.values.get(at)) for at in columns)
+
+    def _entry(self, cells: Cells) -> Entry:
+        words = (at for at, text in cells.texts.items() if at not in self._numeric and any(map(str.isalpha, text)))
+        first = self._rows.text(cells, next(words, -1), "name") or ""
+        name, activity = self._text(cells, "name"), self._text(cells, "activity")
+        text, code = activity or name or first, self._marks[cells.at.row]["code"]
+        number = canonical(self._text(cells, NUMBER) or self._text(cells, "rank"))
+        number = "" if any(map(str.isalpha, number)) else number
+        if bullet := BULLET.match(text):
+            number, text = number or canonical(bullet[1]), text[bullet.end() :]
+        summed = fields.ALLOTTED if self._figures.columns[fields.ALLOTTED] else fields.PAID
+        entry = Entry(
+            cells=cells, text=text, amounts=self._amounts(cells, summed), number=number.rstrip("."),
+            level=level_of(text), role=self._proposals.chosen_role(cells.at.row),
+        )  # fmt: skip
+        is_listed = bool(number or code) and bool(name or activity)
+        if entry.role:
+            return entry
+        if self._text(cells, "mark"):
+            entry.role = RowRole.DATA
+        elif not is_listed and (is_total(text) or is_total(first) or (entry.amounts and not (text or code or number))):
+            entry.role = RowRole.TOTAL
+        elif len(cells.texts) == 1 and entry.level is not Level.PROJECT and _group(text):
+            entry.role, entry.level = RowRole.HEADING, Level.PROGRAMME
+        elif not is_listed and entry.level is Level.ITEM and _OFFICE.match(text) and not self._text(cells, "unit"):
+            entry.level = Level.PROJECT  # It is an office's subtotal if the rows below add up to it.
+            entry.indent = (0, -1)
+        elif activity and self._columns["name"]:
+            entry.role, entry.indent = RowRole.DATA, (0 if name else 1, 0)
+        elif not entry.amounts and (self._has_figures(cells) or (not number and len(cells.texts) > 1)):
+            entry.role = RowRole.DATA
+        return entry
+
+    def _amounts(self, cells: Cells, name: str) -> dict[int, int]:
+        amount = self._figures.amount(cells, name)
+        return {} if amount is None else {self._figures.columns[name][-1].at: amount}
+
+    def _flatten(self, entries: Sequence[Entry]) -> None:
+        """In a flat list only some names begin with โครงการ. Such a row is no heading if the next one looks alike."""
+        for one, below in pairwise(entries):
+            details = (at for name in ("code", "unit") for at in self._columns[name])
+            is_alike = any(at in one.cells.texts and at in below.cells.texts for at in details)
+            if is_alike and one.level in (Level.PROJECT, Level.ACTIVITY) and below.level is Level.ITEM:
+                one.level = Level.ITEM if one.style[:2] == below.style[:2] else one.level
+
+    def _keep_figures_of_parents(self, entries: Sequence[Entry]) -> None:
+        """A project that states its spending only once counts as a whole, and its activities are left out."""
+        for one in entries:
+            is_project = one.role is RowRole.HEADING and one.children and not _group(one.text)
+            is_alone = not any(part.children or self._has_figures(part.cells) for part in one.children)
+            if is_project and is_alone and self._amounts(one.cells, fields.PAID):
+                one.role = RowRole.DATA
+                for part in one.children:
+                    part.role, part.amounts = RowRole.NOTE, {}
+
+    def _check_totals(self, entries: Sequence[Entry]) -> None:
+        scale = max(self._figures.scales.values(), default=1)
+        rounding = scale * SATANG // 200 if scale > 1 else 0
+        totals = [one for one in entries if one.role is not RowRole.NOTE]
+        paid = [
+            replace(one, amounts={} if one.role is RowRole.HEADING else self._amounts(one.cells, fields.PAID))
+            for one in totals
+        ]
+        for rows in (totals, paid):
+            whole = sum(one.amount for one in rows if one.role is RowRole.DATA)
+            for entry, check in subtotal_checks(rows, rounding, 0):
+                self._interpreter.checks.append(replace(check, is_partial=check.read * SATANG != whole))
+                if not check.agrees:
+                    computed, difference = int(check.read * SATANG), int((check.stated - check.read) * SATANG)
+                    self._findings.append(
+                        Finding(code=Code.TOTAL_MISMATCH, at=entry.cells.at, computed=computed, difference=difference)
+                    )
+
+    def _line(self, entry: Entry, groups: dict[str, str]) -> ProgressLine:
+        cells, figures = entry.cells, self._figures
+        above = next((one for one in _parents(entry) if one.level >= Level.PROJECT and not _group(one.text)), None)
+        is_part = above and (above.level is Level.PROJECT or above.number or entry.indent[0])
+        project = above if above and is_part else entry
+        name, activity = project.text, "" if project is entry else entry.text
+        if not self._text(cells, "name") and not self._text(cells, "activity"):
+            name = ""
+        elif project is entry and self._columns["name"] and self._text(cells, "activity"):
+            name, activity = self._text(cells, "name") or groups.get("name") or name, entry.text
+        groups["name"] = name
+        own, its = self._marks[cells.at.row], self._marks[project.cells.at.row]
+        texts = {
+            one: self._text(cells, one) or self._text(project.cells, one) or groups.get(one, "")
+            for one in ("unit", "issue", "note", "category", PLACE, OF_DISTRICT)
+        }
+        figures.report_unreadable(cells)
+        money = {one: figures.amount(cells, one) for one in fields.MONEY}
+        is_standby = bool(money[fields.STANDBY]) and not money[fields.ALLOTTED]
+        if (money[fields.PAID] or 0) > (money[fields.ALLOTTED] or 0) > 0:
+            self._proposals.offer_correction(cells, figures.columns[fields.PAID][-1].at)
+        year = (self._has_years and self._year_of(cells)) or self._year
+        progress = figures.progress(cells)
+        return ProgressLine(
+            at=cells.at, name=name, activity=activity, code=own["code"] or its["code"], mark=self._text(cells, "mark"),
+            unit=texts["unit"], issue=texts["issue"], note=texts["note"], category=texts["category"] or entry.category,
+            place=texts[OF_DISTRICT] or texts[PLACE], year=year, as_of=self._as_of(cells, year),
+            allotted=money[fields.STANDBY if is_standby else fields.ALLOTTED],
+            committed=money[fields.ORDERS if figures.columns[fields.ORDERS] else fields.COMMITTED],
+            includes_paid=figures.includes_paid, paid=added(money[fields.PAID], money[fields.ON_BEHALF]),
+            progress=figures.progress(project.cells) if progress is None else progress,
+            expected_end=self._end(cells) or self._end(project.cells), rank=its["rank"], flagship=its["flagship"],
+            result="Y2" if is_standby else own["result"] or its["result"],
+        )  # fmt: skip
+
+    def _year_of(self, cells: Cells) -> int | None:
+        return read_year(re.sub(r"(?<=^2)[,. ]|[.,]00?$", "", self._text(cells, YEAR)))
+
+    def _month(self, cells: Cells) -> ToldDate | None:
+        return next((read_cell(cells.values.get(at)) for at in self._columns["month"]), None)
+
+    def _as_of(self, cells: Cells, year: int | None) -> dt.date | None:
+        told, name, quarter = self._month(cells), self._text(cells, "month"), self._text(cells, "quarter")
+        month = told.last.month if told else name and month_of(name)
+        month = month or periods.quarter_month(f"Q {quarter}")
+        return periods.month_end(year, month) if year and month else told.last if told else self._day
+
+    def _end(self, cells: Cells) -> ToldDate | None:
+        """Of several dates, an expected one takes precedence over that of the contract."""
+        columns = [one for one in self._proposals.table.columns if one.at in self._columns["expected_end"]]
+        for at in (one.at for one in sorted(columns, key=lambda one: "คาด" not in one.heading)):
+            if told := read_cell(cells.values.get(at), month_first=at in self._month_first):
+                return told
+            if at in cells.values and (text := self._rows.text(cells, at, "expected_end")):
+                self._findings.append(Finding(code=Code.UNREADABLE, at=cells.at, field="expected_end", text=text[:80]))
+        return None
+
+    def _cumulative(self, lines: list[ProgressLine]) -> list[ProgressLine]:
+        """Add up a table with a row for each month, if the user says that its payments are monthly."""
+        if not self._columns["month"] or len({one.identity for one in lines}) == len(lines):
+            return lines
+        cell = self._proposals.table.heading_cell(self._columns["month"][0])
+        if (
+            self._proposals.ask("monthly_payments", Aspect.YEARLY_VALUE, "last", cell, options=("last", "sum"))
+            == "last"
+        ):
+            return lines
+        sums: dict[tuple[int | None, str], ProgressLine] = {}
+        for line in sorted(lines, key=lambda one: one.as_of or dt.date.min):
+            before = sums.get((line.year, line.identity), replace(line, paid=None))
+            paid, allotted = added(before.paid, line.paid), line.allotted or before.allotted
+            sums[line.year, line.identity] = replace(line, paid=paid, allotted=allotted)
+        return list(sums.values())
+
+
+def _parents(entry: Entry) -> Iterator[Entry]:
+    """Yield the headings above a row, outermost first, without expense categories."""
+    if above := entry.parent:
+        yield from _parents(above)
+        if above.role is RowRole.HEADING and not category_of(above.text):
+            yield above
+
+
+def _group(text: str) -> dict[str, str]:
+    """Return the issue or office that a heading names."""
+    if found := group_of(text):
+        return {found[0]: found[1]}
+    return {"unit": title_office(text) or text} if _OFFICE.match(text) else {}

@@ -1,0 +1,1 @@
+"""Registers a running year from an office's own sheet, and imports later versions of that sheet."""

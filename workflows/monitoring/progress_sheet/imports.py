@@ -1,0 +1,158 @@
+"""Imports a sheet into a fiscal year: new projects, their budget, spending and progress, in one transaction."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+
+from sqlalchemy.orm import Session
+from typing_extensions import override
+
+from engine import UnitOfWork
+from workflows.budget.errors import InvalidEntry
+from workflows.budget.follow_up import hold_process
+from workflows.budget.imports import mask_except_codes
+from workflows.budget.models import BudgetYear
+from workflows.budget.permissions import access_of
+from workflows.budget.statements import NewLine, NewStatement, record_statement
+from workflows.budget.states import Outcome, StatementKind
+from workflows.budget.writing import lock_year
+from workflows.budget.years import find_year, open_year, row_of, set_screening
+from workflows.calendar import day_of
+from workflows.imports.codec import build, dump, parse
+from workflows.imports.errors import PreviewOutdated
+from workflows.imports.models import StoredImport
+from workflows.imports.reading import TableReader
+from workflows.imports.store import Parsed, mark_applied, require_ready
+from workflows.lists.findings import Finding
+from workflows.lists.interpretation.choices import Choices
+from workflows.lists.progress.headings import TABLE_KIND
+from workflows.lists.progress.reader import read_progress, read_year_list
+from workflows.lists.progress.records import ProgressLine
+from workflows.lists.sheets import Opened
+from workflows.monitoring.progress_sheet import entries
+from workflows.monitoring.progress_sheet.matching import Targets
+from workflows.monitoring.progress_sheet.review import Answers, Review
+from workflows.monitoring.reports.recording import record_reports
+from workflows.organization.geography import provinces_around
+from workflows.organization.models import Unit
+from workflows.thai import BUDDHIST_ERA
+
+
+@dataclass(frozen=True, slots=True)
+class SheetFile:
+    """What an import stores of a file."""
+
+    lines: Sequence[ProgressLine]
+    findings: Sequence[Finding]
+
+
+@dataclass(frozen=True, slots=True)
+class SheetRecord:
+    """The ids of what an import has added."""
+
+    year_id: int
+    projects: Sequence[int]
+    statements: Sequence[int]
+    reports: Sequence[int]
+
+
+class SheetReader(TableReader):
+    """Reads a progress sheet, or else a project list, for one unit and fiscal year (B.E.)."""
+
+    def __init__(self, unit: str, fiscal_year: int, kind: str = "") -> None:
+        self._unit, self._year = unit, fiscal_year - BUDDHIST_ERA
+        self.kinds = (kind,) if kind else ("progress", "projects")
+
+    @override
+    def read(self, opened: Opened, kind: str, choices: Choices, /) -> Parsed:
+        unit, year = self._unit, self._year
+        if kind == "progress":
+            found = read_progress(opened, province=unit, fiscal_year=year, choices=choices)
+        else:
+            found = read_year_list(
+                opened, province=unit, members=provinces_around(unit), fiscal_year=year, choices=choices
+            )
+        content = dump(SheetFile(found.lines, found.findings))
+        return Parsed(content, found.interpretation, self.mask(opened, choices), rows=len(found.lines))
+
+    @override
+    def mask(self, opened: Opened, _choices: Choices, /) -> Opened:
+        return mask_except_codes(opened, TABLE_KIND)
+
+
+def file_of(stored: StoredImport) -> SheetFile:
+    """Return the rows and findings of an import."""
+    return build(parse(stored.content), SheetFile)
+
+
+def split_scope(scope: str) -> tuple[str, int]:
+    """Return the unit and fiscal year of an import."""
+    unit, _slash, year = scope.partition("/")
+    return unit, int(year)
+
+
+def review_of(session: Session, stored: StoredImport, answers: Answers) -> Review:
+    """Return what an import would do."""
+    return Review(session, *split_scope(stored.scope), file_of(stored).lines, answers)
+
+
+def lock_scope(uow: UnitOfWork, scope: str) -> None:
+    """Check that the actor keeps the unit's ledger, and lock the year, which need not be open."""
+    unit, fiscal_year = split_scope(scope)
+    access_of(uow).require_write(unit)
+    uow.session.get(Unit, unit, with_for_update={"key_share": True})
+    if year := find_year(uow.session, unit, fiscal_year):
+        hold_process(uow, year.id)
+        lock_year(uow, year.id)
+
+
+def apply_sheet(uow: UnitOfWork, stored: StoredImport, answers: Answers) -> SheetRecord:
+    """Import a previewed sheet. Doubtful figures must have been confirmed."""
+    lock_scope(uow, stored.scope)
+    require_ready(stored)
+    review = review_of(uow.session, stored, answers)
+    if answers.as_of > day_of(uow.now):
+        raise InvalidEntry(field="as_of")
+    if not review.lines or (review.doubts and answers.confirmed != review.fingerprint):
+        raise PreviewOutdated(target=True)
+    year = _add_projects(uow, review)
+    targets = Targets(uow.session, year.id)
+    single = {one.activities[0].uid: one for one in targets.by_key.values() if len(one.activities) == 1}
+    matched = review.matched | {key: single[key] for key in review.new}
+
+    def record(kind: StatementKind, lines: Sequence[NewLine]) -> list[int]:
+        current = targets.position.statements.get(kind)
+        day = max(answers.as_of, current.as_of if current else dt.date.min)
+        new = NewStatement(kind, day, lines, file_name=stored.name, file_sha256=stored.sha256 or "")
+        recorded = record_statement(uow, year.id, new) if lines else None
+        return [recorded.statement.id] if recorded and recorded.created else []
+
+    statements = record(StatementKind.REGISTERED, entries.budget_lines(review, targets, matched))
+    statements += record(StatementKind.SPENDING, entries.spending_lines(review, targets, matched))
+    reports = record_reports(uow, year.id, list(entries.reports(review, matched)))
+    done = SheetRecord(year.id, sorted({matched[key].project.id for key in review.new}), statements, reports)
+    outcome = {
+        "as_of": answers.as_of.isoformat(),
+        "projects": len(done.projects), "statements": len(statements), "reports": len(reports),
+        "unassigned": sum(line.has_spending and key not in matched for key, line in review.lines.items()),
+    }  # fmt: skip
+    mark_applied(stored, outcome=outcome, rejected=dump(replace(file_of(stored), lines=())), now=uow.now)
+    stored.undo = dump(done)
+    return done
+
+
+def _add_projects(uow: UnitOfWork, review: Review) -> BudgetYear:
+    if review.year and not review.new:
+        return review.year
+    kept = [row_of(uow.session, one) for one in review.targets.projects]
+    year = open_year(uow, review.unit, review.fiscal_year, [*kept, *review.projects])
+    results = {
+        key: (Outcome(one.result), 0 if one.result == Outcome.UNSUPPORTED else one.allotted or 0)
+        if one.result
+        else None
+        for key, one in review.new.items()
+    }
+    set_screening(uow, year.id, results, on=review.answers.as_of)
+    return year

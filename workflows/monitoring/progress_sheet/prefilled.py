@@ -1,0 +1,40 @@
+"""The sheet that an office fills in, with the year's projects and their latest figures."""
+
+from __future__ import annotations
+
+import datetime as dt
+from decimal import Decimal
+from typing import Final
+
+from sqlalchemy.orm import Session
+
+from workflows.budget.models import BudgetYear
+from workflows.budget.states import State, StatementKind
+from workflows.monitoring.progress_sheet.matching import Targets
+from workflows.monitoring.reports.status import statuses_of
+from workflows.spreadsheets import Sheet
+
+_HEADINGS: Final = (
+    "รหัสโครงการ", "โครงการ", "กิจกรรม", "หน่วยงาน", "งบประมาณ (บาท)", "ก่อหนี้ที่ยังไม่เบิกจ่าย (บาท)", "เบิกจ่ายสะสม (บาท)",
+    "ความก้าวหน้า (ร้อยละ)", "คาดว่าแล้วเสร็จ", "ปัญหา/อุปสรรค", "รหัสอ้างอิง",
+)  # fmt: skip
+
+
+def prefilled_sheet(session: Session, year: BudgetYear, today: dt.date) -> Sheet:
+    """Return a row for each activity that may have money, and for spending that is not assigned yet."""
+    targets, statuses, rows = Targets(session, year.id), statuses_of(session, [year.id], today), []
+    for target in (one for one in targets.by_key.values() if len(one.activities) == 1):
+        project, activity = target.project, target.activities[0]
+        money, status = targets.position.of(activity.id), statuses.get(project.id)
+        if project.state == State.ACTIVE and (money.budget != 0 or money.paid):
+            names = project.code, project.name, "" if activity.name == project.name else activity.name
+            baht = map(_baht, (money.budget, money.committed, money.paid))
+            progress = (status.percent, status.expected_end, status.note) if status else (None, None, None)
+            rows.append((*names, project.owner_name, *baht, *progress, target.key))
+    loose = (one.line for one in targets.position.lines.get(StatementKind.SPENDING, ()) if not one.portions)
+    rows += [(one.code, one.text, None, None, *map(_baht, (one.amount, one.committed, one.paid))) for one in loose]
+    return Sheet(f"ผลการดำเนินงาน ปี {year.fiscal_year}", _HEADINGS, rows)
+
+
+def _baht(satang: int | None) -> Decimal | None:
+    return None if satang is None else Decimal(satang) / 100
