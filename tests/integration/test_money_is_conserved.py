@@ -1,8 +1,9 @@
-"""No satang appears or vanishes between random proposals and simultaneously approved changes.
+"""No satang appears or vanishes from random proposals, through simultaneous changes, to the closed year.
 
 The model is plain counters. It derives every amount from what the test asked for, never from the product's figures.
 """
 
+import datetime as dt
 import random
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
@@ -14,14 +15,16 @@ import pytest
 
 from engine import InstanceNotActive, TaskNotActive
 from tests.support.paper_records import ago
-from tests.support.project_changes import ChangeOffice
+from tests.support.year_end import YearEndOffice
 from workflows.budget.errors import FundsInUse, InsufficientFunds
 from workflows.budget.models import YearProject
 from workflows.budget.positions import position_of
 from workflows.budget.statements import NewLine, NewStatement, record_statement
 from workflows.budget.states import Outcome, StatementKind
 from workflows.budget.years import activities_of, find_year, set_screening
-from workflows.project_changes.errors import ChangeClosed, ChangePending
+from workflows.monitoring.year_end.commands import extend, release, reopen, settle
+from workflows.monitoring.year_end.settlement import Decision
+from workflows.project_changes.errors import ChangeClosed, ChangePending, NotCompensable
 from workflows.project_changes.proposals import Edit
 from workflows.project_changes.values import Step
 
@@ -164,12 +167,106 @@ class Simulation:
         assert position.unassigned.budget == self.remainder
 
 
+class Closing:
+    """Continues a simulation from its first payments until the year is closed."""
+
+    def __init__(self, year):
+        self.year, self.office, self.random = year, year.office, year.random
+        self.budget = year.act + year.moved
+        self.paid, self.owed, self.kept, self.returned = Counter(), Counter(), Counter(), Counter()
+        stored = self.office.run(lambda uow, year_id: activities_of(uow.session, year_id))
+        self.ids = {uid: stored[uid].id for uid in self.budget if uid}
+
+    def free(self, uid):
+        return self.budget[uid] - self.paid[uid] - self.owed[uid]
+
+    def report(self):
+        self.office.spend({uid: (self.paid[uid], self.owed[uid]) for uid in self.ids})
+
+    def use_leftover(self):
+        for uid in self.ids:
+            self.paid[uid], self.owed[uid] = (self.random.randint(0, self.budget[uid] // 3) for _ in range(2))
+        self.report()
+        source, target = self.random.sample([uid for uid in self.year.projects if self.paid[uid]], 2)
+        amount = self.free(source)
+        calls = [partial(self.office.run, release, {self.ids[source]: amount + more}, "ประหยัด") for more in (0, 0, 1)]
+        assert [one is None for one in at_once(calls, InsufficientFunds)] == [True, True, False]
+        change, gains = self.year.send(None, target, 0, self.random.randint(1, amount))
+        self.office.approve(change)
+        self.budget.update({source: -amount, None: amount})
+        self.budget.update(gains)
+        assert (change.proposal.case, self.office.money()) == (5, +self.budget)
+
+    def carry_over(self):
+        self.office.go_to("2028-10-02")
+        self.office.run(settle)
+        self.office.run(reopen, "เริ่มใหม่")
+        at_once([partial(self.office.run, settle)] * 2, ())
+        self.kept = +self.owed
+        assert self.office.money("carried") == self.kept
+
+    def correct(self):
+        decisions = {}
+        for uid in self.random.sample(list(self.ids), 4):
+            self.returned[uid] = self.random.randint(0, self.free(uid))
+            self.kept[uid] = self.owed[uid] + self.random.randint(0, self.free(uid) - self.returned[uid])
+            decisions[self.ids[uid]] = Decision(self.kept[uid], self.returned[uid], "ข้อยกเว้น")
+        self.office.run(settle, decisions)
+
+    def pay(self):
+        payments = Counter({uid: self.random.randint(0, owed // 2) for uid, owed in self.owed.items()})
+        self.paid, self.owed, self.kept = self.paid + payments, self.owed - payments, self.kept - payments
+        self.report()
+
+    def extend(self):
+        self.office.go_to("2029-04-02")
+        self.office.run(extend, dt.date(2029, 9, 30), "กค 0402/1")
+        self.office.run(settle)
+
+    def expire(self):
+        self.office.go_to("2029-10-01")
+        self.office.run(settle)
+        self.kept = Counter()
+        self.pay()  # a late statement
+        self.office.run(settle)
+        assert self.office.money("lapsed_contract") == self.owed
+
+    def compensate(self):
+        """Two later years want to compensate the same contract."""
+        office, uid = self.office, self.random.choice(list(self.owed))
+        years = [office.fund(number) for number in (2572, 2573)]
+        results = at_once(
+            [partial(office.compensate, one, self.ids[uid], self.owed[uid]) for one in years], NotCompensable
+        )
+        (change,) = (one for one in results if not isinstance(one, Exception))
+        office.approve(change)
+        later = office.run(lambda uow, _id: position_of(uow.session, change.year_id))
+        assert (later.total.budget, later.of(max(later.activities)).budget) == (later.total.act, self.owed[uid])
+
+    def check(self):
+        money = self.office.money
+        assert (money("outstanding"), money("returned")) == (+self.kept, +self.returned)
+        assert money("lapsed") == self.budget - self.paid - self.returned - self.kept
+        position = self.office.run(lambda uow, year_id: position_of(uow.session, year_id))
+        total = position.total
+        assert (
+            total.paid + total.returned + total.lapsed + self.kept.total()
+            == self.year.act.total() + self.year.remainder
+        )
+        assert (position.balanced, position.shortfalls) == (not self.kept, {})
+
+
 @pytest.mark.parametrize("seed", range(2))
 def test_no_satang_appears_or_vanishes(database_url, tmp_path, seed):
-    with closing(ChangeOffice(database_url, tmp_path)) as office:
+    with closing(YearEndOffice(database_url, tmp_path)) as office:
         year = Simulation(office, seed)
         year.propose_and_screen()
         for step in (year.send_rivals, year.decide_all, year.correct_act) * ROUNDS:
             step()
             year.check()
         assert +year.moved
+        end = Closing(year)
+        end.use_leftover()
+        for step in (end.carry_over, *(end.correct, end.pay) * 2, end.extend, end.correct, end.expire, end.compensate):
+            step()
+            end.check()

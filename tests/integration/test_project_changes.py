@@ -5,7 +5,7 @@ from dataclasses import replace
 
 import pytest
 
-from engine import SYSTEM, NotAuthorized, RepairAct, RepairPlan, RepairStep
+from engine import SYSTEM, EngineError, NotAuthorized, RepairAct, RepairPlan, RepairStep
 from tests.support.budget import DAY, MILLION, project_rows
 from tests.support.paper_records import ago
 from tests.support.project_changes import ANSWERS, CUT, ChangeOffice
@@ -182,3 +182,14 @@ def test_a_repair_that_skips_the_transfer_frees_the_funds_and_applies_nothing(of
     with office.engine.unit_of_work(SYSTEM) as uow:
         uow.repairs.carry_out(RepairPlan(change.instance_id, (RepairStep(RepairAct.SKIP, tokens),)), reason="ค้าง")
     assert (office.state(change), office.money("reserved"), office.money()) == ("stopped", {}, FUNDED)
+
+
+@pytest.mark.parametrize("skipped", [Step.COMMITTEE, Step.REGIONAL, Step.NATIONAL])
+def test_a_diagram_that_skips_a_body_is_refused(office, skipped):
+    old, new = f'"{skipped}"', '"another_task"'
+    if skipped == Step.COMMITTEE:
+        old = "</bpmn:process>"
+        new = '<bpmn:sequenceFlow id="shortcut" sourceRef="bureau_opinion" targetRef="record_transfer"/>' + old
+    with pytest.raises(EngineError) as refused:
+        deploy_edited(office, "project-change.bpmn", old.encode(), new.encode())
+    assert "change_step_skipped" in {one.rule for one in refused.value.problems}

@@ -28,10 +28,10 @@ def change_at_committee(uow, year_id):
 class ChangeOffice(ActionOffice):
     """Its year, 2568, has no action plan and has already ended. The agency owns the road."""
 
-    def __init__(self, url, data_dir, unit="TH-55", *, serves=None):
+    def __init__(self, url, data_dir, unit="TH-55", *, serves=None, fiscal_year=2568):
         super().__init__(url, data_dir, unit, opened=False, serves=serves)
         with self.engine.unit_of_work(self.actor("planner")) as uow:
-            self.year = funded_year(uow, unit, owner="TH-55-A1")
+            self.year = funded_year(uow, unit, fiscal_year, owner="TH-55-A1")
         self.year_id = self.year.id
 
     def send(self, *edits, by="planner", skip_reason=""):

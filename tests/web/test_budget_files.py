@@ -10,8 +10,9 @@ from tests.support.action_plans import ActionOffice
 from tests.support.budget import MILLION, funded_year
 from tests.support.budget_files import ACT, BILL
 from tests.support.list_files import workbook
-from workflows.budget.funds import reserve
+from workflows.budget.funds import Move, move, reserve
 from workflows.budget.positions import position_of
+from workflows.budget.shares import confirm_shares
 
 MATCHING, BUNDLE = "/budget/1/matching", "/budget/1/lines/2"
 
@@ -95,3 +96,23 @@ def test_bad_input_is_explained_and_kept(office):
     assert (answer.status_code, position(office).total.act) == (422, None)
     assert "นร 0716/9" in answer.text
     assert office.browser("governor").get(url).status_code == 403
+
+
+@pytest.mark.parametrize("reflects", [True, False])
+def test_an_allotment_counts_a_transfer_once(office, reflects):
+    planner = office.browser("planner")
+    imported(planner, "allotment", BILL)
+    submit(planner, MATCHING, "matching")
+    submit(planner, BUNDLE, BUNDLE, action="save")
+    with office.engine.unit_of_work() as uow:
+        move(uow, 1, [Move(3, None, MILLION * 3 // 2, "release"), Move(None, 1, MILLION)])
+    url = upload(planner, "allotment", ACT).location  # the weir's line is one million lower
+    unticked = {} if reflects else {"v:includes_transfers": []}
+    assert submit(planner, url, url.replace("imports", "import"), **unticked).status_code == 303
+    with office.engine.unit_of_work() as uow:
+        line = next(one.line for one in position_of(uow.session, 1).lines["allotment"] if one.remainder)
+        confirm_shares(uow, 1, {line.id: {1: MILLION, 4: line.amount - MILLION}})
+    halves = [position(office).of(key).budget * 2 // MILLION for key in (1, 3, None)]
+    assert halves == ([14, 5, 1] if reflects else [16, 3, 1])
+    form = html.fromstring(planner.get("/budget/1/statements/new?correct=1").text)
+    assert bool(form.xpath("//*[@name='v:includes_transfers'][@checked]")) == reflects

@@ -8,6 +8,7 @@ from lxml import html
 from tests.support.budget import MILLION
 from tests.support.data_requests import found
 from tests.support.project_changes import CUT, ChangeOffice
+from workflows.notifications.models import Notification
 from workflows.project_changes.models import ProjectChange
 from workflows.project_changes.proposals import Edit
 
@@ -84,3 +85,15 @@ def test_a_returned_request_is_sent_again_without_retyping(office):
     assert (second.proposal, office.task_of(first)) == (first.proposal, None)
     office.approve(second)
     assert any(name in label for label in found(agency.get(form_url(office)), "//label"))
+
+
+def test_the_requester_is_notified_of_each_outcome(office):
+    office.withdraw(office.send(CUT, by="agency"), by="agency")
+    rejected = office.send(CUT, by="agency")
+    office.decide(rejected)
+    office.decide(rejected, "reject")
+    office.approve(office.send(CUT, by="agency"))
+    assert len(office.rows(Notification, Notification.kind == "own_matter")) == 2
+    page = office.browser("agency").get("/notifications").text
+    assert "ของท่านได้รับอนุมัติและมีผลแล้ว" in page
+    assert "ของท่านไม่ได้รับความเห็นชอบ" in page

@@ -348,6 +348,10 @@ def _own_matter(facts: Mapping[str, object], _unit: str) -> str:
         words = _("The case you started was sent back.")
     elif how == "cancelled":
         words = _("The case you started was cancelled.")
+    elif how == "applied":
+        words = _("Your change request was approved and applied.")
+    elif how == "rejected":
+        words = _("Your change request was rejected.")
     else:
         words = _("The case you started has finished.")
     return f"{words} ({step})" if step else str(words)

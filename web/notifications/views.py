@@ -174,8 +174,13 @@ def _place_in_register(message: Message) -> str:
 
 def _place_of_subject(message: Message) -> str:
     """Return the page of what a message is about; of several results of a meeting, the list of them."""
-    if message.kind is MessageKind.DATA_SUBSCRIPTION and message.facts["group"] in current_user.actor.groups:
-        return url_for("data_subscriptions.show", subscription_id=message.facts["subscription"])
+    for fact, endpoint, argument in (
+        ("subscription", "data_subscriptions.show", "subscription_id"),
+        ("project_change", "project_changes.show", "change_id"),
+    ):
+        if fact in message.facts and message.facts["group"] in current_user.actor.groups:
+            values: dict[str, Any] = {argument: message.facts[fact]}
+            return url_for(endpoint, **values)
     if "results" in message.facts:
         return url_for("cycles.decisions", code=_key(message), body=message.facts["body"])
     if message.kind is MessageKind.OPINIONS_WAIT and message.facts["group"] in current_user.actor.groups:

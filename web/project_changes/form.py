@@ -6,6 +6,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import asdict, replace
 from decimal import Decimal
 
+from flask import request
 from flask_babel import gettext as _
 from sqlalchemy import select
 
@@ -24,8 +25,9 @@ from workflows.budget.years import activities_of
 from workflows.errors import DomainError
 from workflows.lists.values.areas import full_name
 from workflows.plans.values import text
+from workflows.project_changes.compensation import lapsed_contracts
 from workflows.project_changes.projects import TEXTS, snapshot_of
-from workflows.project_changes.proposals import MAX_BRIEF_TEXT, Edit, Request, district_codes, offices_of
+from workflows.project_changes.proposals import MAX_BRIEF_TEXT, Edit, Request, continuation, district_codes, offices_of
 from workflows.project_changes.queries import standby_projects
 from workflows.project_changes.values import Brief, Proposal, Snapshot, digest
 
@@ -48,9 +50,11 @@ class ChangeForm:
         self.others = {one.id: one for one in session.scalars(wanted) if one is not project}
         waiting = standby_projects(session, year.id, self.position)
         self.standby = {f"y2:{one.project.uid}": one for one in waiting if one.project.id in self.others}
+        self.lapsed = {f"lapse:{key}": one for key, one in lapsed_contracts(session, year, access).items()}
         self.may_skip = len(waiting) > 1
         values: dict[str, object] = {"new_owner": min(access.offices, default=None)}
         values |= _values_of(self.project) if self.project else {}
+        values |= self._linked_values()
         values |= self._earlier_values(earlier) if earlier else {}
         self.fields = CommandForm(bind(page_form(read, schema("change", *self._components())), values), [])
 
@@ -59,7 +63,9 @@ class ChangeForm:
         values = self.fields.bound.values
         edits = [replace(_edit_of(self.project, values), seen=seen)] if self.project else []
         edits += self._receiver(values)
-        return Request(self.year.id, edits, text(values, "reason"), text(values, "skip_reason"))
+        contract = self.lapsed.get(text(values, "target"))
+        reasons = text(values, "reason"), text(values, "skip_reason")
+        return Request(self.year.id, edits, *reasons, compensates=contract.activity.id if contract else None)
 
     def show(self, error: DomainError) -> None:
         """Put an error at its field, with the amounts if money is missing."""
@@ -74,7 +80,7 @@ class ChangeForm:
             values = self.fields.bound.values
             budgets = {own[one.uid]: one.budget for one in self.project.activities} if self.project else {}
             raised = (
-                key for key in ("added_budget", *budgets) if (_satang(values, key) or 0) > (budgets.get(key) or 0)
+                key for key in ("added_budget", *budgets) if (satang_of(values, key) or 0) > (budgets.get(key) or 0)
             )
             key = next(raised, "amount")
             message = _("%(missing)s baht are missing. Ask for less, or lower another activity's budget.", **facts)
@@ -96,7 +102,7 @@ class ChangeForm:
             )
             yield _group(_("Edit the brief, place or owner"), *self._brief_fields("brief_", project.brief), *names)
             added = text_field("added_name", _("Name of the new activity"), required=False)
-            yield _group(_("Add an activity"), added, _money("added_budget", _("Budget of the new activity")))
+            yield _group(_("Add an activity"), added, money_field("added_budget", _("Budget of the new activity")))
         hint = _(
             "It gets what this request frees, and then the year's free funds of %(amount)s baht.",
             amount=baht(self.position.pool.available or 0),
@@ -104,7 +110,9 @@ class ChangeForm:
         target = choice_field(
             "target", _("Receiving project"), hint=hint, required=not project, values=choices(list(self._targets()))
         )
-        amount = _money("amount", _("Amount to give"), _("Leave this empty to fund a Y2 project in full."))
+        amount = money_field(
+            "amount", _("Amount to give"), _("Leave this empty to fund a Y2 project or a lapsed contract in full.")
+        )
         skip = text_field("skip_reason", _("Reason for skipping a higher Y2 project"), longest=2000, required=False)
         yield _group(_("Give money to another project"), target, amount, *([skip] if self.may_skip else []))
         yield _group(_("Details of a new project outside the plan"), *self._brief_fields("new_", Brief()))
@@ -114,7 +122,7 @@ class ChangeForm:
         for index, one in enumerate(project.activities):
             free = max(0, self.position.of(self.activities[one.uid].id).available or 0)
             hint = _("Now %(budget)s baht, of which %(free)s can be moved.", budget=baht(one.budget), free=baht(free))
-            yield _money(
+            yield money_field(
                 f"budget_{index}", f"{index + 1}. {one.name}", _("It has no budget yet.") if not one.budget else hint
             )
 
@@ -138,6 +146,9 @@ class ChangeForm:
         for key, one in self.standby.items():
             facts = {"rank": one.project.rank or "–", "name": one.project.name, "amount": baht(sum(one.needs.values()))}
             yield key, _("Y2, rank %(rank)s: %(name)s (needs %(amount)s baht)", **facts)
+        for key, contract in self.lapsed.items():
+            facts = {"year": contract.fiscal_year, "name": contract.activity.name, "amount": baht(contract.amount)}
+            yield key, _("Lapsed contract of %(year)s: %(name)s (%(amount)s baht)", **facts)
         yield NEW, _("A new project outside the plan (describe it below)")
         for uid, activity in self.activities.items():
             if activity.state == State.ACTIVE and (project := self.others.get(activity.project_id)):
@@ -146,12 +157,14 @@ class ChangeForm:
                     yield f"activity:{uid}", " › ".join(dict.fromkeys((project.name, activity.name)))
 
     def _receiver(self, values: Mapping[str, object]) -> list[Edit]:
-        texts, amount = _texts("new_", values), _satang(values, "amount")
+        texts, amount = _texts("new_", values), satang_of(values, "amount")
         target = text(values, "target") or (NEW if texts["name"] else "")
         if (amount and not target) or (texts["name"] and target != NEW):
             raise InvalidEntry(field="target")
         if not target:
             return []
+        if target in self.lapsed and amount != 0:
+            return [continuation(self.lapsed[target], amount)]
         if amount == 0 or (amount is None and target not in self.standby):
             raise InvalidEntry(field="amount")
         if target == NEW:
@@ -162,6 +175,13 @@ class ChangeForm:
         gains = standby.split(amount) if standby else {target.partition(":")[2]: amount or 0}
         budgets = {uid: (self.position.of(self.activities[uid].id).budget or 0) + gain for uid, gain in gains.items()}
         return [Edit(self.others[self.activities[next(iter(gains))].project_id].uid, budgets=budgets)]
+
+    def _linked_values(self) -> dict[str, object]:
+        """Preselect the Y2 project or the lapsed contract that a link names."""
+        if (target := f"y2:{request.args.get('fund')}") in self.standby:
+            return {"target": target}
+        target = f"lapse:{request.args.get('compensate')}"
+        return {"target": target} if target in self.lapsed else {}
 
     def _earlier_values(self, earlier: Proposal) -> dict[str, object]:
         """Repeat only the earlier request's edits, on top of the project as it is now."""
@@ -175,6 +195,9 @@ class ChangeForm:
                     key = f"%s_{indexes[new.uid]}" if new.uid in indexes else "added_%s"
                     values |= {key % "name": new.name, key % "budget": baht(new.budget)}
                 continue
+            if given := earlier.compensation:
+                values |= {"target": f"lapse:{given.activity_id}", "amount": baht(given.amount)}
+                continue
             single = f"activity:{''.join(one.amounts)}"
             target = single if single in dict(self._targets()) else f"y2:{one.after.uid}"
             values |= {"target": NEW if one.is_new else target, "amount": baht(sum(one.amounts.values()))}
@@ -186,7 +209,8 @@ def _group(label: str, *components: Component) -> Component:
     return {"type": "group", "label": label, "components": components}
 
 
-def _money(key: str, label: str, hint: str = "") -> Component:
+def money_field(key: str, label: str, hint: str = "") -> Component:
+    """Return a field for an amount in baht."""
     limits = {"decimalDigits": 2, "validate": {"min": 0, "max": MAX_SATANG // 100}}
     return {
         "type": "number",
@@ -198,7 +222,8 @@ def _money(key: str, label: str, hint: str = "") -> Component:
     }
 
 
-def _satang(values: Mapping[str, object], key: str) -> int | None:
+def satang_of(values: Mapping[str, object], key: str) -> int | None:
+    """Return the amount of a money field, or None if it is empty."""
     return None if values.get(key) is None else int(Decimal(str(values[key])) * 100)
 
 
@@ -215,11 +240,11 @@ def _values_of(project: Snapshot) -> dict[str, object]:
 
 def _edit_of(project: Snapshot, values: Mapping[str, object]) -> Edit:
     uids = list(enumerate(one.uid for one in project.activities))
-    added = text(values, "added_name"), _satang(values, "added_budget") or 0
+    added = text(values, "added_name"), satang_of(values, "added_budget") or 0
     return Edit(
         project.uid,
         _texts("brief_", values),
-        budgets={uid: amount for index, uid in uids if (amount := _satang(values, f"budget_{index}")) is not None},
+        budgets={uid: amount for index, uid in uids if (amount := satang_of(values, f"budget_{index}")) is not None},
         names={uid: text(values, f"name_{index}") for index, uid in uids},
         added=[added] if any(added) else [],
         cancel=values.get("cancel") is True or not project.active,

@@ -19,8 +19,9 @@ from workflows.budget.permissions import Access, access_of
 from workflows.matters import read_key
 from workflows.organization.doers import PROJECT_CHANGE
 from workflows.paper_records.recording import subject_of
-from workflows.project_changes.commands import SUBJECT, may_manage
+from workflows.project_changes.commands import may_manage
 from workflows.project_changes.models import ProjectChange
+from workflows.project_changes.notices import SUBJECT
 from workflows.project_changes.projects import find_project
 from workflows.project_changes.queries import change_of_instance, decisions_of, readable_projects
 from workflows.project_changes.routes import position_for

@@ -10,8 +10,10 @@ from sqlalchemy import select
 from engine import Prepared, UnitOfWork
 from workflows.budget.lines import current_statements
 from workflows.budget.models import BudgetYear
+from workflows.budget.positions import YearPosition, position_of
 from workflows.budget.states import StatementKind
 from workflows.budget.writing import lock_year
+from workflows.calendar import day_of
 from workflows.definitions import task_of_an_office
 from workflows.duties import TimedDuty
 from workflows.matters import matter_key
@@ -53,6 +55,22 @@ def first_day(year: BudgetYear) -> dt.date:
     return dt.date(year.fiscal_year - 544, 10, 1)
 
 
+def last_day(year: BudgetYear) -> dt.date:
+    """Return the 30 September on which a fiscal year ends."""
+    return dt.date(first_day(year).year + 1, 9, 30)
+
+
+def carry_over_limits(year: BudgetYear) -> tuple[dt.date, dt.date]:
+    """Return the last day of a carry-over after six months, and after its longest extension."""
+    following = last_day(year).year + 1
+    return dt.date(following, 3, 31), dt.date(following, 9, 30)
+
+
+def is_closed(year: BudgetYear, position: YearPosition, today: dt.date) -> bool:
+    """Tell whether a year is over and all its money is paid, returned or lapsed."""
+    return today > last_day(year) and position.balanced
+
+
 def hold_process(uow: UnitOfWork, year_id: int) -> None:
     """Lock a year's process. Its own steps lock it before the year, so commands that advance it must do the same."""
     if instance_id := uow.session.scalar(select(BudgetYear.process_instance_id).where(BudgetYear.id == year_id)):
@@ -60,7 +78,7 @@ def hold_process(uow: UnitOfWork, year_id: int) -> None:
 
 
 def synchronize(uow: UnitOfWork, year: BudgetYear) -> None:
-    """Start a locked year's process if it has none, and tell it which documents it need not ask for."""
+    """Start a locked year's process if it has none, and tell it what it need not ask for."""
     key = f"budget-{year.id}"
     recorded = current_statements(uow.session, [year.id])[year.id]
     with uow.as_system():
@@ -78,3 +96,17 @@ def synchronize(uow: UnitOfWork, year: BudgetYear) -> None:
             uow.session.flush()
         for kind in max((_MAKES_NEEDLESS.get(one, ()) for one in recorded), key=len, default=()):
             uow.messages.correlate(f"budget-{kind}-recorded", key, message_id=key)
+        for step in _year_end_steps(uow, year):
+            uow.messages.correlate(f"budget-{step}-recorded", key, message_id=key)
+
+
+def _year_end_steps(uow: UnitOfWork, year: BudgetYear) -> list[str]:
+    if day_of(uow.now) <= last_day(year):
+        return []
+    position = position_of(uow.session, year.id)
+    done = {
+        "settlement": position.settled,
+        "expiry": position.balanced or (position.settled and position.extended_until),
+        "closing": position.balanced,
+    }
+    return [step for step, is_done in done.items() if is_done]

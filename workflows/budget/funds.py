@@ -17,7 +17,7 @@ from sqlalchemy.orm import Session
 from workflows.budget.context import Context
 from workflows.budget.errors import BudgetNotFound, InsufficientFunds, InvalidEntry
 from workflows.budget.models import Movement, Reservation
-from workflows.budget.positions import MARKS, YearPosition, position_of
+from workflows.budget.positions import TRANSFERS, YearPosition, position_of
 from workflows.budget.states import Action, MovementKind
 from workflows.budget.writing import activity_name, check_amount, checked_text, lock_year, log, stamp
 from workflows.calendar import day_of
@@ -68,30 +68,40 @@ def move(
     basis: str = "",
     on: dt.date | None = None,
 ) -> None:
-    """Record movements and free the reference's reservation, or raise `InsufficientFunds` before any is written."""
+    """Record transfers or releases and free the reference's reservation, or raise `InsufficientFunds`."""
     lock_year(uow, year_id)
     basis = checked_text(basis, "basis")
     needed: Counter[int | None] = Counter()
     for one in moves:
         check_amount(one.amount, signed=True)
-        if one.target_id is not None and one.kind != MovementKind.TRANSFER:
+        if one.kind not in TRANSFERS or (one.target_id is not None and one.kind != MovementKind.TRANSFER):
             raise InvalidEntry(field="target")
-        needed[one.source_id] += 0 if one.kind == MovementKind.CARRY_OVER else one.amount
-        if one.kind not in MARKS:
-            needed[one.target_id] -= one.amount
+        needed[one.source_id] += one.amount
+        needed[one.target_id] -= one.amount
     needed.subtract(reserved_for(uow.session, year_id, reference))
-    position = position_of(uow.session, year_id)
-    for one in moves:
-        if one.kind == MovementKind.LAPSE and one.source_id in position.activities:
-            position.of(one.source_id).committed = None  # a contract does not stop money from lapsing
-    _require(uow, position, needed)
-    _check_marks(position, moves)
+    _require(uow, position_of(uow.session, year_id), needed)
     free(uow, year_id, reference)
+    append_moves(uow, year_id, moves, reference=reference, basis=basis, on=on)
+
+
+def append_moves(
+    uow: Context, year_id: int, moves: Iterable[Move], *, basis: str, reference: str = "", on: dt.date | None = None
+) -> None:
+    """Write movements that the caller has checked under the year's lock."""
     common = stamp(uow, year_id) | {"reference": reference, "basis": basis, "effective_on": on or day_of(uow.now)}
     for one in moves:
         uow.session.add(Movement(**common, **one._asdict()))
-        names = (activity_name(uow, key) for key in (one.source_id, one.target_id))
-        log(uow, year_id, Action.MOVED, " → ".join(names).strip(), one.amount)
+        source, target = (activity_name(uow, key) for key in (one.source_id, one.target_id))
+        if one.kind == MovementKind.TRANSFER:
+            log(uow, year_id, Action.MOVED, f"{source} → {target}".strip(), one.amount)
+        else:
+            log(uow, year_id, Action(one.kind), " · ".join(filter(None, (source, basis))), one.amount or None)
+
+
+def last_transfer(session: Session, year_id: int, until: dt.date = dt.date.max) -> int:
+    """Return the `last_movement` of a statement that reflects the transfers up to a day, or 0 if there are none."""
+    wanted = select(func.max(Movement.id)).where(Movement.year_id == year_id, Movement.kind == MovementKind.TRANSFER)
+    return session.scalar(wanted.where(Movement.effective_on <= until)) or 0
 
 
 def _require(uow: Context, position: YearPosition, needed: Mapping[int | None, int]) -> None:
@@ -108,14 +118,3 @@ def _require(uow: Context, position: YearPosition, needed: Mapping[int | None, i
     taken, left = sum(max(0, amount) for amount in needed.values()), max(0, position.total.available or 0)
     if (position.unassigned.paid or position.unassigned.committed) and taken > left:
         raise InsufficientFunds(activity_id=None, name="", available=left, missing=taken - left)
-
-
-def _check_marks(position: YearPosition, moves: Iterable[Move]) -> None:
-    """Refuse to reverse more than was recorded, or to carry over more than the budget."""
-    changes: Counter[tuple[int | None, str]] = Counter()
-    for one in moves:
-        if one.kind in MARKS:
-            changes[one.source_id, MARKS[one.kind]] += one.amount
-    for (key, name), amount in changes.items():
-        if not 0 <= getattr(position.of(key), name) + amount <= (position.of(key).budget or 0):
-            raise InvalidEntry(field="amount")

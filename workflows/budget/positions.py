@@ -6,7 +6,8 @@ import datetime as dt
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, fields
-from typing import Final
+from operator import attrgetter
+from typing import Any, Final
 
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
@@ -72,7 +73,7 @@ class Position:
         return None if self.budget is None else self.budget - used
 
 
-_AMOUNTS: Final = tuple(one.name for one in fields(Position))
+_AMOUNTS: Final = attrgetter(*(one.name for one in fields(Position)))
 
 
 @dataclass(slots=True)
@@ -121,11 +122,11 @@ class YearPosition:
 
 def summed(positions: Iterable[Position]) -> Position:
     """Add up positions. A sum is unknown only if all its parts are."""
-    total = Position()
-    for position in positions:
-        for name in _AMOUNTS:
-            _add(total, name, getattr(position, name))
-    return total
+    rows = list(map(_AMOUNTS, positions))
+    if len(rows) == 1:
+        return Position(*rows[0])
+    sums: list[Any] = [None if one.count(None) == len(one) else sum(filter(None, one)) for one in zip(*rows, strict=True)]
+    return Position(*sums)
 
 
 def position_of(session: Session, year_id: int) -> YearPosition:
@@ -186,7 +187,7 @@ def _read_activities(session: Session, years: Mapping[int, YearPosition]) -> dic
     for year_id, at in session.execute(select(BudgetYear.id, BudgetYear.opened_at).where(BudgetYear.id.in_(years))):
         years[year_id].dates["requested"] = day_of(at)
     projects = defaultdict(list)
-    for row in session.execute(select(YearActivity.__table__).where(YearActivity.year_id.in_(years))):
+    for row in session.execute(select(YearActivity.__table__).where(YearActivity.year_id.in_(years))).all():
         year = years[row.year_id]
         position = year.activities[row.id] = Position()
         projects[row.year_id, row.project_id].append(position)

@@ -18,6 +18,7 @@ from workflows.deploy_rules.answer_roles import (
     answer_findings,
 )
 from workflows.deploy_rules.blank_answers import ANSWER_MAY_BE_BLANK, blank_answers
+from workflows.deploy_rules.change_route import CHANGE_STEP_SKIPPED, change_route
 from workflows.deploy_rules.decision_roles import ROLE_WITHOUT_AUTHORITY, decision_roles
 from workflows.deploy_rules.fixed_units import UNIT_FIXED, fixed_units
 from workflows.deploy_rules.form_rules import (
@@ -120,6 +121,7 @@ DOMAIN_RULES: Final = {
         BUDDHIST_YEAR,
         *LAW_RULES,
         *TABLE_RULES,
+        CHANGE_STEP_SKIPPED,
         STEP_ON_ONE_WAY,
         UNIT_FIXED,
         RESULT_GONE,
@@ -144,13 +146,11 @@ _ONLY_TEXTS = re.compile(r'[\s\[]*"[^"]*"(?:\s*,\s*"[^"]*")*[\s\]]*')
 
 def definition_rules(*, roles: Collection[str], handlers: Collection[str]) -> tuple[DefinitionRule, ...]:
     """Return the domain's rules over these roles and handler types."""
-    known = (KnownRoles(roles), KnownForms(), KnownHandlers(handlers), table_contracts)
+    known = (KnownRoles(roles), KnownForms(), KnownHandlers(handlers), table_contracts, change_route)
+    authority = (roles_that_are_there, decision_roles, fixed_units, outcomes_told_apart)
     return (
         *known,
-        roles_that_are_there,
-        decision_roles,
-        fixed_units,
-        outcomes_told_apart,
+        *authority,
         results_kept_apart,
         compared_answers_are_given,
         steps_of_nobody,

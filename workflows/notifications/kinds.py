@@ -62,7 +62,8 @@ class MessageKind(StrEnum):
     `data_subscription` has `group`, the `subscription`, the `name` of its dataset, and whether the refresh `failed`.
 
     `own_matter` has `business_key`, `how` it stands (`returned`, or the state in which it has ended) and, where they
-    are known, the `name` of the step that led to it, the `word` of its outcome and the `reason`.
+    are known, the `name` of the step that led to it, the `word` of its outcome and the `reason`. A project change
+    adds its id as `project_change` and the requester's `group`.
 
     `stuck` has the `incident`, its `code`, the `name` of its step and the `business_key` of its run; of a broken
     seal instead the hash as `seal`, the `edition` and the `business_key` of its plan. When LINE's monthly quota is

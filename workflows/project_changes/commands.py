@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import Final
-
 from sqlalchemy import func, select
 
 from engine import NotAuthorized, UnitOfWork
@@ -12,23 +10,20 @@ from workflows.budget.models import BudgetYear
 from workflows.budget.permissions import Access, access_of
 from workflows.budget.writing import checked_text, lock_year
 from workflows.definitions import task_of_an_office
-from workflows.matters import matter_key
 from workflows.organization.capacities import filled
 from workflows.organization.doers import PROJECT_CHANGE
 from workflows.organization.roles import split_group
 from workflows.organization.scope import is_external, planner_of
-from workflows.organization.units import get_unit
 from workflows.payloads import dump_payload
 from workflows.project_changes import funding
 from workflows.project_changes.errors import ChangeClosed, FormOutdated
 from workflows.project_changes.models import ChangedProject, ProjectChange
+from workflows.project_changes.notices import business_key
 from workflows.project_changes.proposals import Request, propose, requester_of
 from workflows.project_changes.queries import readable_change
 from workflows.project_changes.routes import position_for, table_inputs
 from workflows.project_changes.values import BODIES, ChangeState, digest
 from workflows.shipped.commands import deploy_if_missing
-
-SUBJECT: Final = "คำขอเปลี่ยนแปลงโครงการที่"
 
 
 def may_manage(change: ProjectChange, year: BudgetYear, access: Access) -> bool:
@@ -57,6 +52,7 @@ def send(uow: UnitOfWork, request: Request, *, shown: str = "", replaces: int | 
     proposal = propose(session, access, request)
     if shown and shown != digest(proposal):
         raise FormOutdated
+    funding.hold_contract(uow, year, proposal)
     last = session.scalar(select(func.max(ProjectChange.number)).where(ProjectChange.year_id == year.id))
     change = ProjectChange(
         year_id=year.id, number=(last or 0) + 1, content=dump_payload(proposal), sha256=digest(proposal),
@@ -108,10 +104,8 @@ def _start(uow: UnitOfWork, year: BudgetYear, change: ProjectChange) -> None:
         is_served = not is_external(uow.session, split_group(position)[1], uow.now)
         works_here = is_served and filled(uow.session, [position], uow.now)
         variables[f"{step.name.lower()}_position"] = position if works_here else planner
-    subject = f"{SUBJECT} {change.number}/{year.fiscal_year}"
-    key = matter_key(subject, get_unit(uow.session, year.unit).name_th)
     with uow.as_system():
-        instance = uow.instances.start(PROJECT_CHANGE, variables, key)
+        instance = uow.instances.start(PROJECT_CHANGE, variables, business_key(uow.session, change))
     change.instance_id = instance.id
     if instance.ended_at is not None:  # an edited diagram has no task for this case
         funding.close(uow, change, ChangeState.STOPPED, "")

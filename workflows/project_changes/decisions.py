@@ -115,6 +115,7 @@ def _undo(uow: Context, change: ProjectChange, task_id: str) -> None:
     if decision is not None and decision.outcome in _CLOSING:
         ensure_not_pending(uow.session, change.year_id, change.proposal.projects)
         funding.ensure_current(uow, change)
+        funding.hold_contract(uow, uow.session.get_one(BudgetYear, change.year_id), change.proposal)
         funding.reserve(uow, change)
     if change.state != ChangeState.PENDING:
         raise ChangeClosed

@@ -51,3 +51,9 @@ class NoAuthorityRule(DomainError):
     """The decision table names no body for this case."""
 
     code = "project_change_no_rule"
+
+
+class NotCompensable(DomainError):
+    """The contract has not lapsed, is already compensated, or lost less than the amount."""
+
+    code = "project_change_not_compensable"

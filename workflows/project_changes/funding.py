@@ -9,12 +9,22 @@ from workflows.budget import funds
 from workflows.budget.context import Context
 from workflows.budget.models import BudgetYear
 from workflows.budget.positions import position_of
+from workflows.budget.writing import lock_year
 from workflows.budget.years import activities_of
 from workflows.content.errors import SealBroken
+from workflows.project_changes.compensation import checked_compensation
 from workflows.project_changes.errors import ChangeOutdated
 from workflows.project_changes.models import ChangeDecision, ProjectChange
+from workflows.project_changes.notices import notify_requester
 from workflows.project_changes.projects import find_project, snapshot_of, store_difference
-from workflows.project_changes.values import ChangeState, Difference, Snapshot
+from workflows.project_changes.values import ChangeState, Difference, Proposal, Snapshot
+
+
+def hold_contract(uow: Context, year: BudgetYear, proposal: Proposal) -> None:
+    """Lock the earlier year of a compensation and check it again, just before its change becomes pending."""
+    if wanted := proposal.compensation:
+        lock_year(uow, wanted.year_id)
+        checked_compensation(uow.session, year, wanted.activity_id, wanted.amount)
 
 
 def reserve(uow: Context, change: ProjectChange) -> None:
@@ -28,6 +38,7 @@ def close(uow: Context, change: ProjectChange, state: ChangeState, note: str) ->
     """End a change without effect."""
     change.state, change.note = state, note
     funds.free(uow, change.year_id, change.reference)
+    notify_requester(uow, change)
 
 
 def apply(uow: Context, year: BudgetYear, change: ProjectChange, order: ChangeDecision) -> None:
@@ -37,6 +48,7 @@ def apply(uow: Context, year: BudgetYear, change: ProjectChange, order: ChangeDe
     change.state, change.effective_on = ChangeState.APPLIED, order.dated
     moves = list(_moves(_by_id(uow, change)))
     funds.move(uow, year.id, moves, reference=change.reference, basis=order.reference, on=order.dated)
+    notify_requester(uow, change)
 
 
 def ensure_current(uow: Context, change: ProjectChange) -> None:

@@ -22,6 +22,7 @@ from workflows.organization.geography import provinces_around
 from workflows.organization.roles import split_group
 from workflows.organization.scope import planner_of
 from workflows.organization.units import units_below
+from workflows.project_changes.compensation import LapsedContract, checked_compensation
 from workflows.project_changes.errors import ChangePending, FormOutdated, NothingChanged, SkipUnexplained
 from workflows.project_changes.projects import find_project, snapshot_of
 from workflows.project_changes.queries import pending_changes, standby_projects
@@ -52,6 +53,13 @@ class Request:
     edits: Sequence[Edit]
     reason: str
     skip_reason: str = ""
+    compensates: int | None = None  # the id of an earlier year's activity, whose lapsed contract the last edit pays
+
+
+def continuation(contract: LapsedContract, amount: int | None = None) -> Edit:
+    """Return the edit that continues a lapsed contract as a project of a later year, by default in full."""
+    texts = {name: getattr(contract.project, name) for name in ("name", "owner", "owner_name", "district")}
+    return Edit(texts=texts, added=[(contract.activity.name, amount or contract.amount)])
 
 
 def requester_of(year: BudgetYear, access: Access) -> str:
@@ -84,12 +92,16 @@ def propose(session: Session, access: Access, request: Request) -> Proposal:
         raise InvalidEntry(field="target")
     ensure_not_pending(session, year.id, differences)
     draft = Proposal(differences, checked_text(request.reason, "reason", required=True), Case.EDIT, ())
+    if request.compensates is not None:
+        amount = sum(differences[-1].amounts.values()) if differences[-1].is_new else 0
+        draft = replace(draft, compensation=checked_compensation(session, year, request.compensates, amount, access))
     builder.check_funds(draft.amounts)
+    draft = replace(draft, leftover=max(0, min(builder.position.leftover, -draft.amounts[None])))
     skipped = builder.skipped_ranks(draft.amounts)
     skip_reason = checked_text(request.skip_reason, "skip_reason") if skipped else ""
     if skipped and not skip_reason:
         raise SkipUnexplained(field="skip_reason")
-    case, route = route_of(session, year.unit, cases_of(differences), draft.moved)
+    case, route = route_of(session, year.unit, cases_of(draft), draft.moved)
     return replace(draft, case=case, route=route, skipped=skipped, skip_reason=skip_reason)
 
 
@@ -162,7 +174,7 @@ class _Builder:
         if not edit.uid:
             if not is_planner and edit.texts.get("owner") not in self.access.offices:
                 raise InvalidEntry(field="new_owner")
-            return Snapshot(self._new_uid(edit.texts.get("name", "")), Brief())
+            return Snapshot(self._new_uid("/".join((edit.texts.get("name", ""), *dict(edit.added)))), Brief())
         project = find_project(self.session, self.year.id, edit.uid)
         if project is None or not (is_planner or project.owner in self.access.offices):
             raise BudgetNotFound(uid=edit.uid)

@@ -106,7 +106,8 @@ def standby_projects(session: Session, year_id: int, position: YearPosition) -> 
     )
     found: dict[int, Standby] = {}
     for project, activity in session.execute(wanted):
-        need = (activity.supported or 0) - (position.of(activity.id).budget or 0) - promised.get(activity.uid, 0)
+        money = position.of(activity.id)
+        need = (activity.supported or 0) - (money.budget or 0) - money.released - promised.get(activity.uid, 0)
         if need > 0:
             found.setdefault(project.id, Standby(project, {})).needs[activity.uid] = need
     return list(found.values())

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection
 from typing import Final
 
 from sqlalchemy.orm import Session
@@ -15,16 +15,17 @@ from workflows.organization.roles import near
 from workflows.organization.scope import planner_of
 from workflows.project_changes.errors import NoAuthorityRule
 from workflows.project_changes.projects import level_of
-from workflows.project_changes.values import BODIES, Case, Difference, Step
+from workflows.project_changes.values import BODIES, Case, Difference, Proposal, Step
 
 _TABLE: Final = "change-authority"
 _BODY_COUNTS: Final = {"committee": 1, "regional": 2, "national": 3}
 
 
-def cases_of(differences: Sequence[Difference]) -> set[Case]:
+def cases_of(proposal: Proposal) -> set[Case]:
     """Return every case that applies. Taking all of a project's money counts as cancelling it."""
+    differences = proposal.projects[:-1] if proposal.compensation else proposal.projects
     leaves_plan = any(map(_is_outside_plan, differences))
-    cases = set()
+    cases = {case for case, used in ((Case.LEFTOVER, proposal.leftover), (Case.LAPSE, proposal.compensation)) if used}
     for one in differences:
         gives = one.after.budget < one.before.budget
         if _is_outside_plan(one) or not one.after.active or (gives and (leaves_plan or not one.after.budget)):

@@ -122,6 +122,18 @@ class Difference:
 
 
 @dataclass(frozen=True, slots=True)
+class Compensation:
+    """The activity of an earlier year whose lapsed contract a change pays."""
+
+    year_id: int
+    fiscal_year: int
+    activity_id: int
+    name: str
+    lapsed: int
+    amount: int
+
+
+@dataclass(frozen=True, slots=True)
 class Proposal:
     """The sealed content of a change. A field that a later release adds needs a default."""
 
@@ -131,6 +143,8 @@ class Proposal:
     route: tuple[Step, ...]
     skipped: tuple[int, ...] = ()  # the ranks of the Y2 projects that it passes over
     skip_reason: str = ""
+    leftover: int = 0  # the released money that it uses
+    compensation: Compensation | None = None  # which the last project receives
 
     @property
     def amounts(self) -> dict[str | None, int]:

@@ -13,6 +13,7 @@ from engine import SYSTEM, DiagramSteps
 from tests.support.action_plans import add_project
 from tests.support.budget import funded_year
 from tests.support.progress import request_now
+from tests.support.signals import stored_signal
 from web.processes.drafts.new_diagram import new_diagram
 from web.processes.editor.pieces import READY
 from workflows.action_plans.ministries.models import AgencyPlan
@@ -23,6 +24,7 @@ from workflows.budget.years import open_year
 from workflows.content.copying import carry_over
 from workflows.demo import CYCLE
 from workflows.install import units_for_cycle
+from workflows.monitoring.signals.commands import assign as assign_signal
 from workflows.opinions.admitting import let_in
 from workflows.opinions.rounds import get_round
 from workflows.organization.scope import serve
@@ -117,6 +119,7 @@ def every_task(run):
     _action_plan(run)
     _budget_documents(run)
     _project_changes(run)
+    _warning(run)
     _progress_report(run)
     _next_cycle(run)
     _single_unit_installations(run)
@@ -125,11 +128,12 @@ def every_task(run):
 def _budget_documents(run):
     with run.engine.unit_of_work(SYSTEM) as uow:
         instance_id = str(open_year(uow, "TH-52", 2560, []).process_instance_id)
-    for _document in ("bill", "act", "allotment"):
-        (task,) = run.engine.tasks(instance_id=instance_id)
+    for step in ("bill", "act", "allotment", "settlement", "expiry", "closing"):
+        (task,) = (one for one in run.engine.tasks(instance_id=instance_id) if one.element_id == f"record_{step}")
         run.visit(task, None)
         if run.is_open(task):
             run.engine.complete(task.id, {}, run.actor(task.candidate_groups[0]))
+    run.show("evaluate")
 
 
 def _progress_report(run):
@@ -137,6 +141,13 @@ def _progress_report(run):
         request_now(uow, funded_year(uow, fiscal_year=2549).id)
     run.engine.run_due()
     run.show("report_progress")
+
+
+def _warning(run):
+    with run.engine.unit_of_work(SYSTEM) as uow:
+        year = funded_year(uow, fiscal_year=2583)
+        assign_signal(uow, year.id, stored_signal(uow, year.id, year.projects["water"]), "", run.day(14))
+    run.show("act_on_warning")
 
 
 def _project_changes(run):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import datetime as dt
 from typing import Final
 
 from flask import request
@@ -13,6 +14,7 @@ from web.task_forms.bound import FormError
 from web.text.lists import baht
 from workflows.budget.errors import BudgetChanged
 from workflows.budget.follow_up import DOCUMENTS
+from workflows.budget.funds import last_transfer
 from workflows.budget.manual_entry import EntryRow, after_letter, entry_rows
 from workflows.budget.models import BudgetYear
 from workflows.budget.statements import NewLine, NewStatement
@@ -38,9 +40,13 @@ class EntryForm:
         self.is_too_long = len(self.rows) > MAX_ROWS
         self.typed = {row.name: baht(row.recorded) for row in self.rows if self.corrected and row.recorded is not None}
         self.problems: dict[str, str] = {}
+        self._year_id, self._included = year.id, self.previous.last_movement if self.previous else 0
+        self._transfer = last_transfer(read.session, year.id) if self.kind == StatementKind.ALLOTMENT else 0
+        self._was_ticked = bool(self.corrected and self._included == self._transfer)
         self._form = page_form(read, schema("statement", *self._fields()))
         old = self.corrected
-        self.form = self._form.open({"as_of": old.as_of.isoformat(), "reference": old.reference} if old else {})
+        values = {"as_of": old.as_of.isoformat(), "reference": old.reference} if old else {}
+        self.form = self._form.open({**values, "includes_transfers": self._was_ticked})
 
     def submit(self) -> NewStatement | None:
         """Return the submitted statement, or None after marking what is wrong."""
@@ -77,9 +83,14 @@ class EntryForm:
             reference=text(form.values, "reference"),
             stated_total=stated,
             supersedes_id=self.corrected.id if self.corrected else None,
-            last_movement=self.previous.last_movement if self.previous else 0,
+            last_movement=self._last_movement(as_of),
         )
         return after_letter(self._read.session, self.previous, self.rows, new) if self.is_letter else new
+
+    def _last_movement(self, as_of: dt.date) -> int:
+        if self.form.values.get("includes_transfers"):
+            return max(self._included, last_transfer(self._read.session, self._year_id, as_of))
+        return 0 if self._was_ticked else self._included
 
     def _amount(self, row: EntryRow) -> int | None:
         typed, before = self.typed[row.name], (row.recorded or 0) if self.is_letter else 0
@@ -102,6 +113,7 @@ class EntryForm:
             date_field("as_of", _("Document date")),
             text_field("stated_total", _("Total in the document (baht)"), required=False),
             {"type": "checkbox", "key": "in_full", "label": _("Lines that I leave empty receive their full amount")},
+            *([transfers_field()] if self._transfer else []),
             further | {"saanphaen": {"paste": True}},
         ]
 
@@ -111,6 +123,12 @@ class EntryForm:
                 amount = _satang(typed)
                 if amount is None or (amount < 0 and control.field.key == "amount"):
                     mark(self.form, control, _("Enter an amount in baht, such as 1,250,000.50."))
+
+
+def transfers_field() -> dict[str, object]:
+    """Return the question that keeps a transfer from counting twice."""
+    label = _("The allotted amounts already reflect the recorded transfers")
+    return {"type": "checkbox", "key": "includes_transfers", "label": label}
 
 
 def _satang(typed: str) -> int | None:

@@ -13,6 +13,7 @@ from typing_extensions import override
 
 from engine import UnitOfWork
 from web.budget.layout import writable_frame
+from web.budget.ledger.entry_form import transfers_field
 from web.budget.statements import words
 from web.budget.statements.comparison import Comparison, statement_label
 from web.core.composition import Reading
@@ -24,6 +25,7 @@ from web.task_forms import BoundForm, TaskForm
 from web.text.formatting import bangkok_date
 from web.text.lists import finding_words, tree_notices
 from workflows.budget import imports
+from workflows.budget.funds import last_transfer
 from workflows.budget.lines import current_statements, lines_of
 from workflows.budget.states import StatementKind
 from workflows.budget.writing import writable_year
@@ -79,15 +81,18 @@ class BudgetImporter(TableImporter):
             imports.paired_lines(read.session, stored, related),
             is_instalment=stage is StatementKind.ALLOTMENT and not replaces,
         )
+        asks = stage is StatementKind.ALLOTMENT and bool(last_transfer(read.session, self.year_id))
+        values = {"as_of": bangkok_date(read.now), "includes_transfers": True}
         context = {
             "compared": compared, "base": statement_label(base) if base else "", "replaces": replaces,
-            "details": self._details or _details_form(read).open({"as_of": bangkok_date(read.now)}),
+            "details": self._details or _details_form(read, asks=asks).open(values),
         }  # fmt: skip
         return Page("budget/statements/preview.html", context | _about(stored))
 
     def accepts_details(self, read: Reading) -> bool:
         """Validate the preview's fields, which `apply` or the next `preview` then uses."""
-        self._details = _details_form(read).submit({}, request.form.to_dict(flat=False))
+        asks = bool(last_transfer(read.session, self.year_id))
+        self._details = _details_form(read, asks=asks).submit({}, request.form.to_dict(flat=False))
         return not self._details.errors
 
     @override
@@ -98,7 +103,8 @@ class BudgetImporter(TableImporter):
     def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
         values = self._details.values if self._details else {}
         as_of = dt.date.fromisoformat(str(values["as_of"]))
-        imports.apply_statement(uow, stored, as_of, str(values.get("reference") or ""))
+        included = bool(values.get("includes_transfers"))
+        imports.apply_statement(uow, stored, as_of, str(values.get("reference") or ""), includes_transfers=included)
 
     @override
     def result(self, read: Reading, stored: StoredImport, /) -> Page:
@@ -122,6 +128,7 @@ def _about(stored: StoredImport) -> dict[str, Any]:
     }
 
 
-def _details_form(read: Reading) -> TaskForm:
+def _details_form(read: Reading, *, asks: bool) -> TaskForm:
     day = date_field("as_of", _("Date of the document"), within=UNTIL_TODAY)
-    return page_form(read, schema("statement", day, text_field("reference", _("Reference number"), required=False)))
+    reference = text_field("reference", _("Reference number"), required=False)
+    return page_form(read, schema("statement", day, reference, *([transfers_field()] if asks else [])))

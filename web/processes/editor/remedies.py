@@ -85,6 +85,7 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
         ),
         _FILES,
     ),
+    "change_step_skipped": Remedy(Act.NONE),
     "too_many_problems": Remedy(Act.NONE),
     "too_many_warnings": Remedy(Act.NONE),
     "name_too_long": _field("name"),

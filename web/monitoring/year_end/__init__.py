@@ -1,0 +1,1 @@
+"""The pages that release leftover money and close a budget year."""

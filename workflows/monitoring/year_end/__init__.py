@@ -1,0 +1,1 @@
+"""Leftover money, carry-over, return and lapse, which close a budget year."""
