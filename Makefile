@@ -126,8 +126,11 @@ bench: setup system ## measure speed, storage and memory on SQLite and PostgreSQ
 	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.shared_rules)
 	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.insight)
 	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.data_pages)
+	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.monitoring_pages)
 	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.plan_book)
 	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.ranking)
+	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.evaluation)
+	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.signals)
 
 .PHONY: docs
 docs: $(VENV)/.ready ## build the searchable manual into build/docs/html; a broken internal link fails the build

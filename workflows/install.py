@@ -41,6 +41,7 @@ from workflows.content.live.following import follow_release, refresh_draft
 from workflows.content.live.resolving import resolve_rows
 from workflows.content.projects.project_index import seal_and_index
 from workflows.content.queries import changed_by
+from workflows.content.results import ResultSource, results_from
 from workflows.content.sealing import checked_by, resolved_by
 from workflows.data.releases.listeners import on_release
 from workflows.data_requests.expiry_tasks import ExpiryTasks
@@ -53,8 +54,13 @@ from workflows.deploy_rules.exempting_answers import exempting_answers
 from workflows.deploy_rules.gate import NOT_APPROVED, definition_rules, known_offices
 from workflows.deploy_rules.lost_results import lost_results
 from workflows.deploy_rules.required_steps import NEED_GROUNDS, lawful_steps, required_steps
+from workflows.evaluation.chapter import result_lines
+from workflows.evaluation.commands import conclude_with_task
+from workflows.evaluation.next_plan import open_lessons
 from workflows.monitoring.reports import periods
 from workflows.monitoring.reports.tasks import ReportTasks, follow_reports
+from workflows.monitoring.signals.commands import follow_signals
+from workflows.monitoring.signals.recompute import RecomputeSignals
 from workflows.notifications.orders import tell_of_other_end
 from workflows.notifications.proposals import ProposalNotices
 from workflows.opinions.guards import guard_rounds, guarded
@@ -211,6 +217,7 @@ def open_engine(
             ExpiryTasks(),
             StartFollowUp(),
             ReportTasks(),
+            RecomputeSignals(),
             *duties,
         ),
         migrate=migrate,
@@ -258,6 +265,7 @@ def open_with(
     refreshed_by(FileRole.CONTENT, refresh_draft)
     resolved_by(resolve_rows)
     checked_by(record_of)
+    results_from(ResultSource(result_lines, open_lessons))
     on_release(follow_release)
     printed_by(Orders())
     handlers = _handlers(parties)
@@ -293,6 +301,8 @@ def open_with(
             follow_requests,
             follow_changes,
             follow_reports,
+            conclude_with_task,
+            follow_signals,
             Progress(working_days=working_days, stage_of=stage_of),
             tell_of_signing,
             expire_requests,

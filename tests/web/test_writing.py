@@ -159,11 +159,13 @@ def test_last_years_plan_comes_with_its_results_and_open_remarks(drafting: Produ
     planner.post(f"{later}/begin", {"from": "last_year"})
     carried = planner.get(f"{later}/{uid}")
     assert (form_in(carried, uid)["lines"], "data-unseen" in carried.text) == ("เดิม", True)
-    assert form_in(planner.get(f"{later}/{results}"), results)["lines"].splitlines() == [
+    lines = form_in(planner.get(f"{later}/{results}"), results)["lines"].splitlines()
+    assert [lines[0], *(line for line in lines if line.startswith(("#", "-")))] == [
         "ภาพรวม",
         "# ผลการดำเนินงานตามแผน พ.ศ. 2571–2575",
         "- จุดความร้อน (จุด): พ.ศ. 2571 ผล 980.5 (เป้าหมาย 1,200)",
-        "- 1 โครงการ ขอรับการสนับสนุน 5,000 บาท เบิกจ่าย 1,200.5 บาท",
+        "- ไม่มีโครงการ",
+        "- รวม 1 โครงการ (ยังไม่ถึงปีดำเนินการ 1) วงเงินตามแผน 5,000 บาท",
     ]
     assert len(at(planner, f"{later}/{results}", "//*[@id='writing-unseen']/form")) == 1
     assert at(planner, later, "//*[@data-pinned]/a/@href") == [f"{later}/{days}"]

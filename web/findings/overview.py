@@ -45,8 +45,8 @@ def _fix_of(group: OfKind[Shown], tables: Tables, names: Mapping[str, int]) -> t
         return label, url_for("findings.names", **place, field=first.field)
     if first.code is Gap.EMPTY_CHAPTER:
         return _("Import text from Word"), url_for("projects.text_form", **place)
-    if first.code in {*OF_THE_PLAN, *NEEDS_RELEASE}:
-        label = _("Add what is missing") if first.code in OF_THE_PLAN else _("Release the data together")
+    if first.code in {*OF_THE_PLAN, *NEEDS_RELEASE, Gap.LESSONS_UNANSWERED}:
+        label = _("Release the data together") if first.code in NEEDS_RELEASE else _("Add what is missing")
         return label, group.lines[0].address
     if first.field == "alignments":
         return _("Choose the links"), url_for("findings.above", **place)

@@ -23,6 +23,7 @@ from workflows.content.alignment import trees_of
 from workflows.content.checks.blocking_rules import blocking, rules_at, rules_on_the_way
 from workflows.content.checks.cited_baselines import baseline_findings
 from workflows.content.checks.findings import OF_THE_PLAN, Finding, Gap, all_findings, by_weight
+from workflows.content.checks.lesson_findings import lesson_findings
 from workflows.content.checks.live_findings import live_findings
 from workflows.content.offers.merged import strays_in
 from workflows.content.tree import Content
@@ -74,6 +75,8 @@ class Shown:
         """Where it is mended."""
         if self.finding.code in NEEDS_RELEASE and (self.finding.is_open or self.blocks):
             return plan_release_url(self.content)
+        if self.finding.code is Gap.LESSONS_UNANSWERED:
+            return url_for("previous_plan.show", **place_of(self.content.frame.plan))
         if self.finding.field == "alignments":
             return url_for("findings.above", **place_of(self.content.frame.plan), uid=self.finding.uid)
         if lacking := OF_THE_PLAN.get(self.finding.code):
@@ -131,7 +134,7 @@ def of_working_copy(
     wanted = {gap for gap in Gap if with_projects or rules[gap].demand is not Demand.FREE}
     strays = strays_in(read.session, content) if Gap.LEFT_OF_OFFER in wanted else ()
     trees, baselines = trees_of(read.session, content), baseline_findings(read.session, content)
-    live = live_findings(read.session, content)
+    live = live_findings(read.session, content) + lesson_findings(read.session, content)
     found = all_findings(content, trees, of_projects=wanted, among=among, strays=strays, baselines=baselines, live=live)
     return [one for one in shown(read, content, found, rules) if one.blocks or not one.finding.is_consequence]
 

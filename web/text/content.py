@@ -117,6 +117,7 @@ GAPS: Final[Mapping[Gap, LazyString]] = {
     Gap.INDICATOR_WITHOUT_PROJECT: _l("No project serves this indicator."),
     Gap.NO_BASELINE: _l("The indicator has no baseline."),
     Gap.LIVE_UNRELEASED: _l("A chart or table uses data that is not released. Release the data, or remove the block."),
+    Gap.LESSONS_UNANSWERED: _l("Lessons from earlier evaluations are neither used nor declined."),
     Gap.LIVE_BEHIND: _l(
         "The data changed after its release. Until it is released again, editions show the old numbers."
     ),
@@ -218,7 +219,7 @@ def gap_words(finding: Finding) -> str:
         about.append(
             _("“%(place)s” states %(stated)s, but the rows add up to %(sum)s", place=place, stated=stated, sum=added)
         )
-    elif finding.text and finding.code not in OF_CITATIONS:
+    elif finding.text and finding.code not in {*OF_CITATIONS, Gap.LESSONS_UNANSWERED}:
         about.append(f"“{finding.text}”")
     if finding.code is Gap.ALIKE and finding.likely is not None and finding.answer is None:
         about.append(_("likely %(kind)s", kind=LIKENESSES[finding.likely]))

@@ -32,6 +32,7 @@ _REMEDIES: Final[Mapping[Gap, LazyString]] = {
     **dict.fromkeys((Gap.LIVE_UNRELEASED, Gap.LIVE_BEHIND), _l("Open any of them to release all the data together.")),
     **dict.fromkeys((Gap.LIVE_BROKEN, Gap.TABLE_TOTAL, Gap.STALE_MENTION), _l("Open each, and correct it.")),
     Gap.PERSONAL_DATA: _l("Open each chapter, and remove the numbers that belong to private persons."),
+    Gap.LESSONS_UNANSWERED: _l("Use each lesson, or decline it with a reason."),
     Gap.EMPTY_CHAPTER: _l("Write them, or import their text from Word."),
     **dict.fromkeys(
         (

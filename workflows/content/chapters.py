@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 from workflows.content.dated_tables import rows_for
 from workflows.content.errors import ContentBegun
 from workflows.content.kinds import Section
+from workflows.content.results import add_results
 from workflows.content.tree import Content, Frame, Item
 from workflows.content.working_copy import uid_of, writing
 
@@ -18,11 +19,6 @@ if TYPE_CHECKING:
 def chapters_for(frame: Frame) -> dict[str, str]:
     """Return the titles by their numbers, as they hold in a plan's fiscal year; before the first date, the first."""
     return {row["number"]: row["title"] for row in rows_for("chapters.csv", frame, level=frame.level)}
-
-
-def results_title(frame: Frame) -> str:
-    """Return the title of the chapter that holds the results so far."""
-    return rows_for("chapters.csv", frame, level=frame.level, holds="results")[0]["title"]
 
 
 def numbered(content: Content) -> Iterator[tuple[str, Item[Section]]]:
@@ -49,4 +45,5 @@ def begin_with_chapters(uow: UnitOfWork, plan_key: str) -> int:
             uids[number] = uid_of(plan_key, number)
             above = uids.get(number.rpartition(".")[0])
             copy.add(Item(uid=uids[number], body=Section(name=title), parent=above, unseen=True))
+        add_results(uow, copy)
     return len(uids)

@@ -1,61 +1,81 @@
-"""What a plan has reached, as lines for the chapter "results so far" of the plan that follows it."""
+"""Brings the previous plan's results and lessons into a draft. The evaluation package supplies both through a port."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+import datetime as dt
+from collections.abc import Callable, Sequence
 from dataclasses import replace
-from decimal import Decimal
-from typing import Final
+from typing import TYPE_CHECKING, Final, NamedTuple, TypeAlias
 
-from workflows.content.chapters import results_title
-from workflows.content.kinds import Indicator, Project, Section
-from workflows.content.tree import Content, Item
-from workflows.content.values import Block, BlockKind, Run, Stage
-from workflows.content.working_copy import WorkingCopy, uid_of
-from workflows.thai import BUDDHIST_ERA
+from sqlalchemy.orm import Session
 
-_MONEY: Final[Mapping[Stage, str]] = {Stage.ALLOTTED: "ได้รับจัดสรร", Stage.SPENT: "เบิกจ่าย"}
+from workflows.calendar import day_of
+from workflows.content.dated_tables import rows_for
+from workflows.content.kinds import Section
+from workflows.content.tree import Content, Frame, Item
+from workflows.content.values import Block, BlockKind, Run
+from workflows.content.working_copy import WorkingCopy, new_uid, uid_of, writing
+from workflows.plans.models import Document
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+Line: TypeAlias = tuple[BlockKind, str]
 
 
-def add_results(copy: WorkingCopy, old: Content) -> None:
-    """Write them below what that chapter says; a plan without it gets it, unless nothing was measured."""
-    lines = [*_of_indicators(old), *_of_projects(old)]
+class ResultSource(NamedTuple):
+    """The port to evaluations."""
+
+    lines: Callable[[Session, Document, dt.date], Sequence[Line]]  # the first is a heading that names the period
+    open_lessons: Callable[[Session, str], int]
+
+
+_source: Final[list[ResultSource]] = []
+
+
+def results_from(source: ResultSource) -> None:
+    """Register the port."""
+    _source[:] = [source]
+
+
+def open_lessons(session: Session, plan_key: str) -> int:
+    """Count the lessons that a plan has not answered."""
+    return sum(source.open_lessons(session, plan_key) for source in _source)
+
+
+def results_title(frame: Frame) -> str:
+    """Return the title of the chapter that holds the results so far."""
+    return rows_for("chapters.csv", frame, level=frame.level, holds="results")[0]["title"]
+
+
+def results_chapter(content: Content) -> Item[Section] | None:
+    """Return that chapter, if the plan has it."""
+    title = results_title(content.frame)
+    return next((one for one in content.every(Section) if title in one.body.name), None)
+
+
+def refresh_results(uow: UnitOfWork, plan_key: str) -> str | None:
+    """Run `add_results` on a plan that the actor may write."""
+    with writing(uow, plan_key) as copy:
+        return add_results(uow, copy)
+
+
+def add_results(uow: UnitOfWork, copy: WorkingCopy) -> str | None:
+    """Replace earlier lines about the same period. Return the chapter's uid, or None if there are no results."""
+    lines = [line for source in _source for line in source.lines(uow.session, copy.document, day_of(uow.now))]
     if not lines:
-        return
-    years = f"พ.ศ. {old.frame.first_year + BUDDHIST_ERA}–{old.frame.last_year + BUDDHIST_ERA}"
-    said = [(BlockKind.HEADING, f"ผลการดำเนินงานตามแผน {years}"), *((BlockKind.BULLET, one) for one in lines)]
+        return None
+    prefix = uid_of(lines[0][1])[:-6]
     blocks = tuple(
-        Block(id=uid_of(old.frame.plan, place), kind=kind, runs=(Run(text=text),))
-        for place, (kind, text) in enumerate(said)
+        Block(id=f"{prefix}{place:06x}", kind=kind, runs=(Run(text=text),)) for place, (kind, text) in enumerate(lines)
     )
-    title = results_title(copy.frame)
-    chapter = next((one for one in old.every(Section) if title in one.body.name), None)
-    if chapter is None:
-        copy.add(Item(uid=uid_of(copy.frame.plan, title), body=Section(name=title, blocks=blocks), unseen=True))
+    if (chapter := results_chapter(copy.content())) is None:
+        title = results_title(copy.frame)
+        chapter = Item(uid=new_uid(), body=Section(name=title, blocks=blocks), unseen=True)
+        copy.add(chapter)
     else:
-        body = replace(chapter.body, blocks=(*chapter.body.blocks, *blocks), answers=())
-        copy.change(chapter.uid, body, seen=False)
-
-
-def _of_indicators(old: Content) -> Iterator[str]:
-    for body in (one.body for one in old.every(Indicator) if one.parent is not None):
-        measured = [
-            f"พ.ศ. {one.year + BUDDHIST_ERA} ผล {_figure(one.actual)}"
-            + ("" if one.target is None else f" (เป้าหมาย {_figure(one.target)})")
-            for one in body.values
-            if one.actual is not None and one.year in old.frame.years
-        ]
-        if measured:
-            yield f"{body.called}{f' ({body.unit})' if body.unit else ''}: {', '.join(measured)}"
-
-
-def _of_projects(old: Content) -> Iterator[str]:
-    sums = {word: sum(old.money(stage=stage).values()) for stage, word in _MONEY.items()}
-    if any(sums.values()):
-        sums = {"ขอรับการสนับสนุน": sum(old.money().values()), **sums}
-        told = (f"{word} {_figure(Decimal(satang) / 100)} บาท" for word, satang in sums.items() if satang)
-        yield f"{len(old.every(Project))} โครงการ {' '.join(told)}"
-
-
-def _figure(value: Decimal) -> str:
-    return f"{value.normalize() + 0:,f}"
+        old = chapter.body.blocks
+        start = next((place for place, one in enumerate(old) if one.id.startswith(prefix)), len(old))
+        rest = (one for one in old[start:] if not one.id.startswith(prefix))
+        copy.change(chapter.uid, replace(chapter.body, blocks=(*old[:start], *blocks, *rest)), seen=False)
+    return chapter.uid

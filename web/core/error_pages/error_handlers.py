@@ -163,6 +163,8 @@ DOMAIN_STATUS = {
     "not_authorized": 403,
     "conflict": 409,
     "budget_changed": 409,
+    "evaluation_changed": 409,
+    "evaluation_concluded": 409,
     "data_changed": 409,
     "request_answered": 409,
     "request_outdated": 409,

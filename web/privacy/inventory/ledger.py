@@ -40,6 +40,9 @@ TABLES: Final = (
             ("project_change_decision", "plain:capacity,task_id,step,outcome text:reference,comment"),
             ("progress_report", "plain:capacity,source,milestone text:outputs,obstacles,risks,note"),
             ("signal_decision", "plain:state,item_keys,position text:comment"),
+            ("evaluation", "plain:capacity,unit text:figures"),
+            ("evaluation_note", "plain:capacity,key,about text:about_name,text"),
+            ("evaluation_answer", "plain:capacity text:lesson,reason"),
             ("budget_event", "plain:capacity,action text:detail"),
         )
     ),

@@ -13,6 +13,7 @@ from engine import Actor, Prepared, UnitOfWork
 from workflows.content.alignment import trees_of
 from workflows.content.checks.cited_baselines import baseline_findings
 from workflows.content.checks.findings import Finding, Gap, all_findings
+from workflows.content.checks.lesson_findings import lesson_findings
 from workflows.content.checks.live_findings import live_findings
 from workflows.content.editing.comments import CommentsOpen, open_comments
 from workflows.content.errors import ImageUnavailable, SealBroken
@@ -150,6 +151,7 @@ def examined(session: Session, file: PlanFile, written: bytes | None = None) -> 
     baselines = baseline_findings(session, content, sealed=sealed_at is not None)
     trees = trees_of(session, content, sealed_at=sealed_at)
     live = live_findings(session, content, sealed=sealed_at is not None)
+    live += [] if sealed_at else lesson_findings(session, content)
     return content, all_findings(content, trees, strays=strays, baselines=baselines, live=live)
 
 

@@ -12,6 +12,7 @@ from workflows.calendar import BANGKOK
 from workflows.content.alignment import judgements_for, trees_of
 from workflows.content.checks.cited_baselines import baseline_findings
 from workflows.content.checks.findings import Finding, all_findings
+from workflows.content.checks.lesson_findings import lesson_findings
 from workflows.content.checks.live_findings import live_findings
 from workflows.content.kinds import Body
 from workflows.content.offers.merged import strays_in
@@ -105,7 +106,7 @@ def align(uow: UnitOfWork, plan_key: str, uid: str, *wanted: Alignment, serves: 
 def _finding(uow: UnitOfWork, copy: WorkingCopy, key: str) -> Finding:
     content = copy.content()
     strays, baselines = strays_in(uow.session, content), baseline_findings(uow.session, content)
-    live = live_findings(uow.session, content)
+    live = live_findings(uow.session, content) + lesson_findings(uow.session, content)
     every = all_findings(content, trees_of(uow.session, content), strays=strays, baselines=baselines, live=live)
     found = next((one for one in every if one.key == key), None)
     if found is None:

@@ -27,6 +27,7 @@ class Gap(StrEnum):
     LIVE_UNRELEASED = "live_unreleased"  # `text` names the measure
     LIVE_BEHIND = "live_behind"  # the measure changed after its release
     LIVE_BROKEN = "live_broken"
+    LESSONS_UNANSWERED = "lessons_unanswered"  # `text` is their number
     PLAN_WITHOUT_TARGET = "plan_without_target"  # it stands at the first issue
     PLAN_WITHOUT_ISSUE = "plan_without_issue"  # it stands at the first target
     PLAN_ONLY_PROJECTS = "plan_only_projects"  # neither target nor issue; it stands at the first project

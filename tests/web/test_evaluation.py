@@ -1,0 +1,179 @@
+"""A lone province evaluates a year and a plan, and starts its next plan from them."""
+
+import datetime as dt
+from contextlib import closing
+from io import BytesIO
+from zipfile import ZipFile
+
+import pytest
+from lxml import etree, html
+from sqlalchemy import update
+
+from engine import NotAuthorized
+from tests.support.budget import MILLION, funded_year
+from tests.support.evaluation import PLAN, PLANNED, YEAR, register_old_plan, reported_year
+from tests.support.paper_records import ADOPTED, LoneOffice
+from tests.support.progress import report
+from workflows import install
+from workflows.calendar import day_of
+from workflows.content.queries import working_copy
+from workflows.content.results import results_chapter
+from workflows.evaluation.commands import conclude, reopen, save_judgement, save_lesson
+from workflows.evaluation.next_plan import answer_lesson, lessons_for, open_lessons
+from workflows.evaluation.queries import figures_of
+from workflows.evaluation.scopes import Scope
+from workflows.plans.commands import open_cycle
+from workflows.plans.models import Cycle, Document
+from workflows.plans.schedule.cycles import NewCycle
+from workflows.plans.states import CycleKind
+from workflows.plans.steps import usual_calendar
+from workflows.registration.period import Period
+
+URL, NEXT = f"/evaluations/{YEAR.key}", "/plans/FY2571-NEW/TH-55"
+
+
+@pytest.fixture
+def office(database_url, tmp_path):
+    with closing(LoneOffice(database_url, tmp_path)) as made:
+        made.year = reported_year(made)
+        yield made
+
+
+def figures(office, scope, day=None):
+    with office.engine.reading() as read:
+        return figures_of(read.session, scope, day or day_of(read.now))
+
+
+def results(office, scope, day=None):
+    return {one.key: one.result for one in figures(office, scope, day).projects}
+
+
+def run(office, command, *args, by="planner", **more):
+    with office.engine.unit_of_work(office.actor(by)) as uow:
+        return command(uow, *args, **more)
+
+
+def form_at(browser, url, ending):
+    form = next(one for one in html.fromstring(browser.get(url).text).forms if (one.action or "").endswith(ending))
+    return lambda **values: browser.post(form.action, dict(form.form_values()) | values)
+
+
+def test_every_project_and_indicator_has_a_result_or_a_gap(office):
+    register_old_plan(office)
+    of_year = {"road": "finished_late", "same-name": "unreported"} | dict.fromkeys(
+        ("never", "market", "craft"), "not_funded"
+    )
+    assert results(office, YEAR) == of_year
+    assert results(office, PLAN) == of_year | {"early": "no_ledger"}
+    assert results(office, PLAN, dt.date(2022, 1, 1))["early"] == "not_due"
+    (issue,) = figures(office, PLAN).issues
+    assert [one.state for one in issue.indicators] == ["behind", "no_actual"]
+    assert [issue.money[name] // MILLION for name in ("planned", "budget", "paid", "committed")] == [40, 12, 5, 1]
+    governor, url = office.browser("governor"), f"/evaluations/{PLAN.key}"
+    assert "2566, 2567, 2568" in governor.get(url).text
+    page = governor.get(f"{url}/projects?show=problems").text
+    assert (page.count("data-result="), "รอใช้ที่ป่า" in page) == (1, True)
+    run(office, save_lesson, YEAR, "a", "road", "ขอใช้ที่ดิน <ก่อน>")
+    word = ZipFile(BytesIO(governor.get(f"{url}/report?format=docx").data)).read("word/document.xml")
+    text = "".join(etree.fromstring(word).itertext()).replace("\u200b", "")
+    assert [one for one in ("ขุดลอกคลอง", "ไม่มีข้อมูลงบประมาณ", "980.5 / 1,200", "ฝนตก", "<ก่อน>") if one not in text] == []
+
+
+def test_revisions_belong_to_one_evaluation(office):
+    register_old_plan(office, period=Period(2561, 2565))
+    register_old_plan(office, {"new-uid": PLANNED["early"], "road": PLANNED["road"]}, indicators=1)
+    with office.engine.unit_of_work() as uow:  # a period can be registered only once
+        uow.session.execute(update(Cycle).filter_by(plan_from=2561).values(plan_from=2566, plan_to=2570))
+    found = results(office, PLAN)
+    assert (found["never"], found["new-uid"], "early" in found) == ("dropped", "no_ledger", False)
+    assert [one.removed for one in figures(office, PLAN).indicators] == [False, True]
+
+
+def test_concluding_freezes_the_figures_and_closes_the_task(office):
+    register_old_plan(office)
+    before = figures(office, YEAR)
+    assert "data-evaluation-gap" in office.browser("planner").get(f"/tasks/{office.task('evaluate').id}").text
+    with pytest.raises(NotAuthorized):
+        run(office, conclude, YEAR, by="governor")
+    run(office, conclude, YEAR)
+    run(office, report, office.year, "water", milestone="stopped")
+    office.clock.advance(days=1)
+    run(office, conclude, YEAR)
+    assert (figures(office, YEAR), "evaluate" in office.open()) == (before, False)
+    run(office, reopen, YEAR)
+    assert results(office, YEAR)["same-name"] == "dropped"
+
+
+def test_the_task_is_due_30_days_after_the_year_and_replaces_interim_figures(office):
+    office.do("planner", "evaluate")
+    scope = Scope("TH-55", 2570, 2570)
+    run(office, funded_year, "TH-55", 2570)
+    run(office, conclude, scope)
+    office.clock.advance(days=(dt.date(2027, 10, 1) - day_of(office.clock.now())).days)
+    office.engine.run_due()
+    assert day_of(office.task("evaluate").due_at) == dt.date(2027, 10, 30)
+    office.do("planner", "evaluate")
+    assert figures(office, scope, dt.date(2028, 1, 1)).as_of == dt.date(2027, 10, 1)
+
+
+def test_no_text_is_lost_in_a_conflict(office):
+    planner = office.browser("planner")
+    send = form_at(planner, f"{URL}?judge=overall", "notes")
+    assert send(text="ก" * 4001).status_code == 422
+    assert [send(text="ของเพื่อน").status_code for _click in range(2)] == [303, 303]
+    refused = send(text="ของฉันเอง")
+    assert (refused.status_code, "ของเพื่อน" in refused.text, "ของฉันเอง" in refused.text) == (409, True, True)
+    send = form_at(planner, f"{URL}?lesson=new", "notes")
+    run(office, conclude, YEAR)
+    refused = send(text="เริ่มจัดซื้อให้เร็ว")
+    assert (refused.status_code, "เริ่มจัดซื้อให้เร็ว" in refused.text) == (409, True)
+
+
+def test_a_judgement_survives_the_registration_of_a_plan(office):
+    run(office, save_judgement, YEAR, figures(office, YEAR).issues[0].key, "ได้ผลบางส่วน")
+    register_old_plan(office)
+    assert len(figures(office, YEAR).issues) == 1
+    assert "ได้ผลบางส่วน" in office.browser("planner").get(URL).text
+
+
+@pytest.mark.parametrize("start", ["last_year", "chapters"])
+def test_the_next_plan_opens_with_results_and_lessons(office, start):
+    if start == "last_year":
+        register_old_plan(office)
+    run(office, save_lesson, YEAR, "a", "road", "ขอใช้ที่ดินก่อน")
+    planner = office.browser("planner")
+    assert "data-open-lessons" in planner.get(f"/tasks/{office.task('work_plan').id}").text
+    planner.post(f"{NEXT}/content/begin", {"from": start})
+    assert f"{NEXT}/previous" in planner.get(f"{NEXT}/findings").text
+    send = form_at(planner, f"{NEXT}/previous", "lessons")
+    assert send(answer="decline").status_code == 422
+    assert send(answer="decline", reason="ไม่มีงานก่อสร้าง").status_code == 303
+    assert send(answer="use").status_code == 409
+    assert f"{NEXT}/previous" not in planner.get(f"{NEXT}/findings").text
+    run(office, save_lesson, YEAR, "a", "road", "ขอใช้ที่ดินล่วงหน้าหนึ่งปี", seen=1)
+    assert f"{NEXT}/previous" in planner.get(f"{NEXT}/findings").text
+
+    def chapter():
+        return [one.runs[0].text for one in results_chapter(run(office, working_copy, office.key)).body.blocks]
+
+    first = chapter()
+    assert "เบิกจ่าย 5,000,000 บาท" in first[1]
+    run(office, save_judgement, PLAN, "overall", "บรรลุบางส่วน")
+    run(office, conclude, PLAN)
+    assert planner.get(form_at(planner, f"{NEXT}/previous", "chapter")().location).status_code == 200
+    assert sorted(chapter()) == sorted([*first, "บรรลุบางส่วน"])
+
+
+def test_a_revision_gets_only_the_lessons_that_its_plan_has_not_answered(office):
+    first, second = (run(office, save_lesson, YEAR, key, "overall", key) for key in "ab")
+    run(office, answer_lesson, office.key, first, used=True)
+    with office.engine.unit_of_work(office.actor("admin")) as uow:
+        uow.session.execute(update(Document).values(state="announced"))
+        units = install.units_for_cycle(uow.session, [office.unit], uow.now)
+        period = {"fiscal_year": 2572, "plan_from": 2571, "plan_to": 2575}
+        open_cycle(uow, NewCycle(kind=CycleKind.REVISION, units=units, announced=True, **period))
+    circular = {"document_number": "นร 1112/ว 2", "document_date": ADOPTED, "basis": "มติ ก.น.บ."}
+    office.do("planner", "adopt_criteria", calendar=usual_calendar(ADOPTED), **circular)
+    with office.engine.reading() as uow:
+        assert [one.lesson.id for one in lessons_for(uow.session, "FY2572-REV/TH-55")] == [second]
+        assert open_lessons(uow.session, office.key) == 0
