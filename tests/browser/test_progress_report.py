@@ -48,6 +48,7 @@ def test_ten_projects_take_thirteen_taps_and_survive_a_lost_connection(phone, tm
             phone.keyboard.press("Enter")
         phone.add_init_script(COUNT_TAPS)
         phone.goto(f"{address}/budget/1/progress")
+        expect(phone.locator("#progress-rows tbody tr")).to_have_count(10)
         inspect(phone, "progress")
         phone.goto(f"{address}/tasks/{task.id}")
         assert phone.locator("option[value=half]").count() == 9  # a purchase has no halfway mark

@@ -14,6 +14,7 @@ from workflows.budget.models import BudgetYear
 from workflows.budget.states import State
 from workflows.budget.years import amend_project
 from workflows.calendar import day_of
+from workflows.clocks.models import Clock
 from workflows.monitoring.reports.models import Report
 from workflows.monitoring.reports.tasks import IncompleteReport
 
@@ -43,6 +44,8 @@ def test_each_quarter_has_one_task_per_office_until_all_is_finished(office):
     assert day_of(first["agency"].due_at) == dt.date(2027, 4, 21)  # after Chakri Day and Songkran
     assert office.asked("2027-05-03")["agency"].id == first["agency"].id
     agency, path = office.browser("agency"), f"/tasks/{first['agency'].id}"
+    assert office.rows(Clock, Clock.task_id == int(first["agency"].id))[0].climbed > 1
+    assert find(agency.get("/budget/1/progress"), "//main//a[@class='btn btn-primary']/@href") == [path]
     for _ in range(2):
         sent = agency.post(f"{path}/complete", answer(outputs="ลาดยาง 2 กม.") | answer(2) | {"once": "a"})
         assert sent.status_code == 303
@@ -52,6 +55,8 @@ def test_each_quarter_has_one_task_per_office_until_all_is_finished(office):
     assert "รายงานหลังกำหนด" in agency.get("/budget/1/projects/1").text
     assert office.asked().keys() == {PLANNERS}
     assert office.asked("2027-07-01")[PLANNERS].id != first[PLANNERS].id
+    too_late = office.browser("planner").post(f"/tasks/{first[PLANNERS].id}/complete", answer(2, risks="น้ำหลาก"))
+    assert (too_late.status_code, "น้ำหลาก" in too_late.text) == (409, True)
     office.report("water", milestone="finished")
     assert not office.rows(Report, Report.project_id == 2)[0].after_due
     assert office.asked("2028-01-04").keys() == {"agency"}

@@ -17,7 +17,7 @@ MILESTONES: Final[dict[str, LazyString]] = {
     Milestone.STARTED: _l("Work under way"),
     Milestone.HALF: _l("At least half done"),
     Milestone.FINISHED: _l("Work finished"),
-    Milestone.STOPPED: _l("Stopped for good"),
+    Milestone.STOPPED: _l("Stopped permanently"),
 }
 TEXTS: Final = {
     "outputs": _l("Outputs so far"),

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import datetime as dt
-from typing import Final
+from typing import Any, Final
 
-from sqlalchemy import func, select, union_all
+from sqlalchemy import CompoundSelect, func, select, union_all
 from sqlalchemy.orm import Session
 
 import engine
@@ -36,7 +36,7 @@ VARIABLE: Final = "progress"
 """The task variable with the answers by project id. Each has the keys of `answers.INPUTS`."""
 _REPLACED: Final = "มีงานรายงานของรอบใหม่แทนแล้ว"
 _NOT_NEEDED: Final = "ไม่มีโครงการที่ต้องรายงานในงานนี้แล้ว"
-_NEXT: Final = (
+_NEXT: Final[CompoundSelect[*tuple[Any, ...]]] = (
     union_all(
         select(ReportSchedule.check_at.label("at"), ReportSchedule.year_id).where(ReportSchedule.check_at.is_not(None)),
         select(YearEvent.recorded_at, ReportSchedule.year_id).where(
