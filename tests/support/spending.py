@@ -72,7 +72,7 @@ def import_report(browser, **options):
     return submit(browser, upload(browser, report_file(**options)).location).location
 
 
-def register_indicators(office, **fields):
+def register_indicators(office, *more, **fields):
     """Register a plan for 2566-2570 whose indicator `income` is to rise from 100 by 10 a year."""
     values = tuple(YearValue(year=2022 + step, target=Decimal(100 + 10 * step)) for step in range(1, 6))
     baseline = Baseline(value=Decimal(100), year=2022)
@@ -83,6 +83,7 @@ def register_indicators(office, **fields):
         Item(uid="farms", parent="issue", body=Indicator(name="แปลงเกษตรอินทรีย์")),
         Item(uid="guideline", parent="issue", body=Guideline(name="เพิ่มรายได้")),
         Item(uid="income", parent="guideline", body=income),
+        *more,
     ]
     frame = Frame(plan="", unit=office.unit, level="province", first_year=2023, last_year=2027, fiscal_year=2023)
     lists = Lists((ListReport("indicators", "list.xlsx", "0" * 64, 1, ()),), file_of_items(frame, items).decode())

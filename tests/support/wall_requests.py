@@ -168,7 +168,7 @@ def _parts(world: Walls, who: Identity, address: str, thing: str) -> Iterator[tu
     yield "<int:agency_plan_id>", 1
     yield "/answers/<uid>", "/answers/bridge"
     yield "<int:sent_id>", UNKNOWN_ID
-    if thing is Thing.KNOWN:
+    if known:
         yield "/sheets/<int:import_id>", f"/sheets/{world.sheet_import}"
     yield "<int:year_id>/import/<int:import_id>", f"<int:year_id>/import/{world.budget_import}"
     yield "/spending/import/<int:import_id>", f"/spending/import/{world.spending_import if known else UNKNOWN_ID}"

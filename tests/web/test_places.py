@@ -21,21 +21,20 @@ def office(sqlite_url: str) -> Iterator[Office]:
     office.close()
 
 
-RESERVED = ("budget", "monitoring")
 ENTRIES = "//nav[@class='rail']//a"
 
 
-def test_every_role_and_combination_leaves_room_for_the_reserved_entries(office):
+def test_every_role_and_combination_has_at_most_seven_entries(office):
     every = [SimpleNamespace(role=role) for role in ROLES]
     with office.app.test_request_context("/tasks"):
         for acting, others in product(every, [[], every, *([one] for one in every)]):
             rail = _rail(SimpleNamespace(is_authenticated=True, capacity=acting, capacities=[acting, *others]))
 
-            assert len([*rail.entries, "More pages", *RESERVED]) <= MAX_ENTRIES == 7, acting
+            assert len([*rail.entries, "More pages"]) <= MAX_ENTRIES == 7, acting
             assert rail.entries[0].url == ("/audit" if acting.role == "auditor" else "/tasks")
 
 
-@pytest.mark.parametrize(("person", "count"), [("somchai", 10), ("admin", len(PLACES) - 1)])
+@pytest.mark.parametrize(("person", "count"), [("somchai", 12), ("admin", len(PLACES) - 1)])
 def test_every_page_is_listed_once_and_opens_and_no_shortcut_is_shared(office, person, count):
     browser = office.browser(person)
     page = html.fromstring(browser.get("/places").text)
@@ -43,8 +42,8 @@ def test_every_page_is_listed_once_and_opens_and_no_shortcut_is_shared(office, p
     *entries, more = page.xpath(f"{ENTRIES}/@href")
     listed = [*entries, *page.xpath("//a[@data-row-link]/@href")]
 
-    assert (entries, more) == (["/tasks", "/plans", "/cycles", "/data"], "/places")
-    with_shortcut = [url for url in listed if not url.startswith("/references")]
+    assert (entries, more) == (["/tasks", "/plans", "/cycles", "/budget", "/monitoring", "/data"], "/places")
+    with_shortcut = [url for url in listed if not url.startswith(("/references", "/budget", "/monitoring"))]
     assert len(listed) == count
     assert len(with_shortcut) == len(set(page.xpath("//@data-goto")))
     assert sorted(with_shortcut) == sorted(page.xpath("//a[@data-goto]/@href"))
@@ -55,7 +54,7 @@ def test_the_entry_that_leads_to_the_current_page_is_marked_in_the_users_languag
     admin = office.browser("admin")
 
     def marked(url):
-        return html.fromstring(admin.get(url).text).xpath(f"{ENTRIES}[@aria-current]/text()")
+        return html.fromstring(admin.get(url).text).xpath(f"{ENTRIES}[@aria-current]/span[1]/text()")
 
     assert [marked(url) for url in ("/tasks", "/users", "/places")] == [["งานของฉัน"], ["เพิ่มเติม"], ["เพิ่มเติม"]]
     admin.post("/preferences/language", {"language": "en"})

@@ -4,13 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass
-from typing import Final, NamedTuple
+from typing import Final, Literal, NamedTuple
 
 from flask_babel import LazyString
 
 from web.core.composition import Reading, present_user
+from web.core.navigation import mark_section
 from workflows.budget.models import BudgetYear, YearProject
 from workflows.budget.permissions import Access, readable_year
+
+Area = Literal["budget", "monitoring"]
 
 
 class Tab(NamedTuple):
@@ -20,6 +23,7 @@ class Tab(NamedTuple):
     endpoint: str
     label: LazyString
     whole: bool
+    area: Area
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,6 +47,11 @@ class YearFrame:
     def tabs(self) -> list[Tab]:
         """The tabs that the user may open."""
         return sorted(tab for tab in _TABS.values() if self.reads_all or not tab.whole)
+
+    @staticmethod
+    def area_of(endpoint: str) -> Area:
+        """Return the row of tabs that a tab belongs to."""
+        return _TABS[endpoint].area if endpoint in _TABS else "budget"
 
 
 Loader = Callable[[Reading, YearFrame, YearProject], object]
@@ -68,9 +77,10 @@ def writable_frame(read: Reading, year_id: int) -> YearFrame:
     return frame
 
 
-def add_tab(endpoint: str, label: LazyString, order: int, *, whole: bool = True) -> None:
-    """Add a tab for an endpoint that takes `year_id`."""
-    _TABS[endpoint] = Tab(order, endpoint, label, whole)
+def add_tab(endpoint: str, label: LazyString, order: int, *, whole: bool = True, area: Area = "budget") -> None:
+    """Add a tab for an endpoint that takes `year_id`. Each area has its own navigation entry and row of tabs."""
+    _TABS[endpoint] = Tab(order, endpoint, label, whole, area)
+    mark_section(endpoint.partition(".")[0], area)
 
 
 def add_project_section(template: str, load: Loader) -> None:

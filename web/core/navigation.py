@@ -22,6 +22,8 @@ blueprint.add_app_template_global(own_unit)
 MAX_ENTRIES: Final = 7
 """The most entries that the navigation may have for any user, including "More pages"."""
 
+_SECTIONS: Final[dict[str, str]] = {}
+
 PLANNING: Final = _l("Planning")
 SYSTEM: Final = _l("Processes and system")
 DATES: Final = _l("Dates and messages")
@@ -46,6 +48,7 @@ PLACES: Final = (
     Place("plans.index", _l("Plans"), "journal-text", "KeyP", _l("Every plan that you may see, with its documents")),
     Place("cycles.index", _l("Planning cycles"), "kanban", "KeyB", _l("Each cycle's progress and schedule")),
     Place("budget.index", _l("Budget"), "table", "", _l("What each year's projects requested and received.")),
+    Place("monitoring.index", _l("Monitoring"), "activity", "", _l("Spending, progress and results of the year")),
     Place("data.index", _l("Data"), "graph-up", "KeyK", _l("Statistics with their sources")),
     Place(
         "deadlines.index",
@@ -179,6 +182,11 @@ class Rail(NamedTuple):
         return [link for link in self.links if link.place.group is group]
 
 
+def mark_section(name: str, entry: str) -> None:
+    """Make the pages of the blueprint `name` highlight the navigation entry of the blueprint `entry`."""
+    _SECTIONS[name] = entry
+
+
 def rail() -> Rail:
     """Return the places for the present person; made once for a page."""
     known: Rail | None = g.get("rail")
@@ -219,6 +227,6 @@ def _here() -> Place | None:
     """Return the place of the present page: that of its address, else the first of its room."""
     endpoint = request.endpoint or ""
     room = "data" if endpoint.startswith("data_") else endpoint.partition(".")[0]
-    room = "budget" if room.startswith(("budget_", "project_changes")) else room
+    room = _SECTIONS.get(room, room)
     exact = next((place for place in PLACES if place.endpoint == endpoint), None)
     return exact or next((place for place in PLACES if place.endpoint.partition(".")[0] == room), None)

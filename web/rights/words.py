@@ -66,6 +66,8 @@ HEADINGS: Final[dict[str, LazyString]] = {
     "tasks": _l("Tasks"),
     "plans": _l("Plans"),
     "cycles": _l("Planning cycles"),
+    "budget": _l("Budget"),
+    "monitoring": _l("Monitoring"),
     "data": _l("Data"),
     "deadlines": _l("Deadlines"),
     "administration": _l("Administration"),

@@ -86,7 +86,7 @@ def _confirmations(session: Session, year_ids: Collection[int]) -> dict[tuple[in
     columns = (Share.year_id, Line.key, Line.id, Line.amount, Share.version, Share.activity_id)
     wanted = select(*columns, Share.amount, Share.committed, Share.paid).join_from(Share, Line)
     found: defaultdict[tuple[int, str], dict[int, _Confirmation]] = defaultdict(dict)
-    for row in session.execute(wanted.where(Share.year_id.in_(year_ids)).order_by(Share.id)):
+    for row in session.execute(wanted.where(Share.year_id.in_(year_ids)).order_by(Share.id)).all():
         year_id, key, line_id, line_amount, version, activity_id, amount, committed, paid = row
         paired = found[year_id, key]
         if line_id not in paired or paired[line_id].version != version:

@@ -125,7 +125,9 @@ def summed(positions: Iterable[Position]) -> Position:
     rows = list(map(_AMOUNTS, positions))
     if len(rows) == 1:
         return Position(*rows[0])
-    sums: list[Any] = [None if one.count(None) == len(one) else sum(filter(None, one)) for one in zip(*rows, strict=True)]
+    sums: list[Any] = [
+        None if one.count(None) == len(one) else sum(filter(None, one)) for one in zip(*rows, strict=True)
+    ]
     return Position(*sums)
 
 

@@ -66,7 +66,7 @@ def amount(satang: int | None) -> str:
 
 def columns(position: Position) -> list[str]:
     """Return the amounts that deserve a column in a table with this total."""
-    return [name for name in (*STAGES, "budget", "paid") if getattr(position, name) is not None]
+    return [name for name in (*STAGES, "budget", "committed", "paid") if getattr(position, name) is not None]
 
 
 def detail(event: YearEvent) -> str:

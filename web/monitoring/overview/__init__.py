@@ -1,0 +1,1 @@
+"""The governor's page, its printed sheet and the comparison of units."""

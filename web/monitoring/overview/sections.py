@@ -1,0 +1,206 @@
+"""Words the sections of the summary once, for both the page and the printed sheet."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from itertools import chain, zip_longest
+from typing import Final, NamedTuple
+
+from flask import url_for
+from flask_babel import gettext as _
+from flask_babel import ngettext
+
+from engine import COUNT_LIMIT, TaskList
+from web.budget.layout import current_access
+from web.core.composition import Reading, present_user
+from web.core.visibility import task_filter
+from web.monitoring.indicators.words import STATES
+from web.monitoring.overview.words import DELIVERIES, TONES
+from web.monitoring.signals.words import headline
+from web.tasks.inbox import at_most
+from web.text.formatting import number, short_date
+from web.text.names import translated
+from workflows.budget.models import BudgetYear, YearProject
+from workflows.monitoring.indicators import IndicatorStatus, State
+from workflows.monitoring.overview import Overview
+from workflows.monitoring.promises import Delivery, Promise, promises_of_year
+from workflows.monitoring.signals.queries import checks_of, open_signals
+from workflows.project_changes.queries import readable_changes
+from workflows.project_changes.values import ChangeState
+from workflows.thai import BUDDHIST_ERA
+
+ROWS: Final = 3
+DECISIONS: Final = 4
+
+
+class Line(NamedTuple):
+    """A text that links to its rows. `tone` is late, due or done."""
+
+    text: str
+    url: str = ""
+    note: str = ""
+    value: str = ""
+    tone: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Section:
+    """A heading with its first rows. Without data, `gap` says what is missing and `notes` what fills it."""
+
+    heading: Line
+    rows: Sequence[Line] = ()
+    notes: list[Line] = field(default_factory=list)
+    gap: str = ""
+
+
+def step(overview: Overview, text: str, url: str) -> Line:
+    """Return the step that fills a gap: a link for planners, and for other readers who takes it."""
+    if current_access().may_write(overview.unit):
+        return Line(text, url, tone="step")
+    return Line(_("Planning office: %(step)s", step=text))
+
+
+def register_step(overview: Overview) -> Line:
+    """Return the step that gives a year its funded projects."""
+    if (year := overview.year) and year.document_id:
+        endpoint = "budget_statements.matching" if overview.own else "budget_statements.upload"
+        text = _("Match lines") if overview.own else _("Import a statement")
+        return step(overview, text, url_for(endpoint, year_id=year.id))
+    return step(overview, _("Register the project list"), url_for("progress_sheet.register"))
+
+
+def decisions(read: Reading, overview: Overview) -> Section:
+    """Take the reader's tasks, the pending changes and the warnings in turn, so that no kind hides another."""
+    access, year = current_access(), overview.year
+    tasks, notes, changes, warnings = {}, [], [], []
+    if overview.unit in access.homes:
+        whose = task_filter(present_user())
+        count = at_most(read.inbox.counts({TaskList.TO_DO: COUNT_LIMIT}, whose)[TaskList.TO_DO], COUNT_LIMIT)
+        notes.append(Line(_("Your tasks: %(count)s", count=count), url_for("tasks.inbox")))
+        for task in read.inbox.page(TaskList.TO_DO, whose, limit=DECISIONS).items:
+            due = _("by %(day)s", day=short_date(task.due_at)) if task.due_at else ""
+            tone = "late" if task.due_at and task.due_at < read.now else ""
+            url = url_for("tasks.show", task_id=task.id)
+            tasks[task.id, task.instance_id] = Line(translated(task.name), url, _("Your task"), due, tone)
+    if year:
+        pending = read.session.scalars(readable_changes(year, access).filter_by(state=ChangeState.PENDING)).all()
+        url = url_for("project_changes.index", year_id=year.id, state="pending")
+        notes.append(Line(_("Pending changes: %(count)s", count=len(pending)), url))
+        for change in reversed(pending):
+            names = ", ".join(one.after.brief.name for one in change.proposal.projects)
+            if own := next((key for key in tasks if key[1] == change.instance_id), None):
+                tasks[own] = tasks[own]._replace(note=names)
+            else:
+                note = _("Change request") + f" {change.number}/{year.fiscal_year} · {short_date(change.recorded_at)}"
+                changes.append(Line(names, url_for("project_changes.show", change_id=change.id), note))
+        warnings, total = _warnings(read, year)
+        notes.append(total)
+    rows = list(filter(None, chain(*zip_longest(tasks.values(), warnings, changes))))[:DECISIONS]
+    gap = "" if rows else _("Nothing is waiting for a decision.")
+    return Section(Line(_("Needs a decision"), note=short_date(read.now)), rows, notes, gap)
+
+
+def _warnings(read: Reading, year: BudgetYear) -> tuple[list[Line], Line]:
+    signals = open_signals(read.session, [year.id]).get(year.id, [])
+    check = checks_of(read.session, [year.id]).get(year.id)
+    rows = [
+        Line(
+            headline(one),
+            url_for("signals.show", year_id=year.id, signal_id=one.id),
+            _("Data as of %(date)s", date=short_date(one.as_of)),
+            _("Opportunity") if one.is_opportunity else _("Early warning"),
+            "done" if one.is_opportunity else "due",
+        )
+        for one in signals
+        if one.state == "open"
+    ]
+    text = _("Warnings: %(count)s", count=len(signals)) if check else _("Warnings are not checked yet")
+    if check and check.gaps:
+        text = _("Warnings: %(count)s (data is incomplete)", count=len(signals))
+    return rows, Line(text, url_for("signals.index", year_id=year.id))
+
+
+def late_projects(read: Reading, overview: Overview) -> Section:
+    """List the longest delays. A project without a report counts as neither late nor on time."""
+    if overview.year is None or not overview.funded:
+        return Section(Line(_("Late projects")), (), [register_step(overview)], _("No funded project is listed yet."))
+    year_id, late, reported = overview.year.id, overview.late, len(overview.reported)
+    notes = []
+    if missing := len(overview.funded) - reported:
+        url = url_for("progress.index", year_id=year_id, show="unreported")
+        notes.append(Line(_("Never reported: %(count)s", count=missing), url))
+    if not overview.knows_delays:
+        notes.append(step(overview, _("Record progress"), url_for("progress.form", year_id=year_id)))
+        return Section(Line(_("Late projects")), (), notes, _("No project has reported an expected end yet."))
+    rows = []
+    for project_id, status in late[:ROWS]:
+        project = read.session.get_one(YearProject, project_id)
+        url = url_for("budget.project", year_id=year_id, project_id=project_id)
+        days = ngettext("%(num)d day", "%(num)d days", status.days_late)
+        note = " · ".join(filter(None, (short_date(status.as_of), project.owner_name)))
+        rows.append(Line(project.name, url, note, days, "late"))
+    heading = _("Late projects: %(count)s of %(total)s", count=len(late), total=reported)
+    url = url_for("progress.index", year_id=year_id, show="late")
+    notes.insert(0, Line(_("Last report %(date)s", date=short_date(overview.reported_on))))
+    return Section(Line(heading, url), rows, notes, "" if late else _("No report shows a delay."))
+
+
+def indicators(overview: Overview) -> Section:
+    """List the indicators of the plan in force, those that are behind first."""
+    plan, year = overview.indicators, overview.year
+    if plan is None:
+        todo = step(overview, _("Register the development plan"), url_for("registration.new"))
+        return Section(Line(_("Indicators")), (), [todo], _("No development plan covers this year."))
+    cycle, unit = plan.document.plan_key.split("/")
+    url = url_for("plan_indicators.index", year_id=year.id) if year else url_for("plans.plan", cycle=cycle, unit=unit)
+    if not plan.rows:
+        return Section(Line(_("Indicators"), url), gap=_("The plan in force has no indicators in the system."))
+    first = sorted(plan.rows, key=lambda one: (one.state != State.BEHIND, one.state != State.ON_TRACK))[:ROWS]
+    rows = [
+        _indicator(one, url_for("plan_indicators.show", year_id=year.id, uid=one.uid) if year else url) for one in first
+    ]
+    on_track, judged = overview.indicator_counts
+    heading = _("Indicators on track: %(count)s of %(total)s", count=on_track, total=judged)
+    notes = []
+    if not judged:
+        heading = _("Indicators")
+        notes.append(step(overview, _("Enter the actual values"), url) if year else register_step(overview))
+    elif missing := len(plan.rows) - judged:
+        notes.append(Line(_("Lacking data: %(count)s", count=missing), url))
+    return Section(Line(heading, url), rows, notes)
+
+
+def _indicator(row: IndicatorStatus, url: str) -> Line:
+    note = ""
+    if (actual := row.actual) and (target := row.target):
+        goal = _("target %(value)s", value=number(target.value))
+        note = f"{actual.year + BUDDHIST_ERA}: {number(actual.value)} · {goal}"
+        note += f" {row.body.unit}" if target.year == actual.year else f" ({target.year + BUDDHIST_ERA})"
+    tone = {State.BEHIND: "late", State.ON_TRACK: "done"}.get(row.state, "")
+    return Line(row.body.called, url, note, str(STATES[row.state]), tone)
+
+
+def judged_promises(read: Reading, overview: Overview) -> list[tuple[Promise, Delivery]]:
+    """Return the year's promises, the most worrying first."""
+    found = promises_of_year(read.session, overview.year.id) if overview.year else []
+    return sorted(((one, one.delivery(overview.funded)) for one in found), key=lambda one: list(Delivery).index(one[1]))
+
+
+def promises(read: Reading, overview: Overview) -> Section:
+    """List the accepted opinions that name a project."""
+    heading = Line(_("Promises to citizens"))
+    if overview.year is None or not overview.funded:
+        return Section(heading, (), [register_step(overview)], _("No funded project is listed yet."))
+    if not (found := judged_promises(read, overview)):
+        todo = step(overview, _("Name the project when you accept an opinion"), url_for("opinions.index"))
+        return Section(heading, (), [todo], _("No published answer names a project of this year."))
+    year_id, rows = overview.year.id, []
+    everything = url_for("monitoring.promises", year_id=year_id)
+    for one, delivery in found[:ROWS]:
+        url = url_for("budget.project", year_id=year_id, project_id=one.project.id) if one.project else everything
+        text, note = one.group.topic or one.group.reason, one.project.name if one.project else ""
+        rows.append(Line(text or note, url, note, str(DELIVERIES[delivery]), TONES.get(delivery, "")))
+    kept = sum(delivery == Delivery.DELIVERED for _one, delivery in found)
+    heading = Line(_("Promises kept: %(count)s of %(total)s", count=kept, total=len(found)), everything)
+    return Section(heading, rows, [Line(_("Data as of %(date)s", date=short_date(overview.reported_on or read.now)))])

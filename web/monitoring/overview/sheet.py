@@ -1,0 +1,61 @@
+"""Lays out the summary on one A4 page. Each row is shortened to two lines, so that all rows fit."""
+
+from __future__ import annotations
+
+import datetime as dt
+import unicodedata
+from collections.abc import Mapping
+
+from flask_babel import gettext as _
+
+from web.data.words import area_label
+from web.monitoring.overview.money import MoneySection
+from web.monitoring.overview.sections import Line, Section
+from web.monitoring.overview.words import PARTS, millions, percent
+from workflows.monitoring.overview import Overview
+from workflows.papers.reports.model import Block, Column, Grid, Heading, Report
+
+
+def sheet_of(overview: Overview, spending: MoneySection, sections: Mapping[str, Section], today: dt.date) -> Report:
+    """Return the sheet with the same figures as the page."""
+    first, *others = map(_section, sections.values())
+    return Report(
+        title=_("Monitoring for fiscal year %(year)s", year=overview.fiscal_year) + " · " + area_label(overview.unit),
+        day=today,
+        blocks=[block for part in (first, _money(spending), *others) for block in part],
+        compact=True,
+    )
+
+
+def _money(section: MoneySection) -> list[Block]:
+    blocks: list[Block] = [Heading(_sentence(section.heading))]
+    if money := section.money:
+        cells = [
+            f"{millions(amount)} {_('million baht')} ({percent(money.percent(name))})" if amount is not None else None
+            for name in PARTS
+            for amount in [getattr(money, name)]
+        ]
+        blocks.append(Grid([Column(str(label)) for label in PARTS.values()], [cells]))
+    return [*blocks, *map(_sentence, section.notes)]
+
+
+def _section(section: Section) -> list[Block]:
+    blocks: list[Block] = [Heading(_sentence(section.heading))]
+    for index, row in enumerate(section.rows, 1):
+        rest = " · ".join(filter(None, (row.value, _shortened(row.note, 50))))
+        blocks.append(f"{index}. {_shortened(row.text, 80)} – {rest}")
+    return [*blocks, " · ".join(filter(None, (section.gap, *map(_sentence, section.notes))))]
+
+
+def _sentence(line: Line) -> str:
+    return f"{line.text} ({detail})" if (detail := line.value or line.note) else line.text
+
+
+def _shortened(text: str, width: int) -> str:
+    """Cut a text to about the width of so many Thai letters. Marks take no width, and wide letters take more."""
+    text, used = " ".join(text.split()), 0.0
+    for index, letter in enumerate(text):
+        used += 0 if unicodedata.category(letter) == "Mn" else 1.6 if letter.isupper() or letter in "ฌญฒณmw" else 1
+        if used > width:
+            return text[:index].rstrip(" เแโใไ") + "…"
+    return text

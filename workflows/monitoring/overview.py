@@ -1,0 +1,151 @@
+"""Gathers the money, progress and indicators of one or many units for a fiscal year."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from decimal import Decimal
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.budget.errors import BudgetNotFound
+from workflows.budget.models import BudgetYear, YearProject
+from workflows.budget.permissions import Access
+from workflows.budget.positions import YearPosition, positions_of
+from workflows.monitoring.indicators import PlanIndicators, State, indicators_for
+from workflows.monitoring.national.figures import Report, latest_reports
+from workflows.monitoring.national.models import SpendingReport
+from workflows.monitoring.reports.status import Status, is_followed, statuses_of
+from workflows.organization.geography import NATION, areas_or_nation, cluster_of, clusters, provinces
+from workflows.organization.scope import served
+
+
+@dataclass(frozen=True, slots=True)
+class Money:
+    """A unit's satang according to one source. None means that the source does not say."""
+
+    as_of: dt.date
+    budget: int | None
+    paid: int | None
+    committed: int | None
+    uncommitted: int | None
+    lost: int | None = None  # returned or lapsed
+    report: Report | None = None  # the Comptroller General's; None for the unit's own records
+
+    @property
+    def used(self) -> int | None:
+        """What is paid or committed."""
+        return None if self.paid is None or self.committed is None else self.paid + self.committed
+
+    def percent(self, name: str) -> Decimal | None:
+        """Return an amount as a share of the budget."""
+        amount = getattr(self, name)
+        return Decimal(amount) * 100 / self.budget if amount is not None and self.budget else None
+
+
+@dataclass(slots=True)
+class Overview:
+    """What is known about a unit's year."""
+
+    unit: str
+    fiscal_year: int
+    control: Money | None
+    indicators: PlanIndicators | None
+    year: BudgetYear | None = None
+    own: Money | None = None
+    funded: dict[int, Status | None] = field(default_factory=dict)  # by project id; None if never reported
+
+    @property
+    def money(self) -> Money | None:
+        """The newer source that states payments. On the same day, it is the Comptroller General's."""
+        sources = filter(None, (self.control, self.own))
+        return max(sources, key=lambda one: (one.paid is not None, one.as_of), default=None)
+
+    @property
+    def reported(self) -> dict[int, Status]:
+        """The statuses of the funded projects that have a report."""
+        return {key: status for key, status in self.funded.items() if status}
+
+    @property
+    def reported_on(self) -> dt.date | None:
+        """The day of the latest progress report."""
+        return max((one.as_of for one in self.reported.values()), default=None)
+
+    @property
+    def knows_delays(self) -> bool:
+        """Whether any report allows a judgement. A sheet with percentages but no dates does not."""
+        statuses = self.reported.values()
+        is_over = bool(statuses) and all(one.closed for one in statuses)
+        return is_over or any(one.expected_end or one.late for one in statuses)
+
+    @property
+    def indicator_counts(self) -> tuple[int, int]:
+        """How many indicators are on track, and how many have enough data to tell."""
+        states = [one.state for one in self.indicators.rows] if self.indicators else []
+        return states.count(State.ON_TRACK), states.count(State.ON_TRACK) + states.count(State.BEHIND)
+
+    @property
+    def late(self) -> list[tuple[int, Status]]:
+        """The late projects' ids and statuses, the longest delay first."""
+        return sorted((one for one in self.reported.items() if one[1].late), key=lambda one: -one[1].days_late)
+
+
+def readable_units(session: Session, access: Access) -> list[str]:
+    """Return the units that the installation serves and the person may read."""
+    area = served(session)
+    units = (one for one in (*clusters(), *provinces()) if area in {one, cluster_of(one), *areas_or_nation(one)})
+    return [one for one in units if access.may_read(one)]
+
+
+def years_with_data(session: Session, units: Sequence[str]) -> set[int]:
+    """Return the fiscal years for which any of the units has a budget year or a national report."""
+    reports = select(SpendingReport.fiscal_year).filter_by(withdrawn_at=None)
+    years = select(BudgetYear.fiscal_year).where(BudgetYear.unit.in_(units))
+    return set(session.scalars(years.union(reports.where(SpendingReport.scope.in_([*units, NATION])))))
+
+
+def overviews_of(
+    session: Session, access: Access, units: Sequence[str], fiscal_year: int, today: dt.date, *, scope: str = ""
+) -> list[Overview]:
+    """Return an overview for each unit. The national report that `scope` sees is preferred, so that dates agree.
+
+    Raises:
+        BudgetNotFound: A unit is unknown, or the person may not read it.
+    """
+    if not all((one in provinces() or one in clusters()) and access.may_read(one) for one in units):
+        raise BudgetNotFound(fiscal_year=fiscal_year)
+    reports = latest_reports(session, {*units, scope}, fiscal_year)
+    plans = indicators_for(session, units, fiscal_year)
+    shared = reports.get(scope) if scope else None
+    found = {
+        unit: Overview(unit, fiscal_year, _control(shared, unit) or _control(reports.get(unit), unit), plans.get(unit))
+        for unit in units
+    }
+    years = session.scalars(select(BudgetYear).filter_by(fiscal_year=fiscal_year).where(BudgetYear.unit.in_(units)))
+    by_id = {}
+    for year in years:
+        by_id[year.id] = found[year.unit]
+        found[year.unit].year = year
+    positions, statuses = positions_of(session, by_id), statuses_of(session, by_id, today)
+    for year_id, position in positions.items():
+        by_id[year_id].own = _own(position)
+    for project in session.scalars(select(YearProject).where(YearProject.year_id.in_(by_id)).order_by(YearProject.id)):
+        if is_followed(project, positions[project.year_id].projects.get(project.id)):
+            by_id[project.year_id].funded[project.id] = statuses.get(project.id)
+    return list(found.values())
+
+
+def _control(report: Report | None, unit: str) -> Money | None:
+    if report is None or (one := report.units.get(unit)) is None:
+        return None
+    return Money(report.as_of, one.budget, one.paid, one.committed, one.uncommitted, report=report)
+
+
+def _own(position: YearPosition) -> Money | None:
+    total, dates = position.total, position.dates
+    if (day := dates.get("paid") or dates.get("committed") or dates.get("budget")) is None:
+        return None
+    uncommitted = None if total.paid is None or total.committed is None else total.uncommitted
+    return Money(day, total.budget, total.paid, total.committed, uncommitted, total.lapsed + total.returned)
