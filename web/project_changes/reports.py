@@ -143,8 +143,9 @@ def _texts(projects: Sequence[Difference]) -> Iterator[list[Value]]:
         for field, pair in one.texts.items():
             if field != "owner":
                 yield [name, str(FIELDS[field]), *(map(full_name, pair) if field == "district" else pair)]
-        renamed = ((old.name, new.name) for old, new in one.activities if old.name not in {"", new.name})
-        yield from ([name, "ชื่อกิจกรรม", *pair] for pair in renamed)
+        for old, new in one.activities:
+            if old.name not in {"", new.name}:
+                yield [name, "ชื่อกิจกรรม", old.name, new.name]
 
 
 def _decisions(decisions: Mapping[str, ChangeDecision]) -> str:
