@@ -170,7 +170,7 @@ def test_a_linked_indicator_follows_and_extends_its_series(office):
         (10, {2027: 20}, (2025, 15), "behind"),
         (10, {2027: 20}, (2023, 19), "outdated"),
         (10, {2027: 20}, (2022, 10), "no_actual"),
-        (None, {2025: 5, 2027: 5}, (2025, 4), "no_direction"),
+        (10, {2025: 5, 2027: 5}, (2025, 4), "no_direction"),
         (None, {2026: 5, 2027: 6}, (2025, 4), "no_baseline"),
     ],
 )

@@ -23,6 +23,7 @@ _MESSAGES: Final[Mapping[str, LazyString]] = {
     "missing_units": _l("The report has no row for: %(text)s."),
     "unknown_units": _l("These rows name no known province or cluster and were skipped: %(text)s."),
     "rounded": _l("The amounts are rounded to %(text)s baht. The original workbook has the exact amounts."),
+    "no_split": _l("Columns of current or capital expenditure are missing, so that split is incomplete."),
     "no_total": _l("The sheet has no total row, so the sums could not be checked."),
     "no_scale": _l("The sheet states no unit of money. The amounts were read in units of %(text)s baht."),
     "several_sheets": _l("Several sheets list the provinces. Only the newest was read: %(text)s."),

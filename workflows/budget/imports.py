@@ -24,8 +24,6 @@ from workflows.imports.codec import build, dump, parse
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.reading import TableReader
 from workflows.imports.store import Parsed, mark_applied, options_of, require_ready
-from workflows.lists.budget.headings import CODE, TABLE_KIND
-from workflows.lists.budget.names import CAPITAL, CATEGORIES
 from workflows.lists.budget.reader import BudgetLine, read_budget
 from workflows.lists.cells.editing import values_at, with_values
 from workflows.lists.findings import Finding
@@ -33,6 +31,8 @@ from workflows.lists.interpretation.choices import Choices
 from workflows.lists.masking import mask_cells
 from workflows.lists.reading.layouts import TableKind
 from workflows.lists.sheets import Opened
+from workflows.lists.vocabulary.budget_headings import CODE, TABLE_KIND
+from workflows.lists.vocabulary.budget_names import CAPITAL, CATEGORIES
 from workflows.thai import BUDDHIST_ERA
 
 STAGES: Final = (StatementKind.BILL, StatementKind.ACT, StatementKind.ALLOTMENT)

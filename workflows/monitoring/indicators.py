@@ -111,7 +111,7 @@ class IndicatorStatus:
         if (final := self.final_target) is None:
             return 0
         rise = final.value - self.targets[min(self.targets)]
-        if not rise and self.body.baseline:
+        if len(self.targets) == 1 and self.body.baseline:  # Equal yearly targets can be a floor or a ceiling.
             rise = final.value - self.body.baseline.value
         return (rise > 0) - (rise < 0)
 

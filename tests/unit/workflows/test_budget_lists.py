@@ -8,11 +8,11 @@ import pytest
 
 from tests.support.budget_files import EXTRACT, FARMING, PIPE_3, PIPE_7, PRINTED, SERVICES, WATER
 from tests.support.list_files import separated, workbook
-from workflows.lists.budget.names import units_named
 from workflows.lists.budget.reader import BudgetLine, read_budget
 from workflows.lists.errors import FileUnreadable
 from workflows.lists.projects import read_projects
 from workflows.lists.reading.driver import Reading
+from workflows.lists.vocabulary.budget_names import units_named
 from workflows.province_table import province_rows
 
 HEAD = ("รายการ", "งบประมาณ")

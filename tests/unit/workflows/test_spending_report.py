@@ -48,6 +48,7 @@ def test_what_a_saved_copy_has_lost_is_named():
     rows = report_rows(paid="40.12345")
     rounded = read([[round(one, 2) if isinstance(one, Decimal) else one for one in row] for row in rows])
     assert rounded.notices == {"rounded": "10,000"}
+    assert read(changed(5, 2, None)).notices == {"no_split": ""}
     cut = read(ROWS[3:7])
     assert (set(cut.notices), cut.lines[0].amounts["all"]) == (
         {"missing_units", "no_total", "no_scale", "no_date"},

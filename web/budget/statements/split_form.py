@@ -10,8 +10,8 @@ from flask_babel import gettext as _
 from web.text.lists import baht
 from workflows.budget.lines import AssignedLine
 from workflows.budget.matching.suggestions import Matcher, Target
-from workflows.lists.budget.names import folded
 from workflows.lists.values.amounts import SATANG, read_money, read_number, says_nothing
+from workflows.lists.vocabulary.budget_names import folded
 
 _MOST_OTHERS: Final = 30
 

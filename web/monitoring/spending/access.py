@@ -12,8 +12,8 @@ from workflows.monitoring.national.commands import NATIONAL_ROLES
 
 RECORDERS: Final = PLANNERS | CLUSTER_PLANNERS | NATIONAL_ROLES
 _APPLY_LINES: Final = (
-    Line(Thing.KNOWN, {Answer.YES: PLANNERS, Answer.UNKNOWN: RECORDERS - PLANNERS}, Answer.FORBIDDEN),
-    Line(Thing.UNKNOWN, {Answer.UNKNOWN: RECORDERS}, Answer.FORBIDDEN),
+    Line(Thing.KNOWN, {Answer.YES: PLANNERS}, Answer.UNKNOWN),
+    Line(Thing.UNKNOWN, {}, Answer.UNKNOWN),
 )
 
 ROUTES: Final = under(

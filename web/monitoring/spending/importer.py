@@ -32,7 +32,7 @@ class SpendingImporter(Importer):
     def __init__(self, scope: str = "") -> None:
         access = current_access()
         allowed = (one for one in ([scope] if scope else sorted(access.homes)) if may_record(access, one))
-        self.scope = next(allowed, "") or abort(404 if scope else 403)
+        self.scope = next(allowed, "") or abort(404)
 
     @classmethod
     @override

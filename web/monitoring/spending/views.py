@@ -114,7 +114,7 @@ def read_file() -> Response | tuple[str, int]:
 
 
 @blueprint.post("/spending/import/<int:import_id>")
-@requires_role(*RECORDERS)
+@signed_in
 def apply(import_id: int) -> Response:
     """Record a previewed report."""
     return flow.apply(SpendingImporter(), import_id)

@@ -14,7 +14,7 @@ from rapidfuzz import fuzz
 from workflows.budget.matching.similarity import Index, Name
 from workflows.budget.models import Line
 from workflows.budget.statements import NewLine
-from workflows.lists.budget.names import folded
+from workflows.lists.vocabulary.budget_names import folded
 
 AnyLine = Line | NewLine
 _SAME_TEXT: Final = 95  # per cent

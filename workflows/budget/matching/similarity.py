@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from functools import cached_property
 from typing import Final
 
-from workflows.lists.budget.names import folded
+from workflows.lists.vocabulary.budget_names import folded
 from workflows.thai import canonical
 
 _NUMBERS: Final = {

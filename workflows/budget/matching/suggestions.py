@@ -18,9 +18,9 @@ from workflows.budget.lines import AssignedLine
 from workflows.budget.matching.similarity import Index, Name
 from workflows.budget.models import Line, YearActivity, YearProject
 from workflows.budget.states import Expense, Outcome, State
-from workflows.lists.budget.names import folded
 from workflows.lists.values.amounts import SATANG
 from workflows.lists.values.areas import full_name
+from workflows.lists.vocabulary.budget_names import folded
 
 # These patterns are spelled as `folded` spells the words.
 _BUNDLE: Final = re.compile(r"ตอหนวยตากวา(\d{1,3})ลาน")

@@ -12,7 +12,6 @@ from itertools import takewhile
 from workflows.content.imports.lines import FILE_KINDS, MONEY, TARGETS, TOTAL, VALUES, Line, Listed, ListKind, Value
 from workflows.content.imports.workbook import is_ours, read_workbook
 from workflows.content.tree import Frame
-from workflows.lists.budget.headings import is_budget_extract
 from workflows.lists.columns import Said
 from workflows.lists.errors import FileUnreadable, Reason, no_table
 from workflows.lists.findings import Code, Finding, Place
@@ -24,6 +23,7 @@ from workflows.lists.sheets import Opened, shown
 from workflows.lists.staff import read_staff
 from workflows.lists.values.amounts import SATANG, SMALL, would_be_cut
 from workflows.lists.values.areas import Areas, full_name
+from workflows.lists.vocabulary.budget_headings import is_budget_extract
 from workflows.organization.geography import provinces_around
 from workflows.plans.states import is_action_key
 

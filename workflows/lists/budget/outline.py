@@ -11,12 +11,12 @@ from enum import IntEnum
 from itertools import accumulate
 from typing import Final
 
-from workflows.lists.budget.names import category_of, folded, units_named
 from workflows.lists.figures import Cells
 from workflows.lists.interpretation.choices import Aspect, CellRef
 from workflows.lists.interpretation.model import Check, CheckKind, RowRole
 from workflows.lists.projects.proposals import Proposals
 from workflows.lists.values.amounts import SATANG
+from workflows.lists.vocabulary.budget_names import category_of, folded, units_named
 
 
 class Level(IntEnum):

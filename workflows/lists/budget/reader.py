@@ -6,8 +6,6 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from decimal import Decimal
 
-from workflows.lists.budget.headings import CODE, OFFICE, TABLE_KIND
-from workflows.lists.budget.names import category_of, folded, units_in_title, units_named
 from workflows.lists.budget.outline import Entry, Level, assign_roles, subtotal_checks
 from workflows.lists.budget.rows import TableRows
 from workflows.lists.context import titles_of
@@ -22,6 +20,8 @@ from workflows.lists.reading.layouts import sheet_tables
 from workflows.lists.repeats import OF_ALL, repeated_sheets, without_sheets
 from workflows.lists.sheets import Opened, listed
 from workflows.lists.values.amounts import SATANG
+from workflows.lists.vocabulary.budget_headings import CODE, OFFICE, TABLE_KIND
+from workflows.lists.vocabulary.budget_names import category_of, folded, units_in_title, units_named
 from workflows.province_table import province_rows
 from workflows.thai import canonical
 

@@ -7,8 +7,6 @@ from collections import Counter
 from collections.abc import Sequence
 from typing import Final
 
-from workflows.lists.budget import headings as fields
-from workflows.lists.budget.names import folded, units_named
 from workflows.lists.budget.outline import Entry, level_of
 from workflows.lists.context import titles_of
 from workflows.lists.figures import NUMBER, OF_PROVINCE, YEAR, Cells, Rows
@@ -22,6 +20,8 @@ from workflows.lists.sheets import shown
 from workflows.lists.tables import Column, Table
 from workflows.lists.values.amounts import SATANG, declared_scale, read_money, read_number, says_nothing
 from workflows.lists.values.years import split_years
+from workflows.lists.vocabulary import budget_headings as fields
+from workflows.lists.vocabulary.budget_names import folded, units_named
 from workflows.thai import BUDDHIST_ERA, canonical
 
 BULLET: Final = re.compile(r"(\(?\d{1,3}(?:\.\d{1,3})*\)|\d{1,3}(?:\.\d{1,3})+\.?(?= )|\d{1,3}\.(?!\d)|[-•–]) ?(?=\S)")

@@ -7,12 +7,12 @@ from collections.abc import Collection
 from dataclasses import replace
 from typing import Final
 
-from workflows.lists.budget.headings import is_line
 from workflows.lists.figures import NUMBER, OF_DISTRICT, OF_PROVINCE, PLACE, REMARK, YEAR, field_finder
 from workflows.lists.projects import headings as projects
 from workflows.lists.reading.layouts import TableKind
 from workflows.lists.sheets import Sheet
 from workflows.lists.tables import OF_YEAR, Column, Table, find_tables, plain_heading, table_below
+from workflows.lists.vocabulary.budget_headings import is_line
 
 ALLOTTED, PAID, ON_BEHALF, STANDBY, PROGRESS = "allotted", "paid", "on_behalf", "standby", "progress"
 COMMITTED: Final = "committed"  # includes what has been paid

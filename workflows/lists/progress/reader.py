@@ -9,7 +9,6 @@ from dataclasses import replace
 from decimal import Decimal
 from typing import Final
 
-from workflows.lists.budget.names import units_in_title
 from workflows.lists.errors import no_table
 from workflows.lists.figures import unused_row
 from workflows.lists.findings import Code, Finding, Place
@@ -29,6 +28,7 @@ from workflows.lists.sheets import Opened, letters
 from workflows.lists.tables import table_below
 from workflows.lists.values.amounts import SATANG
 from workflows.lists.values.areas import full_name
+from workflows.lists.vocabulary.budget_names import units_in_title
 
 _OTHER_SOURCE: Final = re.compile("กระทรวง|กรม|อปท|อบจ|อบต|เทศบาล|ท้องถิ่น|เอกชน")
 
@@ -81,7 +81,8 @@ def read_year_list(
 
 def _marks(opened: Opened, interpretation: Interpretation) -> tuple[dict[Place, Marks], set[tuple[str | None, str]]]:
     """Return the marks of a project list's rows, and the columns that they came from."""
-    sheets, marks, used = {one.name: one for one in opened.sheets}, {}, set()
+    marks: dict[Place, Marks] = {}
+    sheets, used = {one.name: one for one in opened.sheets}, set()
     for layout in (one for one in interpretation.tables if one.header_rows):
         sheet, top = sheets[layout.sheet], layout.header_rows[0]
         sheet = replace(sheet, rows=[row for row in sheet.rows if top - 4 <= row.number <= layout.range.last_row])

@@ -9,7 +9,6 @@ from dataclasses import replace
 from itertools import pairwise
 from typing import Final
 
-from workflows.lists.budget.names import category_of, units_named
 from workflows.lists.budget.outline import Entry, Level, assign_roles, level_of, subtotal_checks
 from workflows.lists.budget.rows import BULLET, is_total
 from workflows.lists.figures import NUMBER, OF_DISTRICT, OF_PROVINCE, PLACE, YEAR, Cells, Rows, unused_row
@@ -30,6 +29,7 @@ from workflows.lists.values.amounts import SATANG, says_nothing
 from workflows.lists.values.date_order import month_first_columns
 from workflows.lists.values.dates import ToldDate, month_of, read_cell
 from workflows.lists.values.years import read_year
+from workflows.lists.vocabulary.budget_names import category_of, units_named
 from workflows.thai import canonical
 
 _FIGURES: Final = (*fields.MONEY, fields.PROGRESS)

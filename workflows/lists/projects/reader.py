@@ -7,7 +7,6 @@ from dataclasses import dataclass, field, replace
 from decimal import Decimal
 from functools import partial
 
-from workflows.lists.budget.headings import is_budget_extract
 from workflows.lists.columns import Said
 from workflows.lists.errors import no_table
 from workflows.lists.figures import read_figures
@@ -32,6 +31,7 @@ from workflows.lists.sheets import Opened, Sheet
 from workflows.lists.tables import Table
 from workflows.lists.values.amounts import SATANG
 from workflows.lists.values.areas import Areas
+from workflows.lists.vocabulary.budget_headings import is_budget_extract
 
 __all__ = ["ProjectLine", "ProjectList", "read_projects"]
 

@@ -18,9 +18,9 @@ from workflows.lists.interpretation.model import Interpretation, Outcome, Questi
 from workflows.lists.left_out import file_findings
 from workflows.lists.reading.accounting import account_for_rows
 from workflows.lists.reading.search import Search
+from workflows.lists.reading.spending_report import refuse_spending_report
 from workflows.lists.reading.validation import VALUES, validated
 from workflows.lists.sheets import Opened
-from workflows.lists.spending.recognition import refuse_spending_report
 
 _MAX_TRIALS: Final = 16
 _MAX_TRIAL_ROWS: Final = 40_000  # in all trials together

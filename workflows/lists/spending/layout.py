@@ -12,11 +12,11 @@ from functools import cache
 from importlib.resources import files
 from typing import Final
 
-from workflows.lists.budget.names import units_named
 from workflows.lists.sheets import Row, Sheet, Value, shown
 from workflows.lists.tables import plain_heading
 from workflows.lists.values.amounts import named_scale
 from workflows.lists.values.dates import month_of, read_date
+from workflows.lists.vocabulary.budget_names import units_named
 from workflows.thai import BUDDHIST_ERA, canonical
 
 AMOUNTS: Final = ("budget", "committed", "paid")

@@ -104,6 +104,7 @@ def _read(table: Table) -> SpendingFile:
         ("unknown_units", unknown, listed(unknown)),
         ("missing_units", missing, listed(missing)),
         ("rounded", step > SATANG, f"{step // SATANG:,}"),
+        ("no_split", any(not {"current", "capital"} <= one.amounts.keys() for one in lines.values()), ""),
         ("no_total", not totals, ""),
         ("no_scale", not table.scale, f"{scale:,}"),
         ("no_date", not table.as_of, ""),

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import Final
 
-from workflows.lists.budget.names import category_of
 from workflows.lists.figures import COMMON_WORDS, NUMBER, OF_PROVINCE, REMARK, YEAR, field_finder
 from workflows.lists.reading.layouts import TableKind
 from workflows.lists.sheets import Opened, Row, Sheet, shown
 from workflows.lists.tables import OF_YEAR, Table, find_tables, plain_heading
 from workflows.lists.values.amounts import read_number
+from workflows.lists.vocabulary.budget_names import category_of
 
 TEXT, PROJECT, CATEGORY, CODE, MONEY = "text", "project", "category", "code", "money"
 UNIT, OFFICE, CATEGORY_MONEY = "budget_unit", "unit", "category_money"
