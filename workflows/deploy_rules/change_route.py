@@ -27,7 +27,7 @@ _PRECEDES: Final = {
 }
 
 
-def change_route(definitions: Definitions, _resources: Mapping[str, bytes]) -> Sequence[Problem]:
+def change_route(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:  # noqa: ARG001
     """Return a problem for each step that a change needs and cannot rely on. Conditions are not evaluated."""
     return [
         CHANGE_STEP_SKIPPED.problem(

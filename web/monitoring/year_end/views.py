@@ -21,7 +21,7 @@ from web.core.panels import Panels
 from web.core.route_guards import signed_in
 from web.core.task_slots import Contribution
 from web.monitoring.year_end.list_form import ListForm
-from web.project_changes.form import money_field, satang_of
+from web.project_changes.form import Component, money_field, satang_of
 from web.text.lists import baht
 from workflows.budget.follow_up import carry_over_limits
 from workflows.budget.models import BudgetYear, YearActivity, YearProject
@@ -112,7 +112,8 @@ def release(year_id: int, project_id: int) -> ResponseReturnValue:
         project = readable_project(read.session, frame.year, project_id, frame.access)
         if not commands.may_release(frame.access, frame.year, project):
             abort(403)
-        activities, fields = _releasable(read, project, position_of(read.session, year_id)), []
+        activities = _releasable(read, project, position_of(read.session, year_id))
+        fields: list[Component] = []
         for one, money in activities.items():
             most = baht(money.released + max(0, money.available or 0))
             hint = _("The total to release, at most %(amount)s baht.", amount=most)
