@@ -40,7 +40,9 @@ def measure(database):
         years = len(build(engine))
         settle(database)
         tune_collector()
+        began = time.process_time()
         slowest = max(recompute_all(engine, years) for _ in range(RUNS))
+        print(f"signals/worker-cpu: {(time.process_time() - began) / RUNS:.1f} s per run")
         with engine.reading() as read:
             items = read.session.scalar(select(func.count(SignalItem.id)))
             polls = timeit.repeat(lambda: RecomputeSignals().earliest(read.session), number=1, repeat=20)

@@ -44,6 +44,12 @@ def test_a_unit_must_be_behind_both_its_peers_and_the_target(own, target, expect
     assert flagged(rules.not_contracted(facts(national=nation(own), targets=targets))) == expected
 
 
+def test_only_the_last_tenth_of_the_units_is_flagged():
+    units = {unit: Figures(100 * MILLION, 0, paid * MILLION) for paid, unit in enumerate(provinces())}
+    report = Report(1, "TH", JULY, "", units)
+    assert [one for one in units if flagged(rules.carry_over(Facts(one, 2569, JULY, national=report)))] == [*units][:8]
+
+
 def test_a_signed_contract_is_a_risk_of_carry_over_only():
     year = facts((10, 40), (90, 0), *[(40, 40)] * 4)
     assert flagged(rules.not_contracted(year)) == {"0"}

@@ -42,7 +42,7 @@ _QUIET_AFTER_TASK: Final = dt.timedelta(days=30)
 _SUBJECTS: Final[dict[str, str]] = {
     Rule.NOT_CONTRACTED: "เร่งรัดการก่อหนี้ผูกพัน",
     Rule.CARRY_OVER: "เร่งรัดการเบิกจ่าย",
-    Rule.SLIPPING: "แก้ไขงานล่าช้า",
+    Rule.SLIPPING: "เร่งรัดงานที่เลื่อนกำหนด",
     Rule.OFF_PACE: "ทบทวนตัวชี้วัด",
     Rule.LEFTOVER: "ขอใช้เงินเหลือจ่าย",
     Rule.NEEDS: "เสนอโครงการตามความต้องการ",

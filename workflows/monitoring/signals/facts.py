@@ -53,7 +53,7 @@ class Facts:
     standby: dict[int, int] = field(default_factory=dict)  # what each Y2 project needs, in rank order
     topics: Sequence[Topic] | None = None  # None without a recent consultation
     settled: bool = False
-    withdrawn: set[tuple[str, int]] = field(default_factory=set)  # sources that were recorded in error
+    withdrawn: set[tuple[str, int | None]] = field(default_factory=set)  # sources that were recorded in error
 
     @property
     def running(self) -> list[Project]:

@@ -60,5 +60,5 @@ def scores_of(session: Session, unit: str) -> list[Score]:
     counts = (func.count().filter(SignalItem.outcome.is_(value)) for value in (True, False, None))
     query = select(Signal.rule, SignalItem.version, func.count(), *counts).join_from(SignalItem, Signal)
     query = query.join(BudgetYear).where(BudgetYear.unit == unit).group_by(Signal.rule, SignalItem.version)
-    scores = (Score(*row) for row in session.execute(query))
+    scores = map(Score._make, session.execute(query))
     return sorted(scores, key=lambda one: (list(Rule).index(Rule(one.rule)), one.version))

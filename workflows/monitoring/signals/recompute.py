@@ -6,7 +6,7 @@ import datetime as dt
 from collections.abc import Collection
 from typing import Any, Final
 
-from sqlalchemy import ScalarSelect, func, select, union_all
+from sqlalchemy import ScalarSelect, func, select, type_coerce, union_all
 from sqlalchemy.orm import Session, selectinload
 
 from engine import Prepared, UnitOfWork
@@ -45,7 +45,7 @@ _REVISION: Final = (
 )
 _WATCHED: Final = SignalCheck.due_at.is_not(None)
 _DUE: Final = union_all(
-    select(SignalCheck.due_at.label("at"), SignalCheck.year_id).where(_WATCHED),
+    select(type_coerce(SignalCheck.due_at, SignalCheck.checked_at.type).label("at"), SignalCheck.year_id).where(_WATCHED),
     select(BudgetYear.opened_at, BudgetYear.id).outerjoin(SignalCheck).where(SignalCheck.year_id.is_(None)),
     select(SignalCheck.checked_at, SignalCheck.year_id)
     .join(BudgetYear)
@@ -122,8 +122,9 @@ def _update(signal: Signal, results: Results, facts: Facts) -> None:
     items = {one.key: one for one in signal.items}
     for key, found in results.items():
         if isinstance(found, Finding):
-            item = items[key] = items.get(key) or SignalItem(key=key)
-            if item.id is None or _is_withdrawn(item.first_evidence, facts):
+            is_new = key not in items
+            item = items[key] = SignalItem(key=key) if is_new else items[key]
+            if is_new or _is_withdrawn(item.first_evidence, facts):
                 item.raised_on, item.first_evidence = facts.today, found.evidence
                 item.version = RULES[signal.rule].version
             item.name, item.as_of, item.evidence, item.amount, item.project_id = found

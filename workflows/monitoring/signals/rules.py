@@ -141,7 +141,7 @@ def evaluate(facts: Facts) -> dict[str, Results]:
     }
 
 
-def _is_recent(facts: Facts, day: dt.date | None, days: int = OWN_DATA_DAYS) -> TypeGuard[dt.date]:
+def _is_recent(day: dt.date | None, facts: Facts, days: int = OWN_DATA_DAYS) -> TypeGuard[dt.date]:
     return day is not None and (facts.today - day).days <= days
 
 
@@ -152,7 +152,7 @@ def _spending_day(facts: Facts, project: Project) -> dt.date | None:
 
 
 def _report(facts: Facts, project: Project) -> Status | None:
-    return project.status if project.status and _is_recent(facts, project.status.as_of) else None
+    return project.status if project.status and _is_recent(project.status.as_of, facts) else None
 
 
 def _reported(status: Status) -> dict[str, Any]:
@@ -170,12 +170,14 @@ def _percent(money: Position, measure: str) -> Decimal | None:
 def _unit_behind(facts: Facts, measure: str) -> Finding | Verdict:
     report = facts.national
     standing = report.standing(facts.unit, measure) if report else None
-    if not (report and standing and _is_recent(facts, report.as_of, NATIONAL_DATA_DAYS)) or standing.count < MIN_PEERS:
+    if not (report and standing and _is_recent(report.as_of, facts, NATIONAL_DATA_DAYS)) or standing.count < MIN_PEERS:
         return Verdict.UNKNOWN
     money, target = report.units[facts.unit], facts.targets.at(report.as_of, measure)
     amount = money.uncommitted if measure == "used" else money.budget - money.paid
     on_target = target is not None and standing.percent >= target.percent
-    if on_target or amount < MIN_SATANG or standing.median - standing.percent < UNIT_GAP:
+    lower = sum(one < standing.percent for one in report.peers(facts.unit, measure).values())
+    in_last_tenth = lower * 10 < standing.count
+    if on_target or not in_last_tenth or amount < MIN_SATANG or standing.median - standing.percent < UNIT_GAP:
         return Verdict.PASSED
     evidence = _compared(standing.percent, _Benchmark("peers", standing.median))
     evidence |= {"national_id": report.id, **_amounts(money)}
@@ -218,7 +220,7 @@ def _uncontracted(facts: Facts, project: Project, benchmark: _Benchmark | None) 
     if (money.budget or 0) < MIN_SATANG:
         return Verdict.PASSED
     percent = _percent(money, "used")
-    if percent is None or not _is_recent(facts, day):
+    if percent is None or not _is_recent(day, facts):
         return _reported_uncontracted(facts, project, status) if status else Verdict.UNKNOWN
     signed_since = status and status.as_of > day and status.milestone == Milestone.CONTRACTED
     if signed_since or (money.uncommitted or 0) < MIN_SATANG:
@@ -248,7 +250,7 @@ def _unpaid(facts: Facts, project: Project, benchmark: _Benchmark | None) -> Fin
     if (money.budget or 0) - (money.paid or 0) < MIN_SATANG:
         return Verdict.PASSED
     percent = _percent(money, "paid")
-    if percent is None or not _is_recent(facts, day):
+    if percent is None or not _is_recent(day, facts):
         return Verdict.UNKNOWN
     evidence = _spending(facts, money) | (_compared(percent, benchmark) if benchmark else {})
     finding = Finding(

@@ -25,4 +25,5 @@ def summarize(signal: Signal, today: dt.date) -> None:
     signal.count = len(parts)
     signal.amount = sum(one.amount or 0 for one in parts or shown) or None
     signal.stale = any(one.stale for one in shown)
-    signal.as_of = min((one.as_of for one in parts or shown), default=signal.as_of or today)
+    last_flagged = max((one.as_of for one in signal.items), default=today)
+    signal.as_of = min((one.as_of for one in parts or shown), default=last_flagged)

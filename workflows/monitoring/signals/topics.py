@@ -48,11 +48,12 @@ def topics_of(session: Session, units: Collection[str], today: dt.date) -> dict[
         .group_by(OpinionGroup.id)
         .having(func.count() >= MIN_OPINIONS)
     )
-    met = set(session.scalars(select(SignalItem.key).join(Signal).where(Signal.rule == Rule.NEEDS, SignalItem.outcome)))
+    recorded = select(SignalItem.key).filter_by(outcome=True).join(Signal).filter_by(rule=Rule.NEEDS)
+    met = set(session.scalars(recorded))
     for group, count in session.execute(large).all():
         one, plan = rounds[group.consultation_id]
         has_project = str(group.id) in met or _has_project(session, group, one, plan)
-        day = day_of(one.published_at)
+        day = day_of(one.published_at or one.opened_at)
         found[plan.unit].append(Topic(group.id, group.topic, count, day, plan.plan_key, one.round, has_project))
     return found
 
