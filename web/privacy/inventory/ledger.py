@@ -31,7 +31,7 @@ TABLES: Final = (
         for name, columns in (
             ("budget_statement", "plain:capacity,kind,file_sha256,sha256 text:reference,file_name"),
             ("spending_report", "plain:scope,sha256,targets text:file_name"),
-            ("spending_target", "plain:scope,expense,measure,percent text:source"),
+            ("spending_target", "plain:scope,expense,measure text:source"),
             ("budget_withdrawal", "plain:capacity text:reason"),
             ("budget_share", "plain:capacity"),
             ("budget_movement", "plain:capacity,kind,reference text:basis"),
