@@ -29,5 +29,5 @@ def test_a_planner_registers_a_running_year(sqlite_url, tmp_path, desk, phone):
                 page.locator("#confirmed").check()
             look(page, "sheet-preview")
             page.get_by_role("button", name="นำเข้าตารางนี้").click()
-            page.locator("main a.btn-primary").click()
+            page.get_by_role("link", name="งบประมาณ พ.ศ. 2569").click()
             expect(page.locator("main")).to_contain_text(paid)

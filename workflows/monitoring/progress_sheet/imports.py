@@ -126,6 +126,7 @@ def apply_sheet(uow: UnitOfWork, stored: StoredImport, answers: Answers) -> Shee
         current = targets.position.statements.get(kind)
         day = max(answers.as_of, current.as_of if current else dt.date.min)
         new = NewStatement(kind, day, lines, file_name=stored.name, file_sha256=stored.sha256 or "")
+        new = replace(new, last_movement=current.last_movement if current else 0)
         recorded = record_statement(uow, year.id, new) if lines else None
         return [recorded.statement.id] if recorded and recorded.created else []
 

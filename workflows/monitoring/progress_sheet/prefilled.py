@@ -33,7 +33,8 @@ def prefilled_sheet(session: Session, year: BudgetYear, today: dt.date) -> Sheet
             rows.append((*names, project.owner_name, *baht, *progress, target.key))
     loose = (one.line for one in targets.position.lines.get(StatementKind.SPENDING, ()) if not one.portions)
     rows += [(one.code, one.text, None, None, *map(_baht, (one.amount, one.committed, one.paid))) for one in loose]
-    return Sheet(f"ผลการดำเนินงาน ปี {year.fiscal_year}", _HEADINGS, rows)
+    padded = [(*row, *[None] * (len(_HEADINGS) - len(row))) for row in rows]
+    return Sheet(f"ผลการดำเนินงาน ปี {year.fiscal_year}", _HEADINGS, padded)
 
 
 def _baht(satang: int | None) -> Decimal | None:
