@@ -79,7 +79,7 @@ def _promises(session: Session, condition: ColumnElement[bool]) -> list[Promise]
         .order_by(BudgetYear.fiscal_year, Effect.id)
     )
     found = {}
-    for uid, *values in session.execute(query):
-        one = Promise(*values)
+    for uid, group, consultation, plan, budget_year, project in session.execute(query):
+        one = Promise(group, consultation, plan, budget_year, project)
         found[one.year.id, one.group.id, one.project.uid if one.project else uid] = one
     return list(found.values())

@@ -67,13 +67,14 @@ def register_step(overview: Overview) -> Line:
         endpoint = "budget_statements.matching" if overview.own else "budget_statements.upload"
         text = _("Match lines") if overview.own else _("Import a statement")
         return step(overview, text, url_for(endpoint, year_id=year.id))
-    return step(overview, _("Register the project list"), url_for("progress_sheet.register"))
+    return step(overview, _("Register the project list"), url_for("progress_sheet.register", year=overview.fiscal_year))
 
 
 def decisions(read: Reading, overview: Overview) -> Section:
     """Take the reader's tasks, the pending changes and the warnings in turn, so that no kind hides another."""
     access, year = current_access(), overview.year
-    tasks, notes, changes, warnings = {}, [], [], []
+    tasks, notes, changes = {}, [], []
+    warnings: list[Line] = []
     if overview.unit in access.homes:
         whose = task_filter(present_user())
         count = at_most(read.inbox.counts({TaskList.TO_DO: COUNT_LIMIT}, whose)[TaskList.TO_DO], COUNT_LIMIT)
