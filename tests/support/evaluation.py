@@ -4,7 +4,6 @@ import datetime as dt
 from decimal import Decimal
 
 from tests.support.budget import MILLION, PROJECTS, funded_year
-from tests.support.paper_records import ago
 from tests.support.progress import report
 from workflows.budget.statements import NewLine, NewStatement, record_statement
 from workflows.budget.states import StatementKind
@@ -42,7 +41,12 @@ def register_old_plan(office, projects=PLANNED, period=None, indicators=2):
     lists = Lists((ListReport("projects", "list.xlsx", "0" * 64, 1, ()),), file_of_items(frame, items).decode())
     letter = f"นร 1112/{len(projects)}"
     command = RegisterPlan(
-        unit=office.unit, period=period, approved_on=ago(400), letter=letter, scan=office.file(), lists=lists
+        unit=office.unit,
+        period=period,
+        approved_on=dt.date(period.first - 544, 9, 1),
+        letter=letter,
+        scan=office.file(),
+        lists=lists,
     )
     office.confirm(office.submit(command, by="admin"), by="planner")
 

@@ -71,6 +71,7 @@ def test_every_project_and_indicator_has_a_result_or_a_gap(office):
     assert [issue.money[name] // MILLION for name in ("planned", "budget", "paid", "committed")] == [40, 12, 5, 1]
     governor, url = office.browser("governor"), f"/evaluations/{PLAN.key}"
     assert "2566, 2567, 2568" in governor.get(url).text
+    assert "show=no_spending" in governor.get(url).text
     page = governor.get(f"{url}/projects?show=problems").text
     assert (page.count("data-result="), "รอใช้ที่ป่า" in page) == (1, True)
     run(office, save_lesson, YEAR, "a", "road", "ขอใช้ที่ดิน <ก่อน>")
@@ -118,12 +119,12 @@ def test_the_task_is_due_30_days_after_the_year_and_replaces_interim_figures(off
 
 def test_no_text_is_lost_in_a_conflict(office):
     planner = office.browser("planner")
-    send = form_at(planner, f"{URL}?judge=overall", "notes")
+    send = form_at(planner, f"{URL}?judge=overall", URL)
     assert send(text="ก" * 4001).status_code == 422
     assert [send(text="ของเพื่อน").status_code for _click in range(2)] == [303, 303]
     refused = send(text="ของฉันเอง")
     assert (refused.status_code, "ของเพื่อน" in refused.text, "ของฉันเอง" in refused.text) == (409, True, True)
-    send = form_at(planner, f"{URL}?lesson=new", "notes")
+    send = form_at(planner, f"{URL}?lesson=new", URL)
     run(office, conclude, YEAR)
     refused = send(text="เริ่มจัดซื้อให้เร็ว")
     assert (refused.status_code, "เริ่มจัดซื้อให้เร็ว" in refused.text) == (409, True)

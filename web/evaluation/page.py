@@ -45,7 +45,7 @@ class View:
         state = (
             _("Concluded, with the figures of %(date)s.", date=day)
             if self.concluded
-            else _("Not concluded. These are the current figures of %(date)s.", date=day)
+            else _("These are the current figures of %(date)s.", date=day)
         )
         return state if self.scope.is_over(self.figures.as_of) else f"{_('Interim evaluation')}: {state}"
 
@@ -61,7 +61,7 @@ class View:
             Bar(str(words.RESULTS[key]), Decimal(count), url=self.url("projects", show=key))
             for key, count in self.figures.counts.items()
         )
-        return BarChart(_("Projects by result"), tuple(bars), heading=_("Project result"))
+        return BarChart(_("Projects by result"), tuple(bars), unit=_("Projects"), heading=_("Project result"))
 
     def judgement(self, key: str) -> Note | None:
         """Return its own judgement of an issue."""
@@ -85,12 +85,11 @@ class View:
             yield _("Years without budget data: %(years)s", years=", ".join(years)), ""
         if years := [str(one.fiscal_year) for one in begun if "budget" in one.money and "paid" not in one.money]:
             yield _("Years without spending data: %(years)s", years=", ".join(years)), ""
-        for result, count in figures.counts.items():
-            if result.is_gap:
-                yield (
-                    _("Projects marked “%(gap)s”: %(count)s", gap=words.RESULTS[result], count=count),
-                    self.url("projects", show=result),
-                )
+        missing: dict[str, int] = {result: count for result, count in figures.counts.items() if result.is_gap}
+        missing["no_spending"] = sum(one.lacks_spending for one in figures.projects)
+        for key in filter(missing.get, missing):
+            text = _("Projects marked “%(gap)s”: %(count)s", gap=words.FILTERS[key], count=missing[key])
+            yield text, self.url("projects", show=key)
         if count := sum(one.is_gap for one in figures.indicators):
             yield _("Indicators that cannot be compared with a target: %(count)s", count=count), ""
         if count := sum(not check.verdict for one in figures.projects for check in one.checks):

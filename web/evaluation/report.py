@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import datetime as dt
 from collections.abc import Iterator
 
 from flask_babel import gettext as _
@@ -14,7 +15,7 @@ from workflows.evaluation.figures import OVERALL, IssueResult
 from workflows.papers.reports.model import Block, Column, Grid, Heading, Report, Value, baht
 
 
-def evaluation_report(view: View) -> Report:
+def evaluation_report(view: View, today: dt.date) -> Report:
     """Return the report, which lists every indicator and project."""
     blocks = [*_summary(view), *(block for issue in view.figures.issues for block in _issue(view, issue))]
     lessons = [[f"{words.subject(one)}\n{words.origin(one)}", one.text] for one in view.lessons]
@@ -25,7 +26,7 @@ def evaluation_report(view: View) -> Report:
         else _("No lessons are recorded.")
     )
     return Report(
-        title=words.title(view.scope), subtitle=area_label(view.scope.unit), day=view.figures.as_of, blocks=blocks,
+        title=words.title(view.scope), subtitle=area_label(view.scope.unit), day=today, blocks=blocks,
         wide=True, draft=not view.concluded, provisional=True,
     )  # fmt: skip
 
@@ -50,7 +51,8 @@ def _summary(view: View) -> Iterator[Block]:
         ]
         yield Grid([*map(Column, headings)], rows, [_("Total"), *map(baht, total.values()), "", ""])
     if gaps := [text for text, _url in view.gaps()]:
-        yield from (Heading(_("Gaps in this evaluation")), *gaps)
+        yield Heading(_("Gaps in this evaluation"))
+        yield from gaps
 
 
 def _issue(view: View, issue: IssueResult) -> Iterator[Block]:

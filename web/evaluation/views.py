@@ -19,6 +19,7 @@ from web.evaluation.page import load, readable_scope, scope_url
 from web.evaluation.report import evaluation_report
 from web.papers.reports import download_report
 from workflows.budget.years import find_year
+from workflows.calendar import day_of
 from workflows.evaluation import commands
 from workflows.evaluation.figures import OVERALL, ProjectResult
 from workflows.evaluation.scopes import Scope, scopes_of
@@ -62,11 +63,11 @@ def projects(scope: str) -> str:
 def report(scope: str) -> Response:
     """Print the report."""
     with reading() as read, force_locale("th"):
-        printed = evaluation_report(load(read, readable_scope(read, scope)))
+        printed = evaluation_report(load(read, readable_scope(read, scope)), day_of(read.now))
     return download_report(printed)
 
 
-@blueprint.post("/evaluations/<scope>/notes")
+@blueprint.post("/evaluations/<scope>")
 @signed_in
 def save(scope: str) -> Response:
     """Save a judgement or a lesson."""
@@ -110,5 +111,5 @@ def _page(read: Reading, scope: Scope) -> str:
 
 
 def _matches(project: ProjectResult, wanted: str) -> bool:
-    special = {"problems": project.has_problems, "checks": bool(project.checks)}
+    special = {"no_spending": project.lacks_spending, "problems": project.has_problems, "checks": bool(project.checks)}
     return wanted not in words.FILTERS or special.get(wanted, project.result == wanted)

@@ -28,7 +28,12 @@ RESULTS: Final[Mapping[str, LazyString]] = {
     Result.UNREPORTED: _l("No progress report"),
     Result.NO_LEDGER: _l("No budget data"),
 }
-FILTERS: Final = {**RESULTS, "problems": _l("With obstacles or risks"), "checks": _l("With later checks")}
+FILTERS: Final = {
+    **RESULTS,
+    "no_spending": _l("Spending not recorded"),
+    "problems": _l("With obstacles or risks"),
+    "checks": _l("With later checks"),
+}
 AMOUNTS: Final = ledger.AMOUNTS | {"planned": _l("Amount in the plan"), "uncommitted": _l("Uncommitted")}
 _REMOVED: Final = _l("Removed by a revision of the plan")
 
@@ -36,8 +41,8 @@ _REMOVED: Final = _l("Removed by a revision of the plan")
 def title(scope: Scope) -> str:
     """Name an evaluation."""
     if scope.is_year:
-        return _("Evaluation of fiscal year %(year)s", year=scope.first)
-    return _("Evaluation of the plan for %(first)s–%(last)s", first=scope.first, last=scope.last)
+        return str(_("Evaluation of fiscal year %(year)s", year=scope.first))
+    return str(_("Evaluation of the plan for %(first)s–%(last)s", first=scope.first, last=scope.last))
 
 
 def issue_name(name: str) -> str:

@@ -110,6 +110,11 @@ class ProjectResult:
         return any(one.obstacles or one.risks for one in self.years)
 
     @property
+    def lacks_spending(self) -> bool:
+        """Whether it has a budget that no spending statement covers."""
+        return bool(self.money.get("budget")) and "paid" not in self.money
+
+    @property
     def checks(self) -> list[Check]:
         """The later checks of all its years."""
         return [check for one in self.years for check in one.checks]
