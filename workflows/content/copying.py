@@ -41,8 +41,8 @@ def can_carry_over(session: Session, document: Document) -> bool:
 def carry_over(uow: UnitOfWork, plan_key: str) -> int:
     """Begin a plan with the content that its unit has announced last, each object unseen; returns how many there are.
 
-    Where the plan's years are later ones, targets, periods and what was asked for move with them. What was
-    reached is always written into the results so far. What was set aside is open again.
+    Where the plan's years are later ones, targets, periods and what was asked for move with them, and what was
+    reached is written into the results so far. What was set aside is open again.
 
     Raises:
         PlanNotFound: No plan of the unit was announced with content.
@@ -63,7 +63,8 @@ def carry_over(uow: UnitOfWork, plan_key: str) -> int:
         for item in source.items.values():
             body = replace(item.body, answers=tuple(one for one in item.body.answers if one.likeness))
             copy.add(replace(item, body=moved(body, later) if later else body, unseen=True))
-        add_results(uow, copy)
+        if later:
+            add_results(uow, copy)
     return len(source.items)
 
 
