@@ -32,6 +32,8 @@ FOLLOW_UP_YEAR: Final = "follow-up-year"
 """The process that accompanies a budget year."""
 PROGRESS_REPORT: Final = "progress-report"
 """The process that asks one office for the progress of its projects."""
+WARNING_ACTION: Final = "warning-action"
+"""The process in which someone acts on an early warning or an opportunity."""
 AGENCY_OBJECTION: Final = "agency-objection"
 """The process in which an agency replies to the governor's objection."""
 PROJECT_CHANGE: Final = "project-change"
@@ -95,6 +97,7 @@ def stands_alone(process: Process) -> bool:
         PROGRESS_REPORT,
         PROJECT_CHANGE,
         REGISTRATION,
+        WARNING_ACTION,
     } or any(map(_is_work_on_plans, process.elements.values()))
     return not needs_plan and bool(_starts(process))
 

@@ -45,7 +45,9 @@ _REVISION: Final = (
 )
 _WATCHED: Final = SignalCheck.due_at.is_not(None)
 _DUE: Final = union_all(
-    select(type_coerce(SignalCheck.due_at, SignalCheck.checked_at.type).label("at"), SignalCheck.year_id).where(_WATCHED),
+    select(type_coerce(SignalCheck.due_at, SignalCheck.checked_at.type).label("at"), SignalCheck.year_id).where(
+        _WATCHED
+    ),
     select(BudgetYear.opened_at, BudgetYear.id).outerjoin(SignalCheck).where(SignalCheck.year_id.is_(None)),
     select(SignalCheck.checked_at, SignalCheck.year_id)
     .join(BudgetYear)
