@@ -6,7 +6,7 @@ import sqlalchemy as sa
 from alembic import op
 
 revision = "20261231_0994"
-down_revision = "20261231_0993"
+down_revision = "20261231_0991"
 branch_labels = None
 depends_on = None
 
