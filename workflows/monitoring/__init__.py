@@ -1,1 +1,1 @@
-"""Monitoring of a budget year: reports, spending, visits and early warnings."""
+"""Monitoring of a budget year: reports, spending and early warnings."""
