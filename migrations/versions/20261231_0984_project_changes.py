@@ -24,7 +24,7 @@ def upgrade() -> None:
         sa.Column("effective_on", sa.Date(), nullable=True),
         sa.ForeignKeyConstraint(["year_id"], ["budget_year.id"], name="fk_project_change_year_id"),
         sa.PrimaryKeyConstraint("id", name="pk_project_change"),
-        sa.UniqueConstraint("year_id", "number"),
+        sa.UniqueConstraint("year_id", "number", name="uq_project_change_year_id_number"),
     )
     op.create_index("ix_project_change_instance_id", "project_change", ["instance_id"])
     op.create_table(
