@@ -38,7 +38,7 @@ def test_all_shipped_diagrams_pass_the_gate_without_a_warning() -> None:
 def test_all_shipped_files_are_in_a_bundle() -> None:
     used = {name for process_id in ORDER for name in bundle(process_id)}
 
-    assert used == {path.name for path in FOLDER.iterdir() if path.suffix in (".bpmn", ".form")}
+    assert used == {path.name for path in FOLDER.iterdir() if path.suffix in (".bpmn", ".dmn", ".form")}
 
 
 @pytest.mark.parametrize("process_id", ORDER)
