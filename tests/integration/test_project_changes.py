@@ -161,7 +161,7 @@ def test_a_body_that_works_here_decides_online(sqlite_url, tmp_path):
 
 def test_an_edited_table_changes_the_route_of_later_requests_only(office):
     earlier = office.send(CUT)
-    deploy_edited(office, "change-authority.dmn", b'<text>"committee"</text>', b'<text>"national"</text>')
+    deploy_edited(office, "saanphaen-change-authority.dmn", b'<text>"committee"</text>', b'<text>"national"</text>')
     assert len(office.approve(earlier)) == 3
     later = office.send(CUT_FLAGSHIP, MARKET)
     assert (later.proposal.case, office.approve(later)) == (1, list(Step))

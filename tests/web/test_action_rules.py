@@ -24,7 +24,7 @@ from workflows.plans.editions.documents import get_document
 from workflows.shipped.commands import upgrade
 
 HANDOUTS = Facts(works=Works.OTHER, handouts=True)
-STRICTER = ("eligibility.dmn", b"&lt; 500000", b"&lt; 9000000")
+STRICTER = ("saanphaen-eligibility.dmn", b"&lt; 500000", b"&lt; 9000000")
 
 
 @pytest.fixture
@@ -118,7 +118,7 @@ def test_a_blocking_result_stops_the_resolution_and_a_sealed_edition_keeps_its_r
     office.complete("committee_resolution")  # far below the envelope, which only warns
     sealed = recorded(office), check(office, uid)
 
-    deploy_and_adopt(office, STRICTER, ("envelope.dmn", b">200<", b">300<"))
+    deploy_and_adopt(office, STRICTER, ("saanphaen-envelope.dmn", b">200<", b">300<"))
 
     assert (recorded(office), check(office, uid)) == sealed
     assert sealed[1].results[0].override.by == "secretary"
@@ -128,7 +128,9 @@ def test_a_blocking_result_stops_the_resolution_and_a_sealed_edition_keeps_its_r
 
 
 def test_a_rule_that_fails_for_one_amount_keeps_the_save_and_blocks(office):
-    deploy_and_adopt(office, ("eligibility.dmn", b"amount / 100", b'if amount = 777777700 then "x" else amount'))
+    deploy_and_adopt(
+        office, ("saanphaen-eligibility.dmn", b"amount / 100", b'if amount = 777777700 then "x" else amount')
+    )
     uid = office.add_project(satang=777777700)
     assert "ตรวจโครงการนี้ไม่ได้" in office.browser("planner").get(f"/action-plans/{office.document_id}/checks").text
     assert check(office, uid).status == "blocked"
@@ -163,9 +165,12 @@ def test_a_table_edited_in_the_grid_applies_once_it_is_adopted(office):
     with office.engine.reading() as read:
         version = read.deployments.latest("action-plan")
     draft = admin.post("/processes/drafts", {"definition": version.id}).location.removesuffix("/edit")
-    assert admin.post(f"{draft}/decisions/remove", {"name": "eligibility.dmn"}).status_code == 422
+    assert admin.post(f"{draft}/decisions/remove", {"name": "saanphaen-eligibility.dmn"}).status_code == 422
     submit(
-        admin, f"{draft}/decision?decision=eligibility", "/decision", {"cell:small_project:in_amount": "< 9,000,000"}
+        admin,
+        f"{draft}/decision?decision=saanphaen-eligibility",
+        "/decision",
+        {"cell:small_project:in_amount": "< 9,000,000"},
     )
     with office.engine.unit_of_work() as uow:
         uow.deployments.deploy(uow.drafts.files(uow.drafts.find()[0].id))
@@ -184,10 +189,10 @@ def test_a_table_edited_in_the_grid_applies_once_it_is_adopted(office):
 
 
 def test_an_upgrade_keeps_a_customised_table(office):
-    wider = ("envelope.dmn", b">200<", b">300<")
+    wider = ("saanphaen-envelope.dmn", b">200<", b">300<")
     with office.engine.unit_of_work() as uow:
         uow.deployments.deploy(edited(STRICTER))
         kept = upgrade(uow, "action-plan", edited(wider))
         assert (uow.drafts.files(kept.draft.id), kept.conflicts) == (edited(STRICTER, wider), ())
-        both = upgrade(uow, "action-plan", edited(("eligibility.dmn", b"500000", b"600000")))
-        assert both.conflicts == ("eligibility.dmn",)
+        both = upgrade(uow, "action-plan", edited(("saanphaen-eligibility.dmn", b"500000", b"600000")))
+        assert both.conflicts == ("saanphaen-eligibility.dmn",)

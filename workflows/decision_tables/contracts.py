@@ -62,17 +62,19 @@ PROJECT_INPUTS: Final = {
     "level": _LEVEL,
 }
 CONTRACTS: Final = {
-    "eligibility": Contract(ACTION_PLAN, PROJECT_INPUTS, {"message": "string", "blocks": "boolean"}, is_list=True),
-    "readiness": Contract(
+    "saanphaen-eligibility": Contract(
+        ACTION_PLAN, PROJECT_INPUTS, {"message": "string", "blocks": "boolean"}, is_list=True
+    ),
+    "saanphaen-readiness": Contract(
         ACTION_PLAN, PROJECT_INPUTS, {"topic": "string", "message": "string", "blocks": "boolean"}, is_list=True
     ),
-    "envelope": Contract(
+    "saanphaen-envelope": Contract(
         ACTION_PLAN,
         {"level": _LEVEL, "amount": Input("กรอบวงเงิน (สตางค์)", numbers=_AMOUNTS)},
         {"least_percent": "number", "most_percent": "number"},
         accepts=lambda row: 0 <= row["least_percent"] <= row["most_percent"] <= _MAX_PERCENT,
     ),
-    "change-authority": Contract(
+    "saanphaen-change-authority": Contract(
         "project-change",
         {
             "change_case": Input("กรณีที่", numbers=(1, 2, 3, 4, 5, 6)),
@@ -83,7 +85,10 @@ CONTRACTS: Final = {
         accepts=lambda row: row["authority"] in {"committee", "regional", "national"},
     ),
 }
-"""By decision id. Each table is in the file `<id>.dmn` of its process."""
+"""By decision id. Each table is in the file `<id>.dmn` of its process.
+
+Decision ids are global, so the prefix keeps a shipped table from becoming the latest version of an office's own.
+"""
 
 
 def contracts_of(*process_ids: str) -> dict[str, Contract]:

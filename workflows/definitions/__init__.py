@@ -19,7 +19,7 @@ ORDER: Final = (
     "action-plan",
     "action-cycle",
 )
-TABLES: Final = {"action-plan": ("eligibility", "readiness", "envelope")}
+TABLES: Final = {"action-plan": ("saanphaen-eligibility", "saanphaen-readiness", "saanphaen-envelope")}
 """The decision tables that the application evaluates outside the steps of their process."""
 _FOLDER: Final = Path(__file__).parent
 _BPMN: Final = "{http://www.omg.org/spec/BPMN/20100524/MODEL}"

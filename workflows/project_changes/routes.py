@@ -17,7 +17,7 @@ from workflows.project_changes.errors import NoAuthorityRule
 from workflows.project_changes.projects import level_of
 from workflows.project_changes.values import BODIES, Case, Difference, Proposal, Step
 
-_TABLE: Final = "change-authority"
+_TABLE: Final = "saanphaen-change-authority"
 _BODY_COUNTS: Final = {"committee": 1, "regional": 2, "national": 3}
 
 

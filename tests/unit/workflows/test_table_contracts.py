@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
 import pytest
 
-from engine import validate
+from engine import DecisionGrids, validate
 from workflows import definitions
 from workflows.action_plans.rules.envelope import Envelope, range_by
 from workflows.decision_tables.contracts import CONTRACTS
@@ -22,18 +24,18 @@ def refusals(files):
 @pytest.mark.parametrize(
     ("key", "old", "new", "rule"),
     [
-        ("eligibility", 'decision id="eligibility"', 'decision id="other"', "table_missing"),
-        ("eligibility", "</definitions>", "", "table_missing"),
-        ("eligibility", "<text>handouts<", "<text>handout<", "table_unknown_input"),
-        ("eligibility", "&lt; 500000", "&lt; today().year", "table_unknown_input"),
-        ("eligibility", 'name="blocks"', 'name="stops"', "table_output_missing"),
-        ("readiness", '"land"</text>', "</text>", "table_output_missing"),
-        ("eligibility", "COLLECT", "UNIQUE", "table_fails"),
-        ("eligibility", "amount / 100", "works", "table_fails"),
-        ("envelope", ">150<", ">250<", "table_fails"),
-        ("envelope", '>"cluster"<', '>"region"<', "table_fails"),
-        ("change-authority", "<text>4<", "<text>7<", "table_fails"),
-        ("change-authority", '"national"', '"cabinet"', "table_fails"),
+        ("saanphaen-eligibility", 'decision id="saanphaen-eligibility"', 'decision id="other"', "table_missing"),
+        ("saanphaen-eligibility", "</definitions>", "", "table_missing"),
+        ("saanphaen-eligibility", "<text>handouts<", "<text>handout<", "table_unknown_input"),
+        ("saanphaen-eligibility", "&lt; 500000", "&lt; today().year", "table_unknown_input"),
+        ("saanphaen-eligibility", 'name="blocks"', 'name="stops"', "table_output_missing"),
+        ("saanphaen-readiness", '"land"</text>', "</text>", "table_output_missing"),
+        ("saanphaen-eligibility", "COLLECT", "UNIQUE", "table_fails"),
+        ("saanphaen-eligibility", "amount / 100", "works", "table_fails"),
+        ("saanphaen-envelope", ">150<", ">250<", "table_fails"),
+        ("saanphaen-envelope", '>"cluster"<', '>"region"<', "table_fails"),
+        ("saanphaen-change-authority", "<text>4<", "<text>7<", "table_fails"),
+        ("saanphaen-change-authority", '"national"', '"cabinet"', "table_fails"),
     ],
 )
 def test_a_broken_table_is_refused(key, old, new, rule):
@@ -43,7 +45,15 @@ def test_a_broken_table_is_refused(key, old, new, rule):
 
 def test_the_shipped_tables_pass_and_cannot_be_left_out():
     assert refusals(FILES) == set()
-    assert refusals({name: data for name, data in FILES.items() if name != "readiness.dmn"}) == {"table_missing"}
+    assert refusals({name: data for name, data in FILES.items() if name != "saanphaen-readiness.dmn"}) == {
+        "table_missing"
+    }
+
+
+def test_shipped_decisions_leave_ordinary_ids_to_the_offices():
+    files = Path(definitions.__file__).parent.rglob("*.dmn")
+    ids = [grid.id for file in files for grid in DecisionGrids(file.read_bytes()).grids()]
+    assert {key.partition("-")[0] for key in ids} == {"saanphaen"}
 
 
 def test_every_input_has_an_english_label():
@@ -52,6 +62,6 @@ def test_every_input_has_an_english_label():
 
 
 def test_the_envelope_is_exact_to_the_satang():
-    table = Table("envelope", FILES["envelope.dmn"])
+    table = Table("saanphaen-envelope", FILES["saanphaen-envelope.dmn"])
     assert range_by(table, "cluster", 2**53 + 1) == Envelope(3 * 2**52 + 2, 2**54 + 2)
     assert range_by(table, "province", None) is None

@@ -23,7 +23,7 @@ class Envelope:
 
 def envelope_of(session: Session, document: Document, frame: int | None, edition: int | None = None) -> Envelope | None:
     """Return the range for an envelope of `frame` satang, or None if that is unknown or the table fails."""
-    return range_by(table(session, "envelope", version_of(session, document, edition)), document.level, frame)
+    return range_by(table(session, "saanphaen-envelope", version_of(session, document, edition)), document.level, frame)
 
 
 def range_by(rules: Table, level: str, frame: int | None) -> Envelope | None:

@@ -14,6 +14,7 @@ from engine import Cache
 from workflows.content.sealing import file_of, sealed_bytes
 from workflows.decision_tables.contracts import ACTION_PLAN
 from workflows.decision_tables.evaluation import Table, latest_version, table
+from workflows.definitions import TABLES
 from workflows.plans.editions.documents import get_edition, last_edition
 from workflows.plans.models import CycleRules, Document
 from workflows.plans.states import EditionState
@@ -38,7 +39,7 @@ class Tables:
 
 def tables_at(session: Session, version: int) -> Tables:
     """Return the tables of a version of the process."""
-    return Tables(version, *(table(session, key, version) for key in ("eligibility", "readiness", "envelope")))
+    return Tables(version, *(table(session, key, version) for key in TABLES[ACTION_PLAN]))
 
 
 def current_pin(session: Session, cycle_id: int) -> CycleRules | None:
