@@ -11,8 +11,11 @@ from tests.support.budget import MILLION, funded_year
 from tests.support.budget_files import ACT, BILL
 from tests.support.list_files import workbook
 from workflows.budget.funds import Move, move, reserve
+from workflows.budget.lines import Portion
 from workflows.budget.positions import position_of
 from workflows.budget.shares import confirm_shares
+from workflows.budget.statements import NewLine, NewStatement, record_statement
+from workflows.budget.states import StatementKind
 
 MATCHING, BUNDLE = "/budget/1/matching", "/budget/1/lines/2"
 
@@ -116,3 +119,25 @@ def test_an_allotment_counts_a_transfer_once(office, reflects):
     assert halves == ([14, 5, 1] if reflects else [16, 3, 1])
     form = html.fromstring(planner.get("/budget/1/statements/new?correct=1").text)
     assert bool(form.xpath("//*[@name='v:includes_transfers'][@checked]")) == reflects
+
+
+def spending_line(office, line):
+    with office.engine.unit_of_work() as uow:
+        record_statement(uow, 1, NewStatement(StatementKind.SPENDING, uow.now.date(), [line]))
+    return "/budget/1/lines/1"
+
+
+def test_a_reversal_can_be_matched(office):
+    url, planner = spending_line(office, NewLine("ปรับยอด", -500_00, paid=-500_00)), office.browser("planner")
+    assert planner.get(url).status_code == 200
+    assert submit(planner, url, url, action="save", **{"share-1": "-500.01"}).status_code == 422
+    submit(planner, url, url, action="save", **{"share-1": "-500"})
+    assert position(office).activities[1].paid == -500_00
+
+
+def test_saving_shares_keeps_the_spending_of_each_activity(office):
+    shares = {1: Portion(600_00, 10_00, 100_00), 2: Portion(400_00, 0, 50_00), 3: Portion(0, 0, 5_00)}
+    url = spending_line(office, NewLine("ฝาย", 1000_00, committed=10_00, paid=155_00, shares=shares))
+    assert submit(office.browser("planner"), url, url, action="save", **{"share-1": "550"}).status_code == 303
+    found = position(office).activities
+    assert [(found[key].committed, found[key].paid) for key in shares] == [one[1:] for one in shares.values()]

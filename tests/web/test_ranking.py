@@ -105,7 +105,7 @@ def test_the_secretary_cuts_drops_and_undoes_without_touching_other_money(office
         copy.change("b-0", Activity(name="ฝาย", money=(Money(year=2028, satang=MILLION), *others)))
     browser, before = office.browser("secretary"), ranked_list(content(office)).version
     page, editor = page_of(browser, f"{office.url}?edit=b"), "//*[@data-ranking-editor]/td/form"
-    for typed in ("-5", "มาก", "1.005"):
+    for typed in ("-5", "มาก", "1.005", "5000.005", "50%"):
         refused = submit(browser, page, editor, {"amount-b-0": typed})
         assert html.fromstring(refused.text).xpath("//input[@aria-invalid]/@value") == [typed]
 

@@ -32,7 +32,7 @@ from workflows.action_plans.screening.submission import find_submission
 from workflows.approvals.queries import may_read
 from workflows.charts import Bar, BarChart
 from workflows.content.at_hand import content_of
-from workflows.lists.values.amounts import SATANG, read_money
+from workflows.lists.values.amounts import SATANG, typed_money
 from workflows.lists.values.years import read_year
 from workflows.plans.access.edition_access import Reader, reader_of
 from workflows.plans.editions.documents import drafters_of
@@ -87,7 +87,7 @@ def record(document_id: int, uid: str) -> Answer:
             bind(page_form(read, fields), {}), [FileField("scan", _("Scan of the letter (optional)"), required=False)]
         )
     values = form.bound.values
-    satang, year = read_money(text(values, "amount")), read_year(text(values, "year"))
+    satang, year = typed_money(text(values, "amount")), read_year(text(values, "year"))
     if text(values, "amount") and satang is None:
         add_error(form.bound, "amount", _("Enter an amount above zero, such as 1,250,000."))
     if text(values, "year") and year is None:

@@ -30,7 +30,7 @@ from workflows.content.rows import from_file
 from workflows.content.sealing import sealed_bytes
 from workflows.content.tree import Content
 from workflows.errors import DomainError
-from workflows.lists.values.amounts import read_money
+from workflows.lists.values.amounts import typed_money
 from workflows.plans.access.read_log import ReadingWay
 from workflows.plans.editions.documents import last_number
 from workflows.plans.models import Document, PlanFile
@@ -135,7 +135,7 @@ def change(document_id: int) -> Response:
         dropped = transact(lambda uow: commands.drop(uow, key, uid, version=seen))
         return _back(document_id, request.form.get("neighbour", ""), dropped=1, **dropped._asdict())
     amounts = {
-        name.removeprefix("amount-"): read_money(text)
+        name.removeprefix("amount-"): typed_money(text)
         for name, text in request.form.items()
         if name.startswith("amount-")
     }

@@ -13,7 +13,7 @@ from web.text.lists import baht
 from workflows.action_plans.screening.errors import Problem
 from workflows.action_plans.screening.results import NO_RESULT, OUTCOMES, UNSUPPORTED, Result, as_requested, problem_of
 from workflows.action_plans.screening.submission import RequestedActivity, Submission
-from workflows.lists.values.amounts import read_money, read_number
+from workflows.lists.values.amounts import read_number, typed_money
 
 _CELL_OF: Final = {
     Problem.AMOUNT: "amount",
@@ -80,7 +80,7 @@ class GridForm:
         reason = typed.reason if typed.reason != before.reason else shared_reason or (typed.reason if outcome else "")
         result = as_requested(activity, outcome, reason)
         if typed.amount and (typed.amount != before.amount or outcome not in ("", UNSUPPORTED)):
-            satang = None if "%" in typed.amount else read_money(typed.amount)
+            satang = typed_money(typed.amount)
             result = Result(outcome, -1 if satang is None else satang, reason)
         self.results[activity.uid] = result
         if problem := problem_of(activity, result):

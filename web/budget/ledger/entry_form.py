@@ -21,7 +21,7 @@ from workflows.budget.statements import NewLine, NewStatement
 from workflows.budget.states import StatementKind
 from workflows.budget.writing import MAX_SATANG, MAX_TEXT
 from workflows.calendar import day_of
-from workflows.lists.values.amounts import read_money, says_nothing, would_be_cut
+from workflows.lists.values.amounts import says_nothing, typed_money
 from workflows.plans.values import as_day, rows, text
 
 MAX_ROWS: Final = 600
@@ -132,5 +132,5 @@ def transfers_field() -> dict[str, object]:
 
 
 def _satang(typed: str) -> int | None:
-    amount = read_money(typed)
-    return None if amount is None or would_be_cut(typed) or abs(amount) > MAX_SATANG else amount
+    amount = typed_money(typed)
+    return None if amount is None or abs(amount) > MAX_SATANG else amount

@@ -8,9 +8,9 @@ from typing import Final
 from flask_babel import gettext as _
 
 from web.text.lists import baht
-from workflows.budget.lines import AssignedLine
+from workflows.budget.lines import AssignedLine, Portion
 from workflows.budget.matching.suggestions import Matcher, Target
-from workflows.lists.values.amounts import SATANG, read_money, read_number, says_nothing
+from workflows.lists.values.amounts import says_nothing, typed_money
 from workflows.lists.vocabulary.budget_names import folded
 
 _MOST_OTHERS: Final = 30
@@ -35,14 +35,20 @@ class SplitForm:
             sent = {f"share-{key}": baht(satang) for key, satang in matcher.prefill(one, lines).items()}
         self.typed = {key: text for key in self._targets if not says_nothing(text := sent.get(f"share-{key}", ""))}
         self.query, self.version = sent.get("q", "")[:100], sent.get("version", str(one.version))
-        amounts = {key: _satang(text) for key, text in self.typed.items()}
-        self.shares = {key: satang for key, satang in amounts.items() if satang}
-        self.remainder = one.line.amount - sum(self.shares.values())
+        amounts = {key: _satang(text, one.line.amount) for key, text in self.typed.items()}
+        # The form does not show what an activity has committed and paid, so saving keeps those figures.
+        self.shares = {
+            key: one.portions.get(key, Portion(0))._replace(amount=satang)
+            for key, satang in amounts.items()
+            if satang is not None and (satang or one.shares.get(key) == 0 or not one.line.amount)
+        }
+        total = sum(share.amount for share in self.shares.values())
+        self.remainder, self.excess = one.line.amount - total, max(0, abs(total) - abs(one.line.amount))
         wrong = _("Enter an amount in baht, such as 1,250,000.50.")
         self.errors = {key: wrong for key, satang in amounts.items() if satang is None}
-        if self.remainder < 0:
-            excess = _("The shares exceed the line by %(amount)s baht. Reduce them.", amount=baht(-self.remainder))
-            self.errors[max(self.shares, key=self.shares.__getitem__)] = excess
+        if self.excess:
+            excess = _("The shares exceed the line by %(amount)s baht. Reduce them.", amount=baht(self.excess))
+            self.errors[max(self.shares, key=lambda key: abs(self.shares[key].amount))] = excess
 
     def rows(self) -> tuple[list[Target], int]:
         """Return the filled and suggested activities, then others that fit the search, and how many more there are."""
@@ -59,9 +65,9 @@ def _has_words(target: Target, words: Sequence[str]) -> bool:
     return all(word in text for word in words)
 
 
-def _satang(text: str) -> int | None:
-    """Refuse negative amounts, percentages and fractions of a satang."""
-    satang, number = read_money(text), read_number(text)
-    if satang is None or satang < 0 or "%" in text or (number is not None and number * SATANG != satang):
+def _satang(text: str, line_amount: int) -> int | None:
+    """Return a share. Only those of a reversal are negative, with or without a typed minus sign."""
+    satang = typed_money(text)
+    if satang is None or satang < 0 <= line_amount:
         return None
-    return satang
+    return -abs(satang) if line_amount < 0 else satang

@@ -86,6 +86,12 @@ def read_money(value: Value, *, heading: str = "", scale: int | None = None) -> 
     return None if satang is None or _is_cut(satang) else round(satang)
 
 
+def typed_money(text: str) -> int | None:
+    """Return the satang typed into a form field, or None for a percentage or a number with a fraction of a satang."""
+    satang, number = read_money(text), read_number(text)
+    return None if "%" in text or (number is not None and number * SATANG != satang) else satang
+
+
 def would_be_cut(value: Value) -> bool:
     """Tell whether an amount is so small that millions may be meant, and has digits below the satang: `1.2345`."""
     satang = _satang(value, 1)
