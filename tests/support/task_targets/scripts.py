@@ -129,6 +129,7 @@ def _budget_documents(run):
     with run.engine.unit_of_work(SYSTEM) as uow:
         instance_id = str(open_year(uow, "TH-52", 2560, []).process_instance_id)
     for step in ("bill", "act", "allotment", "settlement", "expiry", "closing"):
+        run.engine.run_due()  # each task waits for a date that has already passed
         (task,) = (one for one in run.engine.tasks(instance_id=instance_id) if one.element_id == f"record_{step}")
         run.visit(task, None)
         if run.is_open(task):
