@@ -19,7 +19,15 @@ from web.core.access_terms import Answer, Route, Thing
 from web.rights.table import ROUTES
 from workflows.plans.models import FileRead
 
-MOST_ABLE: Final = ("province_strategy", "system_admin", "nesdc", "cluster_office", "auditor", "governor", "central_team")
+MOST_ABLE: Final = (
+    "province_strategy",
+    "system_admin",
+    "nesdc",
+    "cluster_office",
+    "auditor",
+    "governor",
+    "central_team",
+)
 SIGNED_OTHERWISE: Final = {"own_addresses.line_events", "public.send", "public.open_receipt", "public.change"}
 """Without a session: machines sign each request (tests/web/test_own_addresses.py), and the public has tickets and
 receipts (tests/web/test_sending_opinions.py)."""

@@ -160,7 +160,7 @@ def test_an_added_step_after_the_meeting_does_not_change_which_list_was_approved
         added = (
             b'sourceRef="committee_resolution" targetRef="check"/><bpmn:userTask id="check"><bpmn:extensionElements>'
             b'<zeebe:formDefinition formId="action-rank"/><zeebe:assignmentDefinition candidateGroups="=secretariat"/>'
-            b'</bpmn:extensionElements></bpmn:userTask>'
+            b"</bpmn:extensionElements></bpmn:userTask>"
             b'<bpmn:sequenceFlow id="checked" sourceRef="check" targetRef="record_committee"/>'
         )
         office.engine.deploy(files | {"action-plan.bpmn": files["action-plan.bpmn"].replace(flow, added)})

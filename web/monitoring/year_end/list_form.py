@@ -10,7 +10,7 @@ from web.task_forms import FormError
 from web.text.lists import baht
 from workflows.budget.writing import MAX_SATANG, checked_text
 from workflows.errors import DomainError
-from workflows.lists.values.amounts import read_money, says_nothing, would_be_cut
+from workflows.lists.values.amounts import says_nothing, typed_money
 from workflows.monitoring.year_end.settlement import Decision, Row, Settlement
 
 
@@ -58,8 +58,8 @@ class ListForm:
 
     def _amount(self, name: str) -> int | None:
         typed = self.values[name].strip()
-        amount = 0 if says_nothing(typed) else read_money(typed)
-        if amount is None or would_be_cut(typed) or not 0 <= amount <= MAX_SATANG:
+        amount = 0 if says_nothing(typed) else typed_money(typed)
+        if amount is None or not 0 <= amount <= MAX_SATANG:
             self.problems[name] = _("Enter an amount in baht, such as 1,250,000.50.")
             return None
         return amount
