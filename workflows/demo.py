@@ -24,6 +24,8 @@ from workflows.plans.steps import CALENDAR
 from workflows.replay import demo_book, demo_data, fy2570, hearing, writing
 from workflows.replay.cast import LOCAL, NU1, PROVINCES, agency_of, district_of, office_holder, seed
 from workflows.replay.clock import ScriptClock
+from workflows.replay.demo_action_plan import add_action_plan
+from workflows.replay.demo_budget import add_budget_year
 from workflows.replay.demo_history import last_year, with_claims
 from workflows.replay.fresh import holds_work
 from workflows.replay.invented import Round, invented_uid
@@ -135,6 +137,9 @@ def load(
             _tell(progress, done, total)
         player.pass_time(now)
         register_plan(engine, store, now)
+        add_action_plan(engine, now)
+        add_budget_year(engine, now)
+        engine.run_due()  # computes the early warnings
         with engine.unit_of_work() as uow:
             _mark(uow.session).value = now.isoformat()
     finally:

@@ -21,8 +21,13 @@ from tests.support.reading import alike, lines_of
 from tests.support.turns import IN_FULL
 from web.accounts.demo import create_demo_accounts
 from workflows import analytics, demo, install
+from workflows.action_plans.ranking.ranked_list import ranked_list
+from workflows.action_plans.rules.checks import checks_of
+from workflows.action_plans.rules.envelope import envelope_of
 from workflows.calendar import day_of, read_calendar
 from workflows.clocks.models import Clock
+from workflows.content.annual.requests import basis_of
+from workflows.content.at_hand import content_of
 from workflows.content.checks.blocking_rules import examined
 from workflows.content.checks.cited_baselines import baseline_findings
 from workflows.content.copying import can_carry_over
@@ -44,7 +49,7 @@ from workflows.plans.editions.documents import get_document
 from workflows.plans.models import CycleDue, Document, Observation, Opinion, Step
 from workflows.plans.states import Disposition, Sector, StepState, Way
 from workflows.plans.visibility import Sight
-from workflows.replay import fy2570
+from workflows.replay import demo_action_plan, fy2570
 from workflows.replay.cast import PROVINCES, office_holder, people
 
 pytestmark = pytest.mark.usefixtures("blank_papers")
@@ -105,7 +110,7 @@ def test_a_cycle_is_in_mid_air_with_one_late_province_and_last_year_stands_behin
     assert engine.verify_audit().verified
     with engine.reading() as read:
         plans = read.session.scalars(select(Document)).all()
-        assert sum(not plan.is_registered for plan in plans) == 2 * (len(PROVINCES) + 1)
+        assert sum(not (plan.is_registered or plan.is_action_plan) for plan in plans) == 2 * (len(PROVINCES) + 1)
         assert [plan.plan_key for plan in plans if plan.is_registered] == ["FY2566-REG1/TH-52"]
 
 
@@ -245,6 +250,22 @@ def test_the_history_has_one_clear_bottleneck_with_returns_and_escalations(engin
     returns = {step.element_id: step.returns for step in steps if step.returns}
     assert returns == {"committee_resolution": 1, "sign_invitation": 2}
     assert any(level.level > 0 and 0 < level.acted < level.fired for level in levels)
+
+
+def test_lampang_ranks_more_projects_than_its_envelope_allows(engine: ProcessEngine) -> None:
+    with engine.reading() as read:
+        document = get_document(read.session, demo_action_plan.KEY)
+        content = content_of(read.session, document)
+        statuses = Counter(one.status for one in checks_of(read.session, document, content).values())
+        limits = envelope_of(read.session, document, basis_of(content).envelope)
+    ranking = ranked_list(content)
+
+    assert [task.element_id for task in engine.tasks(business_key=demo_action_plan.KEY)] == ["rank"]
+    assert statuses == {"passed": 12, "warning": 2, "overridden": 1}
+    assert sum(row.request.from_plan for row in ranking.rows) == 5
+    assert all(row.satang for row in ranking.rows)
+    assert ranking.rows[-2].running < limits.most < ranking.total
+    assert [row.satang for row in ranked_list(content, ministries=True).rows] == [180_000_000_00, 65_000_000_00]
 
 
 def test_loading_again_does_nothing(url: str, tmp_path: Path) -> None:

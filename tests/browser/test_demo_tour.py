@@ -1,4 +1,4 @@
-"""The four uses of docs/demo.md, in English."""
+"""The six uses of docs/demo.md, in English."""
 
 from __future__ import annotations
 
@@ -82,11 +82,29 @@ def trace_a_number(page):
     expect(page.locator("#baseline")).to_have_value("3,215")
 
 
-def test_a_visitor_sees_the_four_uses_in_english(desk, tmp_path_factory):
+def rank_projects(page):
+    click(page, "Rank a year's projects")
+    rows = page.locator("[data-ranked]")
+    expect(rows).to_have_count(15)
+    last = rows.last.get_attribute("data-ranked")
+    page.fill(f"#rank-{last}", "1")
+    with page.expect_response(lambda response: response.request.method == "POST"):
+        page.keyboard.press("Enter")
+    page.reload()
+    expect(rows.first).to_have_attribute("data-ranked", last)
+
+
+def monitor_the_budget(page):
+    click(page, "Monitor the budget")
+    expect(page.locator(".demo-toolbar [aria-current]")).to_have_text("Governor")
+    expect(page.locator("main")).to_contain_text("บ้านป่าเหมี้ยง")
+
+
+def test_a_visitor_sees_the_six_uses_in_english(desk, tmp_path_factory):
     with demo_app(tmp_path_factory) as app, served(app) as address:
         engine = app.extensions["saanphaen"].engine
         desk.goto(address)
-        expect(desk.locator("main button:visible")).to_have_count(8)
+        expect(desk.locator("main button:visible")).to_have_count(12)
         assert flaws(desk) == []
         work_an_inbox(desk, engine)
         click(desk, "Demo start", "link")
@@ -96,3 +114,7 @@ def test_a_visitor_sees_the_four_uses_in_english(desk, tmp_path_factory):
         watch_a_deadline_escalate(desk)
         click(desk, "Demo start", "link")
         trace_a_number(desk)
+        click(desk, "Demo start", "link")
+        rank_projects(desk)
+        click(desk, "Demo start", "link")
+        monitor_the_budget(desk)

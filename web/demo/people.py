@@ -14,10 +14,11 @@ from workflows.organization.models import Person
 from workflows.replay.cast import people
 
 PLANNER: Final = "demo-th52-planner"
+GOVERNOR: Final = "demo-th52-governor"
 ADMINISTRATOR: Final = "demo-th-system-admin"
 TOUR_PEOPLE: Final = {
     PLANNER: _l("Planner"),
-    "demo-th52-governor": _l("Governor"),
+    GOVERNOR: _l("Governor"),
     ADMINISTRATOR: _l("Admin 1"),
     "demo-th-second-admin": _l("Admin 2"),
 }

@@ -8,6 +8,7 @@ from typing import Final
 from flask import Blueprint, Flask, abort, flash, redirect, render_template, request, url_for
 from flask_babel import force_locale
 from flask_babel import gettext as _
+from sqlalchemy import select
 from werkzeug.wrappers import Response
 
 from engine import SYSTEM
@@ -20,10 +21,11 @@ from web.core.route_guards import public
 from web.core.smtp.demo_mailbox import DemoMailbox
 from web.demo.fast_forward import FastForward
 from web.demo.mailbox import read_email
-from web.demo.people import ADMINISTRATOR, PLANNER, TOUR_PEOPLE, set_language
+from web.demo.people import ADMINISTRATOR, GOVERNOR, PLANNER, TOUR_PEOPLE, set_language
 from web.text.formatting import bangkok_date
 from workflows.demo import CYCLE
-from workflows.replay import demo_data
+from workflows.plans.models import Document
+from workflows.replay import demo_action_plan, demo_data
 
 PAGE_SIZE: Final = 30
 _SHARE_LANGUAGE: Final = frozenset({"accounts.demo_switch", "preferences.language", "demo.advance"})
@@ -95,13 +97,16 @@ def _uses() -> list[dict[str, object]]:
     """Return the uses of the start page, each with its texts in every language."""
     with reading() as read:
         diagram = url_for("processes.version", definition_id=read.deployments.latest("consultation").id)
+        action_plan = read.session.scalar(select(Document.id).filter_by(plan_key=demo_action_plan.KEY))
     indicator = url_for("writing.part", cycle=CYCLE, unit=demo_data.UNIT, uid=demo_data.TOUR_INDICATOR)
-    starts = (
+    starts = [
         (PLANNER, url_for("tasks.inbox")),
         (ADMINISTRATOR, diagram),
         (PLANNER, url_for("demo.mailbox")),
         (PLANNER, indicator),
-    )
+    ]
+    if action_plan:  # demo data from an earlier release has neither an action plan nor a budget year
+        starts += [(PLANNER, url_for("ranking.show", document_id=action_plan)), (GOVERNOR, url_for("monitoring.index"))]
     texts = {language: _use_texts(language) for language in LANGUAGES}
     return [
         {"person": person, "next": page, "texts": {code: each[index] for code, each in texts.items()}}
@@ -119,4 +124,6 @@ def _use_texts(language: str) -> list[tuple[str, str]]:
                 _("Trace a number to its source"),
                 _("Click a baseline in the plan, then update it to the revised value."),
             ),
+            (_("Rank a year's projects"), _("Move a project up the list and see what still fits the envelope.")),
+            (_("Monitor the budget"), _("See spending, a late project and early warnings as the governor.")),
         ]
