@@ -13,7 +13,7 @@ from tests.support.browser_person import Person
 from tests.support.list_files import workbook
 from tests.support.paper_records import ADOPTED
 from tests.support.proposals import WEIR, register_plan
-from workflows.budget.models import BudgetYear
+from workflows.budget.models import BudgetYear, YearProject
 from workflows.budget.positions import position_of
 from workflows.budget.years import activities_of
 
@@ -96,7 +96,9 @@ def record_review_and_screening(planner, secretary):
     planner.take("ประกาศแผนปฏิบัติราชการ")
     planner.fill(announced_on=ADOPTED, url="https://www.nan.go.th/plan")
     planner.page.check("[name='v:notified']")
-    planner.finish()
+    planner.press("form[data-draft] .btn-primary")
+    expect(planner.page.locator("[data-answers] dd").last).to_have_text("ใช่")
+    planner.press("[data-confirm]")
 
 
 def import_and_match_act(planner, file):
@@ -165,6 +167,7 @@ def test_a_province_goes_from_the_call_to_a_funded_y2_project(sqlite_url, tmp_pa
         resolve_and_sign(office, secretary, governor)
         requested = {"pave": 7_000_000_00, "build": 2_000_000_25, "total": 9_000_000_25}
         assert satang(office, "requested") == requested
+        assert {one.name: one.rank for one in office.rows(YearProject)} == {ROAD: 1, WEIR: 2}
 
         record_review_and_screening(planner, secretary)
         assert satang(office, "supported") == {"pave": 6_800_000_50, "total": 6_800_000_50}

@@ -79,6 +79,8 @@ def said_in(control: Control, *, recorded: bool = False) -> str:
     if recorded and control.field.type is FieldType.NUMBER:
         return with_commas(" ".join(_texts(control)))
     texts, chosen = _texts(control), {option.code: option.label for option in control.options}
+    if texts and control.field.type is FieldType.CHECKBOX:
+        return str(_("Yes"))
     words = _day(texts) if control.field.type is FieldType.DATETIME else ""
     return words or " ".join(chosen.get(text, text) for text in texts)
 
