@@ -69,8 +69,10 @@ def import_list(office, browser, *rows):
         book.active.append(row)
     book.save(file)
     address = browser.post(f"/plans/{office.key}/import", {"file": (io.BytesIO(file.getvalue()), "a.xlsx")}).location
-    (seen,) = found(browser.get(address), "//input[@name='seen']/@value")
+    preview = browser.get(address)
+    (seen,) = found(preview, "//input[@name='seen']/@value")
     assert browser.post(address, {"seen": seen, "act": "all"}, follow_redirects=True).status_code == 200
+    return preview
 
 
 @pytest.mark.parametrize(
@@ -196,6 +198,25 @@ def test_a_list_is_imported_without_a_development_plan_and_linked_later(bare, mo
 
     assert content.money() == {2028: 800_000_00}
     assert (project.body.reason, project.body.request.from_plan, project.body.stated_total) == ("ขาดน้ำ", True, None)
+
+
+def test_an_import_leaves_out_other_years_and_flags_issues_only_with_a_development_plan(bare):
+    bare.open_action_plan()
+    planner = bare.browser("planner")
+    budgets = {WEIR: "ปี 2571: 800,000 บาท; ปี 2572: 100,000 บาท", "ซ่อมถนน": "ปี 2574: 500,000 บาท", "ขุดสระ": "70,000 บาท"}
+    rows = [(name, "การค้าชายแดน", budget) for name, budget in budgets.items()]
+    preview = import_list(bare, planner, ("ชื่อโครงการ", "ประเด็นการพัฒนา", "งบประมาณ"), *rows)
+
+    def unmatched():
+        return [one.field for one in findings_of(do(bare, working_copy)) if one.code is Gap.UNMATCHED]
+
+    assert found(preview, "//*[@data-other-years]/text()") == ["ระบบไม่นำเข้าแถวของปีงบประมาณอื่น: 3"]
+    assert "เฉพาะปีงบประมาณ พ.ศ. 2571 รวม 870,000 บาท โดยนับรวมจำนวนเงินที่ไม่ระบุปี" in preview.text
+    assert [one.body.name for one in do(bare, working_copy).every(Project)] == [WEIR, "ขุดสระ"]
+    assert unmatched() == []
+    register_plan(bare)
+    planner.post(url(bare, "source"))
+    assert unmatched() == ["issue", "issue"]
 
 
 def test_a_planner_changes_many_restores_withdrawn_ones_and_adopts_a_newer_edition(office):

@@ -57,6 +57,7 @@ def test_lines_and_totals_follow_a_move_and_ministries_have_their_own_list(offic
     browser = office.browser("planner")
     page = page_of(browser, office.url)
     assert layout(page) == "a b envelope c least most d"
+    assert "วงเงินสูงสุดที่ควรเสนอคือ 600,000,000 บาท คำขอรวมเกินอยู่ 101,000,000.01 บาท" in page.text_content()
     assert page.xpath("//dd[@data-total or @data-part]/text()") == ["701,000,000.01", "200,000,000", "491,000,000.01"]
 
     page = page_of(browser, move(browser, page, "c", " ๑ ").location)
@@ -131,6 +132,7 @@ def test_the_resolution_seals_the_order_of_the_meeting_with_its_overrides(office
 
     office.play_to("committee_resolution")
     assert secretary.post(f"{office.url}/move", fields).status_code == 303
+    resolution = page_of(secretary, f"/tasks/{office.task('committee_resolution').id}")
     page = page_of(planner, office.url)
     office.play_to("sign_submission")
     assert move(planner, page, "a", "1", headers=JSON).json["code"] == "ranking_sealed"
@@ -139,6 +141,9 @@ def test_the_resolution_seals_the_order_of_the_meeting_with_its_overrides(office
     assert agency.get(f"{office.url}/sealed").status_code == 404
     task = page_of(governor, f"/tasks/{office.task('sign_submission').id}?detail=all")
     assert task.xpath("//tbody/@data-ranked") == list("dabcemn")
+    assert task.xpath("//*[@data-severity='warning'][not(ancestor::details)]/*[@data-rules-overridden]")
+    for summary in (resolution, task):
+        assert "2 โครงการ รวม 2,000,000 บาท" in summary.xpath("string(//*[@data-facts]//*[@data-ministry-total])")
 
     office.play_to("record_letter")
     page = page_of(agency, office.url)

@@ -12,7 +12,7 @@ from typing import Final, cast
 from flask_babel import gettext as _
 
 from web.text.content import ON_A_LISTS_TOTAL, cell_title, cell_words, guess_words, unknown_words, value_words
-from web.text.lists import finding_words, place_words
+from web.text.lists import baht, finding_words, place_words
 from workflows.content.imports.lines import MONEY, NOT_TO_MEND, OF_PEOPLE, REMOVE, TOTAL, Doubt, ListKind, State, Value
 from workflows.content.imports.projects import project_cells
 from workflows.content.imports.proposal import Cell, Proposal, ProposedLine, field_of
@@ -21,6 +21,8 @@ from workflows.content.projects.budget_totals import unread_by_project
 from workflows.content.tree import Content, Item
 from workflows.lists.findings import Code, Finding, Place
 from workflows.lists.values.areas import full_name
+from workflows.plans.states import is_action_key
+from workflows.thai import BUDDHIST_ERA
 
 ODD: Final = "odd"
 """Doubtful for more than a name that is still to be matched: most lines of a first list have such a name."""
@@ -133,6 +135,22 @@ class Review:
         """Return which years are left out because they lack some months."""
         return next((finding_words(one) for one in self._odd[None] if one.code is Code.INCOMPLETE_YEAR), "")
 
+    def other_years(self) -> str:
+        """Return which rows an action plan leaves out because they have money only in other years."""
+        return next((finding_words(one) for one in self._odd[None] if one.code is Code.OTHER_YEARS), "")
+
+    def total_words(self) -> str:
+        """Return the list's total, and say which years it covers."""
+        frame, total = self.proposal.after.frame, baht(self.satang())
+        years = {cell.field for cell in self._of_years() if cell.new}
+        if not is_action_key(frame.plan) or years != {f"{MONEY}.{frame.fiscal_year}"}:
+            return str(_("The total for all years is %(baht)s baht.", baht=total))
+        year = frame.fiscal_year + BUDDHIST_ERA
+        words = _("The total for fiscal year %(year)s only is %(baht)s baht.", year=year, baht=total)
+        if self.totals_without_year() or any(one.code is Code.NO_YEAR for one in self.proposal.findings):
+            return str(words)
+        return " ".join((words, _("It includes any amounts without a year.")))
+
     def on_total(self) -> list[tuple[str, list[Place]]]:
         """Return by kind what can change the total, each with its rows."""
         lines = [line for line in self.proposal.lines if line.kind is not ListKind.INDICATORS]
@@ -189,7 +207,7 @@ class Review:
 
     def notices(self) -> list[str]:
         """Return what was found outside of the lines: rows, columns and sheets that were not read, wrong totals."""
-        others = (one for one in self._odd[None] if one.code is not Code.OTHER_PROVINCE)
+        others = (one for one in self._odd[None] if one.code not in (Code.OTHER_PROVINCE, Code.OTHER_YEARS))
         where = ((place_words(one.at) if one.at else one.sheet, finding_words(one)) for one in others)
         return [f"{place}: {words}" if place else words for place, words in where]
 

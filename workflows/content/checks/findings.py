@@ -106,6 +106,8 @@ def _concerns_one_year(content: Content, finding: Finding) -> bool:
     """An action plan's project may run for several years, and cannot link to what its development plan lacks."""
     if finding.code is Gap.YEAR_OUTSIDE:
         return finding.field.startswith("money.")
+    if finding.code is Gap.UNMATCHED and finding.field in (Kind.ISSUE, Kind.GUIDELINE, Kind.PROGRAMME):
+        return any(one.body.kind == finding.field for one in content.beside_projects)
     if finding.code is Gap.PROJECT_WITHOUT_GUIDELINE:
         return bool(content.every(Guideline))
     if finding.code is Gap.PROJECT_WITHOUT_INDICATOR:

@@ -20,6 +20,7 @@ from workflows.lists.indicators import read_indicators
 from workflows.lists.interpretation.choices import Choices
 from workflows.lists.projects import read_projects
 from workflows.lists.sheets import Opened, shown
+from workflows.lists.sheets import listed as enumerated
 from workflows.lists.staff import read_staff
 from workflows.lists.values.amounts import SATANG, SMALL, would_be_cut
 from workflows.lists.values.areas import Areas, full_name
@@ -28,6 +29,7 @@ from workflows.organization.geography import provinces_around
 from workflows.plans.states import is_action_key
 
 _TEXTS = ("set", "name", "issue", "programme", "indicator", "unit", "place", "source")
+_OF_CHOICES = (Code.QUESTION, Code.ASSUMED)
 _OF_PLACES = (Code.UNKNOWN_AREA, Code.AREA_GUESSED)
 
 
@@ -121,6 +123,7 @@ def _projects(file: Opened, frame: Frame, members: Collection[str], said: Said, 
     for one in (one for one in found.findings if one.code is Code.JOINED):
         further[one.other] += typed[one.at].items()
     lines, has_year = [], any(frame.fiscal_year in line.money for line in found.lines)
+    own, left_out, dated = f"{MONEY}.{frame.fiscal_year}", list[Place](), set[Place]()
     for line in found.lines:
         cells: dict[str, Value] = {name: getattr(line, name) for name in _TEXTS}
         cells |= line.more
@@ -130,10 +133,26 @@ def _projects(file: Opened, frame: Frame, members: Collection[str], said: Said, 
             cells[name] = _with_further(cells.get(name), str(text))
         if is_action_key(frame.plan):
             cells = _for_one_year(cells, frame.fiscal_year, has_column=has_year)
+            if cells.get(own):
+                dated.add(line.at)
+            elif has_year and any(line.money.values()):
+                left_out.append(line.at)
+                continue
         lines.append(Line(kind=ListKind.PROJECTS, at=line.at, cells=cells, area=line.area))
     told = {line.at for line in lines}
     findings = [one for one in found.findings if not _is_told_at_its_cell(one, told)]
+    findings = [one for one in findings if one.code is not Code.NO_YEAR or one.at not in dated]
+    if left_out:
+        findings = _with_other_years(findings, left_out, name_sheets=len({one.at.sheet for one in found.lines}) > 1)
     return Listed(lines, findings, interpretation=found.interpretation)
+
+
+def _with_other_years(findings: Sequence[Finding], rows: Sequence[Place], *, name_sheets: bool) -> list[Finding]:
+    """Replace the warnings about rows that were left out with one finding that names those rows."""
+    skipped = set(rows)
+    kept = (one for one in findings if one.code in _OF_CHOICES or skipped.isdisjoint((one.at, one.other)))
+    names = [f"{at.sheet}!{at.row}" if name_sheets else str(at.row) for at in rows]
+    return [*kept, Finding(code=Code.OTHER_YEARS, text=enumerated(names))]
 
 
 def _for_one_year(cells: dict[str, Value], year: int, *, has_column: bool) -> dict[str, Value]:
