@@ -150,6 +150,7 @@ def test_a_request_balances_and_hides_other_offices_projects(changes):
         funding = [row[2:4] for row in file["งบประมาณและแหล่งเงิน"] if row[4:]][1:]
         assert sorted(funding, key=str) == [["-", 0.01], ["-", 999_999.99], [1_000_000, "-"]]
         assert ("ตลาดชุมชน" in str(file)) is sees_market
+        assert all(text in str(file) for text in ("'มติ ก.บ.จ.'", "หน่วยงานรับผิดชอบ: ", "ลงชื่อ ..."))
 
 
 def test_a_change_is_reported_in_one_quarter_and_a_pending_one_is_not_added(changes):

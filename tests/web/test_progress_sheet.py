@@ -128,3 +128,17 @@ def test_a_plain_list_is_tied_to_the_development_plan(office):
     assert projects(office, "uid", "issue_uid", "owner")[0] == ("weir", "issue", "TH-55-A1")
     assert projects(office, "rank", "flagship") == [(1, True), (2, False)]
     assert (money(office, "budget"), money(office, "standby")) == ([2_000_000, 0, 2_000_000], [0, 500_000, 500_000])
+
+
+def test_a_list_without_ranks_explains_y2_and_is_ranked_in_its_order(office):
+    head = ["ลำดับ", "ชื่อโครงการ", "งบประมาณ (บาท)", "ผลการพิจารณา", "รหัสโครงการ", "Flagship"]
+    title = ["บัญชีโครงการ ปีงบประมาณ พ.ศ. 2569"]
+    url = upload(office, [title, head, [1, WEIR, 2_000_000, "Y1", "N-01", "✓"], [2, FAIR, 500_000, "Y2", "N-02"]])
+    page = html.fromstring(office.client.get(url).text)
+    labels = page.xpath("string(//thead)")
+    assert "รหัสโครงการ" in labels
+    assert "ไม่นำเข้า" not in labels
+    assert "500,000" in page.xpath("string(//*[@data-unfunded])")
+    assert office.client.get(f"{url}?sheet_edit=1").status_code == 200
+    assert submit(office, url) == 303
+    assert projects(office, "rank") == [(1,), (2,)]

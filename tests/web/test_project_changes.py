@@ -8,9 +8,12 @@ from lxml import html
 from tests.support.budget import MILLION
 from tests.support.data_requests import found
 from tests.support.project_changes import CUT, ChangeOffice
+from tests.support.summary import record_spending
+from workflows.calendar import day_of
 from workflows.notifications.models import Notification
 from workflows.project_changes.models import ProjectChange
 from workflows.project_changes.proposals import Edit
+from workflows.project_changes.values import Step
 
 
 @pytest.fixture
@@ -97,3 +100,27 @@ def test_the_requester_is_notified_of_each_outcome(office):
     page = office.browser("agency").get("/notifications").text
     assert "ของท่านได้รับอนุมัติและมีผลแล้ว" in page
     assert "ของท่านไม่ได้รับความเห็นชอบ" in page
+
+
+def test_the_form_dates_the_spending_or_says_that_there_is_none(office):
+    planner = office.browser("planner")
+    assert "ยังไม่มีข้อมูลเบิกจ่าย" in planner.get(form_url(office)).text
+    with office.engine.unit_of_work() as uow:
+        record_spending(uow, office.year)
+    assert "ข้อมูลเบิกจ่าย ณ วันที่" in planner.get(form_url(office)).text
+
+
+def test_both_confirmations_show_the_amount(office):
+    change = office.send(CUT)
+    office.approve(change, until=Step.COMMITTEE)
+    number = office.submit(office.on_paper(office.task_of(change)))
+    assert "1,000,000" in office.browser("secretary").get(f"/confirmations/{number}").text
+    office.confirm(number)
+    planner, today = office.browser("planner"), day_of(office.clock.now())
+    page = planner.get(f"/tasks/{office.task_of(change).id}")
+    (form,) = html.fromstring(page.text).xpath("//form[contains(@action, '/complete')]")
+    names = form.xpath(".//*[contains(@name, 'document_date')][not(@type='hidden')]/@name")
+    typed = dict(zip(names, (today.day, today.month, today.year + 543), strict=False)) | {"v:document_number": "55"}
+    page = planner.post(form.action, dict(form.form_values()) | typed)
+    assert "data-confirmation" in page.text
+    assert "(บาท): 1,000,000" in page.text

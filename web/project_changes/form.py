@@ -14,6 +14,7 @@ from web.approvals.forms import CommandForm, bind
 from web.core.composition import Reading
 from web.core.forms.page_forms import add_error, choice_field, choices, page_form, reason_field, schema, text_field
 from web.project_changes.words import FIELDS
+from web.text.formatting import short_date
 from web.text.lists import baht
 from workflows.budget.errors import InsufficientFunds, InvalidEntry
 from workflows.budget.models import BudgetYear, YearProject
@@ -120,8 +121,18 @@ class ChangeForm:
 
     def _budget_fields(self, project: Snapshot) -> Iterator[Component]:
         for index, one in enumerate(project.activities):
-            free = max(0, self.position.of(self.activities[one.uid].id).available or 0)
+            activity_id = self.activities[one.uid].id
+            money, day = self.position.of(activity_id), self.position.spending_date([activity_id])
+            free = max(0, money.available or 0)
             hint = _("Now %(budget)s baht, of which %(free)s can be moved.", budget=baht(one.budget), free=baht(free))
+            if day and (money.paid, money.committed) != (None, None):
+                hint += " (" + _("Spending as of") + f" {short_date(day)})"
+            else:
+                hint = _(
+                    "Now %(budget)s baht. No spending is recorded, so less than %(free)s may be free to move.",
+                    budget=baht(one.budget),
+                    free=baht(free),
+                )
             yield money_field(
                 f"budget_{index}", f"{index + 1}. {one.name}", _("It has no budget yet.") if not one.budget else hint
             )

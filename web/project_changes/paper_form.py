@@ -13,6 +13,7 @@ from web.approvals.forms import CommandForm
 from web.core.composition import Reading
 from web.paper_records import task_letter_form
 from web.task_forms import told
+from web.text.lists import baht
 from web.text.names import translated
 from workflows.paper_records.errors import PaperIncomplete
 from workflows.project_changes.paper import RecordChangeDecision
@@ -39,8 +40,9 @@ def _describe(read: Reading, command: RecordChangeDecision) -> Description:
     assert change is not None
     answered = task_letter_form.task_form(read, task, RecordChangeDecision).answered(command.variables)
     projects = "\n".join(one.after.brief.name for one in change.proposal.projects)
+    moved = [(_("Amount moved (baht)"), baht(change.proposal.moved))] if change.proposal.moved else []
     return Description(
-        [(_("Task"), translated(task.name)), (_("Project name"), projects), *told(answered, recorded=True)],
+        [(_("Task"), translated(task.name)), (_("Project name"), projects), *moved, *told(answered, recorded=True)],
         _("When you confirm, the task is completed from this letter."),
         result_url=url_for("project_changes.show", change_id=change.id),
         form_url=url_for("project_changes.record", change_id=change.id),

@@ -22,13 +22,15 @@ from workflows.organization.models import Unit
 from workflows.papers.reports.model import Block, Column, Grid, Heading, Report, Value, baht
 from workflows.project_changes import queries
 from workflows.project_changes.models import ChangeDecision, ProjectChange
-from workflows.project_changes.values import ChangeState, Difference, Proposal
+from workflows.project_changes.projects import level_of
+from workflows.project_changes.values import ChangeState, Difference, Proposal, Step
 from workflows.thai import BUDDHIST_ERA, MONTHS
 
 _PROJECT: Final = Column("โครงการ / กิจกรรม", 36)
 _MONEY: Final = (_PROJECT, *(Column(f"{name} (บาท)", 21) for name in ("เดิม", "ลด", "เพิ่ม", "ใหม่")))
 _TEXTS: Final = (Column("โครงการ", 25), Column("รายการ", 15), Column("เดิม", 30), Column("ใหม่", 30))
 _NUMBER: Final = Column("คำขอที่", 7)
+_BLANK: Final = "." * 60
 _QUARTERS: Final = {"": 0, "1": 1, "2": 2, "3": 3, "4": 4}
 
 
@@ -54,7 +56,7 @@ def print_changes(year_id: int) -> Response:
             abort(404)
         entries = [one for one in queries.report(read.session, year_id) if quarter in {0, _quarter(one.change, year)}]
         with force_locale("th"):
-            blocks = [*_changes(entries)]
+            blocks = [*_changes(entries, year.unit)]
         title = f"รายงานการเปลี่ยนแปลงโครงการ {f'ไตรมาสที่ {quarter}' if quarter else 'ทั้งปี'}"
         report = _report(read, year, title, blocks, wide=True)
     return download_report(report)
@@ -74,6 +76,8 @@ def _quarter(change: ProjectChange, year: BudgetYear) -> int:
 def _request(page: ChangePage) -> Iterator[Block]:
     change, proposal = page.change, page.change.proposal
     yield str(CASES[proposal.case])
+    offices = dict.fromkeys(one.before.brief.owner_name or one.after.brief.owner_name for one in page.projects)
+    yield f"หน่วยงานรับผิดชอบ: {', '.join(filter(None, offices)) or _BLANK}"
     yield f"ผู้บันทึกคำขอ: {page.names.get(change.recorded_by, '')} วันที่ {_day(day_of(change.recorded_at))}"
     yield f"สถานะ: {_state(change)}"
     yield f"เหตุผล: {_reason(proposal, page.projects)}"
@@ -83,37 +87,40 @@ def _request(page: ChangePage) -> Iterator[Block]:
         yield Heading("งบประมาณและแหล่งเงิน")
         yield Grid(_MONEY, [*_funding(proposal, page.projects)], ["รวม", "", moved, moved, ""])
     rows: list[list[Value]] = []
-    for step, name in STEPS.items():
+    for step, name in _steps(page.year.unit).items():
         if made := page.decisions.get(step):
-            rows.append([str(name), _outcome(made), made.reference, made.dated, made.comment])
+            rows.append([name, _outcome(made), made.reference, made.dated, made.comment])
         elif step in proposal.route:
-            rows.append([str(name), None, None, None, None])
+            rows.append([name, None, None, None, None])
     yield Heading("การพิจารณา")
     columns = {"ขั้นตอน": 28, "ผล": 13, "หนังสือหรือการประชุม": 19, "วันที่": 19, "ความเห็น": 24}
     yield Grid([Column(*one) for one in columns.items()], rows)
+    yield Heading("ผู้ขอเปลี่ยนแปลง")
+    yield f"ลงชื่อ {_BLANK} ({_BLANK})"
+    yield f"ตำแหน่ง {_BLANK} วันที่ {_BLANK}"
 
 
-def _changes(entries: Sequence[queries.ReportEntry]) -> Iterator[Block]:
+def _changes(entries: Sequence[queries.ReportEntry], unit: str) -> Iterator[Block]:
     applied = [one for one in entries if one.change.state == ChangeState.APPLIED]
     proposals = {one.change.number: one.change.proposal for one in applied}
     moved = baht(sum(one.moved for one in proposals.values()))
     columns = [_NUMBER, Column("โครงการ", 30), Column("กรณีและเหตุผล", 30), Column("การพิจารณา", 42)]
     columns += [Column("สถานะ", 17), Column("วงเงินที่โอน (บาท)", 15)]
     yield Heading("การเปลี่ยนแปลงที่มีผลแล้ว")
-    yield Grid(columns, [*map(_summary, applied)], ["", "รวม", "", "", "", moved])
+    yield Grid(columns, [_summary(one, unit) for one in applied], ["", "รวม", "", "", "", moved])
     if money := [[number, *row] for number, one in proposals.items() for row in _funding(one, one.projects)]:
         yield from (Heading("งบประมาณและแหล่งเงิน"), Grid([_NUMBER, *_MONEY], money, ["", "รวม", "", moved, moved, ""]))
     if texts := [[number, *row] for number, one in proposals.items() for row in _texts(one.projects)]:
         yield from (Heading("รายละเอียดที่เปลี่ยนแปลง"), Grid([_NUMBER, *_TEXTS], texts))
-    if others := [_summary(one) for one in entries if one.change.state != ChangeState.APPLIED]:
+    if others := [_summary(one, unit) for one in entries if one.change.state != ChangeState.APPLIED]:
         yield from (Heading("คำขอที่รอผลหรือยุติแล้ว"), Grid([*columns[:-1], Column("วงเงินที่ขอโอน (บาท)", 15)], others))
 
 
-def _summary(entry: queries.ReportEntry) -> list[Value]:
+def _summary(entry: queries.ReportEntry, unit: str) -> list[Value]:
     change, proposal = entry.change, entry.change.proposal
     names = "\n".join(one.after.brief.name for one in proposal.projects)
     reason = f"{CASES[proposal.case]}\n{_reason(proposal, proposal.projects)}"
-    return [change.number, names, reason, _decisions(entry.decisions), _state(change), baht(proposal.moved)]
+    return [change.number, names, reason, _decisions(entry.decisions, unit), _state(change), baht(proposal.moved)]
 
 
 def _funding(proposal: Proposal, projects: Sequence[Difference]) -> Iterator[list[Value]]:
@@ -148,8 +155,13 @@ def _texts(projects: Sequence[Difference]) -> Iterator[list[Value]]:
                 yield [name, "ชื่อกิจกรรม", old.name, new.name]
 
 
-def _decisions(decisions: Mapping[str, ChangeDecision]) -> str:
-    made = ((name, decisions[step]) for step, name in STEPS.items() if step in decisions)
+def _steps(unit: str) -> dict[Step, str]:
+    committee = "มติ ก.บ.ก." if level_of(unit) == "cluster" else "มติ ก.บ.จ."
+    return {step: committee if step == Step.COMMITTEE else str(name) for step, name in STEPS.items()}
+
+
+def _decisions(decisions: Mapping[str, ChangeDecision], unit: str) -> str:
+    made = ((name, decisions[step]) for step, name in _steps(unit).items() if step in decisions)
     return "\n".join(f"{name}: {_outcome(one)} ({one.reference}, {_day(one.dated)})" for name, one in made)
 
 

@@ -162,6 +162,10 @@ COLUMNS_BY_KIND: Final[Mapping[str, Labels]] = {
     },
     "projects": {
         "name": _l("Project name"),
+        "code": _l("Project code"),
+        "rank": _l("Rank"),
+        "result": _l("Screening result"),
+        "flagship": _l("Flagship"),
     },
     "indicators": {
         "unit": _l("Unit of measure"),

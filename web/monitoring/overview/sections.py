@@ -35,7 +35,7 @@ DECISIONS: Final = 4
 
 
 class Line(NamedTuple):
-    """A text that links to its rows. `tone` is late, due or done."""
+    """A text that links to its rows. `tone` is late, due, done or step."""
 
     text: str
     url: str = ""
@@ -58,7 +58,7 @@ def step(overview: Overview, text: str, url: str) -> Line:
     """Return the step that fills a gap: a link for planners, and for other readers who takes it."""
     if current_access().may_write(overview.unit):
         return Line(text, url, tone="step")
-    return Line(_("Planning office: %(step)s", step=text))
+    return Line(_("Planning office: %(step)s", step=text), tone="step")
 
 
 def register_step(overview: Overview) -> Line:
@@ -70,12 +70,14 @@ def register_step(overview: Overview) -> Line:
     return step(overview, _("Register the project list"), url_for("progress_sheet.register", year=overview.fiscal_year))
 
 
-def decisions(read: Reading, overview: Overview) -> Section:
+def decisions(read: Reading, overview: Overview, *, printed: bool = False) -> Section:
     """Take the reader's tasks, the pending changes and the warnings in turn, so that no kind hides another."""
     access, year = current_access(), overview.year
     tasks, notes, changes = {}, [], []
     warnings: list[Line] = []
-    if overview.unit in access.homes:
+    # The printed sheet addresses the head of the unit, so it leaves out the tasks of anyone else.
+    with_tasks = not printed or any(f"{role}@{overview.unit}" in access.groups for role in ("governor", "cluster_head"))
+    if with_tasks and overview.unit in access.homes:
         whose = task_filter(present_user())
         count = at_most(read.inbox.counts({TaskList.TO_DO: COUNT_LIMIT}, whose)[TaskList.TO_DO], COUNT_LIMIT)
         notes.append(Line(_("Your tasks: %(count)s", count=count), url_for("tasks.inbox")))
@@ -98,8 +100,8 @@ def decisions(read: Reading, overview: Overview) -> Section:
         warnings, total = _warnings(read, year)
         notes.append(total)
     rows = list(filter(None, chain(*zip_longest(tasks.values(), warnings, changes))))[:DECISIONS]
-    gap = "" if rows else _("Nothing is waiting for a decision.")
-    return Section(Line(_("Needs a decision"), note=short_date(read.now)), rows, notes, gap)
+    gap = _("Nothing is waiting for a decision.") if with_tasks else _("No change request or warning is waiting.")
+    return Section(Line(_("Needs a decision"), note=short_date(read.now)), rows, notes, "" if rows else gap)
 
 
 def _warnings(read: Reading, year: BudgetYear) -> tuple[list[Line], Line]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 import unicodedata
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 
 from flask_babel import gettext as _
 
@@ -12,6 +12,7 @@ from web.data.words import area_label
 from web.monitoring.overview.money import MoneySection
 from web.monitoring.overview.sections import Line, Section
 from web.monitoring.overview.words import PARTS, millions, percent
+from workflows.calendar import fiscal_year
 from workflows.monitoring.overview import Overview
 from workflows.papers.reports.model import Block, Column, Grid, Heading, Report
 
@@ -19,8 +20,10 @@ from workflows.papers.reports.model import Block, Column, Grid, Heading, Report
 def sheet_of(overview: Overview, spending: MoneySection, sections: Mapping[str, Section], today: dt.date) -> Report:
     """Return the sheet with the same figures as the page."""
     first, *others = map(_section, sections.values())
+    ended = " (" + _("year ended") + ")" if overview.fiscal_year < fiscal_year(today) else ""
+    title = _("Monitoring for fiscal year %(year)s", year=overview.fiscal_year)
     return Report(
-        title=_("Monitoring for fiscal year %(year)s", year=overview.fiscal_year) + " · " + area_label(overview.unit),
+        title=f"{title}{ended} · {area_label(overview.unit)}",
         day=today,
         blocks=[block for part in (first, _money(spending), *others) for block in part],
         compact=True,
@@ -36,7 +39,9 @@ def _money(section: MoneySection) -> list[Block]:
             for amount in [getattr(money, name)]
         ]
         blocks.append(Grid([Column(str(label)) for label in PARTS.values()], [cells]))
-    return [*blocks, *map(_sentence, section.notes)]
+    else:
+        blocks.append(_("No budget is recorded for this year yet."))
+    return [*blocks, *_facts(section.notes)]
 
 
 def _section(section: Section) -> list[Block]:
@@ -44,7 +49,12 @@ def _section(section: Section) -> list[Block]:
     for index, row in enumerate(section.rows, 1):
         rest = " · ".join(filter(None, (row.value, _shortened(row.note, 50))))
         blocks.append(f"{index}. {_shortened(row.text, 80)} – {rest}")
-    return [*blocks, " · ".join(filter(None, (section.gap, *map(_sentence, section.notes))))]
+    return [*blocks, " · ".join(filter(None, (section.gap, *_facts(section.notes))))]
+
+
+def _facts(notes: Sequence[Line]) -> list[str]:
+    """Leave out the steps, which only make sense on the screen."""
+    return [_sentence(one) for one in notes if one.tone != "step"]
 
 
 def _sentence(line: Line) -> str:

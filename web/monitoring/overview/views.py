@@ -92,7 +92,8 @@ def sheet(scope: str, fiscal_year: int) -> Response:
     """Print the summary on one page, in Thai."""
     with reading() as read, force_locale("th"):
         overview = _overview(read, scope, fiscal_year)
-        report = sheet_of(overview, money_section(read, overview), _sections(read, overview), calendar.day_of(read.now))
+        parts = _sections(read, overview, printed=True)
+        report = sheet_of(overview, money_section(read, overview), parts, calendar.day_of(read.now))
     return download_report(report)
 
 
@@ -115,9 +116,9 @@ def _overview(read: Reading, code: str, year: int) -> Overview:
     return overviews_of(read.session, current_access(), [code], year, calendar.day_of(read.now))[0]
 
 
-def _sections(read: Reading, overview: Overview) -> dict[str, sections.Section]:
+def _sections(read: Reading, overview: Overview, *, printed: bool = False) -> dict[str, sections.Section]:
     return {
-        "decisions": sections.decisions(read, overview),
+        "decisions": sections.decisions(read, overview, printed=printed),
         "late": sections.late_projects(read, overview),
         "indicators": sections.indicators(overview),
         "promises": sections.promises(read, overview),
@@ -133,6 +134,7 @@ def _summary(read: Reading, code: str, year: int) -> str:
         spending=money_section(read, overview),
         sections=_sections(read, overview),
         years=_years(read, [code], year),
+        has_ended=year < _current_year(read),
     )
 
 

@@ -29,6 +29,15 @@ class Marks(TypedDict):
     flagship: bool
 
 
+def mark_columns(table: Table) -> dict[str, int]:
+    """Return the column of each mark. Y1 and Y2 are recognised under any heading."""
+    columns = {name: at for name in MARKS for at in table.of_field(name)[:1]}
+    found = (at for row in table.rows for at, one in enumerate(row.values) if shown(one).strip().upper() in _RESULTS)
+    if "result" not in columns and (at := next(found, None)) is not None:
+        columns["result"] = at
+    return columns
+
+
 def marks_of(table: Table) -> dict[int, Marks]:
     """Return the marks by row. A title or heading can give the result of the rows below it."""
     columns = {name: at for name in MARKS for at in table.of_field(name)[:1]}

@@ -9,15 +9,16 @@ from dataclasses import replace
 from decimal import Decimal
 from typing import Final
 
+from workflows.lists.columns import IGNORE
 from workflows.lists.errors import no_table
 from workflows.lists.figures import unused_row
 from workflows.lists.findings import Code, Finding, Place
-from workflows.lists.interpretation.choices import Choices, Origin
+from workflows.lists.interpretation.choices import Aspect, Choice, Choices, Origin
 from workflows.lists.interpretation.interpreter import Interpreter
 from workflows.lists.interpretation.model import Interpretation
 from workflows.lists.progress.figures import COMPLETE
 from workflows.lists.progress.headings import MARKS, TABLE_KIND, field_of
-from workflows.lists.progress.marks import Marks, marks_of
+from workflows.lists.progress.marks import Marks, mark_columns, marks_of
 from workflows.lists.progress.records import ProgressLine, latest
 from workflows.lists.progress.rows import TableRows
 from workflows.lists.projects.reader import read_projects
@@ -59,8 +60,9 @@ def read_year_list(
     opened: Opened, *, province: str, members: Collection[str], fiscal_year: int, choices: Choices
 ) -> Reading[ProgressLine]:
     """Read a project list with its money of one fiscal year (C.E.), without the projects that others pay for."""
+    choices = {key: value for key, value in choices.items() if value not in MARKS}  # `_marks` finds these columns.
     found = read_projects(opened, province=province, members=members, choices=choices)
-    marks, used = _marks(opened, found.interpretation)
+    marks, used, interpretation = _marks(opened, found.interpretation)
     findings = [one for one in found.findings if (one.sheet, one.column) not in used and one.code is not Code.NO_YEAR]
     lines, has_years = [], any(any(one.money.values()) for one in found.lines)
     for one in found.lines:
@@ -76,22 +78,35 @@ def read_year_list(
                 allotted=one.money.get(fiscal_year) if has_years else one.total,
             )  # fmt: skip
             lines.append(replace(line, **marks[one.at]) if one.at in marks else line)
-    return Reading(lines, findings, interpretation=found.interpretation)
+    return Reading(lines, findings, interpretation=interpretation)
 
 
-def _marks(opened: Opened, interpretation: Interpretation) -> tuple[dict[Place, Marks], set[tuple[str | None, str]]]:
-    """Return the marks of a project list's rows, and the columns that they came from."""
+def _marks(
+    opened: Opened, interpretation: Interpretation
+) -> tuple[dict[Place, Marks], set[tuple[str | None, str]], Interpretation]:
+    """Return the marks of a project list's rows, their columns, and an interpretation that names those columns."""
     marks: dict[Place, Marks] = {}
     sheets, used = {one.name: one for one in opened.sheets}, set()
-    for layout in (one for one in interpretation.tables if one.header_rows):
+    layouts = list(interpretation.tables)
+    named: dict[str, Choice] = {}
+    for index, layout in enumerate(interpretation.tables):
+        if not layout.header_rows:
+            continue
         sheet, top = sheets[layout.sheet], layout.header_rows[0]
         sheet = replace(sheet, rows=[row for row in sheet.rows if top - 4 <= row.number <= layout.range.last_row])
         table = table_below(sheet, field_of, range(top, layout.header_rows[-1] + 1))
         taken = {at for at, one in layout.columns.items() if one.origin is Origin.USER}
         table = replace(table, columns=[one for one in table.columns if one.at not in taken])
         marks |= {Place(sheet.name, row): one for row, one in marks_of(table).items()}
-        used |= {(sheet.name, letters(at)) for name in MARKS for at in table.of_field(name)}
-    return marks, used
+        columns = dict(layout.columns)
+        for name, at in mark_columns(table).items():
+            used.add((sheet.name, letters(at)))
+            old = columns.get(at) or Choice(aspect=Aspect.COLUMN, subject=letters(at), sheet=sheet.name, value=IGNORE)
+            if old.value == IGNORE and at not in taken:
+                columns[at] = named[old.key] = replace(old, value=name, origin=Origin.FILE)
+        layouts[index] = replace(layout, columns=columns)
+    choices = [named.get(one.key, one) for one in interpretation.choices]
+    return marks, used, replace(interpretation, tables=layouts, choices=choices)
 
 
 def _oddities(lines: Sequence[ProgressLine]) -> Iterator[Finding]:

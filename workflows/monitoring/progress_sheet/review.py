@@ -123,9 +123,17 @@ class Review:
 
     @cached_property
     def projects(self) -> list[ProjectRow]:
-        """The projects to add."""
+        """The projects to add. Y2 projects are funded by rank, so a list without ranks gives them by its order."""
         taken = {one.uid for one in self.targets.projects}
-        return new_projects(self._session, self.unit, self.fiscal_year, self.new, taken) if self.new else []
+        rows = new_projects(self._session, self.unit, self.fiscal_year, self.new, taken) if self.new else []
+        if any(one.rank for one in rows) or all(one.result != Outcome.Y2 for one in self.new.values()):
+            return rows
+        last = max([len(taken), *(one.rank or 0 for one in self.targets.projects)])
+        return [replace(row, rank=rank) for rank, row in enumerate(rows, last + 1)]
+
+    def unfunded(self, result: str) -> int:
+        """Return the money of the rows with a screening result that is left out of the budget."""
+        return sum(one.allotted or 0 for one in self.lines.values() if one.result == result and budget_of(one) is None)
 
     @cached_property
     def other_budgets(self) -> dict[Target, int]:
