@@ -96,6 +96,9 @@ ALLOWED = {
     ("web/text/typed_text.py", "raw markup"): "shape of typed text: every part goes through escape or Markup.format",
     ("workflows/deadlines/outlook.py", "guessable numbers"): "a forecast, the same whenever it is asked for; no secret",
     ("workflows/deadlines/survival.py", "guessable numbers"): "draws for that forecast",
+    ("workflows/deploy_rules/table_contracts.py", "guessable numbers"): "repeatable sample inputs; no secret",
+    ("workflows/undo/screening.py", "SQL from strings"): "this text() makes a table cell, not SQL",
+    ("web/action_plans/proposals/proposal.py", "SQL from strings"): "this text() reads a form field, not SQL",
     ("workflows/files/scanning.py", "connects out"): "the virus scanner, at the address of the settings",
     ("workflows/files/watching.py", "reads XML unhardened"): "expat without entities, for parts of a document",
 }

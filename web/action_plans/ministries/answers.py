@@ -35,7 +35,7 @@ from workflows.content.at_hand import content_of
 from workflows.lists.values.amounts import SATANG, typed_money
 from workflows.lists.values.years import read_year
 from workflows.plans.access.edition_access import Reader, reader_of
-from workflows.plans.editions.documents import drafters_of
+from workflows.plans.editions.documents import drafters_of, drafts_for
 from workflows.plans.values import as_day, text
 from workflows.thai import BUDDHIST_ERA
 
@@ -61,7 +61,8 @@ def page(document_id: int) -> str:
             "action_plans/ministries/answers.html", document=document, rows=rows, answers=answers, words=ANSWERS,
             part=offset_page("page", len(rows)), is_submitted=bool(submission),
             edition=submission.edition.number if submission else None,
-            is_planner=drafters_of(document) in actor.groups, reads_letters=may_read(actor.groups, document.unit),
+            is_planner=drafts_for(actor.groups, document.level, document.unit),
+            reads_letters=may_read(actor.groups, document.unit),
             totals=BarChart(_("Requests to ministries"), bars, unit=_("Baht"), heading=_("Budget")),
         )  # fmt: skip
 

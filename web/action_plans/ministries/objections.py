@@ -43,7 +43,7 @@ from workflows.approvals.queries import may_read
 from workflows.calendar import day_of
 from workflows.organization.models import Unit
 from workflows.organization.units import get_unit
-from workflows.plans.editions.documents import drafters_of
+from workflows.plans.editions.documents import drafters_of, drafts_for
 from workflows.plans.models import Document
 from workflows.plans.values import as_day, day, text
 
@@ -75,7 +75,7 @@ def page(document_id: int) -> str:
         return render_template(
             "action_plans/ministries/agency_plans.html", document=document, plans=plans, objections=objections,
             tasks={one.id: reply_task(read, one) for one in objections if not one.outcome}, now=read.now, words=REPLIES,
-            may_add=bool(offices), reads_all=reads_all, is_planner=drafters_of(document) in groups,
+            may_add=bool(offices), reads_all=reads_all, is_planner=drafts_for(groups, document.level, document.unit),
             part=part, is_governor=governor_of(document) in groups,
         )  # fmt: skip
 
@@ -173,7 +173,7 @@ def _slots(read: Reading, task: Task) -> Contribution | None:
     if task.process_id != REPLYING[0] or not (objection := objection_of(read.session, task.instance_id)):
         return None
     plan, document = plan_with_document(read.session, objection.agency_plan_id)
-    records = drafters_of(document) in current_user.actor.groups and not objection.outcome
+    records = drafts_for(current_user.actor.groups, document.level, document.unit) and not objection.outcome
     context = {
         "about": _about(read, document, plan.id), "reason": objection.reason, "letter": objection.letter,
         "record": records and url_for("objections.record_reply", document_id=document.id, agency_plan_id=plan.id),

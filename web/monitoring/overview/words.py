@@ -14,7 +14,7 @@ from workflows.monitoring.promises import Delivery
 
 PARTS: Final = {"paid": _l("Paid"), "committed": _l("Committed, not yet paid"), "uncommitted": _l("Uncommitted")}
 DELIVERIES: Final = {
-    Delivery.STOPPED: _l("Stopped for good"),
+    Delivery.STOPPED: _l("Stopped permanently"),
     Delivery.UNFUNDED: _l("No funded project"),
     Delivery.LATE: _l("Running late"),
     Delivery.UNREPORTED: _l("Never reported"),
