@@ -34,7 +34,8 @@ def test_shipped_forms_prefill_only_a_proposal_that_was_returned_to_its_author()
         if field.has_value and not field.fixed_rows and (field.source or field.default is not None)
     }
 
-    assert prefilled == {"consultation-meeting", "cycle-criteria"}
+    # The default of `action-call` chooses whether agencies get a task. It states no fact.
+    assert prefilled == {"consultation-meeting", "cycle-criteria", "action-call"}
 
 
 @pytest.mark.usefixtures("english")

@@ -17,7 +17,7 @@ let confirmed = []; // the saved order
 let moves = 0;
 let dragged = null;
 
-export function startRanking() {
+function startRanking() {
   const page = find("page");
   if (!page) return;
   page.classList.add("is-scripted");
@@ -203,3 +203,5 @@ async function follow(url) {
   if (saved && !isBusy && (saved.version !== version || saved.state !== state) && (await reload())) settle("", "");
   setTimeout(follow, FOLLOW_EVERY, url);
 }
+
+startRanking();
