@@ -5,7 +5,8 @@ try {
   const askedAt = Date.now() - performance.now();
   // On a busy machine a page is hidden so late that Back to it would seem to be its answer.
   const type = performance.getEntriesByType("navigation")[0]?.type;
-  const isBack = (one) => type === "back_forward" || (type === "reload" && one.onlyHere);
+  // A reload from the error page has the type "navigate", and cannot answer a form that was never sent.
+  const isBack = (one) => type === "back_forward" || (one.onlyHere && (type === "reload" || !one.returned));
   const answers = (one) => askedAt < one.at + CLOCKS_DIFFER && !(isBack(one) && one.page === location.pathname + location.search);
   const note = (one) => (answers(one) ? { ...one, answeredBy: location.pathname } : one);
   const kept = JSON.parse(sessionStorage.getItem("unsent"));
