@@ -68,6 +68,7 @@ const result = await build({
     diagram: "src/css/viewer.css",
     editor: "src/css/modeler.css",
     annual: "src/css/annual.css",
+    analytics: "src/css/analytics.css",
     chapter: "src/css/chapter-editor.css",
   },
   outdir: out,
@@ -97,6 +98,7 @@ const logical = {
   diagram: "viewer.css",
   editor: "modeler.css",
   annual: "annual.css",
+  analytics: "analytics.css",
   chapter: "chapter-editor.css",
 };
 for (const [path, output] of Object.entries(result.metafile.outputs)) {
