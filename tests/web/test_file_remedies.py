@@ -152,6 +152,7 @@ def test_no_rule_is_without_an_example() -> None:
         "too_many_warnings",
         "step_with_basis_gone",
         "stuck_in_other_process",
+        "change_step_skipped",
     }
 
 
