@@ -1,0 +1,16 @@
+"""Released progress and money."""
+
+from __future__ import annotations
+
+revision = "20261231_1001"
+down_revision = "20261231_1000"
+branch_labels = None
+depends_on = None
+
+
+def upgrade() -> None:
+    pass
+
+
+def downgrade() -> None:
+    pass

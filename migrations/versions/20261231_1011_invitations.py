@@ -1,0 +1,16 @@
+"""Personal invitations and attendance."""
+
+from __future__ import annotations
+
+revision = "20261231_1011"
+down_revision = "20261231_1010"
+branch_labels = None
+depends_on = None
+
+
+def upgrade() -> None:
+    pass
+
+
+def downgrade() -> None:
+    pass

@@ -1,0 +1,16 @@
+"""Committees and their meetings."""
+
+from __future__ import annotations
+
+revision = "20261231_1014"
+down_revision = "20261231_1013"
+branch_labels = None
+depends_on = None
+
+
+def upgrade() -> None:
+    pass
+
+
+def downgrade() -> None:
+    pass

@@ -1,0 +1,1 @@
+"""Pages of personal invitations and attendance."""

@@ -1,0 +1,1 @@
+"""Pages of partnerships and their commitments."""

@@ -1,0 +1,1 @@
+"""Invented participation for the demo and the lifecycle replay."""
