@@ -67,6 +67,7 @@ HEADINGS: Final[dict[str, LazyString]] = {
     "plans": _l("Plans"),
     "cycles": _l("Planning cycles"),
     "budget": _l("Budget"),
+    "participation": _l("Participation"),
     "monitoring": _l("Monitoring"),
     "data": _l("Data"),
     "deadlines": _l("Deadlines"),

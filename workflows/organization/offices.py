@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from typing import Final
 
 from sqlalchemy import or_, select
@@ -84,7 +84,8 @@ def add_office(
         same.closed_at, same.sector, same.owes_data = None, sector, owes_data
         session.flush()
         return same
-    code, english = _code(session, province, kind, name_th)
+    taken = set(session.scalars(select(Unit.code).where(Unit.parent == province)))
+    code, english = office_code(taken, province, kind, name_th)
     return add_unit(
         session, code, kind=kind, name_th=tidy(name_th),
         name_en=tidy(name_en) or english or tidy(name_th), parent=province,
@@ -185,10 +186,9 @@ def reopen_office(session: Session, code: str, *, reason: str, actor: Actor, now
     return office
 
 
-def _code(session: Session, province: str, kind: UnitKind, name_th: str) -> tuple[str, str]:
+def office_code(taken: Collection[str], province: str, kind: UnitKind, name_th: str) -> tuple[str, str]:
     """Return the code of a new office, and its English name where it is known."""
     home = geography.provinces()[province].name_th
-    taken = set(session.scalars(select(Unit.code).where(Unit.parent == province)))
     if kind is UnitKind.DISTRICT:
         wanted = same_name(name_th, province=home)
         for district in districts_of(province):

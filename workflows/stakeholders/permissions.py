@@ -1,0 +1,49 @@
+"""Who may read and change a unit's stakeholders, invitations, surveys, meetings and partnerships."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Final
+
+from engine import Actor, NotAuthorized, NotFound
+from workflows.budget import permissions as budget
+from workflows.budget.context import Context
+from workflows.organization.geography import clusters, provinces
+from workflows.organization.roles import group
+
+WRITER_ROLES: Final = frozenset({"province_strategy", "province_committee", "cluster_office", "cluster_committee"})
+
+
+@dataclass(frozen=True, slots=True)
+class Access:
+    """What a person's positions allow. The system may do everything."""
+
+    groups: frozenset[str]
+    system: bool = False
+
+    def may_read(self, unit: str) -> bool:
+        """Tell whether the person works at a province or cluster, or above it."""
+        is_known = unit in provinces() or unit in clusters()
+        return is_known and budget.Access(self.groups, self.system).may_read(unit)
+
+    def may_write(self, unit: str) -> bool:
+        """Tell whether the person is a unit's planner or committee secretary. Only they see contact details."""
+        return self.system or any(group(role, unit) in self.groups for role in WRITER_ROLES)
+
+    def require_read(self, unit: str) -> None:
+        """Raise `NotFound` unless the person may read a unit's records."""
+        if not self.may_read(unit):
+            raise NotFound("There is no such province or cluster.")
+
+    def require_write(self, unit: str) -> None:
+        """Raise `NotAuthorized` for a person who only reads, and `NotFound` for one who does not."""
+        self.require_read(unit)
+        if not self.may_write(unit):
+            message = f"Only the planners and the committee secretary of {unit} may change this."
+            raise NotAuthorized(message, act="keep_participation", unit=unit)
+
+
+def access_of(uow: Context, actor: Actor | None = None) -> Access:
+    """Return what the actor may do in the capacity in which they act."""
+    found = budget.access_of(uow, actor)
+    return Access(found.groups, found.system)
