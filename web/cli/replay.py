@@ -14,8 +14,8 @@ if TYPE_CHECKING:
     from workflows.replay import ReplayResult, StepLine
 
 
-@click.command("replay", short_help="Simulate a past planning cycle with its real dates.")
-@click.argument("year", type=click.Choice(["fy2570"]))
+@click.command("replay", short_help="Simulate a past planning cycle, or a plan's whole life.")
+@click.argument("year", type=click.Choice(["fy2570", "lifecycle"]))
 @click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
 @click.option(
     "--database-url",
@@ -24,7 +24,10 @@ if TYPE_CHECKING:
 )
 @click.pass_context
 def command(ctx: click.Context, *, year: str, as_json: bool, database_url: str) -> None:
-    """Simulate one fiscal year's plan revision for four northern provinces and their cluster.
+    """Simulate planning work with invented people.
+
+    `fy2570` plays that year's plan revision for four northern provinces and their cluster. `lifecycle` takes one
+    province through plan, action plan, budget, four quarters, a change and evaluation to the start of its next plan.
 
     For each step, the command prints the actor, the planned and actual dates, and the delay in working days. Dates
     without a documented source are marked `assumed`. It then verifies the audit log, and exits with status 1 if that
@@ -32,8 +35,9 @@ def command(ctx: click.Context, *, year: str, as_json: bool, database_url: str) 
     """
     from web.cli.context import read_environment
     from web.core.config.databases import is_kept, make_folder
-    from workflows.replay import replay
+    from workflows.replay import fy2570, lifecycle
 
+    replay = lifecycle.replay if year == "lifecycle" else fy2570.replay
     make_folder(database_url)
     files = read_environment().data_dir / "files" if is_kept(database_url) else None
     with progress(year.upper()) as tell:

@@ -36,16 +36,17 @@ def add_action_plan(engine: ProcessEngine, now: dt.datetime) -> None:
         units = units_for_cycle(uow.session, [UNIT], now)
         open_action_plans(uow, _YEAR, units, envelopes={UNIT: data["envelope"] * MILLION})
     with engine.unit_of_work(office_holder(engine, planner_of(UNIT), now).actor) as uow:
-        _propose(uow, data["proposals"])
+        propose(uow, KEY, data["proposals"])
         _override(uow, data["proposals"])
         (call,) = uow.tasks.find(TaskFilter(business_key=KEY, element_id="call"))
         uow.tasks.complete(call.id, {"asks_agencies": False})
 
 
-def _propose(uow: UnitOfWork, proposals: Said) -> None:
+def propose(uow: UnitOfWork, plan_key: str, proposals: Said) -> None:
+    """Enter invented proposals in rank order."""
     new = {key: spec for key, spec in proposals.items() if "name" in spec}
-    pick(uow, KEY, [invented_uid(UNIT, key) for key in proposals if key not in new])
-    with writing(uow, KEY) as copy:
+    pick(uow, plan_key, [invented_uid(UNIT, key) for key in proposals if key not in new])
+    with writing(uow, plan_key) as copy:
         plan = Invented(copy.frame, Round.NEXT, {})
         plan.said.update(new)
         for key, spec in new.items():

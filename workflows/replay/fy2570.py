@@ -7,23 +7,21 @@ Real are: criteria on 22 May 2568, due on 31 July 2568, extended on 19 August (a
 from __future__ import annotations
 
 import datetime as dt
-import tempfile
-from collections.abc import Generator, Iterator, Sequence
+from collections.abc import Generator, Iterable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 from workflows import install
-from workflows.files.store import DirectoryStore
 from workflows.plans import commands
 from workflows.plans.schedule.cycles import NewCycle, UnitOfCycle
 from workflows.plans.states import CycleKind
 from workflows.plans.steps import CALENDAR
 from workflows.replay import writing
-from workflows.replay.cast import LOCAL, NU1, PROVINCES, agency_of, district_of, office_holder, seed
+from workflows.replay.cast import LOCAL, NU1, PROVINCES, agency_of, district_of, office_holder
 from workflows.replay.clock import ScriptClock
-from workflows.replay.fresh import NotFresh, holds_work
+from workflows.replay.fresh import fresh_installation
 from workflows.replay.invented import Round, invented_uid, said_in
 from workflows.replay.player import NATION, Player
 from workflows.replay.report import ReplayResult, StepLine
@@ -149,8 +147,13 @@ def script(years: Sequence[Year] = YEARS) -> list[Scene | Reissue]:
 
 def script_with_content(years: Sequence[Year] = YEARS) -> list[Scene | Reissue | Writing]:
     """Return the same steps, with the plans written before they are handed on and the screener's remarks pinned."""
+    return with_content(script(years))
+
+
+def with_content(steps: Iterable[Scene | Reissue]) -> list[Scene | Reissue | Writing]:
+    """Add the writing of the plans and the screener's remarks to scripted steps."""
     scenes: list[Scene | Reissue | Writing] = []
-    for scene in script(years):
+    for scene in steps:
         if not isinstance(scene, Scene):
             scenes.append(scene)
         elif scene.upload:
@@ -183,32 +186,20 @@ def replay(database_url: str, *, files: Path | None = None) -> Generator[tuple[i
         NotFresh: The database holds work already.
     """
     clock = ScriptClock(OPENED)
-    engine = install.open_engine(database_url, clock=clock)
-    try:
-        if holds_work(engine):
-            raise NotFresh
-        install.deploy_definitions(engine)
-        with tempfile.TemporaryDirectory(prefix="saanphaen-replay-") as folder:
-            store = DirectoryStore(files or Path(folder))
-            with engine.unit_of_work() as uow:
-                seed(uow.session, uow.now)
-                writing.seed_references(uow.session, uow.now)
-                units = install.units_for_cycle(uow.session, [*PROVINCES, NU1], uow.now)
-            open_cycle(engine, units)
-            player = Player(
-                engine, clock=clock, cast=lambda office, when: office_holder(engine, office, when), store=store
-            )
-            scenes = script_with_content()
-            lines: list[StepLine] = []
-            for done, found in enumerate(player.play(scenes), start=1):
-                lines += found
-                for line in found:
-                    yield done, len(scenes), line
-            report = engine.verify_audit()
-            states = {key.rpartition("/")[2]: state for key, state in _states(engine)}
-            return ReplayResult(tuple(lines), states, report.entries, report.verified)
-    finally:
-        engine.close()
+    with fresh_installation(database_url, clock, files) as (engine, store):
+        with engine.unit_of_work() as uow:
+            units = install.units_for_cycle(uow.session, [*PROVINCES, NU1], uow.now)
+        open_cycle(engine, units)
+        player = Player(engine, clock=clock, cast=lambda office, when: office_holder(engine, office, when), store=store)
+        scenes = script_with_content()
+        lines: list[StepLine] = []
+        for done, found in enumerate(player.play(scenes), start=1):
+            lines += found
+            for line in found:
+                yield done, len(scenes), line
+        report = engine.verify_audit()
+        states = {key.rpartition("/")[2]: state for key, state in _states(engine)}
+        return ReplayResult(tuple(lines), states, report.entries, report.verified)
 
 
 def _criteria() -> Iterator[Scene]:
