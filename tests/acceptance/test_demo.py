@@ -38,6 +38,7 @@ from workflows.data.models import Batch, Measure
 from workflows.data.releases.queries import find_release
 from workflows.data_requests.models import DataRequest
 from workflows.files.store import DirectoryStore
+from workflows.monitoring.releases.queries import released_promises
 from workflows.opinions.models import Effect
 from workflows.opinions.public import find_sealed, public_round
 from workflows.opinions.receipts import find_opinion
@@ -207,6 +208,12 @@ def test_chiang_mai_hears_the_public_and_has_opinions_of_every_kind(engine: Proc
         assert len(read.session.scalars(select(Opinion).filter_by(state="next")).all()) == 1
     (asked,) = engine.tasks(process_id="opinion-answers")
     assert asked.candidate_groups == ("agency@TH-50-AGRI",)
+
+
+def test_a_receipt_leads_to_finished_work(engine: ProcessEngine) -> None:
+    with engine.reading() as read:
+        ((_release, project),) = released_promises(read.session, find_opinion(read.session, "DEMO-2570-0002").group_id)
+    assert (project.status, project.districts) == ("finished", ["5209"])
 
 
 def test_a_receipt_of_last_year_leads_to_a_line_that_has_changed(engine: ProcessEngine) -> None:

@@ -16,6 +16,7 @@ from tests.benchmarks.monitoring_data import build
 from tests.support.product import Product
 from web.cli.bench.bulk import settle
 from web.cli.serve.processes import tune_collector
+from workflows.monitoring.releases.commands import release_year
 from workflows.monitoring.signals.recompute import recompute
 
 MORNING = "2026-09-15T09:00:00+07:00"  # late in a fiscal year, when it has the most rows
@@ -28,15 +29,18 @@ def measure(url, folder):
         numbers = sorted({year for _unit, year in years})
         with product.engine.unit_of_work() as uow:
             recompute(uow, [years["TH-52", year] for year in numbers])
+            for year_id in years.values():
+                release_year(uow, year_id)
         settle(url)
         thresholds = gc.get_threshold()
         tune_collector()
-        for name, position, expected, target in (
-            ("governor", "governor@TH-52", "data-amount", 200),
-            ("national", "nesdc@TH", 'data-unit="TH-96"', 500),
+        for name, position, path, expected, target in (
+            ("governor", "governor@TH-52", "/monitoring?year=", "data-amount", 200),
+            ("national", "nesdc@TH", "/monitoring?year=", 'data-unit="TH-96"', 500),
+            ("public", "", "/p/TH-52/delivery/", "data-amount", 200),
         ):
-            browser = product.browser(product.holder(position).actor.id)
-            urls = (f"/monitoring?year={numbers[turn % len(numbers)]}" for turn in range(REQUESTS + 1))
+            browser = product.browser(product.holder(position).actor.id) if position else product.app.test_client()
+            urls = (f"{path}{numbers[turn % len(numbers)]}" for turn in range(REQUESTS + 1))
             first, *times = (milliseconds(browser, one, expected, cold=False) for one in urls)
             p95 = sorted(times)[math.ceil(0.95 * REQUESTS) - 1]
             print(

@@ -20,6 +20,7 @@ from web.public.forms import Form
 from web.public.say import find_entry, form_page
 from web.public.worker import sealed_contact
 from workflows.lists.values.areas import full_name
+from workflows.monitoring.releases.queries import released_promises
 from workflows.opinions import contacts, sending
 from workflows.opinions import public as seen
 from workflows.opinions.errors import RoundNotOpen
@@ -116,6 +117,7 @@ def _page(read: Reading, code: str, form: Form) -> str:
         group=rows_of(session, round_, OpinionGroup.id == opinion.group_id)[0]
         if is_answered and opinion.group_id
         else None,
+        promises=released_promises(session, opinion.group_id) if is_answered and opinion.group_id else [],
         is_over=round_.is_final or round_.document.state in FINAL_STATES,
         skips=[one for one in seen.skips_of(session, round_.document) if one.round == held.round],
         expected=_expected_day(read, round_) if awaits else None,

@@ -11,6 +11,7 @@ from web.core.route_guards import public
 from web.opinions.report_files import FILE, file_of, forms_of
 from web.public.blueprint import ROUND, blueprint, shared
 from web.public.paging import paged
+from workflows.monitoring.releases.queries import released_promises
 from workflows.opinions import public as seen
 from workflows.opinions.gate import tally
 from workflows.opinions.groups import get_group
@@ -49,7 +50,8 @@ def answer(unit: str, cycle: str, number: int, group_id: int) -> Response:
         lengths = released_in(read.session, group_id)
         page = paged(list(lengths), lengths.__getitem__)
         texts = seen.released(read.session, page.rows)
-        return shared(render_template("public/answer.html", heard=heard, row=rows[0], page=page, texts=texts))
+        shown = {"row": rows[0], "page": page, "texts": texts, "promises": released_promises(read.session, group_id)}
+        return shared(render_template("public/answer.html", heard=heard, **shown))
 
 
 @blueprint.get(f"{ROUND}/{FILE}")

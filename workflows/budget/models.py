@@ -76,6 +76,7 @@ class YearActivity(Base):
     outcome: Mapped[Txt | None]
     supported: Mapped[Amount | None]
     screened_on: Mapped[Day | None]
+    district: Mapped[Txt] = mapped_column(server_default="")  # from its row in a registered sheet
 
 
 class Entry(Base):

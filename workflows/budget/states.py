@@ -61,6 +61,8 @@ class Action(StrEnum):
     RESERVED = "reserved"
     FREED = "freed"
     MOVED = "moved"
+    PUBLISHED = "published"
+    UNPUBLISHED = "unpublished"
     RELEASE = "release"
     CARRY_OVER = "carry_over"
     EXTENSION = "extension"

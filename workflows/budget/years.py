@@ -31,6 +31,7 @@ class ActivityRow:
     uid: str
     name: str
     requested: int | None = None
+    district: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -79,6 +80,8 @@ def open_year(uow: Context, unit: str, fiscal_year: int, rows: Sequence[ProjectR
     session.add(year)
     session.flush()
     lock_year(uow, year.id)
+    if year.process_instance_id is None:
+        year.opened_at = uow.now
     _store(session, year.id, rows, amending=False)
     log(uow, year.id, Action.PROJECTS_SET)
     if isinstance(uow, UnitOfWork) and year.process_instance_id is None:
@@ -98,7 +101,7 @@ def row_of(session: Session, project: YearProject) -> ProjectRow:
     """Return a stored project with its activities in force, as a starting point for `amend_project`."""
     wanted = select(YearActivity).where(YearActivity.project_id == project.id, YearActivity.state == project.state)
     stored = session.scalars(wanted.order_by(YearActivity.position))
-    activities = [ActivityRow(one.uid, one.name, one.requested) for one in stored]
+    activities = [ActivityRow(one.uid, one.name, one.requested, one.district) for one in stored]
     return ProjectRow(activities=activities, **{name: getattr(project, name) for name in _COLUMNS})
 
 
@@ -164,6 +167,6 @@ def _store_activities(
             check_amount(one.requested or 0, "requested")
             activity = activities.get(one.uid) or YearActivity(year_id=year_id, uid=one.uid)
             activity.project_id, activity.state, activity.position = project.id, project.state, position
-            activity.name, activity.requested = one.name or row.name, one.requested
+            activity.name, activity.requested, activity.district = one.name or row.name, one.requested, one.district
             session.add(activity)
     session.flush()

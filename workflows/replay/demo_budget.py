@@ -17,6 +17,7 @@ from workflows.budget.years import ActivityRow, ProjectRow, activities_of, open_
 from workflows.calendar.moments import day_of, fiscal_year
 from workflows.monitoring.national.commands import set_targets
 from workflows.monitoring.national.targets import Slot, targets_of
+from workflows.monitoring.releases.commands import release_year
 from workflows.monitoring.reports.recording import NewReport, record_reports
 from workflows.monitoring.reports.states import Milestone, Source
 from workflows.monitoring.year_end.commands import release
@@ -44,6 +45,7 @@ def add_budget_year(engine: ProcessEngine, now: dt.datetime) -> None:
         _record_money(uow, year, funded)
         record_reports(uow, year.id, list(_reports(year, funded, day_of(now))))
         _set_targets(uow, year)
+        release_year(uow, year.id)
 
 
 def _satang(spec: Said, name: str = "budget") -> int:
@@ -60,6 +62,7 @@ def _row(uid: str, spec: Said, rank: int) -> ProjectRow:
         issue_name=said_in(UNIT)[Round.DRAFT][spec["issue"]]["name"],
         owner=owner,
         owner_name=offices_of(UNIT)[owner],
+        district=spec.get("district", ""),
         rank=rank,
     )
 

@@ -30,6 +30,7 @@ def last_year() -> list[Scene | Reissue | Writing]:
     """Return the script of fiscal year 2570, changed so that the provinces wait longest for their committees."""
     years = [_with_slow_committee(year) for year in fy2570.YEARS]
     scenes = list(hearing.with_last_year(fy2570.script_with_content(years)))
+    scenes = list(hearing.with_last_year(scenes, "TH-52"))
     return sorted([*scenes, *_returns(scenes)], key=lambda scene: scene.at)
 
 

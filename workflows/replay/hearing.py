@@ -1,4 +1,4 @@
-"""The invented opinions of the demo: how they come to Chiang Mai, and what its drafters do with them."""
+"""The invented opinions of the demo: how they reach a province, and what its drafters do with them."""
 
 from __future__ import annotations
 
@@ -32,12 +32,14 @@ if TYPE_CHECKING:
 UNIT: Final = "TH-50"
 
 
-def with_last_year(script: Sequence[Scene | Reissue | Writing]) -> Iterator[Scene | Reissue | Writing]:
+def with_last_year(
+    script: Sequence[Scene | Reissue | Writing], unit: str = UNIT
+) -> Iterator[Scene | Reissue | Writing]:
     """Yield a script in which the public is heard too, and shown the lines that it has changed."""
-    topics = said_in(f"{UNIT}-opinions")["last_year"]
+    topics = said_in(f"{unit}-opinions")["last_year"]
     before = {ANSWERING[1]: _settle, AMENDING.element_id: _show_changes}
     for scene in script:
-        if isinstance(scene, Scene) and scene.key.endswith(UNIT):
+        if isinstance(scene, Scene) and scene.key.endswith(unit):
             if scene.element == "sign_invitation":
                 yield from _arrivals(scene.key, topics, [scene.at + dt.timedelta(days=days) for days in (1, 2, 3)])
             elif scene.element in before:
@@ -69,7 +71,7 @@ def _arrive(uow: UnitOfWork, key: str, lines: Sequence[tuple[Said, list[str]]]) 
     draft = find_draft(uow.session, round_)
     assert draft is not None
     for topic, (way, sector, text) in lines:
-        name = draft.items[about].body.name if (about := _about(topic)) else ""
+        name = draft.items[about].body.name if (about := _about(round_, topic)) else ""
         heard = keying.Heard(text=text, way=way, day=day_of(uow.now), sector=sector.strip("-"), on_what=name)
         if way == Way.PUBLIC:
             _send(uow, round_, topic, heard, topic.get("receipt") if text == _lines(topic)[0][2] else None)
@@ -81,7 +83,7 @@ def _send(uow: UnitOfWork, round_: Round, topic: Said, heard: keying.Heard, code
     code, phone = code or receipts.code_from(secrets.token_bytes()), secrets.token_hex(8)
     new = NewOpinion(
         text=heard.text, way=Way.PUBLIC, channel="site", given_at=uow.now, sector=heard.sector, on_what=heard.on_what,
-        about=_about(topic), once=phone,
+        about=_about(round_, topic), once=phone,
     )  # fmt: skip
     doubt = Doubt.NO_WORK if topic.get("held") and not SCREENING.kinds_in(heard.text) else None
     source = Source(phone, f"network of {phone}", most=1, most_alike=2)
@@ -117,12 +119,12 @@ def _ask_agency(uow: UnitOfWork, key: str, topics: Sequence[Said], due: dt.date)
 def _show_changes(uow: UnitOfWork, key: str, topics: Sequence[Said]) -> None:
     round_ = get_round(uow.session, key)
     for topic in (one for one in topics if "changed" in one):
-        uid = invented_uid(UNIT, topic["changed"])
+        uid = invented_uid(round_.document.unit, topic["changed"])
         name_effect(uow, round_, Effect(group_id=_group(uow, round_, topic), kind=EffectKind.CHANGED, uid=uid))
 
 
 def _group(uow: UnitOfWork, round_: Round, topic: Said) -> int:
-    return groups.make_group(uow, round_, topic["topic"], about=_about(topic)).id
+    return groups.make_group(uow, round_, topic["topic"], about=_about(round_, topic)).id
 
 
 def _of(topic: Said) -> ColumnElement[bool]:
@@ -133,5 +135,5 @@ def _lines(topic: Said) -> list[list[str]]:
     return [line.split(" ", 2) for line in topic["said"].splitlines()]
 
 
-def _about(topic: Said) -> str | None:
-    return invented_uid(UNIT, topic["about"]) if "about" in topic else None
+def _about(round_: Round, topic: Said) -> str | None:
+    return invented_uid(round_.document.unit, topic["about"]) if "about" in topic else None

@@ -37,6 +37,7 @@ AMOUNTS: Final = {
     "lapsed": _l("Budget lapsed"),
     "lapsed_contract": _l("Lapsed with an unpaid contract"),
     "outstanding": _l("Still to settle"),
+    "uncommitted": _l("Uncommitted"),
 }
 STAGES: Final = ("requested", "supported", "bill", "act", "allotted")
 STATES: Final = {State.CANCELLED: _l("Cancelled by a change"), State.DROPPED: _l("No longer in the plan")}
@@ -50,6 +51,8 @@ ACTIONS: Final[Mapping[str, LazyString]] = {
     Action.RESERVED: _l("Funds held"),
     Action.FREED: _l("Hold on funds ended"),
     Action.MOVED: _l("Funds moved"),
+    Action.PUBLISHED: _l("Progress released to the public"),
+    Action.UNPUBLISHED: _l("Public progress withdrawn"),
     Action.RELEASE: _l("Leftover money released"),
     Action.CARRY_OVER: AMOUNTS["carried"],
     Action.EXTENSION: _l("Carry-over extended"),
@@ -66,7 +69,8 @@ def amount(satang: int | None) -> str:
 
 def columns(position: Position) -> list[str]:
     """Return the amounts that deserve a column in a table with this total."""
-    return [name for name in (*STAGES, "budget", "committed", "paid") if getattr(position, name) is not None]
+    names = [name for name in (*STAGES, "budget", "committed", "paid") if getattr(position, name) is not None]
+    return [*names, "uncommitted"] if {"budget", "committed", "paid"} <= set(names) else names
 
 
 def detail(event: YearEvent) -> str:

@@ -61,9 +61,10 @@ def new_projects(
 
 def _project(lines: Mapping[str, ProgressLine], around: Surroundings) -> ProjectRow:
     key, first = next(iter(lines.items()))
-    districts = {_district(one, around) for one in lines.values()}
+    activities = [ActivityRow(uid, one.activity, district=_district(one, around)) for uid, one in lines.items()]
+    districts = {one.district for one in activities}
     return ProjectRow(
-        UNTIED + key, first.name or first.code, [ActivityRow(uid, one.activity) for uid, one in lines.items()],
+        UNTIED + key, first.name or first.code, activities,
         code=first.code if len({one.code for one in lines.values()}) == 1 else "", issue_name=first.issue,
         owner_name=first.unit, district=districts.pop() if len(districts) == 1 else "", rank=first.rank,
         flagship=first.flagship, administration=key_of(first.name).startswith(key_of("ค่าใช้จ่ายในการบริหารงาน")),

@@ -1,0 +1,54 @@
+"""The wording that the preview and the public pages share."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from web.monitoring.reports.words import MILESTONES
+from web.text.lists import baht
+from workflows.budget.states import State
+from workflows.lists.values.areas import full_name
+from workflows.monitoring.releases.snapshot import OUTSIDE, SHARED, Amounts, Project
+
+PARTS: Final = {
+    "paid": _l("Paid out"),
+    "committed": _l("Under contract, unpaid"),
+    "uncommitted": _l("Not under contract"),
+    "returned_or_lapsed": _l("Returned or expired"),
+    "unreported": _l("No breakdown yet"),
+}
+_ALWAYS: Final = ("paid", "committed", "uncommitted")
+_GROUPS: Final = {
+    SHARED: _l("Several districts, or district not stated"),
+    OUTSIDE: _l("Administration and money outside projects"),
+}
+
+
+def parts_of(money: Amounts) -> list[tuple[str, int | None]]:
+    """Return the three main amounts, and the others where there is money in them."""
+    return [(name, getattr(money, name)) for name in PARTS if name in _ALWAYS or (getattr(money, name) or 0) > 0]
+
+
+def amount(satang: int | None) -> str:
+    """Return baht, or say that the amount is unknown."""
+    return str(_("Not reported")) if satang is None else baht(satang)
+
+
+def district_name(code: str) -> str:
+    """Return the name of a district, or of the money that belongs to none."""
+    return str(_GROUPS.get(code) or full_name(code))
+
+
+def progress(project: Project) -> str:
+    """Say how far a project is."""
+    if project.status == State.CANCELLED:
+        return str(_("The project was cancelled"))
+    parts = [str(MILESTONES[project.status])] if project.status else []
+    if project.percent is not None and not project.finished_on:
+        parts.append(_("%(share)s of the work done", share=f"{project.percent}%"))
+    if project.late:
+        parts.append(_("Behind its schedule"))
+    return " · ".join(parts) or str(_("Progress not reported yet"))

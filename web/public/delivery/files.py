@@ -1,0 +1,87 @@
+"""The CSV and JSON files of a released year. Their addresses stay the same from one release to the next."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from decimal import Decimal
+from typing import Any, Final
+
+import orjson
+from flask import Response
+
+from web.core.composition import reading
+from web.core.http.downloads import download, download_sheet
+from web.core.route_guards import public
+from web.monitoring.releases.words import PARTS, district_name
+from web.public.blueprint import blueprint, shared
+from web.public.delivery.views import YEAR, requested_release
+from workflows.monitoring.releases.queries import Released
+from workflows.monitoring.releases.snapshot import OUTSIDE, Amounts, Project
+from workflows.spreadsheets import Sheet, Value
+
+_PROGRESS: Final = ("status", "percent", "late", "reported_on", "expected_end", "finished_on", "outputs", "spending_on")
+_Row = dict[str, Any]
+
+
+@blueprint.get(f"{YEAR}/<any(projects, districts):table>.csv")
+@public
+def delivery_csv(unit: str, fiscal_year: int, table: str) -> Response:
+    """Send a row for each activity or each district. Either table adds up to the year's total."""
+    with reading() as read:
+        release = requested_release(read.session, unit, fiscal_year)
+    rows = [_head(release) | one for one in (_activities if table == "projects" else _districts)(release)]
+    cells = ([_cell(row.get(name)) for name in rows[0]] for row in rows)
+    return shared(download_sheet(Sheet(f"{table}-{release.unit}-{fiscal_year}", list(rows[0]), cells), "csv"))
+
+
+@blueprint.get(f"{YEAR}.json")
+@public
+def delivery_json(unit: str, fiscal_year: int) -> Response:
+    """Send the total, the districts and the projects."""
+    with reading() as read:
+        release = requested_release(read.session, unit, fiscal_year)
+    projects = [_project(one) | _baht(one.money()) | {"activities": _parts(one)} for one in release.snapshot.projects]
+    body = {"total": _baht(release.snapshot.total), "districts": list(_districts(release)), "projects": projects}
+    data = orjson.dumps(_head(release) | body, default=lambda number: orjson.Fragment(str(number)))
+    return shared(download(data, f"delivery-{release.unit}-{fiscal_year}.json", "application/json", inline=True))
+
+
+def _head(release: Released) -> _Row:
+    dates = {"budget_on": release.snapshot.budget_on, "spending_on": release.snapshot.spending_on}
+    return {"unit": release.unit, "fiscal_year": release.fiscal_year, "released_on": release.day, **dates}
+
+
+def _baht(money: Amounts) -> _Row:
+    amounts = {f"{name}_baht": getattr(money, name) for name in ("budget", *PARTS)}
+    return {name: None if satang is None else Decimal(satang).scaleb(-2) for name, satang in amounts.items()}
+
+
+def _placed(code: str, money: Amounts) -> _Row:
+    return {"district": code, "district_name": district_name(code), **_baht(money)}
+
+
+def _project(project: Project) -> _Row:
+    progress = {name: getattr(project, name) for name in _PROGRESS}
+    if not (project.late or project.expected_end):
+        progress["late"] = None
+    return {"project_id": project.id, "project": project.name, "owner": project.owner, **progress}
+
+
+def _parts(project: Project) -> list[_Row]:
+    return [{"activity": one.name, **_placed(one.district, one.money)} for one in project.activities]
+
+
+def _districts(release: Released) -> Iterator[_Row]:
+    return (_placed(*one) for one in release.snapshot.districts.items())
+
+
+def _activities(release: Released) -> Iterator[_Row]:
+    for project in release.snapshot.projects:
+        yield from (_project(project) | one for one in _parts(project))
+    if release.snapshot.outside.has_money:
+        yield _placed(OUTSIDE, release.snapshot.outside)
+
+
+def _cell(value: Value) -> Value:
+    """Write dates and booleans as the JSON file does."""
+    return value if value is None or isinstance(value, str | Decimal) else str(value).lower()

@@ -1,0 +1,96 @@
+"""The public pages of a released year and of its projects."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask import Response, abort, render_template, request
+from sqlalchemy.orm import Session
+from werkzeug.wrappers import Response as AnyResponse
+
+from web.core.composition import reading
+from web.core.pagination import offset_page
+from web.core.route_guards import public
+from web.monitoring.releases.words import district_name
+from web.plans.images import send_image
+from web.public.blueprint import KEPT_SECONDS, blueprint, shared
+from web.public.paging import paged
+from web.task_forms.values import clean_text
+from workflows.content.matching import key_of
+from workflows.monitoring.releases.queries import Released, find_released, released_years
+from workflows.monitoring.releases.snapshot import Project
+from workflows.monitoring.visits.queries import approved_photo, approved_photos
+from workflows.opinions.public import public_unit
+
+YEAR: Final = "/<unit>/delivery/<int:fiscal_year>"
+_LONGEST_SEARCH: Final = 100
+_PHOTOS: Final = 6  # on one page
+
+
+def requested_release(session: Session, unit: str, fiscal_year: int) -> Released:
+    """Return a public year. Any other gives 404."""
+    return find_released(session, public_unit(session, unit).code, fiscal_year) or abort(404)
+
+
+@blueprint.get(YEAR, strict_slashes=False)
+@public
+def delivery(unit: str, fiscal_year: int) -> Response:
+    """Show a year's money by district, and the projects of all districts or of one."""
+    with reading() as read:
+        release = requested_release(read.session, unit, fiscal_year)
+        districts = release.snapshot.districts
+        district = asked if (asked := request.args.get("district", "")) in districts else ""
+        sought = clean_text(request.args.get("q", ""))[:_LONGEST_SEARCH]
+        terms = [key_of(word) for word in sought.split()]
+        projects = [one for one in release.snapshot.projects if not district or district in one.districts]
+        found = [one for one in projects if _matches(one, terms)] if terms else projects
+        page = render_template(
+            "public/delivery/year.html",
+            unit=public_unit(read.session, unit),
+            release=release,
+            districts=districts,
+            district=district,
+            sought=sought,
+            projects=projects,
+            page=paged(found, lambda one: len(one.name)),
+            years=released_years(read.session, release.unit),
+        )
+        return shared(page)
+
+
+@blueprint.get(f"{YEAR}/projects/<int:project_id>")
+@public
+def delivery_project(unit: str, fiscal_year: int, project_id: int) -> Response:
+    """Show a released project with the photographs that are approved now."""
+    with reading() as read:
+        release = requested_release(read.session, unit, fiscal_year)
+        project = release.snapshot.project(project_id) or abort(404)
+        photos = approved_photos(read.session, [project.id]).get(project.id, [])
+        page = render_template(
+            "public/delivery/project.html",
+            unit=public_unit(read.session, unit),
+            release=release,
+            project=project,
+            photos=photos,
+            page=offset_page("page", len(photos), size=_PHOTOS),
+        )
+        return shared(page)
+
+
+@blueprint.get(f"{YEAR}/photos/<int:photo_id>")
+@public
+def delivery_photo(unit: str, fiscal_year: int, photo_id: int) -> AnyResponse:
+    """Serve an approved photograph of a released project."""
+    with reading() as read:
+        release = requested_release(read.session, unit, fiscal_year)
+        photo = approved_photo(read.session, photo_id)
+        if photo is None or release.snapshot.project(photo.project_id) is None:
+            abort(404)
+    sha256 = photo.small_sha256 if "small" in request.args else photo.sha256
+    return send_image(sha256, f"public, max-age={KEPT_SECONDS}")
+
+
+def _matches(project: Project, terms: list[str]) -> bool:
+    texts = (project.name, project.owner, *(f"{one.name} {district_name(one.district)}" for one in project.activities))
+    text = " ".join(map(key_of, texts))
+    return all(term in text for term in terms)
