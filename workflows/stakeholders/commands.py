@@ -5,7 +5,7 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Mapping
 
-from sqlalchemy import select, update
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import NotFound
@@ -14,7 +14,6 @@ from workflows.organization.models import Holding, Position, Unit
 from workflows.organization.offices import correct_office
 from workflows.stakeholders.classification import sector_of
 from workflows.stakeholders.errors import InvalidStakeholder, OfficeManaged, StakeholderChanged, StakeholderExists
-from workflows.stakeholders.models import Profile
 from workflows.stakeholders.permissions import access_of
 from workflows.stakeholders.queries import Stakeholder, by_code, provinces_of
 from workflows.stakeholders.register import CONTACT_FIELDS, Register, validate
@@ -97,13 +96,6 @@ def editable(session: Session, unit: str, code: str) -> Stakeholder:
     if entry is None or not entry.is_kept_by(unit) or session.get_one(Unit, code).closed_at:
         raise NotFound("The register has no such organisation.")
     return entry
-
-
-def erase_unused_contacts(session: Session) -> int:
-    """Erase the contact details of offices that are closed or no longer invited, and return how many."""
-    unused = select(Unit.code).where(Unit.closed_at.is_not(None) | (Unit.sector == ""))
-    filled = update(Profile).where(Profile.unit.in_(unused), Profile.contact + Profile.phone + Profile.email != "")
-    return len(session.scalars(filled.values(dict.fromkeys(CONTACT_FIELDS, "")).returning(Profile.unit)).all())
 
 
 def _lock(uow: Context, unit: str, code: str) -> tuple[Register, Unit]:

@@ -27,3 +27,9 @@ class OfficeManaged(DomainError):
     """Only the head of the provincial office may rename or reopen this office."""
 
     code = "stakeholder_office_managed"
+
+
+class InviteesFixed(DomainError):
+    """The invitation is already submitted for signature or sent."""
+
+    code = "invitees_fixed"

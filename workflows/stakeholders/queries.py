@@ -61,8 +61,21 @@ def describe(office: Unit, profile: Profile | None) -> Stakeholder:
     if profile:
         details = (profile.kind, profile.district, profile.contact, profile.phone, profile.email, profile.added_for)
     else:
-        details = ("" if office.sector in PUBLIC_SECTORS else kind_in(name), district_in(name, province), "", "", "", "")
+        details = (
+            "" if office.sector in PUBLIC_SECTORS else kind_in(name),
+            district_in(name, province),
+            "",
+            "",
+            "",
+            "",
+        )
     return Stakeholder(office.code, province, name, office.sector, *details)
+
+
+def has_unused_contact() -> ColumnElement[bool]:
+    """Return the condition for profiles with contact details whose office is closed or no longer invited."""
+    unused = select(Unit.code).where(Unit.closed_at.is_not(None) | (Unit.sector == ""))
+    return Profile.unit.in_(unused) & (Profile.contact + Profile.phone + Profile.email != "")
 
 
 def _read(session: Session, condition: ColumnElement[bool]) -> list[Stakeholder]:

@@ -68,9 +68,11 @@ class Register:
     def matches(self, name: str, district: str = "") -> list[Unit]:
         """Return the offices with this name in any spelling. A district tells namesakes apart."""
         found = self._by_key.get(key_of(name, self.province), [])
+        if district:
+            found = self._by_key.get(key_of(self.with_district(name, district), self.province), found)
         found = [one for one in found if one.closed_at is None] or found
-        if district := district or self._district_of(name):
-            places = [(one, self.entry(one).district or self._district_of(one.name_th)) for one in found]
+        if district := district or self.district_of(name):
+            places = [(one, self.entry(one).district or self.district_of(one.name_th)) for one in found]
             found = [one for one, at in places if at == district] or [one for one, at in places if not at]
         return [one for one in found if one.name_th == name][:1] or found
 
@@ -97,7 +99,12 @@ class Register:
         if values.get("sector", office.sector) != office.sector:
             correct(uow.session, office, {"sector": values["sector"]}, reason=reason, actor=uow.actor, now=uow.now)
 
-    def _district_of(self, name: str) -> str:
+    def with_district(self, name: str, district: str) -> str:
+        """Return the name that tells an organisation from its namesakes in other districts."""
+        return f"{name} อำเภอ{district_names(self.province)[district]}"
+
+    def district_of(self, name: str) -> str:
+        """Return the code of the district that a name states, or an empty string."""
         named = read_office(name, self.province).district
         return district_named(named, self.province) or district_in(name, self.province)
 

@@ -1,0 +1,1 @@
+"""Reads an office's list of stakeholders."""

@@ -1,0 +1,178 @@
+"""Reads organisations from a table in which heading rows can give the sector or the district."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
+from decimal import Decimal
+from typing import Final
+
+from workflows.lists.cells.editing import values_at, with_values
+from workflows.lists.errors import no_table
+from workflows.lists.figures import Cells, Rows, unused_row
+from workflows.lists.findings import Code, Finding, Place
+from workflows.lists.interpretation.choices import CellRef, Choices
+from workflows.lists.interpretation.interpreter import Interpreter
+from workflows.lists.interpretation.model import Check, CheckKind, RowRole
+from workflows.lists.masking import mask_cells
+from workflows.lists.opinions.vocabulary import SECTORS
+from workflows.lists.reading.counts import check_numbers, stated_count
+from workflows.lists.reading.driver import Reading, interpret
+from workflows.lists.reading.layouts import sheet_tables
+from workflows.lists.sheets import Opened, Value, letters, shown
+from workflows.lists.stakeholders.headings import TABLE_KIND
+from workflows.lists.tables import Table
+from workflows.lists.values.emails import find_addresses
+from workflows.spreadsheets import unescape
+from workflows.thai import canonical
+
+_BULLET: Final = re.compile(r"^(?:\(?\d{1,4}(?:\.\d+)*[.)]|\d+\.\d+ |[ก-จ][.)] |[-–•] |(?:กลุ่ม|ส่วน|หมวด)ที่ ?\d+ ?:?) ?")
+_COUNT: Final = re.compile(r" ?\(?(?:จำนวน|รวม)? ?\d+ ?(?:แห่ง|หน่วย(?:งาน)?|องค์กร|คน|ราย)\)?$| ?\(ต่อ\)$")
+_TOTAL: Final = re.compile(r"(?:รวม(?:ทั้งสิ้น|ทั้งหมด|จำนวน)*|total)(?![ก-๏a-z])", re.IGNORECASE)
+_PHONE: Final = re.compile(r"(?<![\d-])(?:\+66|0)(?:[ -]?\d){8,9}(?!\d)(?:-\d{1,2}\b)?(?: ?ต่อ ?\d+)?")
+_GROUP: Final = re.compile(
+    "(?:หัวหน้า|ผู้บริหาร|ผู้แทน)?(?:ภาค(?!ี)|ส่วนราชการ|ราชการ|หน่วยงาน|องค์กรปกครอง|รัฐวิสาหกิจ|สถาบันการศึกษา)"
+)
+_DISTRICT: Final = re.compile(r"(?:เขต)?(?:อำเภอ|อ\.) ?\S+$")
+
+
+@dataclass(frozen=True, slots=True)
+class StakeholderLine:
+    """One row in the file's own words. `group` is the heading above it."""
+
+    at: Place
+    name: str
+    group: str
+    sector: str
+    kind: str
+    district: str
+    address: str
+    contact: str
+    phone: str
+    email: str
+
+
+def read_stakeholders(content: bytes | Opened, choices: Choices | None = None) -> Reading[StakeholderLine]:
+    """Read all tables of a file, or raise `FileUnreadable`."""
+
+    def read(opened: Opened, interpreter: Interpreter) -> Reading[StakeholderLine]:
+        findings: list[Finding] = []
+        tables = (one for sheet in opened.sheets for one in sheet_tables(sheet, interpreter, TABLE_KIND))
+        lines = [line for table in tables for line in _TableRows(table, interpreter, findings).lines()]
+        if not lines:
+            raise no_table("stakeholders", [])
+        return Reading(lines, list(dict.fromkeys(findings)))
+
+    return interpret(content, choices, read)
+
+
+def mask_except_phones(opened: Opened) -> Opened:
+    """Mask personal numbers, but keep the phone numbers below a phone heading, which the register stores."""
+    sheets = []
+    for sheet, masked in zip(opened.sheets, mask_cells(opened).sheets, strict=True):
+        cells = [
+            (row.number, at) for one in TABLE_KIND.detect(sheet) for at in one.of_field("phone") for row in one.rows
+        ]
+        kept = {
+            cell: ", ".join([*phones, *find_addresses(shown(value))])
+            for cell, value in values_at(sheet, cells).items()
+            if (phones := _phones(value))
+        }
+        sheets.append(with_values(masked, kept))
+    return replace(opened, sheets=sheets)
+
+
+def _phones(value: Value) -> list[str]:
+    text = canonical(shown(value)).replace("(", "").replace(")", "")
+    return _PHONE.findall(f"0{text}" if re.fullmatch(r"[1-9]\d{7,8}", text) else text)  # Excel drops the zero.
+
+
+def _bare(text: str) -> str:
+    return _COUNT.sub("", _BULLET.sub("", text[:300]))
+
+
+def _names_sector(text: str) -> bool:
+    return bool(SECTORS.named(text) or (_GROUP.match(text) and SECTORS.meant(text)))
+
+
+class _TableRows:
+    def __init__(self, table: Table, interpreter: Interpreter, findings: list[Finding]) -> None:
+        self._table, self._interpreter, self._findings = table, interpreter, findings
+        self._columns = {field: table.of_field(field) for field in TABLE_KIND.fields}
+        self._values = {row.number: row.values for row in table.rows}
+        self._rows, start = Rows(table.sheet, findings, interpreter), len(findings)
+        taken = [at for columns in self._columns.values() for at in columns]
+        self._cells = self._rows.of(table, taken, (), lambda _text: not self._columns["number"] and len(taken) == 1)
+        phones = set(map(letters, self._columns["phone"]))
+        findings[start:] = [one for one in findings[start:] if one.column not in phones]
+        self._is_numbered = 2 * sum(map(self._has_number, self._cells)) >= len(self._cells)
+
+    def lines(self) -> Iterator[StakeholderLine]:
+        titles = map(_bare, [*reversed(self._table.above), self._table.sheet.name or ""])
+        group = next(filter(_names_sector, titles), "")
+        district = next(filter(_DISTRICT.match, map(_bare, self._table.above[-1:])), "")
+        starts: list[int] = []
+        is_district_outer = False
+        for cells in self._cells:
+            words = list(dict.fromkeys(text for text in cells.texts.values() if any(map(str.isalpha, text))))
+            name = _BULLET.sub("", self._text(cells, "name") or self._text(cells, "position"))
+            role = self._interpreter.chosen_role(cells.at) or self._role(cells, words, name)
+            if role is RowRole.DATA and name:
+                starts.append(cells.at.row)
+                yield self._line(cells, name, group, district)
+            elif role is RowRole.HEADING and _DISTRICT.match(text := _bare(" ".join(words))):
+                district, is_district_outer = text.removeprefix("เขต"), is_district_outer or not group
+            elif role is RowRole.HEADING:
+                group, district = _bare(" ".join(words)), district if is_district_outer else ""
+            elif role is RowRole.TOTAL:
+                self._check_total(cells, len(starts))
+            elif role is not RowRole.NOTE:
+                self._findings.append(unused_row(cells.at, words))
+                role = RowRole.REJECTED
+            self._interpreter.roles[cells.at] = role
+        for column in self._columns["number"][:1]:
+            check_numbers(self._interpreter, self._table, column, starts)
+
+    def _role(self, cells: Cells, words: list[str], name: str) -> RowRole:
+        if not words and not name:
+            return RowRole.NOTE
+        if words and _TOTAL.match(words[0]):
+            return RowRole.TOTAL
+        if len(words) != 1:
+            return RowRole.DATA
+        text = _bare(words[0])
+        stands_out = not self._has_number(cells) and (self._is_numbered or not name)
+        if _names_sector(text) or (stands_out and _DISTRICT.match(text)):
+            return RowRole.HEADING
+        if stands_out and not name and min(cells.texts) <= self._table.columns[0].at:
+            self._findings.append(unused_row(cells.at, words, Code.HEADING_GUESSED))
+            return RowRole.HEADING
+        return RowRole.DATA
+
+    def _has_number(self, cells: Cells) -> bool:
+        return any(cells.texts.get(at, "").strip("()").replace(".", "").isdecimal() for at in self._columns["number"])
+
+    def _check_total(self, cells: Cells, count: int) -> None:
+        text = " ".join(cells.texts.values())
+        if "ทั้ง" in text and (stated := stated_count(text, "แห่ง|หน่วย|องค์กร|ราย")):
+            source = CellRef(cells.at.sheet, cells.at.row, min(cells.texts))
+            check = Check(kind=CheckKind.COUNT, source=source, stated=Decimal(stated), read=Decimal(count))
+            self._interpreter.checks.append(check)
+
+    def _text(self, cells: Cells, field: str) -> str:
+        return unescape(next(filter(None, (self._rows.text(cells, at, field) for at in self._columns[field])), ""))
+
+    def _line(self, cells: Cells, name: str, group: str, district: str) -> StakeholderLine:
+        values = self._values[cells.at.row]
+        phone_cells = [values[at] for at in self._columns["phone"] if at < len(values)]
+        for value in phone_cells:
+            if not _phones(value) and "@" not in shown(value) and any(map(str.isdigit, shown(value))):
+                self._findings.append(replace(unused_row(cells.at, [shown(value)], Code.UNREADABLE), field="phone"))
+        email = self._text(cells, "email")
+        addresses = find_addresses(email or " ".join(map(shown, phone_cells)))
+        return StakeholderLine(
+            at=cells.at, name=name, group=group, district=self._text(cells, "district") or district,
+            phone=", ".join(one for value in phone_cells for one in _phones(value)), email=next(iter(addresses), email),
+            **{field: self._text(cells, field) for field in ("sector", "kind", "address", "contact")},
+        )  # fmt: skip
