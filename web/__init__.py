@@ -89,6 +89,7 @@ def _register_pages(app: Flask, panels: Panels) -> None:
         first_steps,
         help,  # noqa: A004 (named after its URL)
         holidays,
+        invitations,
         ladders,
         operations,
         opinions,
@@ -105,6 +106,7 @@ def _register_pages(app: Flask, panels: Panels) -> None:
         rights,
         staffing,
         substitutes,
+        surveys,
         tasks,
         writing,
     )
@@ -112,6 +114,8 @@ def _register_pages(app: Flask, panels: Panels) -> None:
     from web.action_plans.rules import views as action_rules
     from web.budget.ledger import views as budget
     from web.budget.statements.views import blueprint as budget_statements
+    from web.committees import page as meeting_tasks
+    from web.committees.views import blueprint as committees
     from web.core import people_picker
     from web.core.navigation import blueprint as places
     from web.data.blueprints import BLUEPRINTS as DATA_BLUEPRINTS
@@ -123,11 +127,14 @@ def _register_pages(app: Flask, panels: Panels) -> None:
     from web.monitoring.indicators.views import blueprint as plan_indicators
     from web.monitoring.overview.views import blueprint as monitoring
     from web.monitoring.progress_sheet.views import blueprint as progress_sheet
+    from web.monitoring.releases.views import blueprint as delivery_releases
     from web.monitoring.reports import views as progress
     from web.monitoring.signals import views as signals
     from web.monitoring.spending.views import blueprint as spending
+    from web.monitoring.visits import views as visits
     from web.monitoring.year_end import views as year_end
     from web.operations import healthz, metrics
+    from web.stakeholders import views as stakeholders
 
     for shared in (
         places,
@@ -140,11 +147,13 @@ def _register_pages(app: Flask, panels: Panels) -> None:
         projects.sealed,
         opinions.blueprint,
         budget.blueprint,
+        committees,
         evaluation.blueprint,
         next_plan.blueprint,
         progress_sheet,
         spending,
         plan_indicators,
+        delivery_releases,
         budget_statements,
         monitoring,
         *DATA_BLUEPRINTS,
@@ -152,9 +161,13 @@ def _register_pages(app: Flask, panels: Panels) -> None:
         app.register_blueprint(shared)
     accounts.install_accounts(app)
     of_content = (
+        invitations,
+        surveys,
         progress,
         signals,
+        visits,
         year_end,
+        stakeholders,
         project_changes,
         ministries,
         screening,
@@ -169,6 +182,7 @@ def _register_pages(app: Flask, panels: Panels) -> None:
     )
     for room in (*of_content, projects, plans, data_requests, evaluation_tasks, budget, processes, opinions):
         room.install_panels(panels)
+    meeting_tasks.install_panels(panels)
     for room in (
         tasks, plans, processes, operations, cycles, holidays, deadlines, clocks, ladders, enclosures, staffing,
         substitutes, audit, rights, privacy, first_steps, healthz, metrics, *of_content, projects, analytics,

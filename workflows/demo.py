@@ -27,9 +27,13 @@ from workflows.replay.clock import ScriptClock
 from workflows.replay.demo_action_plan import add_action_plan
 from workflows.replay.demo_budget import add_budget_year
 from workflows.replay.demo_history import last_year, with_claims
+from workflows.replay.demo_visits import add_visits
 from workflows.replay.fresh import holds_work
 from workflows.replay.invented import Round, invented_uid
 from workflows.replay.paper_reply import record_reply
+from workflows.replay.participation.committees import add_meeting
+from workflows.replay.participation.stakeholders import add_stakeholders
+from workflows.replay.participation.surveys import add_survey
 from workflows.replay.player import Player
 from workflows.replay.registered import register_plan
 from workflows.replay.scenes import BESIDE_CONTENT, meeting
@@ -139,6 +143,10 @@ def load(
         register_plan(engine, store, now)
         add_action_plan(engine, now)
         add_budget_year(engine, now)
+        add_visits(engine, store, now)
+        add_stakeholders(engine, "TH-52")
+        add_survey(engine, "TH-52")
+        add_meeting(engine, "TH-52", now)
         engine.run_due()  # computes the early warnings
         with engine.unit_of_work() as uow:
             _mark(uow.session).value = now.isoformat()

@@ -34,6 +34,7 @@ from workflows.arrivals.nobodys import tell_of_vacant
 from workflows.budget.follow_up import StartFollowUp
 from workflows.calendar import BANGKOK, DueDates, UnitCalendar, WorkingDaysBetween, seed_holidays
 from workflows.clocks import ClockKeeper, Deeds, LadderSweep, OrganizationPositions
+from workflows.committees.meetings import follow_meetings
 from workflows.configuration.registry import register_configuration
 from workflows.content.assignments.ended_plans import PartsOfEndedPlans, leave_parts_of_stopped
 from workflows.content.assignments.submit_parts import hand_in
@@ -57,10 +58,12 @@ from workflows.deploy_rules.required_steps import NEED_GROUNDS, lawful_steps, re
 from workflows.evaluation.chapter import result_lines
 from workflows.evaluation.commands import conclude_with_task
 from workflows.evaluation.next_plan import open_lessons
+from workflows.invitations.issuing import issue_links
 from workflows.monitoring.reports import periods
 from workflows.monitoring.reports.tasks import ReportTasks, follow_reports
 from workflows.monitoring.signals.commands import follow_signals
 from workflows.monitoring.signals.recompute import RecomputeSignals
+from workflows.monitoring.visits.tasks import CheckTasks, follow_visits
 from workflows.notifications.orders import tell_of_other_end
 from workflows.notifications.proposals import ProposalNotices
 from workflows.opinions.guards import guard_rounds, guarded
@@ -83,6 +86,7 @@ from workflows.paper_records import external_decisions
 from workflows.paper_records.options import COMMANDS as PAPER_COMMANDS
 from workflows.paper_records.options import expire_requests
 from workflows.papers.orders import Orders
+from workflows.partnerships.listener import follow_partnerships
 from workflows.plans.access.masked_variables import masked_history
 from workflows.plans.added_returns import tell_of_returns
 from workflows.plans.consultation.organization_parties import KnownParties
@@ -143,7 +147,7 @@ def _handlers(parties: Parties) -> dict[str, TaskHandler]:
     reports: dict[str, TaskHandler] = {periods.WORK: periods.request_reports}
     return (
         guarded(with_action_plans(Handlers(parties).table()))
-        | ConsultationHandlers(parties).table()
+        | ConsultationHandlers(parties, issue_links).table()
         | by_letter
         | reports
     )
@@ -217,6 +221,7 @@ def open_engine(
             ExpiryTasks(),
             StartFollowUp(),
             ReportTasks(),
+            CheckTasks(),
             RecomputeSignals(),
             *duties,
         ),
@@ -300,9 +305,12 @@ def open_with(
             follow_objections,
             follow_requests,
             follow_changes,
+            follow_partnerships,
+            follow_meetings,
             follow_reports,
             conclude_with_task,
             follow_signals,
+            follow_visits,
             Progress(working_days=working_days, stage_of=stage_of),
             tell_of_signing,
             expire_requests,

@@ -124,17 +124,27 @@ def address_of(world: Walls, who: Identity, address: str, thing: str) -> str | N
 def _parts(world: Walls, who: Identity, address: str, thing: str) -> Iterator[tuple[str, str | int | None]]:
     """Yield what stands in the places of an address."""
     known = thing != "unknown"
+    yield "/participation/<unit>/surveys", f"/participation/TH-{52 if known else 99}/surveys"
+    yield from (("<int:survey_id>", 1 if known else UNKNOWN_ID), ("<int:key>", 1))
+    yield "/survey/invited/<code>", f"/survey/invited/{world.survey[0] if known else UNKNOWN_ID}"
+    yield "/surveys/import/<int:import_id>", f"/surveys/import/{world.survey[1]}"
     if address.startswith("/confirmations/"):
         yield from (("<int:number>", 1 if known else UNKNOWN_ID), ("<int:file_id>", 1))
     if "<unit>/due/<task_id>" in address or "/from-paper/tasks/" in address:
         yield "<task_id>", UNKNOWN_ID  # who sees the plan is told that it has no such due date
     elif "<task_id>" in address:
         yield "<task_id>", task_of(world, who, thing)
+    yield "/entries/<office>", "/entries/TH-52-AGRI"
+    yield "/stakeholders/import/<int:import_id>", f"/stakeholders/import/{world.stakeholder_import}"
+    yield "/invitees/<int:consultation_id>", f"/invitees/{world.rounds.get(PLANS['own_plan'], UNKNOWN_ID)}"
     if "/offices/<unit>" in address:
         yield "<unit>", "TH-52" if known else "TH-99"
     if address.startswith("/p/<unit>"):
         cycle, unit = PLANS[thing].split("/")
         yield "<cycle>/<int:number>", f"{cycle}/1"
+        yield "/delivery/<int:fiscal_year>", f"/delivery/{2575 if known else UNKNOWN_ID}"
+        yield "<any(projects, districts):table>", "projects"
+        yield "/photos/<int:photo_id>", "/photos/2"
         yield from (("<unit>", unit), ("<cycle>", cycle))
         yield "<int:group_id>", world.rounds.get(PLANS[thing], UNKNOWN_ID)
         yield "<int:file_id>", world.files.get(FILES.get(thing, ("", ""))[1], UNKNOWN_ID)
@@ -173,7 +183,10 @@ def _parts(world: Walls, who: Identity, address: str, thing: str) -> Iterator[tu
     yield "<int:year_id>/import/<int:import_id>", f"<int:year_id>/import/{world.budget_import}"
     yield "/spending/import/<int:import_id>", f"/spending/import/{world.spending_import if known else UNKNOWN_ID}"
     yield "<int:line_id>", 1
+    yield "/meetings/<int:meeting_id>", f"/meetings/{1 if known else UNKNOWN_ID}"
+    yield "/items/<int:item_id>", "/items/1"
     yield "<int:signal_id>", 1
+    yield from (("<int:visit_id>", 1), ("<int:site_photo_id>", 1))
     yield "<scope>/<int:fiscal_year>", "TH-52/2575" if known else "TH-99/2575"
     yield "/evaluations/<scope>", f"/evaluations/TH-{52 if known else 99}_2575-2575"
     yield "<int:import_id>", UNKNOWN_ID

@@ -19,15 +19,19 @@ from engine import SYSTEM, Actor, RepairAct, RepairPlan, RepairStep, Task, sqlit
 from tests.support.bpmn import process
 from tests.support.budget import funded_year
 from tests.support.budget_files import previewed_bill
+from tests.support.committees import called_meeting
 from tests.support.data import record_values
 from tests.support.identities import FAR, HOME, NO_POSITION, identities, office_of, person_of
-from tests.support.images import picture
+from tests.support.images import picture, store_of
 from tests.support.product import Product, leave_to_one
 from tests.support.progress_files import previewed_sheet
 from tests.support.project_changes import change_at_committee
 from tests.support.screening import plan_with_preview
 from tests.support.signals import stored_signal
 from tests.support.spending import previewed_report
+from tests.support.stakeholders import previewed_list
+from tests.support.surveys import running_survey
+from tests.support.visits import visit
 from tests.support.web import token_of
 from web.accounts import service
 from web.accounts.models import WebSession
@@ -57,6 +61,7 @@ from workflows.imports.store import Parsed, add_import
 from workflows.install import units_for_cycle
 from workflows.lists.findings import Place
 from workflows.lists.staff import StaffLine, StaffList
+from workflows.monitoring.releases.commands import release_year
 from workflows.notifications import MessageKind, Notice, notify
 from workflows.notifications.models import Delivery, Notification
 from workflows.notifications.own_settings import add_address
@@ -109,6 +114,8 @@ class Walls:
     spending_import: int = 0
     budget_import: int = 0
     sheet_import: int = 0
+    stakeholder_import: int = 0
+    survey: tuple[str, int] = ("", 0)  # an invitee's code and a previewed import
     action_plans: dict[str, int] = field(default_factory=dict)  # document ids, by the access table's thing
     screening: tuple[int, int] = (0, 0)  # a submitted action plan and its import
     action_cycle: int = 0
@@ -429,10 +436,16 @@ def _budget(world: Walls) -> None:
     """Give Lampang budget year 1, with projects and an act."""
     with world.product.engine.unit_of_work() as uow:
         change_at_committee(uow, funded_year(uow, fiscal_year=2575).id)
+        called_meeting(uow)
         stored_signal(uow, year_id=1, project_id=1)
+        visit(uow, store_of(world.product), 1, 1)
+        visit(uow, store_of(world.product), 1, 2, approved=True)
+        release_year(uow, 1)
         world.budget_import = previewed_bill(uow, 1)
         world.sheet_import = previewed_sheet(uow, "TH-52")
+        world.stakeholder_import = previewed_list(uow, "TH-52")
         world.spending_import = previewed_report(uow, "TH-52")
+    world.survey = running_survey(world.product.engine, "TH-52", "k" * 40)
 
 
 def _measure(world: Walls) -> None:

@@ -122,6 +122,8 @@ def named_files(connection: Connection) -> frozenset[str]:
         "plan_file": "SELECT DISTINCT sha256 FROM plan_file WHERE role <> 'content'",  # that is in the database
         "plan_return_file": "SELECT DISTINCT sha256 FROM plan_return_file",
         "content_image": "SELECT DISTINCT sha256 FROM content_image",
+        "site_photo": "SELECT sha256 FROM site_photo UNION SELECT small_sha256 FROM site_photo",
+        "partnership_file": "SELECT DISTINCT sha256 FROM partnership_file",
         "approval_file": "SELECT DISTINCT sha256 FROM approval_file",
     }
     return frozenset(

@@ -11,6 +11,7 @@ from flask_babel import lazy_gettext as _l
 
 from web.budget.ledger import words as ledger
 from web.monitoring.indicators.words import STATES
+from web.monitoring.visits.words import VERDICTS
 from web.text.formatting import number, short_date
 from workflows.evaluation.figures import OVERALL, IndicatorResult, Measured, ProjectResult, Result
 from workflows.evaluation.models import Note
@@ -34,7 +35,7 @@ FILTERS: Final = {
     "problems": _l("With obstacles or risks"),
     "checks": _l("With later checks"),
 }
-AMOUNTS: Final = ledger.AMOUNTS | {"planned": _l("Amount in the plan"), "uncommitted": _l("Uncommitted")}
+AMOUNTS: Final = ledger.AMOUNTS | {"planned": _l("Amount in the plan"), "unreported": FILTERS["no_spending"]}
 _REMOVED: Final = _l("Removed by a revision of the plan")
 
 
@@ -87,7 +88,7 @@ def details(project: ProjectResult, scope: Scope) -> Iterator[str]:
         yield from (f"{year}{label}: {text}" for label, some in texts for text in some if text)
     for check in project.checks:
         name = _("Check in year %(number)s after completion", number=check.years)
-        verdict = check.verdict or _("Due, but not done")
+        verdict = VERDICTS.get(check.verdict) or _("Due, but not done")
         yield f"{name} ({short_date(check.on)}): {verdict} {check.finding}".strip()
     for one in project.indicators:
         values = (f"{v.year}: {measured(v)}" for v in one.values if (v.actual, v.target) != (None, None))

@@ -17,13 +17,20 @@ from web.core.config.settings import Settings
 from web.privacy.models import PrivacyAct
 from web.privacy.sections import sections
 from web.privacy.tables import table
+from workflows.committees.agenda import PACKS_KEPT
 from workflows.content.image_uses import unused_images
 from workflows.content.images import UPLOADS_KEPT
 from workflows.files.store import DirectoryStore
 from workflows.imports.store import KEPT_FOR
+from workflows.invitations.contacts import expired_contacts, expired_walk_ins
+from workflows.monitoring.visits.queries import unused_by_visits
 from workflows.opinions.contacts import over_their_time
 from workflows.papers.books import DRAFTS_KEPT
+from workflows.partnerships.offers import expired_offers
+from workflows.partnerships.queries import unused_by_partnerships
 from workflows.plans.editions.files import unused_of
+from workflows.stakeholders.queries import has_unused_contact
+from workflows.surveys.replies import TEXTS_KEPT
 
 _AT_ONCE: Final = 1_000
 _FILES_AT_ONCE: Final = 200
@@ -59,6 +66,7 @@ def rules(settings: Settings, now: dt.datetime) -> list[Rule]:
         _rule("web_kept_page", "created_at", now - kept_pages.LIFETIME),
         *_imports(now - KEPT_FOR),
         _books_of_drafts(now - DRAFTS_KEPT),
+        _rule("committee_pack", "made_at", now - PACKS_KEPT),
         _rule("web_draft_presence", "seen_at", now - dt.timedelta(days=1)),
         _rule("content_presence", "seen_at", now - dt.timedelta(days=1)),
         _rule("content_duplicates", "changed_at", now - dt.timedelta(days=30)),
@@ -70,6 +78,11 @@ def rules(settings: Settings, now: dt.datetime) -> list[Rule]:
         _rule("web_throttle", "free_at", now - dt.timedelta(days=1)),
         _rule("opinion_counter", "ends_at", now),
         Rule("opinion_contact", now - settings.keep_contacts, over_their_time(now - settings.keep_contacts)),
+        Rule("stakeholder_profile", now, has_unused_contact()),
+        _rule("survey_text", "recorded_at", now - TEXTS_KEPT),
+        Rule("partnership_offer", now - settings.keep_contacts, expired_offers(now - settings.keep_contacts)),
+        Rule("invitation_contact", now - settings.keep_contacts, expired_contacts(now - settings.keep_contacts)),
+        Rule("invitation_walk_in", now - settings.keep_contacts, expired_walk_ins(now - settings.keep_contacts)),
         _rule("bpm_outbox", "at", now - settings.keep_outbox),
         _rule("plan_file_read", "at", now - settings.keep_reads),
     ]
@@ -180,6 +193,8 @@ def _unused(engine: ProcessEngine, store: DirectoryStore) -> Iterator[list[Path]
 def _without_plan(engine: ProcessEngine, paths: Sequence[Path]) -> list[Path]:
     with engine.reading() as read:
         unused = unused_images(read.session, unused_of(read.session, [path.name for path in paths]))
+        unused = unused_by_visits(read.session, unused)
+        unused = unused_by_partnerships(read.session, unused)
     return [path for path in paths if path.name in unused and path.stat().st_mtime < _before()]
 
 

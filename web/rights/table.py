@@ -23,6 +23,7 @@ from web.audit import access as audit
 from web.budget.ledger import access as budget
 from web.budget.statements import access as budget_statements
 from web.clocks import access as clocks
+from web.committees import access as committees
 from web.core import access as core
 from web.core.access_terms import Route
 from web.cycles import access as cycles
@@ -35,13 +36,16 @@ from web.first_steps import access as first_steps
 from web.help import access as guide
 from web.holidays import access as holidays
 from web.imports import access as imports
+from web.invitations import access as invitations
 from web.ladders import access as ladders
 from web.monitoring.indicators import access as plan_indicators
 from web.monitoring.overview import access as monitoring
 from web.monitoring.progress_sheet import access as progress_sheet
+from web.monitoring.releases import access as delivery_releases
 from web.monitoring.reports import access as progress
 from web.monitoring.signals import access as signals
 from web.monitoring.spending import access as spending
+from web.monitoring.visits import access as visits
 from web.monitoring.year_end import access as year_end
 from web.notifications import access as notifications
 from web.operations import access as operations
@@ -59,7 +63,9 @@ from web.registration import access as registration
 from web.rights import access as rights
 from web.rights.words import HEADINGS
 from web.staffing import access as staffing
+from web.stakeholders import access as stakeholders
 from web.substitutes import access as substitutes
+from web.surveys import access as surveys
 from web.tasks import access as tasks
 from web.writing import access as writing
 
@@ -71,10 +77,12 @@ _ROOMS: Final = (
     progress_sheet,
     spending,
     plan_indicators,
+    delivery_releases,
     budget_statements,
     monitoring,
     progress,
     signals,
+    visits,
     year_end,
     findings,
     action_rules,
@@ -83,7 +91,11 @@ _ROOMS: Final = (
     opinions,
     papers,
     project_changes,
+    committees,
     evaluation,
+    stakeholders,
+    invitations,
+    surveys,
     projects,
     public,
     screening,

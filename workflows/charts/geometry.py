@@ -26,6 +26,7 @@ _SCALE: Final = _WIDTH / math.radians(_EAST - _WEST)
 _ECCENTRICITY: Final = 0.0818192  # of WGS 84; a sphere would put the south 10 km off the outlines
 _POLE: Final = 85
 _ROUNDS: Final = 12
+_MARGIN: Final = 16  # grid steps
 
 
 @cache
@@ -68,6 +69,14 @@ def point_of(latitude: float, longitude: float) -> Position:
     """Return the position of coordinates on the grid."""
     x, y = math.radians(longitude - _WEST), _mercator(_NORTH) - _mercator(max(-_POLE, min(_POLE, latitude)))
     return round(x * _SCALE, 1), round(y * _SCALE, 1)
+
+
+def is_in_province(province: str, latitude: float, longitude: float) -> bool:
+    """Tell whether a place is in a province or up to about 5 km from it, because the outlines are not exact."""
+    x, y = point_of(latitude, longitude)
+    edges = [edge for ring in rings(province) for edge in pairwise([*ring, ring[0]])]
+    crossed = sum(x < ax + (y - ay) * (bx - ax) / (by - ay) for (ax, ay), (bx, by) in edges if (ay > y) != (by > y))
+    return crossed % 2 == 1 or any(math.dist(corner, (x, y)) <= _MARGIN for corner, _ in edges)
 
 
 def spread(centres: Iterable[Position], radii: Sequence[float]) -> list[Position]:

@@ -16,6 +16,7 @@ from workflows.calendar import fiscal_year
 from workflows.evaluation.figures import (
     AMOUNTS,
     NO_ISSUE,
+    Check,
     Figures,
     Money,
     ProjectResult,
@@ -29,6 +30,7 @@ from workflows.evaluation.scopes import Scope, years_of
 from workflows.monitoring.reports.models import Report
 from workflows.monitoring.reports.states import Milestone
 from workflows.monitoring.reports.status import Status, in_force, is_followed, statuses_of
+from workflows.monitoring.visits.checks import checks_of
 
 _PRECEDENCE: Final = (
     Result.LATE, Result.UNREPORTED, Result.RUNNING, Result.FINISHED_LATE, Result.FINISHED, Result.ADMINISTRATION,
@@ -49,7 +51,7 @@ def gather(session: Session, scope: Scope, today: dt.date) -> Figures:
     for year_id, year in recorded.items():
         ledger = positions[year_id]
         years[year] = YearResult(
-            year, year_id, _money(ledger.total), ledger.dates.get("budget"), ledger.dates.get("paid")
+            year, year_id, _money(ledger, ledger.total), ledger.dates.get("budget"), ledger.dates.get("paid")
         )
         listed = select(YearProject).filter_by(year_id=year_id).order_by(YearProject.state, YearProject.id)
         rows = [one for one in session.scalars(listed) if _counts(one, ledger, statuses)]
@@ -64,7 +66,7 @@ def gather(session: Session, scope: Scope, today: dt.date) -> Figures:
             reported = (status.as_of, status.outputs) if status else (None, "")
             parts[row.id] = ProjectYear(year, year_id, row.id, result, *reported)
             project.years.append(parts[row.id])
-            project.money = total([project.money, _money(ledger.projects.get(row.id, Position()))])
+            project.money = total([project.money, _money(ledger, ledger.projects.get(row.id, Position()))])
     _add_problems(session, recorded, parts)
     budgeted = {year for year, one in years.items() if "budget" in one.money}
     for issue in outline.issues.values():
@@ -72,7 +74,24 @@ def gather(session: Session, scope: Scope, today: dt.date) -> Figures:
         for project in issue.projects:
             project.result = _result(project, scope, budgeted, current)
     issues = [one for one in outline.issues.values() if one.name or one.projects or one.indicators]
-    return Figures(today, has_plan, list(years.values()), sorted(issues, key=lambda one: one.key == NO_ISSUE))
+    figures = Figures(today, has_plan, list(years.values()), sorted(issues, key=lambda one: one.key == NO_ISSUE))
+    return with_checks(session, figures, today, statuses)
+
+
+def with_checks(
+    session: Session, figures: Figures, today: dt.date, statuses: Mapping[int, Status] | None = None
+) -> Figures:
+    """Set the checks that are done or due. Frozen figures get them too, because checks come years later."""
+    parts = {part.project_id: part for project in figures.projects for part in project.years}
+    for part in parts.values():
+        part.checks = []
+    for check in checks_of(session, {part.year_id for part in parts.values()}, today, statuses):
+        found = parts[check.project.id].checks if check.project.id in parts else []
+        if visit := check.visit:
+            found.append(Check(check.years, visit.visited_on, visit.verdict, visit.finding))
+        elif check.is_due(today):
+            found.append(Check(check.years, check.anniversary))
+    return figures
 
 
 def _counts(row: YearProject, ledger: YearPosition, statuses: Collection[int]) -> bool:
@@ -80,9 +99,11 @@ def _counts(row: YearProject, ledger: YearPosition, statuses: Collection[int]) -
     return row.state != State.DROPPED or row.id in statuses or bool(ledger.projects.get(row.id, Position()).budget)
 
 
-def _money(position: Position) -> Money:
+def _money(ledger: YearPosition, position: Position) -> Money:
     amounts = {name: getattr(position, name) for name in AMOUNTS if name != "planned"}
-    marks = {"carried", "lapsed", "returned"}
+    if ledger.total.committed is None:
+        del amounts["uncommitted"]
+    marks = {"unreported", "carried", "lapsed", "returned"}
     return {name: satang for name, satang in amounts.items() if satang or (satang == 0 and name not in marks)}
 
 

@@ -8,7 +8,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session, contains_eager
 
 from workflows.evaluation.figures import OVERALL, Figures, IssueResult
-from workflows.evaluation.gathering import gather
+from workflows.evaluation.gathering import gather, with_checks
 from workflows.evaluation.models import Evaluation, Note
 from workflows.evaluation.scopes import Scope
 from workflows.payloads import load_payload
@@ -23,7 +23,7 @@ def figures_of(session: Session, scope: Scope, today: dt.date, *, latest: bool =
     """Return the frozen figures, or else the current ones. With `latest`, frozen interim figures do not count."""
     evaluation = find_evaluation(session, scope)
     if evaluation and evaluation.concluded_on and (scope.is_over(evaluation.concluded_on) or not latest):
-        return load_payload(evaluation.figures or "", Figures)
+        return with_checks(session, load_payload(evaluation.figures or "", Figures), today)
     figures = gather(session, scope, today)
     judged = {
         one.about: one.about_name

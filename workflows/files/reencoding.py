@@ -7,8 +7,8 @@ import io
 import re
 import struct
 import zlib
-from collections.abc import Callable
-from contextlib import suppress
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
@@ -23,14 +23,14 @@ if TYPE_CHECKING:
 MAX_BYTES: Final = 20 * MEGABYTE
 MAX_PIXELS: Final = 50_000_000
 LONGEST_SIDE: Final = {JPEG: 3_508, PNG: 7_016}  # an A4 page at 300 and 600 dpi
-_FORMATS: Final = ("PNG", "JPEG", "GIF", "BMP", "TIFF", "WEBP")
+FORMATS: Final = ("PNG", "JPEG", "GIF", "BMP", "TIFF", "WEBP")
 _PNG_CHUNKS: Final = frozenset({b"IHDR", b"PLTE", b"tRNS", b"IDAT"})
 _PNG_END: Final = b"\0\0\0\0IEND\xaeB`\x82"
 _JPEG_HEADER: Final = b"\xff\xd8\xff\xe0\0\x10JFIF\0\x01\x01\0\0\x01\0\x01\0\0"
 _JPEG_SEGMENTS: Final = frozenset({b"\xff\xdb", b"\xff\xc0", b"\xff\xc4", b"\xff\xda"})
 _JPEG_MARKER: Final = re.compile(rb"\xff[^\0]")
 _PLAIN_MODES: Final = frozenset({"1", "L", "P", "RGB", "RGBA"})
-_DAMAGED: Final = (OSError, ValueError, SyntaxError, EOFError, TypeError, LookupError, OverflowError, struct.error)
+DAMAGED: Final = (OSError, ValueError, SyntaxError, EOFError, TypeError, LookupError, OverflowError, struct.error)
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,20 +62,28 @@ def reencode(data: bytes, *, edit: Callable[[Image], Image] | None = None) -> En
         ImageRefused: It is past a limit, which is checked before decoding, or is damaged or of another format.
     """
     from PIL import Image as Pillow
+
+    with decoding(data), Pillow.open(io.BytesIO(data), formats=FORMATS) as image:
+        if image.width * image.height > MAX_PIXELS:
+            raise ImageRefused(reason="too_many_pixels")
+        return _converted(image, data, edit)
+
+
+@contextmanager
+def decoding(data: bytes) -> Iterator[None]:
+    """Raise `ImageRefused` for a file that is too large, or that the block fails to decode."""
+    from PIL import Image as Pillow
     from PIL import UnidentifiedImageError
 
     if len(data) > MAX_BYTES:
         raise ImageRefused(reason="too_large")
     try:
-        with Pillow.open(io.BytesIO(data), formats=_FORMATS) as image:
-            if image.width * image.height > MAX_PIXELS:
-                raise ImageRefused(reason="too_many_pixels")
-            return _converted(image, data, edit)
+        yield
     except (Pillow.DecompressionBombError, Pillow.DecompressionBombWarning) as error:
         raise ImageRefused(reason="too_many_pixels") from error
     except UnidentifiedImageError as error:
         raise ImageRefused(reason="broken" if data.startswith((PNG_START, JPEG_START)) else "other_type") from error
-    except _DAMAGED as error:
+    except DAMAGED as error:
         raise ImageRefused(reason="broken") from error
 
 
@@ -91,9 +99,9 @@ def _converted(image: Image, data: bytes, edit: Callable[[Image], Image] | None)
     if edit:
         image = edit(image)
     else:
-        with suppress(*_DAMAGED):  # damaged metadata does not spoil the pixels
+        with suppress(*DAMAGED):  # damaged metadata does not spoil the pixels
             ImageOps.exif_transpose(image, in_place=True)
-    image = _in_srgb(image)
+    image = in_srgb(image)
     encoded = _encoded(image, media_type)
     if len(encoded.data) > MAX_BYTES and not image.has_transparency_data:
         encoded = _encoded(image.convert("RGB"), JPEG)
@@ -102,7 +110,8 @@ def _converted(image: Image, data: bytes, edit: Callable[[Image], Image] | None)
     return encoded
 
 
-def _in_srgb(image: Image) -> Image:
+def in_srgb(image: Image) -> Image:
+    """Return an image whose colours need no profile."""
     from PIL import ImageCms
 
     if image.mode.startswith("I;16"):

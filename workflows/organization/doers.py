@@ -32,12 +32,21 @@ FOLLOW_UP_YEAR: Final = "follow-up-year"
 """The process that accompanies a budget year."""
 PROGRESS_REPORT: Final = "progress-report"
 """The process that asks one office for the progress of its projects."""
+COMMITTEE_MEETING: Final = "committee-meeting"
+"""The process that takes a committee's meeting from its notice to its signed minutes."""
 WARNING_ACTION: Final = "warning-action"
 """The process in which someone acts on an early warning or an opportunity."""
+VISIT_FOLLOW_UP: Final = "visit-follow-up"
+"""The process in which a project's owner acts on the finding of a site visit."""
+COMPLETION_CHECK: Final = "completion-check"
+"""The process that asks one office whether its finished projects are in use."""
 AGENCY_OBJECTION: Final = "agency-objection"
 """The process in which an agency replies to the governor's objection."""
 PROJECT_CHANGE: Final = "project-change"
 """The process that decides a change to the projects of a budget year."""
+PARTNERSHIP: Final = "partnership"
+PARTNER_COMMITMENT: Final = "partner-commitment"
+SUPPORT_OFFER: Final = "support-offer"
 REGISTRATION: Final = "plan-registration"
 """The process that holds the audit trail of a registered plan."""
 _AREAS: Final = (UnitKind.PROVINCE, UnitKind.CLUSTER, UnitKind.REGION)
@@ -92,12 +101,18 @@ def stands_alone(process: Process) -> bool:
         PART_OF_A_PLAN,
         ANSWERS_OF_AN_OFFICE,
         AGENCY_OBJECTION,
+        COMMITTEE_MEETING,
         DATA_UPDATE,
         FOLLOW_UP_YEAR,
+        PARTNERSHIP,
+        PARTNER_COMMITMENT,
+        SUPPORT_OFFER,
         PROGRESS_REPORT,
         PROJECT_CHANGE,
         REGISTRATION,
         WARNING_ACTION,
+        VISIT_FOLLOW_UP,
+        COMPLETION_CHECK,
     } or any(map(_is_work_on_plans, process.elements.values()))
     return not needs_plan and bool(_starts(process))
 

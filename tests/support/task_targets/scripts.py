@@ -12,7 +12,8 @@ import workflows
 from engine import SYSTEM, DiagramSteps
 from tests.support.action_plans import add_project
 from tests.support.budget import funded_year
-from tests.support.progress import request_now
+from tests.support.committees import called_meeting
+from tests.support.progress import report, request_now
 from tests.support.signals import stored_signal
 from web.processes.drafts.new_diagram import new_diagram
 from web.processes.editor.pieces import READY
@@ -21,10 +22,12 @@ from workflows.action_plans.ministries.objections import AddAgencyPlan, RaiseObj
 from workflows.action_plans.process.opening import open_action_plans
 from workflows.approvals import requests
 from workflows.budget.years import open_year
+from workflows.committees.meetings import close
 from workflows.content.copying import carry_over
 from workflows.demo import CYCLE
 from workflows.install import units_for_cycle
 from workflows.monitoring.signals.commands import assign as assign_signal
+from workflows.monitoring.visits.commands import NewVisit, assign_follow_up, record_visit
 from workflows.opinions.admitting import let_in
 from workflows.opinions.rounds import get_round
 from workflows.organization.scope import serve
@@ -37,6 +40,7 @@ from workflows.plans.steps import usual_calendar
 from workflows.project_changes.commands import send
 from workflows.project_changes.proposals import Edit, Request
 from workflows.replay.answering import answer_rest, show_effects
+from workflows.replay.participation.committees import plan_today
 from workflows.replay.scenes import EVERYONE_CAME
 
 CHIANG_MAI, LAMPHUN, LAMPANG, MAE_HONG_SON, CLUSTER = (
@@ -119,7 +123,9 @@ def every_task(run):
     _action_plan(run)
     _budget_documents(run)
     _project_changes(run)
+    _committee_meeting(run)
     _warning(run)
+    _site_visit(run)
     _progress_report(run)
     _next_cycle(run)
     _single_unit_installations(run)
@@ -144,11 +150,31 @@ def _progress_report(run):
     run.show("report_progress")
 
 
+def _committee_meeting(run):
+    with run.engine.unit_of_work(SYSTEM) as uow:
+        plan_today(uow, "TH-52")
+        called_meeting(uow)
+        close(uow, called_meeting(uow).id)
+    for step in ("record_committee_meeting", "sign_minutes", "call_meeting"):
+        run.show(step)
+
+
 def _warning(run):
     with run.engine.unit_of_work(SYSTEM) as uow:
         year = funded_year(uow, fiscal_year=2583)
         assign_signal(uow, year.id, stored_signal(uow, year.id, year.projects["water"]), "", run.day(14))
     run.show("act_on_warning")
+
+
+def _site_visit(run):
+    with run.engine.unit_of_work(SYSTEM) as uow:
+        year = funded_year(uow, fiscal_year=2584)
+        report(uow, year, "road", on=run.day(-500), milestone="finished")
+        visit_id = record_visit(uow, year.id, year.projects["road"], NewVisit(run.day(-1), "คณะติดตาม", REMARK))
+        assign_follow_up(uow, year.id, visit_id, REMARK, run.day(14))
+    run.engine.run_due()
+    run.show("follow_up_visit")
+    run.show("check_completed")
 
 
 def _project_changes(run):

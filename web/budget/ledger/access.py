@@ -28,9 +28,9 @@ READ_LINES: Final = (Line(Thing.KNOWN, {Answer.YES: READERS}, Answer.UNKNOWN), _
 """The answers about a province's year in which the asking office owns no project."""
 
 
-def write_lines(answer: Answer = Answer.YES) -> tuple[Line, ...]:
-    """Return the answers to a request that only the province's planners may make."""
-    return (Line(Thing.KNOWN, {answer: PLANNERS, Answer.FORBIDDEN: READERS - PLANNERS}, Answer.UNKNOWN), _UNKNOWN)
+def write_lines(answer: Answer = Answer.YES, roles: frozenset[str] = PLANNERS) -> tuple[Line, ...]:
+    """Return the answers to a request that only these roles of the province may make."""
+    return (Line(Thing.KNOWN, {answer: roles, Answer.FORBIDDEN: READERS - roles}, Answer.UNKNOWN), _UNKNOWN)
 
 
 ROUTES: Final = under(

@@ -8,7 +8,18 @@ from typing import Final
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
+from web.core.error_pages.invitation_messages import INVITATION_RULES
+from web.core.error_pages.meeting_messages import MEETING_RULES
+from web.core.error_pages.stakeholder_messages import STAKEHOLDER_RULES
+from web.core.error_pages.partnership_messages import PARTNERSHIP_RULES
+from web.core.error_pages.survey_messages import SURVEY_RULES
+
 RULES: Final[Mapping[str, LazyString]] = {
+    **INVITATION_RULES,
+    **PARTNERSHIP_RULES,
+    **MEETING_RULES,
+    **STAKEHOLDER_RULES,
+    **SURVEY_RULES,
     "action_plan_not_submitted": _l("This needs the plan's latest submitted edition. Check the plan's status."),
     "agency_objection_open": _l("An objection to this plan awaits a reply. Wait for it, or record its withdrawal."),
     "ministry_entry_missing": _l("This record needs this entry. Fill it in."),
@@ -22,6 +33,8 @@ RULES: Final[Mapping[str, LazyString]] = {
     "analytics_filter_unknown": _l("This version, cycle, region or unit does not exist. Choose one from the list."),
     "body_works_here": _l("This body works in this system and records its own work. Ask it to do so."),
     "progress_report_incomplete": _l("A project has no valid answer. Open the report again and complete it."),
+    "completion_check_incomplete": _l("A project has no valid answer. Open the report again and complete it."),
+    "completion_check_not_open": _l("No check is open for that date. Change the date, or save without a result."),
     "evaluation_changed": _l("Someone else changed this entry in the meantime. Compare the texts and save again."),
     "evaluation_concluded": _l("The evaluation is concluded. Reopen it to change it."),
     "evaluation_text_invalid": _l("Enter a text of at most 4,000 characters."),

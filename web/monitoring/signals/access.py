@@ -6,18 +6,14 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.budget.ledger.access import READ_LINES, READERS
-from web.core.access_terms import PLANNERS, PROVINCE, Answer, Line, Route, Thing, under
+from web.budget.ledger.access import READ_LINES, write_lines
+from web.core.access_terms import PLANNERS, PROVINCE, Answer, Route, under
 from workflows.monitoring.signals.commands import LEADERS
 
-_DECIDERS: Final = PLANNERS | PROVINCE.intersection(LEADERS)
-_DECIDE: Final = (
-    Line(Thing.KNOWN, {Answer.CHECKED: _DECIDERS, Answer.FORBIDDEN: READERS - _DECIDERS}, Answer.UNKNOWN),
-    Line(Thing.UNKNOWN, {}, Answer.UNKNOWN),
-)
+DECIDERS: Final = PLANNERS | PROVINCE.intersection(LEADERS)
 ROUTES: Final = under(
     "monitoring",
     Route("GET", "signals.index", _l("Early warnings"), READ_LINES),
     Route("GET", "signals.show", _l("Early warnings"), READ_LINES),
-    Route("POST", "signals.decide", _l("Decide on a warning"), _DECIDE),
+    Route("POST", "signals.decide", _l("Decide on a warning"), write_lines(Answer.CHECKED, DECIDERS)),
 )

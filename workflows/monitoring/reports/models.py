@@ -55,6 +55,15 @@ class ReportSchedule(Base):
     check_at: Mapped[Moment | None] = mapped_column(index=True)  # when its tasks are next compared with the projects
 
 
+class CheckSchedule(Base):
+    """When the tasks for a year's checks after completion are next compared with its reports."""
+
+    __tablename__ = "completion_schedule"
+
+    year_id: Mapped[Ref] = mapped_column(ForeignKey(BudgetYear.id), primary_key=True)
+    check_at: Mapped[Moment | None] = mapped_column(index=True)
+
+
 class ReportSetting(Base):
     """Whether a unit asks every month. Without a row it asks every quarter."""
 

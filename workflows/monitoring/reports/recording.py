@@ -15,7 +15,7 @@ from workflows.budget.models import BudgetYear, YearProject
 from workflows.budget.permissions import Access, access_of
 from workflows.budget.writing import checked_text, lock_year, stamp, writable_year
 from workflows.calendar.moments import day_of
-from workflows.monitoring.reports.models import Report, ReportSchedule
+from workflows.monitoring.reports.models import CheckSchedule, Report, ReportSchedule
 from workflows.monitoring.reports.queries import open_requests, progress_of
 from workflows.monitoring.reports.states import Milestone, Source
 from workflows.monitoring.reports.status import COMPLETE, FIELDS, in_force
@@ -98,6 +98,12 @@ def withdraw_reports(uow: UnitOfWork, year_id: int, report_ids: Collection[int])
 
 def _check_tasks(uow: Context, year_id: int) -> None:
     uow.session.execute(update(ReportSchedule).filter_by(year_id=year_id).values(check_at=uow.now))
+    reschedule_checks(uow, year_id)
+
+
+def reschedule_checks(uow: Context, year_id: int) -> None:
+    """Have the worker update the tasks for a locked year's checks after completion."""
+    uow.session.merge(CheckSchedule(year_id=year_id, check_at=uow.now))
     uow.session.flush()
 
 

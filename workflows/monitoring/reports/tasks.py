@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+from collections.abc import Collection
 from typing import Any, Final
 
 from sqlalchemy import CompoundSelect, func, select, union_all
@@ -92,10 +93,15 @@ def _update_tasks(uow: UnitOfWork, year: BudgetYear) -> None:
 def _positions(uow: UnitOfWork, year: BudgetYear) -> dict[str, str]:
     """Return the positions that owe a report, by office."""
     owners = {one.project.owner for one in progress_of(uow.session, year.id, day_of(uow.now)) if one.waiting}
+    staffed = staffed_positions(uow, owners)
+    return staffed | ({"": planner_of(year.unit)} if owners - staffed.keys() else {})
+
+
+def staffed_positions(uow: UnitOfWork, owners: Collection[str]) -> dict[str, str]:
+    """Return the position of each of these offices that somebody holds."""
     offices = select(Unit).where(Unit.code.in_(owners), Unit.kind.in_(OWNER_ROLES), Unit.closed_at.is_(None))
     positions = {group(OWNER_ROLES[one.kind], one.code): one.code for one in uow.session.scalars(offices)}
-    staffed = {positions[one]: one for one in filled(uow.session, positions, uow.now)}
-    return staffed | ({"": planner_of(year.unit)} if owners - staffed.keys() else {})
+    return {positions[one]: one for one in filled(uow.session, positions, uow.now)}
 
 
 def _start(uow: UnitOfWork, year: BudgetYear, request: ReportRequest, position: str) -> None:

@@ -86,7 +86,7 @@ def recipients(session: Session, unit: str, items: Sequence[SignalItem], now: dt
 def assign(uow: UnitOfWork, year_id: int, signal_id: int, to: str, due_on: dt.date) -> None:
     """Give the undecided items to the planners as one task. With `to=OWNERS`, each owner gets one for its projects."""
     signal = decidable(uow, year_id, signal_id)
-    _check_date(uow, due_on, "due_on")
+    check_date(uow, due_on, "due_on")
     if to not in ("", OWNERS):
         raise InvalidEntry(field="to")
     if not (items := _undecided(uow, signal, State.ASSIGNED)):
@@ -109,7 +109,7 @@ def set_aside(uow: UnitOfWork, year_id: int, signal_id: int, reason: str, until:
     signal = decidable(uow, year_id, signal_id)
     reason, state = checked_text(reason, "reason", required=True), State.POSTPONED if until else State.DISMISSED
     if until:
-        _check_date(uow, until, "until")
+        check_date(uow, until, "until")
     if items := _undecided(uow, signal, state):
         _record(uow, signal, state, [one.key for one in items], comment=reason, until=until)
 
@@ -158,7 +158,8 @@ def _locked(session: Session, signal: Signal) -> Signal:
     return signal
 
 
-def _check_date(uow: UnitOfWork, day: dt.date, field: str) -> None:
+def check_date(uow: UnitOfWork, day: dt.date, field: str) -> None:
+    """Raise `InvalidDate` unless a day is between tomorrow and one year from today."""
     if not 0 < (day - day_of(uow.now)).days <= _MAX_DAYS:
         raise InvalidDate(field=field)
 

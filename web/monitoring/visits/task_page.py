@@ -1,0 +1,82 @@
+"""The form of the check task, and what the follow-up task shows of its visit."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from flask_babel import gettext as _
+
+from engine import Task
+from web.core.composition import Reading
+from web.core.task_slots import Contribution
+from web.monitoring.visits.words import VERDICTS
+from web.task_forms.values import Raw
+from web.task_forms.widgets import WidgetState
+from workflows.calendar import day_of
+from workflows.monitoring.visits import tasks
+from workflows.monitoring.visits.checks import CompletionCheck
+from workflows.monitoring.visits.models import CheckRequest
+from workflows.monitoring.visits.queries import visit_of_follow_up
+from workflows.organization.doers import VISIT_FOLLOW_UP
+from workflows.plans.values import mapping, text
+
+_INPUTS: Final = ("verdict", "finding")
+
+
+@dataclass(slots=True)
+class CheckWidget:
+    """The widget `completion_checks`."""
+
+    checks: Sequence[CompletionCheck]
+    key: str = tasks.VARIABLE
+    template: str = "monitoring/visits/_widget.html"
+    makes_optional: Collection[str] = ()
+
+    def name(self, check_key: str, part: str) -> str:
+        """Return the name of an input."""
+        return f"v:{self.key}:{check_key}:{part}"
+
+    def inputs_of(self, value: object) -> dict[str, list[str]]:
+        """Return the inputs that show submitted answers."""
+        given = mapping(value).items()
+        return {self.name(key, part): [text(mapping(one), part)] for key, one in given for part in _INPUTS}
+
+    def defaults(self) -> dict[str, list[str]]:
+        """No verdict is chosen in advance."""
+        return {}
+
+    def submit(self, state: WidgetState, typed: Raw) -> None:  # noqa: ARG002 - part of the protocol
+        """Put each problem at its input."""
+        state.value = {one.key: {part: state.text(self.name(one.key, part)) for part in _INPUTS} for one in self.checks}
+        messages = {
+            "verdict": _("Choose the result of the check."),
+            "finding": _("Say what was found, in at most 4,000 characters."),
+        }
+        invalid = list(tasks.invalid_answers(self.checks, state.value))
+        state.notes = {self.name(one.key, part): messages[part] for one, part in invalid}
+        state.entries = [(f"check-{one.key}-{part}", f"{one.project.name}: {messages[part]}") for one, part in invalid]
+        state.error = state.entries[0][1] if invalid else ""
+
+    def lines(self, state: WidgetState) -> Iterator[tuple[str, str]]:
+        """Return each answered project with its answer."""
+        for check in self.checks:
+            verdict, finding = (state.text(self.name(check.key, part)) for part in _INPUTS)
+            if answer := " · ".join(filter(None, (str(VERDICTS.get(verdict, "")), finding))):
+                yield check.project.name, answer
+
+
+def widget_of(read: Reading, task: Task) -> CheckWidget | None:
+    """Return the form of a check task."""
+    request = read.session.get(CheckRequest, int(task.instance_id)) if task.element_id == tasks.CHECK_STEP else None
+    return CheckWidget(tasks.requested_checks(read.session, request, day_of(read.now))) if request else None
+
+
+def follow_up_slots(read: Reading, task: Task) -> Contribution | None:
+    """Show what the visitors found and asked for."""
+    visit = visit_of_follow_up(read.session, task.instance_id) if task.process_id == VISIT_FOLLOW_UP else None
+    if visit is None or visit.withdrawn:
+        return None
+    context = {name: getattr(visit, name) for name in ("id", "year_id", "visited_on", "finding", "follow_up")}
+    return Contribution("monitoring/visits/slots/follow_up.html", context)

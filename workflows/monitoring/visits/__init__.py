@@ -1,0 +1,1 @@
+"""Site visits with photographs, and the checks one and three years after completion."""

@@ -1,0 +1,24 @@
+"""The results of checks and of comparing a photograph with its project."""
+
+from __future__ import annotations
+
+from enum import StrEnum
+
+
+class Verdict(StrEnum):
+    """What became of a finished project's outputs."""
+
+    IN_USE = "in_use"
+    PARTLY_USED = "partly_used"
+    NOT_USED = "not_used"
+    NOTHING_LASTING = "nothing_lasting"  # such as a fair, which needs no further check
+
+
+class Location(StrEnum):
+    """Where a photograph says it was taken. A project without coordinates is compared with its provinces."""
+
+    UNKNOWN = "unknown"
+    AT_SITE = "at_site"
+    AWAY = "away"
+    IN_AREA = "in_area"
+    OUTSIDE_AREA = "outside_area"
