@@ -1,0 +1,39 @@
+"""What the public may read of partnerships: the commitments of signed agreements that are marked as public."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Final, NamedTuple
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from web.core.pagination import Page, offset_page
+from workflows.partnerships.models import Commitment, Partnership
+from workflows.partnerships.queries import Total, commitments, signed, totals_of
+from workflows.personal_data.masking import PUBLIC
+
+_PAGE_SIZE: Final = 20
+
+
+class Support(NamedTuple):
+    """The totals, and a page of commitments with their masked descriptions."""
+
+    totals: Sequence[Total]
+    rows: Sequence[tuple[Commitment, str]]
+    page: Page
+
+
+def support_of(session: Session, unit: str, uid: str | None = None) -> Support:
+    """Return the public support of a project, or else of the whole unit."""
+    wanted = signed(unit, None if uid is None else [uid], public=True)
+    totals = totals_of(session, wanted)
+    page = offset_page("partners", sum(one.commitments for one in totals), size=_PAGE_SIZE)
+    rows = session.scalars(commitments(wanted).offset((page.number - 1) * _PAGE_SIZE).limit(_PAGE_SIZE))
+    return Support(totals, [(one, PUBLIC.mask(one.description)) for one in rows], page)
+
+
+def supported(session: Session, unit: str) -> set[str]:
+    """Return the uids that have public support. An empty one stands for the plan as a whole."""
+    query = select(Commitment.about).join(Partnership).where(signed(unit, public=True))
+    return set(session.scalars(query.distinct()))

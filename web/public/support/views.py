@@ -1,0 +1,122 @@
+"""Shows partners' support, and lets an organisation offer its own without an account or JavaScript."""
+
+from __future__ import annotations
+
+import datetime as dt
+from http import HTTPStatus
+from typing import Final
+
+from flask import abort, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from sqlalchemy.orm import Session
+from werkzeug import Response
+
+from engine import SYSTEM, UnitOfWork
+from web.accounts.throttle import network_of
+from web.core.composition import composition, reading, transact
+from web.core.error_pages.error_messages import RULES
+from web.core.extensions import csrf
+from web.core.route_guards import public
+from web.public.blueprint import blueprint, personal, shared
+from web.public.forms import Form
+from web.public.support.queries import support_of
+from web.public.tickets import Shown, Tickets
+from workflows.budget.writing import MAX_SATANG
+from workflows.calendar import day_of
+from workflows.lists.values.amounts import typed_money
+from workflows.lists.values.emails import find_addresses
+from workflows.monitoring.releases.queries import released_name
+from workflows.opinions.floods import Doubt, Source
+from workflows.opinions.public import public_unit
+from workflows.organization.models import Unit
+from workflows.partnerships.choices import approved_project
+from workflows.partnerships.errors import InvalidAmount, TooManyOffers
+from workflows.partnerships.models import Offer
+from workflows.partnerships.offers import receive
+from workflows.thai import tidy
+
+_OFFERS_A_DAY: Final = 5
+_LONGEST_LINE: Final = 200
+_PHONE_DIGITS: Final = 9
+
+
+@blueprint.get("/<unit>/support")
+@public
+def support(unit: str) -> Response:
+    """List what partners have promised and delivered to a unit."""
+    with reading() as read:
+        whose = public_unit(read.session, unit)
+        found = support_of(read.session, whose.code)
+        return shared(render_template("public/support/index.html", unit=whose, support=found))
+
+
+@blueprint.get("/<unit>/support/project/<path:about>")
+@public
+def support_project(unit: str, about: str) -> Response:
+    """Show a public project's support, with the form for an offer."""
+    return personal(_page(unit, about, Form()))
+
+
+@blueprint.post("/<unit>/support/project/<path:about>")
+@public
+@csrf.exempt  # type: ignore[untyped-decorator]  # nobody is signed in; an offer without a ticket is held
+def offer_support(unit: str, about: str) -> Response:
+    """Store an offer, or show the form again with its errors."""
+    form = Form()
+    with reading() as read:
+        whose, name = _project(read.session, unit, about)
+    values = _answers(form) | {"unit": whose.code, "about": about, "about_name": name}
+    if not form.errors:
+        try:
+            transact(lambda uow: _store(uow, values), actor=SYSTEM)
+            return redirect(url_for("public.support_project", unit=unit, about=about, sent=1), HTTPStatus.SEE_OTHER)
+        except TooManyOffers as error:
+            form.errors["text"] = str(RULES[error.code])
+    return personal(_page(unit, about, form), HTTPStatus.UNPROCESSABLE_ENTITY)
+
+
+def _project(session: Session, unit: str, uid: str) -> tuple[Unit, str]:
+    whose = public_unit(session, unit)
+    return whose, released_name(session, whose.code, uid) or approved_project(session, whose, uid) or abort(404)
+
+
+def _page(unit: str, uid: str, form: Form) -> str:
+    with reading() as read:
+        (whose, name), (tickets, shown) = _project(read.session, unit, uid), _ticket(read.now)
+        return render_template(
+            "public/support/project.html", unit=whose, name=name, errors=form.errors,
+            support=support_of(read.session, whose.code, uid), days=composition().settings.keep_contacts.days,
+            ticket=shown.ticket or tickets.new(read.now, is_open=True),
+        )  # fmt: skip
+
+
+def _answers(form: Form) -> dict[str, str | int]:
+    organisation, contact, typed = (tidy(request.form.get(name, "")) for name in ("organisation", "contact", "amount"))
+    if not 1 < len(organisation) <= _LONGEST_LINE:
+        form.errors["organisation"] = _("Enter the organisation's name, in at most 200 characters.")
+    if len(contact) > _LONGEST_LINE or not (find_addresses(contact) or sum(map(str.isdigit, contact)) >= _PHONE_DIGITS):
+        form.errors["contact"] = _("Enter a telephone number or an email address, in at most 200 characters.")
+    if not (text := form.text()):
+        form.errors["text"] = _("Describe what you can offer.")
+    amount = typed_money(typed or "0") if len(typed) <= _LONGEST_LINE else None
+    if amount is None or not 0 <= amount <= MAX_SATANG:
+        form.errors["amount"] = str(RULES[InvalidAmount.code])
+    return {"organisation": organisation, "contact": contact, "text": text, "amount": amount or 0}
+
+
+def _ticket(now: dt.datetime) -> tuple[Tickets, Shown]:
+    tickets = Tickets(f"support:{composition().settings.secret_key}", 0)
+    return tickets, tickets.check(request.form.get("form_token", ""), "", now)
+
+
+def _store(uow: UnitOfWork, values: dict[str, str | int]) -> None:
+    tickets, shown = _ticket(uow.now)
+
+    def mark(purpose: str, *facts: str | int) -> str:
+        return tickets.mark(purpose, str(day_of(uow.now)), *facts)[:16].hex()
+
+    network = network_of(request.remote_addr or "")
+    sender = mark("sender", network, request.user_agent.string)
+    source = Source(sender, mark("network", network), _OFFERS_A_DAY, _OFFERS_A_DAY)
+    offer = Offer(key=mark("once", *values.values()), **values)
+    receive(uow, offer, source, words=mark("words", offer.text), has_ticket=shown.doubt != Doubt.NO_FORM)

@@ -1,0 +1,139 @@
+"""Records, corrects, signs and closes agreements. Only a unit's planners may do so."""
+
+from __future__ import annotations
+
+from sqlalchemy import select
+
+from engine import UnitOfWork
+from workflows.budget.permissions import access_of
+from workflows.budget.writing import checked_text
+from workflows.organization.models import Unit
+from workflows.paper_records.errors import DateOutOfOrder
+from workflows.partnerships import offers, tasks
+from workflows.partnerships.errors import PartnershipChanged
+from workflows.partnerships.models import Partnership
+from workflows.partnerships.queries import day_text, terms_of
+from workflows.partnerships.states import PENDING, SIGNED, State, Step
+from workflows.partnerships.terms import Terms, require_no_deliveries, write_terms
+from workflows.partnerships.writing import Proof, locked, log, store_proof
+
+
+def create(
+    uow: UnitOfWork, unit: str, terms: Terms, signature: Proof | None = None, *, offer_id: int | None = None
+) -> Partnership:
+    """Record a signed agreement, or propose an unsigned one to the committee. Sending it twice makes one."""
+    session = uow.session
+    access_of(uow).require_write(unit)
+    session.get_one(Unit, unit, with_for_update={"key_share": True})
+    same = select(Partnership).filter_by(unit=unit, sha256=terms.sha256, signed_on=signature and signature.day)
+    if found := session.scalar(same.where(Partnership.state.in_((*PENDING, *SIGNED)))):
+        return found
+    offer = offers.undecided_offer(uow, unit, offer_id) if offer_id else None
+    partnership = Partnership(unit=unit, state=State.ACTIVE if signature else State.PROPOSED)
+    write_terms(uow, partnership, terms, {offer.about: offer.about_name} if offer else {})
+    if signature:
+        _write_signature(uow, partnership, signature)
+    log(uow, partnership, "recorded" if signature else "proposed", *_lines(partnership))
+    tasks.start_partnership(uow, partnership)
+    if offer:
+        offers.accept(uow, offer, partnership.id)
+    tasks.update_tasks(uow, partnership)
+    return partnership
+
+
+def resubmit(uow: UnitOfWork, partnership_id: int, terms: Terms, *, seen: int | None = None) -> None:
+    """Change an unsigned agreement. The committee gets a new task, so that it never approves terms unseen."""
+    partnership = _managed(uow, partnership_id, *PENDING, seen=seen)
+    write_terms(uow, partnership, terms, {})
+    partnership.state, partnership.decided_on = State.PROPOSED, None
+    if not tasks.finish(uow, partnership.instance_id, Step.REVISE, sha256=partnership.sha256):
+        earlier = partnership.instance_id
+        tasks.start_partnership(uow, partnership)
+        uow.session.flush()
+        tasks.stop(uow, earlier)
+    log(uow, partnership, "proposed", *_lines(partnership))
+
+
+def sign(uow: UnitOfWork, partnership_id: int, signature: Proof) -> None:
+    """Record the signature of an approved agreement, and start following its commitments."""
+    partnership = _managed(uow, partnership_id, State.APPROVED)
+    _write_signature(uow, partnership, signature)
+    partnership.state = State.ACTIVE
+    if not tasks.finish(uow, partnership.instance_id, Step.SIGN):
+        raise PartnershipChanged
+    log(uow, partnership, "signed", day_text(signature.day), partnership.reference)
+    tasks.update_tasks(uow, partnership)
+
+
+def correct(
+    uow: UnitOfWork, partnership_id: int, terms: Terms, signature: Proof, reason: str, *, seen: int | None = None
+) -> None:
+    """Correct or amend a signed agreement. The history keeps the reason and the earlier terms."""
+    partnership = _managed(uow, partnership_id, State.ACTIVE, seen=seen)
+    reason, before = checked_text(reason, "reason", required=True), _lines(partnership)
+    followed = {one: (one.due_on, one.owner_code) for one in partnership.commitments}
+    write_terms(uow, partnership, terms, {})
+    _write_signature(uow, partnership, signature)
+    for one, earlier in followed.items():
+        if earlier != (one.due_on, one.owner_code):
+            tasks.stop(uow, one.instance_id)
+    after = _lines(partnership)
+    old, new = (
+        [f"เดิม: {one}" for one in before if one not in after],
+        [f"ใหม่: {one}" for one in after if one not in before],
+    )
+    log(uow, partnership, "corrected", reason, *old, *new)
+    tasks.update_tasks(uow, partnership)
+
+
+def close(uow: UnitOfWork, partnership_id: int, result: str) -> None:
+    """Close an agreement with its result. Open commitments stay in the totals as promised but not delivered."""
+    partnership = _managed(uow, partnership_id, State.ACTIVE)
+    partnership.state, partnership.result = State.CLOSED, checked_text(result, "reason", required=True)
+    log(uow, partnership, "closed", partnership.result)
+    tasks.update_tasks(uow, partnership)
+    if not tasks.finish(uow, partnership.instance_id, Step.CLOSE, result=partnership.result):
+        tasks.stop(uow, partnership.instance_id)
+
+
+def reopen(uow: UnitOfWork, partnership_id: int, reason: str) -> None:
+    """Reopen a closed agreement, so that it can be corrected."""
+    partnership = _managed(uow, partnership_id, State.CLOSED)
+    partnership.state, partnership.result = State.ACTIVE, ""
+    log(uow, partnership, "reopened", checked_text(reason, "reason", required=True))
+    tasks.stop(uow, partnership.instance_id)
+    tasks.start_partnership(uow, partnership)
+    tasks.update_tasks(uow, partnership)
+
+
+def withdraw(uow: UnitOfWork, partnership_id: int, reason: str) -> None:
+    """Withdraw a proposal, or an agreement that was recorded by mistake. It leaves all totals."""
+    partnership = _managed(uow, partnership_id, *PENDING, State.ACTIVE)
+    for one in partnership.commitments:
+        require_no_deliveries(one, "reason")
+    partnership.state = State.WITHDRAWN
+    log(uow, partnership, "withdrawn", checked_text(reason, "reason", required=True))
+    tasks.stop(uow, partnership.instance_id)
+    tasks.update_tasks(uow, partnership)
+
+
+def _managed(uow: UnitOfWork, partnership_id: int, *states: State, seen: int | None = None) -> Partnership:
+    partnership = locked(uow, partnership_id, seen)
+    access_of(uow).require_write(partnership.unit)
+    if partnership.state not in states:
+        raise PartnershipChanged
+    return partnership
+
+
+def _write_signature(uow: UnitOfWork, partnership: Partnership, signature: Proof) -> None:
+    if partnership.decided_on and signature.day < partnership.decided_on:
+        raise DateOutOfOrder(field="day", limit=partnership.decided_on)
+    if partnership.ends_on and partnership.ends_on < signature.day:
+        raise DateOutOfOrder(field="ends_on", limit=signature.day)
+    store_proof(uow, partnership, signature, is_agreement=True)
+    partnership.signed_on, partnership.reference = signature.day, checked_text(signature.reference, "reference")
+
+
+def _lines(partnership: Partnership) -> list[str]:
+    signature = [f"ลงนาม {day_text(partnership.signed_on)} {partnership.reference}"] if partnership.signed_on else []
+    return [*terms_of(partnership), *signature, "เผยแพร่ต่อสาธารณะ" if partnership.is_public else "ไม่เผยแพร่"]

@@ -1,0 +1,89 @@
+"""Receives offers of support from the public site, and records the planners' decisions."""
+
+from __future__ import annotations
+
+import datetime as dt
+from typing import Final
+
+from sqlalchemy import ColumnElement, func, select, update
+from sqlalchemy.orm import Session
+
+from engine import UnitOfWork
+from workflows.budget.permissions import Access, access_of
+from workflows.opinions import floods
+from workflows.organization.doers import SUPPORT_OFFER
+from workflows.organization.models import Unit
+from workflows.partnerships import tasks
+from workflows.partnerships.errors import PartnershipChanged, PartnershipNotFound, TooManyOffers
+from workflows.partnerships.models import Offer
+from workflows.partnerships.states import OfferState, Step
+
+MAX_TASKS: Final = 20
+MAX_HELD: Final = 1000
+
+
+def receive(uow: UnitOfWork, offer: Offer, source: floods.Source, *, words: str, has_ticket: bool) -> Offer:
+    """Store an offer once. It gets a task unless it may be spam, so that a flood cannot fill the inbox."""
+    session = uow.session
+    session.get_one(Unit, offer.unit, with_for_update={"key_share": True})
+    if same := session.scalar(select(Offer).filter_by(key=offer.key)):
+        return same
+    doubt = floods.count(session, source, words=words, doubt=None if has_ticket else floods.Doubt.NO_FORM, now=uow.now)
+    offer.received_at, offer.state = uow.now, OfferState.HELD
+    if not doubt.doubt and count(session, offer.unit, OfferState.WAITING) < MAX_TASKS:
+        offer.state, offer.instance_id = (
+            OfferState.WAITING,
+            tasks.start(uow, SUPPORT_OFFER, offer.unit, offer.about_name),
+        )
+    elif count(session, offer.unit, OfferState.HELD) >= MAX_HELD:
+        raise TooManyOffers
+    session.add(offer)
+    session.flush()
+    return offer
+
+
+def count(session: Session, unit: str, state: OfferState) -> int:
+    """Count a unit's offers in a state."""
+    return session.scalar(select(func.count(Offer.id)).filter_by(unit=unit, state=state)) or 0
+
+
+def readable_offer(session: Session, unit: str, offer_id: int, access: Access) -> Offer:
+    """Return an offer to the unit's planners."""
+    offer = session.get(Offer, offer_id) if 0 < offer_id < 2**63 else None
+    if offer is None or offer.unit != unit or not access.may_write(unit):
+        raise PartnershipNotFound
+    return offer
+
+
+def offer_of_instance(session: Session, instance_id: str) -> Offer | None:
+    """Return the offer that a process instance reviews."""
+    return session.scalar(select(Offer).filter_by(instance_id=instance_id))
+
+
+def undecided_offer(uow: UnitOfWork, unit: str, offer_id: int) -> Offer:
+    """Lock an offer that is neither accepted nor declined."""
+    offer = readable_offer(uow.session, unit, offer_id, access_of(uow))
+    if offer.instance_id:
+        uow.instances.hold(offer.instance_id)
+    uow.session.refresh(offer, with_for_update=True)
+    if offer.decided_at:
+        raise PartnershipChanged
+    return offer
+
+
+def accept(uow: UnitOfWork, offer: Offer, partnership_id: int) -> None:
+    """Link a locked offer to the agreement that was made of it, and complete its task."""
+    offer.state, offer.decided_at, offer.partnership_id = OfferState.ACCEPTED, uow.now, partnership_id
+    tasks.finish(uow, offer.instance_id, Step.REVIEW, comment="รับข้อเสนอและจัดทำข้อตกลงแล้ว")
+
+
+def decline_held(uow: UnitOfWork, unit: str, up_to: int) -> None:
+    """Decline the held offers, except those that arrived after the one with the id `up_to`."""
+    access_of(uow).require_write(unit)
+    held = update(Offer).filter_by(unit=unit, state=OfferState.HELD).where(Offer.id <= max(0, min(up_to, 2**63 - 1)))
+    uow.session.execute(held.values(state=OfferState.DECLINED, decided_at=uow.now))
+
+
+def expired_offers(before: dt.datetime) -> ColumnElement[bool]:
+    """Return the condition for the offers that were decided before a moment, or have been held since then."""
+    return (Offer.state != OfferState.WAITING) & (func.coalesce(Offer.decided_at, Offer.received_at) < before)

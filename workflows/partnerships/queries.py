@@ -1,0 +1,120 @@
+"""Reads partnerships for those who may see them, and adds up what partners promised and delivered."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Collection
+from typing import NamedTuple
+
+from sqlalchemy import ColumnElement, Select, func, select
+from sqlalchemy.orm import Session, contains_eager
+
+from workflows.budget.permissions import Access
+from workflows.calendar.moments import buddhist_year
+from workflows.partnerships.errors import PartnershipNotFound
+from workflows.partnerships.models import Commitment, Partnership, ProofFile
+from workflows.partnerships.states import SIGNED, State
+from workflows.thai import BUDDHIST_ERA
+
+
+class Total(NamedTuple):
+    """The satang of either the cash commitments or those in kind. The two are never added."""
+
+    in_kind: bool
+    promised: int
+    delivered: int
+    commitments: int
+    kept: int
+
+
+def readable_partnership(session: Session, partnership_id: int, access: Access) -> Partnership:
+    """Return a partnership to the unit's staff, those above it, and the offices that own one of its commitments."""
+    found = session.get(Partnership, partnership_id) if 0 < partnership_id < 2**63 else None
+    if found is None or not may_read(found, access):
+        raise PartnershipNotFound
+    return found
+
+
+def may_read(partnership: Partnership, access: Access) -> bool:
+    """Tell whether a person may open a partnership."""
+    return access.may_read(partnership.unit) or any(one.owner_code in access.offices for one in partnership.commitments)
+
+
+def may_deliver(commitment: Commitment, access: Access) -> bool:
+    """Tell whether a person may record and withdraw a commitment's deliveries."""
+    return access.may_write(commitment.partnership.unit) or commitment.owner_code in access.offices
+
+
+def partnership_of_instance(session: Session, instance_id: str) -> Partnership | None:
+    """Return the partnership that a process instance handles."""
+    return session.scalar(select(Partnership).filter_by(instance_id=instance_id))
+
+
+def commitment_of_instance(session: Session, instance_id: str) -> Commitment | None:
+    """Return the commitment that a process instance follows."""
+    return session.scalar(select(Commitment).filter_by(instance_id=instance_id))
+
+
+def signed(unit: str, about: Collection[str] | None = None, *, public: bool = False) -> ColumnElement[bool]:
+    """Return the condition for the commitments that count: those of signed agreements."""
+    wanted = (Partnership.unit == unit) & Partnership.state.in_(SIGNED) & ~Commitment.removed
+    if about is not None:
+        wanted &= Commitment.about.in_(about)
+    return wanted & Partnership.is_public if public else wanted
+
+
+def due_in(fiscal_year: int) -> ColumnElement[bool]:
+    """Return the condition that a commitment is due in a fiscal year of the Buddhist era."""
+    year = fiscal_year - BUDDHIST_ERA
+    return Commitment.due_on.between(dt.date(year - 1, 10, 1), dt.date(year, 9, 30))
+
+
+def is_late(today: dt.date) -> ColumnElement[bool]:
+    """Return the condition that a commitment is still open after its date."""
+    return (Partnership.state == State.ACTIVE) & Commitment.kept_on.is_(None) & (Commitment.due_on < today)
+
+
+def commitments(wanted: ColumnElement[bool]) -> Select[Commitment]:
+    """Return the query for some commitments, the newest first."""
+    query = select(Commitment).join(Partnership).options(contains_eager(Commitment.partnership))
+    return query.where(wanted).order_by(Commitment.id.desc())
+
+
+def totals_of(session: Session, wanted: ColumnElement[bool]) -> list[Total]:
+    """Return the totals of some commitments, cash first."""
+    sums = func.sum(Commitment.amount), func.sum(Commitment.delivered), func.count(), func.count(Commitment.kept_on)
+    query = select(Commitment.in_kind, *sums).join(Partnership).where(wanted).group_by(Commitment.in_kind)
+    return sorted(Total(row[0], *map(int, row[1:])) for row in session.execute(query))
+
+
+def late_count(session: Session, unit: str, today: dt.date) -> int:
+    """Count a unit's late commitments of all years."""
+    return sum(one.commitments for one in totals_of(session, signed(unit) & is_late(today)))
+
+
+def unused_by_partnerships(session: Session, hashes: frozenset[str]) -> frozenset[str]:
+    """Return those of some hashes that no agreement or delivery has as its proof."""
+    return hashes.difference(session.scalars(select(ProofFile.sha256).where(ProofFile.sha256.in_(hashes))))
+
+
+def terms_of(partnership: Partnership) -> list[str]:
+    """Return the terms as Thai lines, for the committee's pack and the history."""
+    lines = [partnership.title, partnership.purpose]
+    if partnership.ends_on:
+        lines.append(f"สิ้นสุด {day_text(partnership.ends_on)}")
+    for one in partnership.commitments:
+        value = f"{'มูลค่าประมาณ' if one.in_kind else 'เงิน'} {baht_text(one.amount)}" if one.amount else ""
+        owner = f"ติดตามโดย{one.owner.name_th}" if one.owner else ""
+        parts = (one.partner.name_th, one.description, value, one.about_name, f"ภายใน {day_text(one.due_on)}", owner)
+        lines.append(" · ".join(filter(None, parts)))
+    return list(filter(None, lines))
+
+
+def day_text(day: dt.date) -> str:
+    """Return a day for a stored Thai text."""
+    return f"{day.day}/{day.month}/{buddhist_year(day)}"
+
+
+def baht_text(satang: int) -> str:
+    """Return an amount for a stored Thai text."""
+    return f"{satang // 100:,}.{satang % 100:02}".removesuffix(".00") + " บาท"

@@ -1,0 +1,50 @@
+"""The kinds, states and steps of partnerships."""
+
+from __future__ import annotations
+
+from enum import StrEnum
+from typing import Final
+
+
+class Kind(StrEnum):
+    """The form of an agreement."""
+
+    MOU = "mou"
+    CO_INVESTMENT = "co_investment"
+    IN_KIND = "in_kind"
+
+
+class State(StrEnum):
+    """Where an agreement stands."""
+
+    PROPOSED = "proposed"
+    RETURNED = "returned"
+    APPROVED = "approved"
+    REJECTED = "rejected"
+    WITHDRAWN = "withdrawn"
+    ACTIVE = "active"
+    CLOSED = "closed"
+
+
+class Step(StrEnum):
+    """The user tasks of the shipped processes."""
+
+    COMMITTEE = "committee_decision"
+    REVISE = "revise_partnership"
+    SIGN = "record_agreement"
+    CLOSE = "close_partnership"
+    FOLLOW = "follow_commitment"
+    REVIEW = "review_offer"
+
+
+class OfferState(StrEnum):
+    """Where an offer of support stands. A held offer may be spam, and has no task."""
+
+    HELD = "held"
+    WAITING = "waiting"
+    ACCEPTED = "accepted"
+    DECLINED = "declined"
+
+
+PENDING: Final = (State.PROPOSED, State.RETURNED, State.APPROVED)
+SIGNED: Final = (State.ACTIVE, State.CLOSED)
