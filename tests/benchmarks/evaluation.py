@@ -67,7 +67,7 @@ def measure(database, folder):
             print(f"evaluation/{suffix}: {time.perf_counter() - began:.1f} s (one run)", flush=True)
 
 
-def main(names):
+def main(names, measure=measure):
     if not set(names) <= set(STORES):
         sys.exit(f"Choose among these databases: {', '.join(STORES)}.")
     structlog.configure(wrapper_class=structlog.make_filtering_bound_logger(logging.ERROR))

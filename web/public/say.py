@@ -91,7 +91,7 @@ def privacy() -> Response:
 def form_page(read: Reading, heard: seen.PublicRound, form: Form, entry: Entry | None) -> str:
     """Return the form with all that the request has typed, and with its ticket if that still holds."""
     settings, (tickets, shown) = composition().settings, _ticket(heard, read.now)
-    is_late = not sending.is_in_time(heard, read.now - _grace(shown))
+    is_late = not sending.is_in_time(heard, read.now - grace_of(shown))
     return render_template(
         "public/say.html",
         heard=heard,
@@ -131,9 +131,9 @@ def _keep(uow: UnitOfWork, heard: Round, form: Form) -> str | None:
     )  # fmt: skip
     envelope = sending.Envelope(
         code=code,
-        source=_source(tickets, uow.now),
+        source=source_of(tickets, uow.now),
         doubt=shown.doubt,
-        grace=_grace(shown),
+        grace=grace_of(shown),
         may_wait="next" in request.form,
         contact=sealed_contact(settings, email, code) if email else None,
     )
@@ -150,11 +150,13 @@ def _ticket(heard: Round, now: dt.datetime) -> tuple[Tickets, Shown]:
     return tickets, tickets.check(request.form.get("form_token", ""), request.form.get("work_token", ""), now)
 
 
-def _grace(shown: Shown) -> dt.timedelta:
+def grace_of(shown: Shown) -> dt.timedelta:
+    """Return how long a form is still accepted after the closing time."""
     return composition().settings.opinion_grace if shown.was_open else dt.timedelta()
 
 
-def _source(tickets: Tickets, now: dt.datetime) -> Source:
+def source_of(tickets: Tickets, now: dt.datetime) -> Source:
+    """Return the keyed marks and the limits by which floods are detected."""
     settings, place = composition().settings, (str(day_of(now)), network_of(request.remote_addr or ""))
     sender, network = tickets.mark("sender", *place, request.user_agent.string), tickets.mark("network", *place)
     return Source(sender[:12].hex(), network[:12].hex(), settings.opinions_a_day, settings.opinions_alike)

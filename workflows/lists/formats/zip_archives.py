@@ -34,6 +34,11 @@ class Package:
     def __contains__(self, name: str) -> bool:
         return name.lower() in self._entries
 
+    @property
+    def names(self) -> list[str]:
+        """The names of all parts, in lower case."""
+        return list(self._entries)
+
     def size_of(self, name: str) -> int:
         """Return the bytes that a part says it has; 0 where it lacks."""
         return self._entries[name.lower()].file_size if name in self else 0

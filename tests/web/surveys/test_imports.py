@@ -1,0 +1,138 @@
+"""Replies from Google Forms and from paper."""
+
+import io
+from zipfile import ZipFile
+
+import pytest
+from openpyxl import Workbook, load_workbook
+
+from tests.support.surveys import HEADINGS, PROBLEMS, csv_file, form_rows, results_of, submit
+from workflows.imports.models import StoredImport
+from workflows.surveys.imports.mapping import convert, suggest_uses
+from workflows.surveys.imports.options import infer_question
+from workflows.surveys.imports.reading import read_replies
+from workflows.surveys.models import Reply, Survey, WrittenAnswer
+
+SURVEYS = "/participation/TH-55/surveys"
+
+
+def workbook(rows, *merged):
+    book, file = Workbook(), io.BytesIO()
+    for row in rows:
+        book.active.append(row)
+    for cells in merged:
+        book.active.merge_cells(cells)
+    book.save(file)
+    return file.getvalue()
+
+
+def zipped(rows):
+    with ZipFile(file := io.BytesIO(), "w") as archive:
+        archive.writestr("แบบสำรวจ.csv", csv_file(rows))
+    return file.getvalue()
+
+
+def converted(content):
+    file = read_replies(content)
+    return convert(file, "TH-55", [], suggest_uses(file, "TH-55", []))
+
+
+def upload(planner, content, survey=""):
+    return planner.post(f"{SURVEYS}/import", {"file": (io.BytesIO(content), "น่าน (การตอบกลับ).csv"), "survey": survey})
+
+
+def imported(planner, content, survey="", **changes):
+    url = upload(planner, content, survey).location
+    assert submit(planner, url, **changes).status_code == 303
+    return url
+
+
+@pytest.mark.parametrize(
+    ("save", "separator", "stamp"),
+    [
+        (zipped, ";", lambda at: f"{at:%Y/%m/%d %I:%M:%S} {'หลังเที่ยง' if at.hour > 11 else 'ก่อนเที่ยง'} GMT+7"),
+        (csv_file, ";", lambda at: f"{at:%Y/%m/%d %I:%M:%S %p} GMT+7"),
+        (csv_file, ", ", lambda at: f"{at.month}/{at.day}/{at.year} {at.hour}:{at:%M}"),
+        (workbook, ", ", lambda at: at),
+    ],
+)
+def test_every_export_of_a_form_gives_the_same_replies(save, separator, stamp):
+    assert converted(save(form_rows(60, separator, stamp))) == converted(csv_file(form_rows(60)))
+
+
+@pytest.mark.parametrize(
+    ("heading", "cells", "kind", "options"),
+    [
+        ("ปัญหา", ["น้ำ, ไฟ", "ถนน, ไฟ", "น้ำ, ไฟ, ถนน, ไฟ"], "multiple", {"น้ำ, ไฟ", "ถนน, ไฟ"}),
+        ("อาชีพ", ["ค้าขาย, บริการ", "ทำนา"] * 2, "single", {"ค้าขาย, บริการ", "ทำนา"}),
+        ("จำนวนสมาชิก", ["2", "3"] * 2, "single", {"2", "3"}),
+        ("พอใจ", ["5 = มากที่สุด", "น้อย (2)", "ไม่ทราบ"], "rating", {"น้อยที่สุด", "น้อย", "ปานกลาง", "มาก", "มากที่สุด"}),
+        ("อยากได้อะไร", [f"ถนนสาย {number}" for number in range(40)], "text", set()),
+    ],
+)
+def test_a_question_is_inferred_from_its_answers(heading, cells, kind, options):
+    found = infer_question(heading, cells)
+    assert (found[0], set(found[1])) == (kind, options)
+
+
+def test_a_typed_table_may_have_a_title_merged_headings_and_a_total():
+    rows = [["ผลสำรวจ"], ["ที่", "ความพอใจ"], [None, *"กขคง"], [1, 5, 4, 3, 2], [2, 1, 2, 3, 4], ["รวม", 6, 6, 6, 6]]
+    result = converted(workbook(rows, "A1:E1", "B2:E2"))
+    assert [one.text for one in result.questions] == [f"ความพอใจ [{item}]" for item in "กขคง"]
+    assert [one.answers[1].options for one in result.replies] == [(5,), (1,)]
+
+
+def test_paper_forms_with_swapped_numbers_are_different_replies():
+    first, second = (read_replies(csv_file([["ถนน", "น้ำ"], row])).keys for row in ([4, 5], [5, 4]))
+    assert first != second
+
+
+def test_a_file_creates_a_survey_and_a_longer_export_adds_only_new_rows(office, planner):
+    rows = form_rows(60)
+    first = upload(planner, csv_file(rows[:41])).location
+    with office.engine.reading() as read:
+        content = read.session.get(StoredImport, 1).content
+    assert not any(one in content for one in ("example.com", "สมปอง", "0812300", "0899876543"))
+    assert ", ".join(HEADINGS[1:4]) in planner.get(first).text
+    submit(planner, first)
+    second = imported(planner, workbook(rows))
+
+    assert [one.title for one in office.rows(Survey)] == ["น่าน"]
+    results = results_of(office)
+    problems, _road, _signal, overall, _text = results.questions
+    assert [one.kind for one in results.questions] == ["multiple", "rating", "rating", "rating", "text"]
+    expected = {one: sum(one in row[6] for row in rows) for one in PROBLEMS} | {"อื่น ๆ": 1}
+    assert {problems.label(one): count for one, count in results.total(problems).counts.items()} == expected
+    assert float(results.total(overall).average) == round(sum(row[9] for row in rows[1:]) / 60, 2)
+    assert [list(one) for one in results.breakdown(overall)] == [["5501", "5505", "5507"], ["business", "citizen"]]
+
+    assert planner.post(f"{first}/undo").status_code >= 400
+    assert planner.get(f"{second}/undo").status_code == 200
+    planner.post(f"{second}/undo")
+    assert results_of(office).replies == 40
+    planner.post(f"{first}/undo")
+    assert office.rows(Survey) == office.rows(WrittenAnswer) == []
+
+
+def test_paper_replies_are_typed_as_numbers(office, planner):
+    planner.post(SURVEYS)
+    (headings,) = load_workbook(io.BytesIO(planner.get("/surveys/1/form.xlsx").data)).active.values
+    file = workbook([headings, *[[None, "1 3,๑๐ ลิง", "ช้างป่า", "การท่องเที่ยว", 5, None, None, 2, 1]] * 2])
+    imported(planner, file, "1", invited="1")
+    imported(planner, file, "1")
+    stored = [(one.choices, one.district, one.sector, one.invited) for one in office.rows(Reply)]
+    assert stored == [("1 1.0 1.1 1.3 1.10 2 2.0 3 3.2 4 4.5", "5502", "citizen", True)] * 2
+    imported(planner, file, "1", with_known="1")
+    assert results_of(office, invited=True).replies == 4
+
+
+def test_the_preview_can_be_corrected(office, planner):
+    assert "ไม่พบคำตอบ" in upload(planner, csv_file(form_rows(0))).text
+    url = upload(planner, csv_file(form_rows(40))).location
+    assert submit(planner, url, **{"use-1": "district"}).status_code == 422
+    submit(planner, url, check="1", **{"use-3": "", "options-2": "ขยะ\nลิงบุกสวน, ช้างป่า"})
+    assert office.rows(Survey) == []
+    submit(planner, url)
+    imported(planner, csv_file(form_rows(45)))
+    results = results_of(office)
+    assert (len(results.questions), results.total(results.questions[0]).counts[2]) == (4, 1)

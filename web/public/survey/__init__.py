@@ -1,0 +1,5 @@
+"""The public survey form, for anybody and for invitees."""
+
+from __future__ import annotations
+
+from web.public.survey import views  # noqa: F401 (it adds the pages)

@@ -1,0 +1,126 @@
+"""Shows a survey's form and receives its replies, without a script or a cookie."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from http import HTTPStatus
+
+from flask import abort, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from werkzeug import Response
+
+from engine import SYSTEM, UnitOfWork
+from web.core.composition import Reading, composition, reading, transact
+from web.core.extensions import csrf
+from web.core.route_guards import public
+from web.public.blueprint import blueprint, personal
+from web.public.invitation.closed import link_closed
+from web.public.say import grace_of, source_of
+from web.public.survey.forms import read_reply
+from web.public.tickets import Shown, Tickets
+from workflows.opinions.floods import Doubt
+from workflows.opinions.public import public_unit
+from workflows.stakeholders.queries import by_code
+from workflows.surveys.errors import SurveyClosed
+from workflows.surveys.invitees import find_invitee, send_invited_reply
+from workflows.surveys.models import Invitee, Survey
+from workflows.surveys.queries import districts_of, get_survey
+from workflows.surveys.replies import send_reply
+
+
+@blueprint.get("/survey/<int:survey_id>", endpoint="survey")
+@public
+def show_survey(survey_id: int) -> Response:
+    """Show the open form, or thank its sender."""
+    with reading() as read:
+        return _page(read, _published(read, survey_id), None, {})
+
+
+@blueprint.post("/survey/<int:survey_id>")
+@public
+@csrf.exempt  # type: ignore[untyped-decorator]  # Nobody is signed in. A reply without our ticket is held.
+def send_survey(survey_id: int) -> Response:
+    """Receive an open reply."""
+    done = url_for("public.survey", survey_id=survey_id, sent=1)
+    return transact(lambda uow: _receive(uow, _published(uow, survey_id), None, done), actor=SYSTEM)
+
+
+@blueprint.get("/survey/invited/<code>")
+@public
+def invited_survey(code: str) -> Response:
+    """Show an invitee's form, or say that they have replied."""
+    with reading() as read:
+        settings = composition().settings
+        invitee = find_invitee(read.session, code, settings.secret_key)
+        # A reply that was sent during the grace period still gets its confirmation.
+        if invitee is None or not invitee.link.is_valid(read.now - settings.opinion_grace):
+            return link_closed()
+        return _page(read, get_survey(read.session, invitee.survey_id), invitee, {})
+
+
+@blueprint.post("/survey/invited/<code>")
+@public
+@csrf.exempt  # type: ignore[untyped-decorator]  # The link is the secret.
+def send_invited_survey(code: str) -> Response:
+    """Receive an invited reply."""
+
+    def receive(uow: UnitOfWork) -> Response:
+        invitee = find_invitee(uow.session, code, composition().settings.secret_key)
+        if invitee is None:
+            return link_closed()
+        return _receive(uow, _published(uow, invitee.survey_id), invitee, url_for("public.invited_survey", code=code))
+
+    return transact(receive, actor=SYSTEM)
+
+
+def _published(read: Reading, survey_id: int) -> Survey:
+    survey = get_survey(read.session, survey_id)
+    return survey if survey.closes_at else abort(404)
+
+
+def _receive(uow: UnitOfWork, survey: Survey, invitee: Invitee | None, done: str) -> Response:
+    uow.session.refresh(survey, with_for_update=True)
+    (reply, errors), (tickets, shown) = read_reply(survey), _ticket(uow, survey)
+    if errors:
+        return _page(uow, survey, invitee, errors, HTTPStatus.UNPROCESSABLE_ENTITY)
+    try:
+        if invitee:
+            send_invited_reply(uow, survey, invitee, reply, grace_of(shown))
+        else:
+            reply = replace(reply, key=tickets.mark("once", shown.nonce, ascii(reply))[:16].hex())
+            has_ticket = shown.doubt is not Doubt.NO_FORM
+            send_reply(uow, survey, reply, source_of(tickets, uow.now), has_ticket=has_ticket, grace=grace_of(shown))
+    except SurveyClosed:
+        errors = {"content": _("This survey has closed, so your answers were not recorded.")}
+        return _page(uow, survey, invitee, errors, HTTPStatus.CONFLICT)
+    return redirect(done, HTTPStatus.SEE_OTHER)
+
+
+def _ticket(read: Reading, survey: Survey) -> tuple[Tickets, Shown]:
+    tickets = Tickets(f"{composition().settings.secret_key}:survey", survey.id)
+    return tickets, tickets.check(request.form.get("form_token", ""), "", read.now)
+
+
+def _page(
+    read: Reading,
+    survey: Survey,
+    invitee: Invitee | None,
+    errors: Mapping[str, str],
+    status: HTTPStatus = HTTPStatus.OK,
+) -> Response:
+    (tickets, shown), is_open = _ticket(read, survey), survey.is_open(read.now)
+    entry = by_code(read.session, [invitee.unit]).get(invitee.unit) if invitee and is_open else None
+    page = render_template(
+        "public/survey.html",
+        unit=public_unit(read.session, survey.unit),
+        survey=survey,
+        errors=errors,
+        is_open=is_open,
+        is_invited=invitee is not None,
+        is_sent=invitee.has_replied if invitee else "sent" in request.args,
+        ticket=shown.ticket or tickets.new(read.now, is_open=is_open),
+        districts=districts_of(survey.unit),
+        district=request.form.get("district", entry.district.rpartition("-")[2] if entry else ""),
+    )
+    return personal(page, status)

@@ -1,0 +1,1 @@
+"""Imports replies from online forms and from typed paper forms."""

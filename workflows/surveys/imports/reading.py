@@ -1,0 +1,168 @@
+"""Reads a table with one reply in each row. Personal columns and timestamps are dropped before anything is stored."""
+
+from __future__ import annotations
+
+import hashlib
+import re
+from collections import Counter
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from functools import cache
+from typing import Final
+
+from workflows.lists.errors import no_table
+from workflows.lists.formats.format_detection import open_file
+from workflows.lists.formats.zip_archives import Package
+from workflows.lists.opinions.ratings import is_closed_question
+from workflows.lists.sheets import Sheet, Value, letters, shown
+from workflows.lists.tables import plain_heading
+from workflows.lists.values.dates import read_date
+from workflows.personal_data.masking import PUBLIC
+from workflows.spreadsheets import unescape
+from workflows.thai import canonical, tidy
+
+NUMBER_HEADING: Final = "ลำดับ"
+_TIME_HEADING: Final = re.compile(r"(?:การ)?ประทับเวลา|timestamp|(?:start|completion)time|วันที่(?:ตอบ|กรอก)?|date")
+_NUMBER_HEADING: Final = re.compile(r"ลำดับ(?:ที่)?|ที่|เลขที่(?:แบบ.*)?|(?:ชุด|คน)ที่|no|id")
+_PERSONAL_WORDS: Final = (
+    r"(?<!เ)ชื่อ(?!เสียง|โครงการ|อำเภอ)|(?:นาม)?สกุล|คำนำหน้า|อีเมล์?|e?mail|name|ที่อยู่|บ้านเลขที่|address|เบอร์|โทร(?:ศัพท์)?|มือถือ"
+    r"|phone|ติดต่อ|contact|ไลน์|line|facebook|(?:บัตร|ประจำตัว)ประชาชน|วัน(?:เดือนปี)?เกิด|birth|ผู้(?:ตอบ|กรอก|ให้ข้อมูล)|ตำแหน่ง"
+)
+_PERSONAL: Final = re.compile(
+    rf"(?>{_PERSONAL_WORDS}|เลข|หมาย|และ|ของ|ท่าน|ผู้ใช้|เล่น|user|full|first|last|sur|your|id|number)+"
+)
+_MAYBE_PERSONAL: Final = re.compile(_PERSONAL_WORDS)
+_OPINION: Final = re.compile(r"ปัญหา|เสนอแนะ|คิดเห็น|อำเภอ|ภาคส่วน|suggest|comment|problem")
+_PLACEHOLDER: Final = re.compile(r"\[ไม่แสดง[^\]]*\]\S*(?: \S+)?")
+_NUMBERING: Final = re.compile(r"^(?:ข้อ ?)?\d+(?:(?:\.\d+)+\.?|[.)]) ?")
+_TIME: Final = re.compile(r"(?:,? |T)(\d{1,2})[:.](\d\d)(?:[:.]\d\d)? ?([AP]M|ก่อนเที่ยง|หลังเที่ยง)?", re.IGNORECASE)
+_TOTAL: Final = re.compile(r"รวม(?:ทั้งสิ้น|ทั้งหมด)?|(?:ค่า)?เฉลี่ย|ร้อยละ|total|sd")
+_HEADER_WITHIN: Final = 10
+
+
+@dataclass(frozen=True, slots=True)
+class Column:
+    """A heading with one masked cell for each reply."""
+
+    heading: str
+    cells: list[str]
+
+
+@dataclass(slots=True)
+class ReplyFile:
+    """What is stored of a file until it is imported."""
+
+    columns: list[Column] = field(default_factory=list)
+    keys: list[str] = field(default_factory=list)
+    dropped: list[str] = field(default_factory=list)  # the headings of personal columns
+    other_sheets: list[str] = field(default_factory=list)
+    has_timestamps: bool = False
+
+
+def unnumbered(label: str) -> str:
+    """Return a question or an option without its leading number."""
+    return _NUMBERING.sub("", label) or label
+
+
+def read_replies(content: bytes) -> ReplyFile:
+    """Read the sheet with timestamps or form numbers, or else the longest. Raises `FileUnreadable`."""
+    opened = open_file(_unzipped(content))
+    sheet = max(opened.sheets, key=lambda one: (_marked_header(one) is not None, len(one.rows)), default=None)
+    if sheet is None or not sheet.rows:
+        raise no_table("replies", ())
+    headings, rows = _table(sheet)
+    file = ReplyFile(other_sheets=[one.name or "" for one in opened.sheets if one is not sheet and one.rows])
+    times, numbers, mask = [""] * len(rows), [""] * len(rows), cache(PUBLIC.mask)
+    for index, heading in enumerate(headings):
+        cells, plain = [row[index] for row in rows], plain_heading(unnumbered(heading))
+        if not any(cells):
+            continue
+        if _TIME_HEADING.fullmatch(plain) or (index == 0 and _TIME.search(cells[0]) and _minute(cells[0]) != cells[0]):
+            times, file.has_timestamps = [_minute(one) for one in cells], any(map(_TIME.search, cells))
+        elif _NUMBER_HEADING.fullmatch(plain):
+            numbers = [plain_heading(one) for one in cells]
+        elif _PERSONAL.fullmatch(plain) or _is_personal(heading, masked := [mask(one) for one in cells]):
+            file.dropped.append(heading)
+        else:
+            file.columns.append(Column(mask(heading), masked))
+    if not file.columns:
+        raise no_table("replies", ())
+    seen, plain_cell = Counter[str](), cache(_letters_only)
+    # A timestamp identifies a row well enough that the form's questions may be reworded between two exports.
+    names = ["" if file.has_timestamps else plain_heading(unnumbered(one.heading)) for one in file.columns]
+    marks = times if file.has_timestamps else map(" ".join, zip(times, numbers, strict=True))
+    for index, mark in enumerate(marks):
+        cells = [plain_cell(one.cells[index]) for one in file.columns]
+        identity = ascii([mark, *sorted(pair for pair in zip(names, cells, strict=True) if pair[1])])
+        digest = hashlib.sha256(identity.encode()).hexdigest()[:24]
+        seen[digest] += 1
+        file.keys.append(f"{digest}.{seen[digest]}")
+    return file
+
+
+def _unzipped(content: bytes) -> bytes:
+    """Google Forms downloads its CSV file inside a ZIP archive."""
+    if content.startswith(b"PK\x03\x04"):
+        package = Package(content)
+        if len(package.names) == 1 and package.names[0].endswith(".csv"):
+            return package.read(package.names[0])
+    return content
+
+
+def _letters_only(cell: str) -> str:
+    return plain_heading(cell.replace(";", "").replace(",", ""))
+
+
+def _marked_header(sheet: Sheet) -> int | None:
+    for index, row in enumerate(sheet.rows[:_HEADER_WITHIN]):
+        plain = [plain_heading(shown(one)) for one in row.values if one]
+        if plain[1:] and (any(map(_TIME_HEADING.fullmatch, plain)) or _NUMBER_HEADING.fullmatch(plain[0])):
+            return index
+    return None
+
+
+def _table(sheet: Sheet) -> tuple[list[str], list[list[str]]]:
+    """Return the headings and the replies, without titles, repeated headings and totals."""
+    width, text = max(len(row.values) for row in sheet.rows), cache(_text)
+    rows = [[*map(text, row.values), *[""] * (width - len(row.values))] for row in sheet.rows]
+    marked, filled = _marked_header(sheet), [sum(map(bool, row)) for row in rows[:_HEADER_WITHIN]]
+    start = next((index for index, count in enumerate(filled) if index == marked or 2 * count > max(filled)), 0)
+    headings, number = list(rows[start]), sheet.rows[start].number
+    spans = [one for one in sheet.merged if one.first_row == number and one.last_column > one.first_column]
+    end = start + (2 if spans and rows[start + 1 :] else 1)
+    for span in spans:
+        for column in range(span.first_column, min(span.last_column + 1, width)):
+            headings[column] = f"{rows[start][span.first_column]} [{rows[end - 1][column]}]"
+    replies = [
+        row
+        for row in rows[end:]
+        if row not in rows[start:end] and not _TOTAL.fullmatch(plain_heading(next(filter(None, row), "")))
+    ]
+    return [one or letters(index) for index, one in enumerate(headings)], replies
+
+
+def _text(value: Value) -> str:
+    text = tidy(unescape(shown(value)))
+    return text if text.strip("-–—. ") else ""
+
+
+def _minute(timestamp: str) -> str:
+    """Return the same text for a moment in any era, date order and clock. Excel drops the seconds from a CSV file."""
+    time = _TIME.search(text := canonical(timestamp))
+    date = text[: time.start()] if time else text
+    day = read_date(date) or read_date(date, month_first=True)
+    if day is None:
+        return timestamp
+    hour, minute = (int(time[1]), time[2]) if time else (0, "00")
+    if time and time[3]:
+        hour = hour % 12 + 12 * (time[3][0] in "Ppห")
+    return f"{day.year} {sorted((day.month, day.day))} {hour}:{minute}"
+
+
+def _is_personal(heading: str, masked: Sequence[str]) -> bool:
+    """Tell whether a column identifies people. A question about phone coverage, for example, does not."""
+    cells, plain = [one for one in masked if one], plain_heading(heading)
+    if 2 * sum(bool(_PLACEHOLDER.fullmatch(one)) for one in cells) > len(cells):
+        return True
+    is_suspect = bool(_MAYBE_PERSONAL.search(plain)) and not _OPINION.search(plain)
+    return is_suspect and 2 * len(set(cells)) > len(cells) and not is_closed_question(heading, cells)
