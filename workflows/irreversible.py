@@ -16,6 +16,7 @@ _FORMS: Final = frozenset(
         "consultation-sign",
         "cycle-announced",
         "cycle-circular",
+        "meeting-sign",
         "piece-publish",
         "piece-sign",
         "plan-announce",

@@ -16,6 +16,7 @@ from web.papers.reports import download_report
 from web.project_changes.page import ChangePage
 from web.project_changes.words import CASES, FIELDS, OUTCOMES, STATES, STEPS
 from workflows.budget.models import BudgetYear
+from workflows.budget.permissions import Access
 from workflows.calendar import day_of
 from workflows.lists.values.areas import full_name
 from workflows.organization.models import Unit
@@ -38,13 +39,17 @@ _QUARTERS: Final = {"": 0, "1": 1, "2": 2, "3": 3, "4": 4}
 def print_request(change_id: int) -> Response:
     """Download a request with the projects that the user may read, its funding and its decisions."""
     with reading() as read:
-        access = current_access()
-        page = ChangePage(read, *queries.readable_change(read.session, change_id, access), access)
-        with force_locale("th"):
-            blocks = [*_request(page)]
-        title = f"คำขอเปลี่ยนแปลงโครงการ ที่ {page.change.number}/{page.year.fiscal_year}"
-        report = _report(read, page.year, title, blocks, wide=False)
+        report = request_report(read, change_id, current_access())
     return download_report(report)
+
+
+def request_report(read: Reading, change_id: int, access: Access) -> Report:
+    """Return a request as a report."""
+    page = ChangePage(read, *queries.readable_change(read.session, change_id, access), access)
+    with force_locale("th"):
+        blocks = [*_request(page)]
+    title = f"คำขอเปลี่ยนแปลงโครงการ ที่ {page.change.number}/{page.year.fiscal_year}"
+    return _report(read, page.year, title, blocks, wide=False)
 
 
 @signed_in

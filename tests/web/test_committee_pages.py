@@ -1,0 +1,92 @@
+"""The forms and the printed documents of committee meetings."""
+
+import io
+import zipfile
+from contextlib import closing
+
+import pytest
+from lxml import html
+from pypdf import PdfReader
+
+from tests.support.committees import Sitting, make_packs, office_with_matters, text_of
+from tests.support.paper_records import ADOPTED
+from tests.support.pdf_text import bare
+from workflows.committees import meetings
+from workflows.committees.models import Seat
+from workflows.committees.resolutions import Attendance, record_attendance
+from workflows.jobs.queue import Progress
+from workflows.papers.meetings.pack import Enclosure, Section, join
+from workflows.papers.reports.model import Report
+from workflows.papers.reports.printing import print_report
+from workflows.plans.states import FileRole
+from workflows.replay.participation.partnerships import propose
+
+
+@pytest.fixture
+def office(sqlite_url, tmp_path):
+    with closing(office_with_matters(sqlite_url, tmp_path)) as opened:
+        yield opened
+
+
+def fields(response):
+    return dict(html.fromstring(response.text).xpath("//main//form")[0].form_values())
+
+
+def test_the_pack_holds_the_documents_of_every_item(office):
+    office.upload("annex.pdf", FileRole.ATTACHMENT)
+    office.upload("signatures.pdf", FileRole.ATTENDANCE)
+    sitting = Sitting(office)
+    make_packs(office)
+    pack = office.browser("governor").get(f"/meetings/{sitting.id}/pack").data
+    reader, text = PdfReader(io.BytesIO(pack)), text_of(pack)
+    assert len(reader.outline) == 5
+    for expected in ("การเกษตร", "ถนนลาดยาง", "ตลาด", "annex.pdf"):
+        assert bare(expected) in text
+    assert "signatures.pdf" not in text
+
+
+def test_a_file_that_cannot_be_joined_is_named():
+    cover = Report(title="cover", day=ADOPTED, blocks=[])
+    pdf = print_report(Report(title="enclosed", day=ADOPTED, blocks=[]), "pdf")
+    files = [Enclosure("word", bytes), Enclosure("whole", lambda: pdf), Enclosure("cut", lambda: pdf[:500])]
+    body, omitted = join([Section("item", cover, files)], Progress())
+    assert omitted == ["word", "cut"]
+    assert ["enclosed" in page.extract_text() for page in PdfReader(io.BytesIO(body)).pages] == [False, True]
+
+
+def test_a_refused_vote_keeps_its_input_and_the_minutes_record_the_corrected_one(office):
+    sitting, browser = Sitting(office), office.browser("secretary")
+    url = f"/meetings/{sitting.id}/items/{sitting.item('คำขอ').id}"
+    form = fields(browser.get(url)) | {"in_favour": "๓", "against": "2", "dissent": "ควรรอ <b>"}
+    sitting.do(record_attendance, Attendance([1, 2, 5], {3: "นางสาวมาลี ใจดี"}))
+    for more, status in (({}, 422), ({"v:comment": "ไม่จำเป็น"}, 409), ({}, 422), ({"against": "x"}, 422)):
+        refused = browser.post(url, form | more | {"v:outcome": "reject"})
+        assert refused.status_code == status
+        assert "ควรรอ &lt;b&gt;" in refused.text
+        form = form | more | {"seen": fields(refused)["seen"]}
+    assert browser.post(url, form | {"against": "1", "v:outcome": "reject"}).status_code == 303
+    sitting.do(meetings.close)
+    sitting.sign()
+    word = zipfile.ZipFile(io.BytesIO(browser.get(f"/meetings/{sitting.id}/minutes?format=docx").data))
+    text = bare(html.fromstring(word.read("word/document.xml")).text_content())
+    for expected in ("ไม่เห็นชอบ ด้วยคะแนน 3 ต่อ 1", "ควรรอ <b>", "มาลี", sitting.meeting.sha256[:20]):
+        assert bare(expected) in text
+
+
+def test_a_partnership_is_agreed_in_one_request(office):
+    propose(office.engine, office.unit, office.actor("planner"))
+    sitting, browser = Sitting(office), office.browser("secretary")
+    url = f"/meetings/{sitting.id}/items/{sitting.item('ความร่วมมือ:').id}"
+    assert browser.post(url, fields(browser.get(url)) | {"v:outcome": "approve"}).status_code == 303
+    assert "committee_decision" not in {one.element_id for one in office.engine.tasks(process_id="partnership")}
+
+
+def test_seats_come_from_a_list_and_the_register_and_survive_another_save(office):
+    browser, url = office.browser("planner"), "/participation/TH-55/meetings/seats"
+    for more in ({"seats": "ผู้ว่าราชการจังหวัด | นายสมชาย ดี\nปลัดจังหวัด"}, {}):
+        assert browser.post(url, fields(browser.get(url)) | more | {"office": "TH-55-A1"}).status_code == 303
+        assert [(one.title, one.holder) for one in office.rows(Seat)] == [
+            ("ผู้ว่าราชการจังหวัด", "นายสมชาย ดี"),
+            ("ปลัดจังหวัด", ""),
+            ("ผู้แทนสำนักงานเกษตรจังหวัดน่าน", ""),
+        ]

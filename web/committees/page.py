@@ -1,0 +1,43 @@
+"""Prepares what the pages of a meeting and of its tasks show."""
+
+from __future__ import annotations
+
+from flask import flash, redirect, render_template, url_for
+from flask_babel import gettext as _
+from werkzeug.wrappers import Response
+
+from engine import Task
+from web.committees import words
+from web.core.composition import Reading
+from web.core.panels import Panels
+from web.core.task_slots import Contribution
+from web.stakeholders.layout import current_access, unit_frame
+from workflows.committees.meetings import SIGN, meeting_of_instance
+from workflows.committees.seats import committee_name
+from workflows.organization.doers import COMMITTEE_MEETING
+
+
+def render(template: str, unit: str, **values: object) -> str:
+    """Render a page under the unit's tab for meetings."""
+    shared = {"frame": unit_frame(unit), "tab": "committees.index", "words": words, "body": committee_name(unit)}
+    return render_template(f"committees/{template}.html", **shared, **values)
+
+
+def saved(meeting_id: int, message: str = "") -> Response:
+    """Report a change and return to the meeting's page."""
+    flash(message or _("The meeting is saved."), "done")
+    return redirect(url_for("committees.show", meeting_id=meeting_id), 303)
+
+
+def install_panels(panels: Panels) -> None:
+    """Show a meeting on the pages of its tasks."""
+    panels.contribute(_slots, order=10)
+
+
+def _slots(read: Reading, task: Task) -> Contribution | None:
+    meeting = meeting_of_instance(read.session, task.instance_id) if task.process_id == COMMITTEE_MEETING else None
+    if meeting is None or not current_access().may_read(meeting.unit):
+        return None
+    context = {"id": meeting.id, "day": meeting.day, "signs": task.element_id == SIGN, "correction": meeting.correction}
+    counts = {"total": len(meeting.items), "resolved": sum(bool(one.outcome) for one in meeting.items)}
+    return Contribution("committees/slots/meeting.html", {**context, **counts})

@@ -1,0 +1,32 @@
+"""The messages for refused commands of committees."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+MEETING_RULES: Final = {
+    "meeting_not_found": _l("This meeting or item does not exist. Open the list of meetings."),
+    "meeting_entry_invalid": _l("This entry is missing, too long or not allowed. Correct it."),
+    "meeting_seats_invalid": _l("A committee needs 3 to 200 seats. Enter one per line, in at most 300 characters."),
+    "meeting_number_invalid": _l("The meeting number is taken or not valid. Enter a new one, such as 3/2569."),
+    "meeting_wrong_stage": _l("The meeting is at another stage, or the item already has a resolution. Check its page."),
+    "meeting_agenda_invalid": _l("An agenda needs 1 to 100 items. Add or remove items."),
+    "meeting_short_notice": _l("The notice period is too short. Change the meeting's date, or give a reason there."),
+    "meeting_not_held": _l("The meeting has not begun. Record the attendance first, on or after its day."),
+    "meeting_no_chair": _l("The chair is absent or recused. Choose a member who takes part to preside."),
+    "meeting_no_quorum": _l("This item has no quorum. Record late arrivals, or leave it for the next meeting."),
+    "meeting_votes_differ": _l("The votes do not add up to the members who take part. Check the three totals."),
+    "meeting_not_carried": _l(
+        "These votes do not carry this outcome. Record the outcome that won. A casting vote only breaks a tie."
+    ),
+    "meeting_dissent_without_vote": _l("A resolution with dissent is not without objection. Enter the vote totals."),
+    "meeting_not_waiting": _l(
+        "This matter was decided, withdrawn or put on an agenda in the meantime. Check its status."
+    ),
+    "meeting_item_changed": _l(
+        "The documents or figures changed after they were put on the agenda. Present the current version first."
+    ),
+    "meeting_page_outdated": _l("Someone changed this while the page was open. Check the page and submit it again."),
+}

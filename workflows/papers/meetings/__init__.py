@@ -1,0 +1,1 @@
+"""The notice, the pack and the minutes of a committee meeting."""

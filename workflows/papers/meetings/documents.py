@@ -1,0 +1,126 @@
+"""Words the notice and the minutes of a committee meeting, in Thai."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Iterator, Sequence
+from typing import Final
+
+from sqlalchemy.orm import Session
+
+from workflows.calendar import day_of
+from workflows.committees.models import Item, Meeting, Member, Stage
+from workflows.committees.rules import Presence, Quorum, Votes
+from workflows.committees.seats import committee_name
+from workflows.organization.capacities import names_of
+from workflows.organization.units import get_unit
+from workflows.papers.orders import CODE
+from workflows.papers.reports.model import Block, Column, Grid, Heading, Report, Value
+from workflows.papers.style import Digits, Style
+from workflows.plans.handover.shown_content import read_shown
+
+_BLANK: Final = "." * 50
+
+
+def notice(session: Session, meeting: Meeting, today: dt.date) -> Report:
+    """Return the notice with the agenda, or the notice of a postponement or cancellation."""
+    name, is_cancelled = committee_name(meeting.unit), meeting.stage == Stage.CANCELLED
+    dated = today if is_cancelled else meeting.called_on or today
+    blocks: list[Block] = [f"ที่ {_BLANK} ลงวันที่ {_day(dated)}", f"เรียน กรรมการ {name} ทุกท่าน"]
+    if is_cancelled:
+        blocks.append("ขอแจ้งยกเลิกการประชุมตามวัน เวลา และสถานที่ข้างต้น")
+    else:
+        if meeting.postponed_from:
+            blocks.append(f"การประชุมครั้งนี้เลื่อนมาจากวันที่ {_day(meeting.postponed_from)}")
+        blocks.append("ขอเชิญท่านเข้าร่วมประชุมตามวัน เวลา และสถานที่ข้างต้น โดยมีระเบียบวาระดังนี้")
+        rows: list[list[Value]] = [[number, one.title] for number, one in enumerate(meeting.items, 1)]
+        blocks.append(Grid([Column("วาระที่"), Column("เรื่อง", 80)], rows))
+        blocks.append("หากท่านมีส่วนได้เสียในเรื่องใด หรือมอบหมายผู้แทนเข้าประชุม โปรดแจ้งฝ่ายเลขานุการก่อนการประชุม")
+    if meeting.reason:
+        blocks.append(f"หมายเหตุ: {meeting.reason}")
+    blocks += [Heading(f"เลขานุการ {name}"), f"ลงชื่อ {_BLANK} ({_BLANK})"]
+    title = "หนังสือแจ้งยกเลิกการประชุม" if is_cancelled else "หนังสือนัดประชุม"
+    return _report(session, meeting, title, today, blocks, draft=meeting.stage == Stage.DRAFT)
+
+
+def minutes(session: Session, meeting: Meeting, today: dt.date) -> Report:
+    """Return the minutes, which are marked as a draft until they are signed."""
+    blocks = [*_attendance(meeting)]
+    for number, item in enumerate(meeting.items, 1):
+        blocks += [Heading(f"ระเบียบวาระที่ {number} {item.title}"), *introduction(item), *_proceedings(meeting, item)]
+    names = names_of(session, [meeting.recorded_by, meeting.signed_by])
+    blocks += [Heading("การลงนาม"), f"ผู้จดรายงานการประชุม: {names.get(meeting.recorded_by, _BLANK)}"]
+    blocks.append(f"ผู้ตรวจรายงานการประชุม: {names.get(meeting.signed_by, _BLANK)}")
+    if meeting.signed_at:
+        blocks.append(f"ลงนามในระบบเมื่อวันที่ {_day(day_of(meeting.signed_at))} รหัส {meeting.sha256[:CODE]}")
+    return _report(session, meeting, "รายงานการประชุม", today, blocks, draft=meeting.signed_at is None)
+
+
+def introduction(item: Item) -> Iterator[str]:
+    """Yield an item's summary and the edition that the committee has before it."""
+    yield from filter(None, item.summary.splitlines())
+    for shown in read_shown(item.shown):
+        yield f"เอกสารที่เสนอ: ฉบับที่ {shown.edition} รหัส {shown.hash[:CODE]}"
+    if item.revised:
+        yield "เอกสารของวาระนี้ปรับปรุงหลังออกหนังสือนัดประชุม"
+
+
+def _report(
+    session: Session, meeting: Meeting, kind: str, today: dt.date, blocks: Sequence[Block], *, draft: bool
+) -> Report:
+    title = f"{kind} {committee_name(meeting.unit)} ครั้งที่ {meeting.number}"
+    when = f"วันที่ {_day(meeting.day)} เวลา {meeting.starts:%H.%M} น."
+    subtitle = f"{get_unit(session, meeting.unit).name_th}\n{when}\nณ {meeting.place}"
+    return Report(title=title, subtitle=subtitle, day=today, blocks=blocks, draft=draft, provisional=True)
+
+
+def _attendance(meeting: Meeting) -> Iterator[Block]:
+    columns = [Column("ที่", 6), Column("ตำแหน่ง", 40), Column("ชื่อ", 30), Column("หมายเหตุ", 24)]
+    for heading, absent in (("ผู้มาประชุม", False), ("ผู้ไม่มาประชุม", True)):
+        if members := [one for one in meeting.members if (one.presence == Presence.ABSENT) == absent]:
+            yield Heading(heading)
+            yield Grid(columns, [[number, *_member(meeting, one)] for number, one in enumerate(members, 1)])
+    if meeting.guests:
+        yield from (Heading("ผู้เข้าร่วมประชุม"), *filter(None, meeting.guests.splitlines()))
+
+
+def _member(meeting: Meeting, member: Member) -> list[str]:
+    remarks = {
+        "ประธานในที่ประชุม": member.seat == meeting.chair,
+        "ผู้แทน": bool(member.representative),
+        "ออกก่อนเลิกประชุม": member.presence == Presence.LEFT,
+    }
+    return [member.title, member.representative or member.holder, " ".join(filter(remarks.get, remarks))]
+
+
+def _proceedings(meeting: Meeting, item: Item) -> Iterator[str]:
+    labels = {one.seat: one.label for one in meeting.members}
+    if item.recused:
+        yield f"กรรมการที่มีส่วนได้เสียและไม่ร่วมพิจารณา: {', '.join(labels[one] for one in item.recused)}"
+    if item.chair not in {0, meeting.chair}:
+        yield f"ประธานในวาระนี้: {labels[item.chair]}"
+    yield _quorum(meeting.quorum(item))
+    yield from filter(None, item.discussion.splitlines())
+    if resolution := item.resolution:
+        label, *remarks = resolution.wording.splitlines()
+        yield from (f"มติที่ประชุม: {label} {_votes(resolution.votes)}", *filter(None, remarks))
+    else:
+        yield "ที่ประชุมไม่ได้ลงมติในวาระนี้"
+    if item.dissent:
+        yield from filter(None, f"ความเห็นแย้ง: {item.dissent}".splitlines())
+
+
+def _quorum(quorum: Quorum) -> str:
+    counted = f"กรรมการร่วมพิจารณา {len(quorum.voters)} คน จาก {quorum.members} คน (ต้องมีอย่างน้อย {quorum.needed} คน)"
+    return f"{counted} {'ครบองค์ประชุม' if quorum.is_met else 'ไม่ครบองค์ประชุม'}"
+
+
+def _votes(votes: Votes | None) -> str:
+    if votes is None:
+        return "โดยไม่มีผู้คัดค้าน"
+    totals = f"ด้วยคะแนน {votes.in_favour} ต่อ {votes.against} เสียง งดออกเสียง {votes.abstained} เสียง"
+    return totals + " โดยประธานออกเสียงชี้ขาด" * votes.casting
+
+
+def _day(day: dt.date) -> str:
+    return Style(digits=Digits.ARABIC).day(day)
