@@ -29,8 +29,8 @@ def measure(url, folder):
         numbers = sorted({year for _unit, year in years})
         with product.engine.unit_of_work() as uow:
             recompute(uow, [years["TH-52", year] for year in numbers])
-            for year_id in years.values():
-                release_year(uow, year_id)
+            for year in numbers:
+                release_year(uow, years["TH-52", year])
         settle(url)
         thresholds = gc.get_threshold()
         tune_collector()

@@ -129,7 +129,7 @@ def test_unmatched_spending_counts_in_the_total_and_in_no_district(office):
         record_statement(uow, 1, NewStatement(StatementKind.SPENDING, day_of(uow.now), lines))
         release_year(uow, 1)
     data = office.get(f"{YEAR}.json").json
-    assert amounts(data["total"]) == [12_000_000, 2_000_000, 1_000_000, None, 9_000_000]
+    assert amounts(data["total"]) == [12_000_000, 2_000_000, 1_000_000, 0, 9_000_000]
     assert [one["paid_baht"] for one in data["districts"]] == [None, 2_000_000]
 
 

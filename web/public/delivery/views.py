@@ -15,6 +15,7 @@ from web.monitoring.releases.words import district_name
 from web.plans.images import send_image
 from web.public.blueprint import KEPT_SECONDS, blueprint, shared
 from web.public.paging import paged
+from web.public.support.queries import support_of
 from web.task_forms.values import clean_text
 from workflows.content.matching import key_of
 from workflows.monitoring.releases.queries import Released, find_released, released_years
@@ -72,6 +73,7 @@ def delivery_project(unit: str, fiscal_year: int, project_id: int) -> Response:
             release=release,
             project=project,
             photos=photos,
+            support=support_of(read.session, release.unit, project.uid),
             page=offset_page("page", len(photos), size=_PHOTOS),
         )
         return shared(page)

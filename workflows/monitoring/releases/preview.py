@@ -40,7 +40,7 @@ def preview(session: Session, year: BudgetYear, today: dt.date) -> Snapshot:
             spending_on = min((days[one.id] for one in listed if one.id in days), default=None)
             project = Project(row.id, row.uid, mask(row.name), mask(row.owner_name), parts, spending_on)
             projects.append(_with_progress(project, row, statuses.get(row.id)))
-    rest = replace(_amounts(position.outside_activities), uncommitted=position.pool.outstanding or None)
+    rest = _amounts(position.outside_activities)
     outside, dates = total_of(one for one in (rest, *money.values()) if one.has_money), position.dates
     return Snapshot(tuple(projects), outside, dates.get("budget"), dates.get("paid") or dates.get("committed"))
 
