@@ -6,7 +6,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Protocol
 
-from engine import Task
+from engine import Task, TaskState
 from web.core.task_slots import Contribution
 from web.task_forms import Option
 from web.task_forms.checks import QUESTIONS
@@ -61,6 +61,10 @@ News = Callable[[Any, Task], Mapping[str, object]]
 """Gets the reading and the task; answers variables of its form as they stand now, and not when the task opened."""
 
 
+Inputs = Callable[[Any, Task, Mapping[str, Sequence[str]]], Mapping[str, Sequence[str]]]
+"""Gets the reading, the task and its draft's inputs; answers the inputs that stored records fill in."""
+
+
 RowNotes = Callable[[Any, Task], Mapping[str, str]]
 """Gets the reading and the task; answers markup for rows of its form, by the `plan_key` that they have."""
 
@@ -74,8 +78,10 @@ class Panels:
     _references: dict[str, ReferenceFinder] = field(default_factory=dict)
     _proposals: dict[str, Proposal] = field(default_factory=dict)
     _news: dict[tuple[str, str], list[News]] = field(default_factory=dict)
+    _inputs: dict[tuple[str, str], Inputs] = field(default_factory=dict)
     _widgets: dict[str, Callable[[Any, Task], Widget | None]] = field(default_factory=dict)
     _row_notes: list[RowNotes] = field(default_factory=list)
+    _fallbacks: dict[str, Callable[[Any, Task], str | None]] = field(default_factory=dict)
 
     def contribute(self, contributor: Contributor, *, order: int) -> None:
         """Let a feature fill slots of the task page (`web.core.task_slots`); lower orders come first."""
@@ -107,6 +113,15 @@ class Panels:
         """Return a task's widget of a kind, or None if the task has no use for one."""
         return maker(reading, task) if (maker := self._widgets.get(kind)) else None
 
+    def add_fallback(self, process_id: str, finder: Callable[[Any, Task], str | None]) -> None:
+        """Name the URL that accepts the form of a process's task after the task was cancelled."""
+        self._fallbacks[process_id] = finder
+
+    def fallback(self, reading: Any, task: Task) -> str | None:
+        """Return that URL, if the task is cancelled and has one."""
+        finder = self._fallbacks.get(task.process_id)
+        return finder(reading, task) if finder and task.state == TaskState.CANCELLED else None
+
     def add_proposal(self, kind: str, finder: Proposal) -> None:
         """Say which record of a kind a field proposes, while nobody has chosen one."""
         self._proposals[kind] = finder
@@ -114,6 +129,15 @@ class Panels:
     def add_news(self, process_id: str, element_id: str, finder: News) -> None:
         """Let the form of a step show what has changed since its task opened."""
         self._news.setdefault((process_id, element_id), []).append(finder)
+
+    def add_inputs(self, process_id: str, element_id: str, finder: Inputs) -> None:
+        """Fill inputs of a step's form from stored records each time it opens, even if it has a draft."""
+        self._inputs[process_id, element_id] = finder
+
+    def inputs(self, reading: Any, task: Task, typed: Mapping[str, Sequence[str]]) -> Mapping[str, Sequence[str]]:
+        """Return the inputs that stored records add to those that were typed."""
+        finder = self._inputs.get((task.process_id, task.element_id))
+        return finder(reading, task, typed) if finder else {}
 
     def add_row_notes(self, finder: RowNotes) -> None:
         """Tell in the rows of a form what each is about."""

@@ -111,6 +111,8 @@ def _as_typed(read: Reading, it: Occasion) -> Occasion:
     with suppress(FormSchemaError):
         if (form := read_form(read, task)) is not None:
             typed = draft.typed if draft is not None and draft.person_id == me.person_id else None
+            if may_draft(me, it.document) and (recorded := composition().panels.inputs(read, task, typed or {})):
+                typed = {**(typed or {}), **{name: list(texts) for name, texts in recorded.items()}}
             given = form.values_so_far(form.without_decision(composition().panels.variables(read, task)), typed)
     does_it = task.is_offered_to(me.person_id, me.actor.groups)
     return replace(it, task=task, given=given, by=me.actor if does_it else None)

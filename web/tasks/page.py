@@ -381,7 +381,11 @@ def _open_form(
         fresh = form.open(known, chosen=chosen, proposed=proposed)
         brought = brought_along(fresh, earlier)
         typed = {**fresh.controls[0].shown, **brought} if brought else None
-    return form.open(known, typed, chosen=chosen, proposed=proposed)
+    opened = form.open(known, typed, chosen=chosen, proposed=proposed)
+    shown = typed or (opened.controls[0].shown if opened.controls else {})
+    if not (refused or masked) and (recorded := composition().panels.inputs(read, task, shown)):
+        return form.open(known, {**shown, **recorded}, chosen=chosen, proposed=proposed)
+    return opened
 
 
 def _empty_form() -> BoundForm:

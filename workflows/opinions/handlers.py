@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+import datetime as dt
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from functools import partial
 from typing import Final
+
+from sqlalchemy.orm import Session
 
 from engine import BpmnError, HandlerContext, Inverse, TaskHandler
 from workflows.errors import DomainError
@@ -24,7 +27,7 @@ from workflows.plans.editions import documents
 from workflows.plans.handlers import Answer
 from workflows.plans.handover.seal_on_send import has_newer_draft
 from workflows.plans.sources import ensure_once, has_invited
-from workflows.plans.states import EditionState, Sector
+from workflows.plans.states import EditionState
 from workflows.plans.undo_handlers import only_reads
 from workflows.plans.values import day, mapping, number, text
 
@@ -34,8 +37,8 @@ _IN_ONE_FORM: Final = "consultation.keep_answers"  # only diagrams from before t
 class ConsultationHandlers:
     """The handlers of a consultation; `table` gives them their names."""
 
-    def __init__(self, parties: Parties) -> None:
-        self._parties = parties
+    def __init__(self, parties: Parties, on_invited: Callable[[Session, Round, dt.datetime], None]) -> None:
+        self._parties, self._on_invited = parties, on_invited
 
     def table(self) -> dict[str, TaskHandler]:
         """Return every handler by the type that diagrams use."""
@@ -84,22 +87,14 @@ class ConsultationHandlers:
         if context.headers.get("public") == "window" and consultation.paper_id is None:
             last_day = day(mapping(context.variables.get("meeting")), "last_day")
             open_window(context.session, round_, last_day, now=context.now)
-        names = consultations.SECTOR_NAMES
+        self._on_invited(context.session, round_, context.now)
         return {
             "participants": [
                 {"unit": row.unit, "role": row.role, "name": row.name, "sector": row.sector}
                 for row in invited
                 if row.unit and row.role
             ],
-            "invited": [
-                {
-                    "id": row.id,
-                    "sector_name": names[Sector(row.sector)],
-                    "name": row.name,
-                    "status": None,
-                }
-                for row in invited
-            ],
+            "invited": [consultations.attendance_row(row) for row in invited],
         }
 
 

@@ -24,7 +24,7 @@ import orjson
 
 from workflows.papers.breaks import marked
 from workflows.papers.errors import FontRefused, NotPrinted, Trouble
-from workflows.papers.letter_layout import Letter
+from workflows.papers.letter_layout import Block, Letter
 from workflows.papers.paragraphs import Paragraph, encoded_url
 from workflows.papers.passages import CAPTION_LISTS, Appendix, Book, Passage
 from workflows.papers.pdf_images import svg_images
@@ -119,16 +119,28 @@ def as_pdf_letter(letter: Letter, style: Style) -> bytes:
     Raises:
         NotPrinted: The template fails, or needs too much time or memory.
     """
-    blocks = [
+    blocks = letter_blocks(letter)
+    style = style if style.sets_letters else replace(style, source=shipped_source())
+    return _set(
+        letter.forms, style, b"{}", {"letter": {"blocks": blocks, "emblem": list(letter.emblem)}}, SECONDS
+    ).files[0]
+
+
+def letter_blocks(letter: Letter) -> list[Block | Table]:
+    """Return a letter's blocks with the word boundaries that the template needs."""
+    return [
         _table_with_words(one)
         if isinstance(one, Table)
         else replace(one, text=marked(one.text, places=True), label=marked(one.label))
         for one in letter.blocks
     ]
-    style = style if style.sets_letters else replace(style, source=shipped_source())
-    return _set(
-        letter.forms, style, b"{}", {"letter": {"blocks": blocks, "emblem": list(letter.emblem)}}, SECONDS
-    ).files[0]
+
+
+def as_pdf_copies(letter: Letter, copies: Sequence[Mapping[str, object]], style: Style) -> bytes:
+    """Return the `copies` of a letter that `personal_letters.typ` reads, or raise `NotPrinted`."""
+    source = shipped_source() + (_HERE / "personal_letters.typ").read_text("utf-8")
+    data = {"personal": {"copies": copies, "emblem": list(letter.emblem)}}
+    return _set(letter.forms, replace(style, source=source), b"{}", data, SECONDS).files[0]
 
 
 def as_pdf_report(page: Mapping[str, object], passages: Sequence[Passage], forms: Forms, style: Style) -> bytes:

@@ -102,6 +102,12 @@ def invite(
     return invitations_of(session, consultation)
 
 
+def attendance_row(invitation: Invitation) -> dict[str, object]:
+    """Return an invitation as a row of the form for the minutes."""
+    sector = SECTOR_NAMES[Sector(invitation.sector)]
+    return {"id": invitation.id, "sector_name": sector, "name": invitation.name, "status": None}
+
+
 def keep_minutes(session: Session, consultation: Consultation, minutes: object) -> None:
     """Keep when a meeting was, who came, and its summary."""
     values = mapping(minutes)

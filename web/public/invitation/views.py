@@ -1,0 +1,87 @@
+"""An invitee's own page: the meeting, the reply, comments and the QR code. Opening it changes nothing."""
+
+from __future__ import annotations
+
+from http import HTTPStatus
+from typing import TYPE_CHECKING
+
+from flask import redirect, render_template, request, url_for
+from werkzeug import Response
+
+from engine import SYSTEM
+from web.core.composition import composition, reading, transact
+from web.core.error_pages.error_messages import RULES
+from web.core.extensions import csrf
+from web.core.qr_codes import picture_of
+from web.core.route_guards import public
+from web.invitations import words
+from web.invitations.page import address_of
+from web.public.blueprint import blueprint, personal
+from web.public.forms import Form
+from web.public.invitation.closed import link_closed
+from workflows.invitations import replies
+from workflows.invitations.errors import InvalidEntry, MeetingClosed, TooManyComments
+from workflows.invitations.queries import is_open
+from workflows.opinions.public import as_public
+from workflows.opinions.rounds import round_of
+from workflows.plans.queries.letters import called_in
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+
+@blueprint.get("/i/<code>")
+@public
+def invitation(code: str) -> Response:
+    """Show the invitation of a valid link."""
+    return _page(code, Form(), HTTPStatus.OK)
+
+
+@blueprint.post("/i/<code>")
+@public
+@csrf.exempt  # type: ignore[untyped-decorator]  # the code is the token: no other site knows it
+def answer_invitation(code: str) -> Response:
+    """Store a reply, a comment or both. They share one form, so that neither button discards the other's input."""
+    form, sent = Form(), request.form
+    text = form.text() if "comment" in sent or sent.get("text", "").strip() else ""
+
+    def act(uow: UnitOfWork) -> bool:
+        invitee = replies.open_link(uow.session, code, composition().settings.secret_key, uow.now)
+        if invitee and (sent.get("reply") or "comment" not in sent):
+            replies.reply(uow.session, invitee, sent.get("reply", ""), sent.get("representative", ""))
+        if invitee and text:
+            replies.comment(uow.session, invitee, text, sent.get("subject", ""), uow.now)
+        return invitee is not None
+
+    try:
+        if not form.errors and transact(act, actor=SYSTEM):
+            target = url_for("public.invitation", code=code, done="comment" if text else "reply")
+            return redirect(target, HTTPStatus.SEE_OTHER)
+    except MeetingClosed:
+        return _page(code, form, HTTPStatus.CONFLICT)
+    except (InvalidEntry, TooManyComments) as error:
+        form.errors[str(error.facts["field"])] = str(RULES[error.code])
+    return _page(code, form, HTTPStatus.UNPROCESSABLE_ENTITY)
+
+
+def _page(code: str, form: Form, status: HTTPStatus) -> Response:
+    settings = composition().settings
+    with reading() as read:
+        invitee = replies.open_link(read.session, code, settings.secret_key, read.now)
+        if invitee is None:
+            return link_closed()
+        round_ = round_of(read.session, invitee.invitation.consultation_id)
+        page = render_template(
+            "public/invitation.html",
+            heard=as_public(read.session, round_, now=read.now),
+            one=invitee,
+            code=code,
+            called=called_in(read, str(round_.consultation.process_instance_id or 0)),
+            is_open=is_open(read.session, round_),
+            comments=replies.comments_of(read.session, invitee),
+            qr=picture_of(address_of(invitee)),
+            words=words,
+            errors=form.errors,
+            days=settings.keep_contacts.days,
+        )
+    return personal(page, status)
