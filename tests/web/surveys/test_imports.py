@@ -67,6 +67,7 @@ def test_every_export_of_a_form_gives_the_same_replies(save, separator, stamp):
         ("อาชีพ", ["ค้าขาย, บริการ", "ทำนา"] * 2, "single", {"ค้าขาย, บริการ", "ทำนา"}),
         ("จำนวนสมาชิก", ["2", "3"] * 2, "single", {"2", "3"}),
         ("พอใจ", ["5 = มากที่สุด", "น้อย (2)", "ไม่ทราบ"], "rating", {"น้อยที่สุด", "น้อย", "ปานกลาง", "มาก", "มากที่สุด"}),
+        ("คะแนน", ["4", "5"] * 20 + ["#REF!"], "rating", set("12345")),
         ("อยากได้อะไร", [f"ถนนสาย {number}" for number in range(40)], "text", set()),
     ],
 )
@@ -87,6 +88,11 @@ def test_paper_forms_with_swapped_numbers_are_different_replies():
     assert first != second
 
 
+def test_typed_numbers_are_neither_masked_nor_read_as_decimals():
+    every = "1 2 3 4 5 6 7 8 9 10 11"
+    assert [one.cells for one in read_replies(csv_file([["ถนน", "น้ำ"], [every, "4.0"]])).columns] == [[every], ["4"]]
+
+
 def test_a_file_creates_a_survey_and_a_longer_export_adds_only_new_rows(office, planner):
     rows = form_rows(60)
     first = upload(planner, csv_file(rows[:41])).location
@@ -95,6 +101,7 @@ def test_a_file_creates_a_survey_and_a_longer_export_adds_only_new_rows(office, 
     assert not any(one in content for one in ("example.com", "สมปอง", "0812300", "0899876543"))
     assert ", ".join(HEADINGS[1:4]) in planner.get(first).text
     submit(planner, first)
+    rows[1][-1] = "แก้คำผิดแล้ว"
     second = imported(planner, workbook(rows))
 
     assert [one.title for one in office.rows(Survey)] == ["น่าน"]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from typing import Final
@@ -19,7 +20,7 @@ from workflows.surveys.imports.mapping import DISTRICT, SECTOR, ColumnUse, conve
 from workflows.surveys.imports.reading import ReplyFile, read_replies
 from workflows.surveys.models import Reply, Survey
 from workflows.surveys.queries import get_survey, surveys_of
-from workflows.surveys.replies import store_replies
+from workflows.surveys.replies import NewReply, store_replies
 
 _SAMPLE: Final = 200
 
@@ -43,7 +44,14 @@ class Preview:
         self.uses = build(draft_of(stored)["uses"], list[ColumnUse])
         self.converted = convert(self.file, stored.scope, self.survey.questions if self.survey else [], self.uses)
         known = set(session.scalars(select(Reply.key).filter_by(survey_id=survey_id)))
-        self.new = [one for one in self.converted.replies if one.key not in known]
+        missing = Counter(key.rpartition(":")[0] for key in known.difference(self.file.keys))
+        self.new: list[NewReply] = []
+        self.edited: list[NewReply] = []  # They have the time of an imported row that the file no longer contains.
+        for one in self.converted.replies:
+            if one.key not in known:
+                minute = one.key.rpartition(":")[0]
+                (self.edited if minute and missing[minute] > 0 else self.new).append(one)
+                missing[minute] -= 1
         self.known = len(self.converted.replies) - len(self.new)
 
 
@@ -70,12 +78,14 @@ def save_choices(stored: StoredImport, uses: Sequence[ColumnUse], *, title: str,
 def apply_replies(
     uow: UnitOfWork, stored: StoredImport, *, revision: int | None = None, with_known: bool = False
 ) -> ReplyRecord:
-    """Import the new replies. `with_known` adds the others too, for paper forms that only look like earlier ones."""
+    """Import the new replies. `with_known` also adds rows that only look like earlier ones."""
     if survey_id := options_of(stored)["survey"]:
         lock_survey(uow, survey_id, revision)
     preview, draft = Preview(uow.session, stored), draft_of(stored)
     questions, replies = preview.converted.questions, preview.new
-    if with_known:
+    if with_known and preview.file.has_timestamps:
+        replies += preview.edited
+    elif with_known:
         new = {one.key for one in replies}
         replies = [
             one if one.key in new else replace(one, key=f"{one.key}.{stored.id}") for one in preview.converted.replies

@@ -40,12 +40,14 @@ _SHORT: Final = 40
 def infer_question(heading: str, cells: Sequence[str]) -> tuple[QuestionKind, tuple[str, ...]]:
     """Return the likely kind and options. In a larger file, what only one person chose counts as "other"."""
     answers = Counter(filter(None, cells))
-    levels = {_plain(_SCORE.sub("", one)) for one in answers} - _NOT_RATED
+    is_small = answers.total() < _SMALL_FILE
+    stray = {one for one, count in answers.items() if count == 1 and one not in _SCALES[-1]}
+    on_scale = answers.keys() - (stray if _SMALL_FILE * len(stray) <= answers.total() else set())
+    levels = {_plain(_SCORE.sub("", one)) for one in on_scale} - _NOT_RATED
     for scale in _SCALES if levels and not _NO_SCALE.search(heading) else ():
         if levels <= set(map(_plain, scale)):
             return QuestionKind.RATING, scale
     counts = _count_options(answers)
-    is_small = answers.total() < _SMALL_FILE
     options = tuple(
         one
         for one, count in counts.most_common(MAX_OPTIONS)

@@ -1,4 +1,4 @@
-"""Reads a table with one reply in each row. Personal columns and timestamps are dropped before anything is stored."""
+"""Reads a table with one reply in each row. Personal columns are dropped before anything is stored."""
 
 from __future__ import annotations
 
@@ -72,7 +72,7 @@ def read_replies(content: bytes) -> ReplyFile:
         raise no_table("replies", ())
     headings, rows = _table(sheet)
     file = ReplyFile(other_sheets=[one.name or "" for one in opened.sheets if one is not sheet and one.rows])
-    times, numbers, mask = [""] * len(rows), [""] * len(rows), cache(PUBLIC.mask)
+    times, numbers, mask = [""] * len(rows), [""] * len(rows), cache(_masked)
     for index, heading in enumerate(headings):
         cells, plain = [row[index] for row in rows], plain_heading(unnumbered(heading))
         if not any(cells):
@@ -96,7 +96,8 @@ def read_replies(content: bytes) -> ReplyFile:
         identity = ascii([mark, *sorted(pair for pair in zip(names, cells, strict=True) if pair[1])])
         digest = hashlib.sha256(identity.encode()).hexdigest()[:24]
         seen[digest] += 1
-        file.keys.append(f"{digest}.{seen[digest]}")
+        minute = hashlib.sha256(mark.encode()).hexdigest()[:10] if file.has_timestamps and mark else ""
+        file.keys.append(f"{minute}:{digest}.{seen[digest]}")
     return file
 
 
@@ -107,6 +108,12 @@ def _unzipped(content: bytes) -> bytes:
         if len(package.names) == 1 and package.names[0].endswith(".csv"):
             return package.read(package.names[0])
     return content
+
+
+def _masked(cell: str) -> str:
+    """Mask a cell, unless it lists option numbers in rising order. Many of those look like an ID number."""
+    numbers = [int(one) for one in cell.split()] if re.fullmatch(r"\d\d?(?: \d\d?)+", cell) else []
+    return cell if numbers and numbers == sorted(set(numbers)) else PUBLIC.mask(cell)
 
 
 def _letters_only(cell: str) -> str:
@@ -143,6 +150,8 @@ def _table(sheet: Sheet) -> tuple[list[str], list[list[str]]]:
 
 def _text(value: Value) -> str:
     text = tidy(unescape(shown(value)))
+    if re.fullmatch(r"\d\d?(?:\.0+)?(?:[eE]\+?0+)?", text):
+        return str(int(float(text)))
     return text if text.strip("-–—. ") else ""
 
 
