@@ -52,7 +52,7 @@ def test_text_and_photographs_survive_a_failing_connection(page):
     expect(page.locator("#photo-upload [role=alert]")).to_contain_text("HEIC")
     with page.expect_navigation():
         page.click("#follow-up button[type=submit]")
-    page.click("#photo-1 summary")
+    page.click("#photo-1 > details > summary")
     inspect(page, "page")
     page.click("#photo-1 [value=approve]")
     expect(page.locator("#photo-1 .chip-done")).to_be_visible()

@@ -144,10 +144,8 @@ def test_checks_outlive_the_year_escalate_and_reach_its_concluded_evaluation(off
     (task,) = office.check_tasks("2028-04-01")
     assert (day_of(task.due_at), evaluated(office)) == (dt.date(2028, 5, 31), [(1, "")])
     assert [one.id for one in office.check_tasks("2028-07-03")] == [task.id]
-    told = query(
-        office, lambda session: set(session.scalars(select(Notification.person_id).filter_by(task_id=int(task.id))))
-    )
-    assert told > {office.actor("agency").id}
+    told = query(office, lambda session: session.execute(select(Notification.person_id, Notification.kind)).all())
+    assert ("agency", "overdue") in told  # it has no other task
     with pytest.raises(IncompleteCheck):
         office.engine.complete(task.id, {"checks": {"1-1": {"verdict": "not_used"}}}, office.actor("agency"))
     office.engine.complete(task.id, {"checks": {"1-1": {"verdict": "in_use"}}}, office.actor("agency"))

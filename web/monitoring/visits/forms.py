@@ -41,7 +41,10 @@ def visit_form(read: Reading, project: YearProject, visit: Visit | None = None) 
     is_open = any(one.accepts(today) or one.is_due(today) for one in checks)
     if is_open or "verdict" in values or request.form.get("v:verdict"):
         verdicts = forms.choices([(key, str(label)) for key, label in VERDICTS.items()])
-        fields.append(forms.choice_field("verdict", _("Use after completion"), required=False, values=verdicts))
+        hint = _("Choose a result to count this visit as the check after completion.")
+        fields.append(
+            forms.choice_field("verdict", _("Use after completion"), hint=hint, required=False, values=verdicts)
+        )
     return bind(forms.page_form(read, forms.schema("visit", *fields)), values)
 
 

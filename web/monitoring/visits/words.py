@@ -20,7 +20,7 @@ LOCATIONS: Final[Mapping[str, LazyString]] = {
     Location.UNKNOWN: _l("The photograph states no place."),
     Location.AT_SITE: _l("Taken within 500 m of the project."),
     Location.AWAY: _l("Taken more than 500 m from the project."),
-    Location.IN_AREA: _l("Taken in the province. The project has no coordinates."),
+    Location.IN_AREA: _l("Taken within the province. The project has no coordinates."),
     Location.OUTSIDE_AREA: _l("Taken outside the province."),
 }
 REFUSALS: Final[Mapping[str, LazyString]] = {
