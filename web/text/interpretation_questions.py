@@ -33,6 +33,8 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
         "This sheet seems to be for fiscal year %(text)s. Its rows are left out unless you enter %(other)s."
     ),
     "commitment_meaning": _l("Does “%(text)s” include what has already been paid?"),
+    "spending_meaning": _l("Does “%(text)s” hold only payments, or payments and commitments together?"),
+    "period_payments": _l("“%(text)s” seems to cover only part of the year. Does it hold all payments so far?"),
     "monthly_payments": _l(
         "Projects have a row for each month. Is the last payment cumulative, or must they be added?"
     ),

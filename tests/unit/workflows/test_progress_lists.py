@@ -40,6 +40,8 @@ LAYOUTS = {
     ],
 }  # fmt: skip
 QUESTIONS = {
+    "spending_meaning": ([["โครงการ", "PO", "การใช้จ่าย"], ["ฝาย", 300_000, 800_000]], "committed", "paid", 500_000_00),
+    "period_payments": ([["โครงการ", "PO", "เบิกจ่ายเดือนนี้"], ["ฝาย", 300_000, 100_000]], "ignore", "paid", None),
     "commitment_meaning": ([PLAIN, ["ฝาย", 900_000, 300_000, 200_000]], "open_orders", "unpaid", 300_000_00),
     "several_figure_columns": (
         [["โครงการ", "เบิกจ่ายไตรมาส 1", "เบิกจ่ายไตรมาส 2"], ["ฝาย", 100_000, 200_000]], "sum", "paid", 300_000_00,
@@ -95,3 +97,35 @@ def test_only_the_last_filled_quarter_counts():
 def test_a_title_gives_the_date(title):
     (one,) = read([[title], HEAD, weir()]).lines
     assert (one.year, str(one.as_of)) == (2026, "2026-03-31")
+
+
+@pytest.mark.parametrize(
+    "columns",
+    [
+        {"PO": 3, "เบิกจ่าย": 5, "รวมใช้จ่าย (ก่อหนี้+เบิกจ่าย)": 8},
+        {"PO": 3, "เบิกจ่าย": 5, "รวม PO+เบิกจ่าย": 8},
+        {"เบิกจ่าย": 5, "PO+เบิกจ่าย": 8},
+        {"PO": 3, "ผลการใช้จ่าย (เบิกจ่าย+PO)": 8},
+        {"PO": 3, "เบิกจ่ายสะสมยกมา": 4, "เบิกจ่ายเดือนนี้": 1, "รวมเบิกจ่าย": 5},
+        {"PO": 3, "เบิกจ่ายสะสมถึงเดือนก่อน": 4, "เบิกจ่ายเดือนนี้": 1},
+        {"PO": 3, "เบิกจ่ายสะสมถึงเดือนนี้": 5, "เบิกจ่ายเดือนนี้": 1},
+        {"PO": 3, "เบิกจ่ายสะสมตามแผน": 8, "เบิกจ่ายสะสมปีที่แล้ว": 7, "เบิกจ่ายจริง": 5},
+        {"PO": 3, "เบิกจ่ายเอง": 4, "เบิกแทน": 1, "เบิกจ่ายสะสม": 5},
+        {"PO": 3, "เบิกจ่าย (ไม่รวม PO)": 4, "เบิกแทน": 1},
+        {"PO": 3, "เบิกจ่ายงบดำเนินงาน": 1, "เบิกจ่ายงบลงทุน": 4},
+        {"งบประมาณ": 7, "จัดสรรเพิ่มเติม": 2, "PO": 3, "เบิกจ่าย": 5},
+        {"งบประมาณ": 7, "งบประมาณหลังปรับ": 9, "PO": 3, "เบิกจ่าย": 5},
+    ],
+)
+def test_parts_sums_and_plans_are_not_taken_for_the_amount(columns):
+    columns = {"งบประมาณ": 9} | columns
+    file = workbook(["โครงการ", *columns], ["ฝาย", *(one * 100_000 for one in columns.values())])
+    (line,) = read_progress(file, province="TH-55").lines
+    assert (line.allotted, line.unpaid, line.paid) == (900_000_00, 300_000_00, 500_000_00)
+
+
+def test_a_percentage_is_no_payment_and_a_count_is_no_progress():
+    file = workbook(["โครงการ", "งบประมาณ", "เบิกจ่าย", "ผลการดำเนินงาน (คน)"], ["อบรม", 900_000, "40%", 100])
+    found = read_progress(file, province="TH-55")
+    assert (found.lines[0].paid, found.lines[0].progress) == (None, None)
+    assert "unreadable" in {one.code for one in found.findings}

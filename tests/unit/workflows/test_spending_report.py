@@ -87,3 +87,26 @@ def test_the_command_prints_satang(tmp_path):
     row = json.loads(CliRunner().invoke(command, ["spending", str(path), "--json"]).output)["rows"][0]
     assert (row["unit"], row["budget"], row["committed"], row["paid"]) == ("TH-55", *NAN)
     assert "61,000,000.07" in CliRunner().invoke(command, ["spending", str(path)]).output
+
+
+def flat(row):
+    groups = ("รายจ่ายประจำ", "รายจ่ายลงทุน", "รวม")
+    return [f"{groups[(at - 2) // 4]} {one}" if one else ROWS[3][at] for at, one in enumerate(row)]
+
+
+BY_AMOUNT = [1, 2, 6, 10, 3, 7, 11, 4, 8, 12]
+REARRANGED = {
+    "reversed": [(row + [None] * 15)[14::-1] for row in ROWS[3:100]],
+    "centred groups": [[*ROWS[3][:2], None, *ROWS[3][2:13]], *ROWS[4:]],
+    "one header row": [flat(ROWS[4]), *ROWS[5:]],
+    "grouped by amount": [
+        ["จังหวัด", "งบประมาณ", None, None, "PO", None, None, "เบิกจ่าย"],
+        [None, *["ประจำ", "ลงทุน", "รวม"] * 3],
+        *([row[at] for at in BY_AMOUNT] for row in ROWS[5:100]),
+    ],
+}
+
+
+@pytest.mark.parametrize("name", REARRANGED)
+def test_rearranged_columns_give_the_same_figures(name):
+    assert [one.amounts for one in read(ROWS[:3] + REARRANGED[name]).lines] == [one.amounts for one in read(ROWS).lines]

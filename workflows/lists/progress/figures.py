@@ -11,7 +11,17 @@ from workflows.lists.figures import Cells
 from workflows.lists.findings import Code, Finding
 from workflows.lists.interpretation.choices import Aspect, CellRef
 from workflows.lists.personal_numbers import find_number
-from workflows.lists.progress.headings import ALLOTTED, COMMITTED, MONEY, ON_BEHALF, ORDERS, PAID, PROGRESS, STANDBY
+from workflows.lists.progress.headings import (
+    ALLOTTED,
+    COMMITTED,
+    MONEY,
+    ON_BEHALF,
+    ORDERS,
+    PAID,
+    PAID_AND_ORDERED,
+    PROGRESS,
+    STANDBY,
+)
 from workflows.lists.progress.records import added
 from workflows.lists.projects.proposals import Proposals
 from workflows.lists.projects.units import IMPOSSIBLE_BAHT, decide_scales
@@ -19,10 +29,15 @@ from workflows.lists.tables import Column, plain_heading
 from workflows.lists.values.amounts import SATANG, declared_scale, read_money, read_number, says_nothing
 
 COMPLETE: Final = 100
-_TOTAL: Final = "รวม|ทั้งสิ้น|ทั้งหมด|total"
+_TOTAL: Final = "(?<!ไม่)รวม|ทั้งสิ้น|ทั้งหมด|total"
+_NET: Final = "สุทธิ|หลังโอน|หลังปรับ|net"
+_PERIOD: Final = re.compile(
+    "ยกมา|(?:เดือน|ไตรมาส|งวด|ครั้ง)(?:ก่อน|ที่แล้ว)|^(?!.*(?:สะสม|ถึง)).*(?:เดือน|ไตรมาส|งวด|ครั้ง|สัปดาห์)นี้"
+)
+_PART: Final = re.compile("เอง|ลงทุน|งบดำเนินงาน|(?:งบ|รายจ่าย)ประจำ(?!ปี)|อุดหนุน|รายจ่ายอื่น")
 _PREFERRED: Final = {
-    ALLOTTED: ("สุทธิ|หลังโอน|net", "จัดสรร|ได้รับ|allo|y1", _TOTAL),
-    PAID: ("เบิก", "สะสม|cumulative", _TOTAL),
+    ALLOTTED: (_NET, "จัดสรร|ได้รับ|allo|y1", _TOTAL),
+    PAID: ("สะสม|cumulative", _TOTAL),
     PROGRESS: ("ร้อยละ",),
 }
 _STATUS: Final = {COMPLETE: "(?:ดำเนินการ)?(?:แล้วเสร็จ|เสร็จ(?:สิ้น|แล้ว)*)", 0: "ยังไม่(?:ได้|เริ่ม|ดำเนินการ)+"}
@@ -36,10 +51,15 @@ class Figures:
         self, proposals: Proposals, rows: Sequence[Cells], notes: Sequence[str], findings: list[Finding]
     ) -> None:
         self._proposals, self._findings, table = proposals, findings, proposals.table
+        self._rows = rows
         self._summed: set[str] = set()
         self.columns = {name: self._choose(name) for name in (*MONEY, PROGRESS)}
-        if any(re.search(_TOTAL, one.heading) for one in self.columns[PAID]):
+        has_own_part = any(
+            "เอง" in one.heading and one.field == PAID and one not in self.columns[PAID] for one in table.columns
+        )
+        if has_own_part or any(re.search(_TOTAL, one.heading) for one in self.columns[PAID]):
             self.columns[ON_BEHALF] = []
+        self._check_payments()
         titles = [*titles_of(table), *((text, CellRef(table.sheet.name)) for text in notes)]
         declared = next(((scale, cell) for text, cell in titles if (scale := declared_scale(text))), None)
         money = [one for name in MONEY for one in self.columns[name]]
@@ -49,6 +69,9 @@ class Figures:
 
     def amount(self, cells: Cells, name: str) -> int | None:
         """Return a row's satang of one kind."""
+        if name == PAID and not self.columns[PAID] and self.columns[ORDERS] and self._is_used():
+            used, orders = self.amount(cells, COMMITTED), self.amount(cells, ORDERS) or 0
+            return used - orders if used is not None and used >= orders else None
         amounts = [amount for one in self.columns[name] if (amount := self._money(cells, one)) is not None]
         return added(*(amounts if name in self._summed else amounts[-1:]))
 
@@ -75,6 +98,8 @@ class Figures:
 
     def _money(self, cells: Cells, column: Column) -> int | None:
         value = cells.values.get(column.at)
+        if "%" in cells.texts.get(column.at, ""):
+            return None
         if isinstance(value, str) and re.fullmatch(r"[\d,]+\.\d\d-", value.strip()):  # GFMIS puts the minus last.
             value = f"-{value.strip()[:-1]}"
         amount, most = read_money(value, scale=self.scales[column.at]), IMPOSSIBLE_BAHT * SATANG * 10
@@ -87,11 +112,11 @@ class Figures:
         every = [one for one in every if proposals.sample(one.at)]
         columns = [one for one in every if one.is_chosen] or every
         columns = [one for one in columns if re.search(r"\d", "".join(proposals.sample(one.at)))] or columns
-        for words in _PREFERRED.get(name, (_TOTAL,)):
-            columns = [one for one in columns if re.search(words, plain_heading(one.heading))] or columns
+        columns, are_parts = _preferred(name, columns)
         if columns[1:] and name != PROGRESS:
+            default = "sum" if are_parts or (name == PAID and self._falls(columns)) else "last"
             value = proposals.ask(
-                "several_figure_columns", Aspect.MONEY_COLUMNS, "last", proposals.heading_of(columns[-1]),
+                "several_figure_columns", Aspect.MONEY_COLUMNS, default, proposals.heading_of(columns[-1]),
                 subject=proposals.table.subject(columns[0].at), options=("first", "last", "sum"),
                 text=", ".join(one.heading for one in columns),
             )  # fmt: skip
@@ -100,10 +125,35 @@ class Figures:
         proposals.refine({one.at: "ignore" for one in every if one not in columns})
         return columns
 
+    def _falls(self, columns: Sequence[Column]) -> bool:
+        """Tell whether payments often fall from one column to the next, which cumulative ones do not."""
+        rows = ([number for one in columns if (number := read_number(row.values.get(one.at)))] for row in self._rows)
+        falls = [numbers != sorted(numbers) for numbers in rows if numbers[1:]]
+        return 3 * sum(falls) > len(falls) and not _matching(columns, "สะสม|วันที่")
+
+    def _check_payments(self) -> None:
+        """Ask about a lone column that may be more, or less, than the payments since the start of the year."""
+        if len(columns := self.columns[PAID]) != 1 or columns[0].is_chosen:
+            return
+        if _matching(columns, _PERIOD):
+            self._ask_meaning("period_payments", columns[0], (PAID, "ignore"))
+        elif _matching(columns, "^(?!.*เบิก).*ใช้จ่าย"):
+            self._ask_meaning("spending_meaning", columns[0], (PAID, COMMITTED))
+
+    def _is_used(self) -> bool:
+        """Tell whether the commitment column is stated as the payments plus the open orders."""
+        texts = (one.heading if one.is_chosen else "".join(one.levels[-1:]) for one in self.columns[COMMITTED])
+        return any(re.search(f"ใช้จ่าย|{PAID_AND_ORDERED}", plain_heading(text)) for text in texts)
+
     def _includes_paid(self, rows: Sequence[Cells]) -> bool:
         """Payments above the commitment show that it is the open part. A sum above the budget shows the reverse."""
         column = next(iter(self.columns[COMMITTED]), None)
-        if column is None or column.is_chosen or re.search("สัญญา|รวม(?:ที่)?เบิก", column.heading.replace("ไม่รวม", "")):
+        if (
+            column is None
+            or column.is_chosen
+            or self._is_used()
+            or re.search("สัญญา|รวม(?:ที่)?เบิก", column.heading.replace("ไม่รวม", ""))
+        ):
             return True
         amounts = ([self.amount(row, name) or 0 for name in (ALLOTTED, COMMITTED, PAID)] for row in rows)
         both = [(budget, held, paid) for budget, held, paid in amounts if held > 0 < paid <= (budget or paid)]
@@ -135,6 +185,27 @@ class Figures:
         self._proposals.ask(
             reason, Aspect.COLUMN, options[0], cell, subject=subject, options=options, text=column.heading
         )
+
+
+def _preferred(name: str, columns: list[Column]) -> tuple[list[Column], bool]:
+    """Return the columns that state an amount best, and whether they are parts of it."""
+    if name == PAID:
+        columns = _matching(columns, "เบิก") or columns
+        if not (columns_so_far := [one for one in columns if not _matching([one], _PERIOD)]):
+            return columns, True
+        columns = columns_so_far
+    if _matching(columns, "เพิ่ม"):  # Only a total includes an additional allotment.
+        if not (totals := _matching(columns, f"{_NET}|{_TOTAL}")):
+            return columns, True
+        columns = totals
+    for words in _PREFERRED.get(name, (_TOTAL,)):
+        columns = _matching(columns, words) or columns
+    wholes = [one for one in columns if not _matching([one], _PART)]
+    return wholes or columns, not wholes
+
+
+def _matching(columns: Sequence[Column], words: str | re.Pattern[str]) -> list[Column]:
+    return [one for one in columns if re.search(words, plain_heading(one.heading))]
 
 
 def _quoted(text: str) -> str:

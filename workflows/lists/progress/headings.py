@@ -24,6 +24,10 @@ _OTHER: Final = "other"
 _PERCENT: Final = re.compile("ร้อยละ|%|เปอร์เซ็น|percent", re.IGNORECASE)
 _WORK: Final = "(?:ความ)?(?:ก้าวหน้า|คืบหน้า|สำเร็จ)|ผลงาน|ผล(?:การ)?(?:ดำเนิน(?:งาน|การ)|ปฏิบัติงาน|ก่อสร้าง)"
 _SUM_OF: Final = "(?:ผล|การ|ยอด|รวม|จำนวน|วงเงิน|เงิน|งบประมาณ|งบ|มูลค่า|ที่|total|amount|cumulative)*"
+_ORDER: Final = "(?:po|ใบสั่งซื้อ|ก่อหนี้|ผูกพัน)+"
+PAID_AND_ORDERED: Final = f"(?:เบิกจ่าย(?:สะสม|แล้ว)?(?:รวม|และ)?{_ORDER}|{_ORDER}(?:รวม|และ)?เบิกจ่าย)"
+_COUNTED: Final = re.compile(r"\((?:งวด|ครั้ง|คน|ราย|แห่ง|ไร่|รุ่น|ครัวเรือน|กม\.?|เมตร|โครงการ|กิจกรรม|รายการ)\)")
+_NOT_ACTUAL: Final = re.compile("ตามแผน|ตามเป้า|ปีที่แล้ว|ปีก่อน|ปีที่ผ่านมา")
 _by_words: Final = field_finder(
     (
         ("mark", "รหัสอ้างอิง"),
@@ -38,15 +42,19 @@ _by_words: Final = field_finder(
         ("note", "(?:ปัญหา|อุปสรรค|สาเหตุ).{0,40}|หมายเหตุ|remarks?|notes?|obstacles?|problems?"),
         ("expected_end", "(?:วัน|เดือน|ปี|ที่|กำหนด|คาดว่า|จะ|ดำเนินการ)+(?:แล้ว)?(?:เสร็จ|สิ้นสุด).{0,15}"),
         ("expected_end", "สิ้นสุด(?:สัญญา|โครงการ)?|(?:expected|planned)(?:end|completion)(?:date)?|enddate"),
+        (COMMITTED, f"{_SUM_OF}(?:ใช้จ่าย)?{PAID_AND_ORDERED}.{{0,20}}"),
         (ORDERS, f"{_SUM_OF}(?:po(?![a-z])|ใบสั่ง|purchaseorder|(?:ก่อหนี้|หนี้|ผูกพัน)+(?:po|คง|(?:ที่)?ยังไม่|รอ|ค้าง)).{{0,30}}"),
         (_OTHER, "(?:แผน|เป้าหมาย|เป้า|ร้อยละ|คาด).{0,12}(?:เบิก|ใช้จ่าย|ก่อหนี้).*|.{0,20}(?:เหลือ|เหลื่อม|ยังไม่).{0,30}"),
-        (_OTHER, "แผน|เป้าหมาย|(?:การ)?สำรองเงิน.*|(?:วันที่|เลขที่).{1,20}|(?:รวม)?เบิกจ่าย(?:รวม|และ)?(?:po|ก่อหนี้).*"),
+        (_OTHER, "แผน|เป้าหมาย|(?:การ)?สำรองเงิน.*|(?:วันที่|เลขที่).{1,20}"),
         (ON_BEHALF, f"{_SUM_OF}เบิก(?:จ่าย)?แทน.{{0,20}}"),
         (PAID, f"{_SUM_OF}(?:เบิก|จ่ายแล้ว|จ่ายจริง|ใช้จ่าย|ใช้ไป|paid|spent|disburse).{{0,45}}"),
         (COMMITTED, f"{_SUM_OF}(?:ก่อหนี้|ผูกพัน|commit|contracted).{{0,35}}|(?:วงเงิน|มูลค่า|ราคา).{{0,8}}สัญญา.{{0,15}}"),
         (PROGRESS, f"(?:ร้อยละ|ของ)*(?:{_WORK})(?!.*(?:เบิก|จ่าย|แผน)).{{0,30}}|(?:physical|work)?progress"),
         (STANDBY, f"{_SUM_OF}(?:สำรอง)?y2(?:ล้าน|บาท)*"),
-        (ALLOTTED, f"{_SUM_OF}(?:(?:ได้รับ|จัดสรร|สุทธิ|หลังโอน|พรบ|allot|allocat|netbudget).{{0,30}}|y1(?:ล้าน|บาท)*)"),
+        (
+            ALLOTTED,
+            f"{_SUM_OF}(?:(?:ได้รับ|จัดสรร|สุทธิ|หลังโอน|หลังปรับ|พรบ|allot|allocat|netbudget).{{0,30}}|y1(?:ล้าน|บาท)*)",
+        ),
     )
 )
 _SHARED: Final = (*TEXTS, NUMBER, YEAR, PLACE, OF_DISTRICT, OF_PROVINCE)
@@ -64,10 +72,12 @@ def _refined(column: Column) -> Column:
     """Read `amount` and `per cent` in the light of the heading above them."""
     field, above = column.field, [field_of(plain_heading(text)) for text in column.levels[:-1]]
     is_general = field == ALLOTTED and not _by_words(plain_heading(column.levels[-1]))
-    if is_general:
+    if is_general or (field in ("quarter", "month") and re.search(r"\d", column.levels[-1])):
         field = next((one for one in reversed(above) if one in (*MONEY, _OTHER)), field)
     is_share = field in MONEY and _PERCENT.search(column.levels[-1])
-    return replace(column, field=None if is_share or field == _OTHER else field)
+    is_count = field in (*MONEY, PROGRESS) and _COUNTED.search(column.levels[-1])
+    is_plan = field in (PAID, COMMITTED, ORDERS) and _NOT_ACTUAL.search(column.levels[-1])
+    return replace(column, field=None if is_share or is_count or is_plan or field == _OTHER else field)
 
 
 def _is_enough(fields: Collection[str]) -> bool:

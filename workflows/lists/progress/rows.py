@@ -132,7 +132,7 @@ class TableRows:
 
     def _amounts(self, cells: Cells, name: str) -> dict[int, int]:
         amount = self._figures.amount(cells, name)
-        return {} if amount is None else {self._figures.columns[name][-1].at: amount}
+        return {} if amount is None else {one.at: amount for one in self._figures.columns[name][-1:]}
 
     def _flatten(self, entries: Sequence[Entry]) -> None:
         """In a flat list only some names begin with โครงการ. Such a row is no heading if the next one looks alike."""
@@ -189,7 +189,7 @@ class TableRows:
         figures.report_unreadable(cells)
         money = {one: figures.amount(cells, one) for one in fields.MONEY}
         is_standby = bool(money[fields.STANDBY]) and not money[fields.ALLOTTED]
-        if (money[fields.PAID] or 0) > (money[fields.ALLOTTED] or 0) > 0:
+        if figures.columns[fields.PAID] and (money[fields.PAID] or 0) > (money[fields.ALLOTTED] or 0) > 0:
             self._proposals.offer_correction(cells, figures.columns[fields.PAID][-1].at)
         year = (self._has_years and self._year_of(cells)) or self._year
         progress = figures.progress(cells)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import csv
 import datetime as dt
 import re
+from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from decimal import Decimal
@@ -22,13 +23,16 @@ from workflows.thai import BUDDHIST_ERA, canonical
 AMOUNTS: Final = ("budget", "committed", "paid")
 _EDGE_ROWS: Final = 30
 _OCTOBER: Final = 10
-_EXPENSES: Final = {"capital": "ลงทุน", "current": "ประจำ(?!ปี)", "all": "รวม"}
+_EXPENSES: Final = {"capital": "ลงทุน", "current": "(?:ประจำ(?!ปี)|งบดำเนินงาน)", "all": "รวม"}
+_ONLY_EXPENSE: Final = re.compile("(?:รายจ่าย|งบ|ภาพ)?(?:ประจำ|ดำเนินงาน|ลงทุน|รวม)(?:ทั้งสิ้น|ล้าน|บาท)*")
+_ANY_BUDGET: Final = "any_budget"  # counts only without a budget after transfers
 _HEADINGS: Final = {
-    "": "ร้อยละ|%|เป้าหมาย|คงเหลือ|ใช้จ่าย|แผน|เบิกจ่าย.*po|po.*เบิกจ่าย",
+    "": "ร้อยละ|%|เป้าหมาย|คงเหลือ|ใช้จ่าย|แผน|ยังไม่|เบิกจ่าย.*(?:po|ก่อหนี้)|(?:po|ก่อหนี้).*เบิกจ่าย",
     "code": "รหัส",
     "committed": "po|สำรองเงิน|ใบสั่งซื้อ",
     "paid": "เบิกจ่าย",
-    "budget": "หลังโอน",
+    "budget": "หลังโอน|สุทธิ",
+    _ANY_BUDGET: "^(?:วงเงิน|งบประมาณ|งบ|ที่|ได้รับ|จัดสรร)+(?:ล้าน|บาท)*$",
     "name": "^(?:ชื่อ)?(?:จังหวัด|กลุ่มจังหวัด|หน่วยงาน)",
 }
 _CENTRAL: Final = re.compile("ส่วนกลางจัดสรร|ถือจ่าย")
@@ -94,7 +98,9 @@ def find_table(sheet: Sheet) -> Table | None:
     for index, row in enumerate(() if is_central(sheet) else sheet.rows[:_EDGE_ROWS]):
         amounts, labels = _columns(above, row)
         above = row
-        if all(("all", name) in amounts for name in AMOUNTS):
+        below = (_heading(cell(one, at)) for one in sheet.rows[index + 1 : index + 2] for at in amounts.values())
+        is_divided = any(_ONLY_EXPENSE.fullmatch(text) or "ร้อยละ" in text for text in below)
+        if not is_divided and all(("all", name) in amounts for name in AMOUNTS):
             text = _text([*sheet.rows[: index + 1], *sheet.rows[-_EDGE_ROWS:]])
             table = Table(sheet, sheet.rows[index + 1 :], amounts, labels.get("name"), labels.get("code"), text)
             sample = [one for one in table.rows[:_EDGE_ROWS] if any(cell(one, at) for at in amounts.values())]
@@ -121,16 +127,37 @@ def _columns(above: Row, row: Row) -> tuple[dict[tuple[str, str], int], dict[str
     """Read one or two rows of headings. An amount with two columns is ambiguous and gets none."""
     amounts: dict[tuple[str, str], list[int]] = {}
     labels: dict[str, int] = {}
-    group = "all"
-    for column in range(max(len(above.values), len(row.values))):
-        upper, lower = (_heading(cell(one, column)) for one in (above, row))
-        group = _first_match(_EXPENSES, upper) or group
-        field = _first_match(_HEADINGS, lower or upper)
-        if field in AMOUNTS:
-            amounts.setdefault((_first_match(_EXPENSES, lower) or group, field), []).append(column)
+    width = range(max(len(above.values), len(row.values)))
+    uppers, lowers = ([_heading(cell(one, column)) for column in width] for one in (above, row))
+    for column, (upper, lower) in enumerate(zip(_spread(uppers, lowers), lowers, strict=True)):
+        field = _first_match(_HEADINGS, upper if not lower or _ONLY_EXPENSE.fullmatch(lower) else lower)
+        if field in (*AMOUNTS, _ANY_BUDGET):
+            expense = _first_match(_EXPENSES, f"{upper} {lower}") or "all"
+            amounts.setdefault((expense, field), []).append(column)
         else:
             labels.setdefault(field, column)
+    for expense in _EXPENSES:
+        amounts.setdefault((expense, "budget"), amounts.pop((expense, _ANY_BUDGET), []))
     return {key: columns[0] for key, columns in amounts.items() if len(columns) == 1}, labels
+
+
+def _spread(uppers: Sequence[str], lowers: Sequence[str]) -> list[str]:
+    """Give each column its group's heading. Where the groups repeat their columns, it can stand above any of them."""
+    counts, spread = Counter(filter(None, lowers)), list(uppers)
+    groups: list[dict[str, int]] = []
+    for column, lower in enumerate(lowers):
+        if column and lower and not spread[column]:
+            spread[column] = spread[column - 1]
+        if counts[lower] > 1:
+            if not groups or lower in groups[-1]:
+                groups.append({})
+            groups[-1][lower] = column
+    names = [{uppers[column] for column in group.values()} - {""} for group in groups]
+    if all(len(one) == 1 for one in names) and len(set(map(len, groups))) == 1:
+        for group, (name,) in zip(groups, names, strict=True):
+            for column in group.values():
+                spread[column] = name
+    return spread
 
 
 def _heading(value: Value) -> str:
