@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from dataclasses import replace
 
 from workflows.charts.bars import bar_drawing, bar_figure, progress_figure
 from workflows.charts.figure import WIDE, Drawing, Figure
@@ -16,6 +17,19 @@ from workflows.charts.words import ENGLISH, THAI
 
 def render(chart: Chart, language: str = "th") -> Figure:
     """Return the drawings, legend and table of a chart."""
+    figure = _figure(chart, language)
+    if isinstance(chart, Sparkline) or not chart.unit.lower().startswith(("บาท", "baht")):
+        return figure
+    rows = [replace(row, cells=[replace(one, text=_satang(one.text)) for one in row.cells]) for row in figure.rows]
+    return replace(figure, rows=rows)
+
+
+def _satang(cell: str) -> str:
+    """Write a fraction of a baht with both of its digits."""
+    return f"{cell}0" if re.fullmatch(r"-?[\d,]+\.\d", cell) else cell
+
+
+def _figure(chart: Chart, language: str) -> Figure:
     words = ENGLISH if language == "en" else THAI
     match chart:
         case LineChart():

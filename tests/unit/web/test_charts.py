@@ -270,3 +270,8 @@ def test_typst_embeds_a_chart_in_the_thai_font(name):
 
     assert "var(" not in svg
     assert b"Sarabun" in pdf
+
+
+@pytest.mark.parametrize(("unit", "text"), [("บาท", "6,800,000.50"), ("baht", "6,800,000.50"), ("ไร่", "6,800,000.5")])
+def test_baht_have_both_digits_of_their_satang(unit, text):
+    assert render(BarChart("", (Bar("", Decimal("6800000.5")),), unit)).rows[0].cells[0].text == text
