@@ -80,3 +80,43 @@ def test_ten_projects_take_thirteen_taps_and_survive_a_lost_connection(phone, tm
         phone.goto(f"{address}/budget/1/projects/1")
         phone.click("#progress summary")
         inspect(phone, "progress-history")
+
+
+def test_a_report_outlives_its_tab_and_its_task(phone, tmp_path):
+    def reopened(page, text):
+        context, url = page.context, page.url
+        context.set_offline(True)
+        page.click("#report-1-answer")
+        page.select_option("#report-1-milestone", "half")
+        page.fill("#report-1-expected_end", "ส.ค. 70")
+        page.fill("#report-1-obstacles", text)
+        page.close()
+        context.set_offline(False)
+        page = context.new_page()
+        page.goto(url, wait_until="commit")
+        expect(page.locator("#report-1-obstacles")).to_have_value(text, timeout=20_000)
+        page.wait_for_load_state()
+        return page
+
+    with closing(ReportOffice(f"sqlite:///{tmp_path}/o.db", tmp_path)) as office, served(office.app) as address:
+        task, page = office.asked("2027-04-01")["agency"], phone.context.new_page()
+        page.goto(f"{address}/sign-in")
+        page.fill("[name=login]", "agency")
+        page.fill("[name=password]", PASSWORD)
+        with page.expect_navigation():
+            page.keyboard.press("Enter")
+        page.goto(f"{address}/tasks/{task.id}")
+        page = reopened(page, "ฝนตกหนัก")
+        office.report("road", percent=10, source="sheet")
+        assert "agency" not in office.asked()
+        page.fill("#report-1-risks", "น้ำหลาก")
+        expect(page.locator("[data-draft-ended]").first).to_be_attached(timeout=20_000)
+        with page.expect_navigation():
+            page.get_by_role("button", name="ส่งรายงาน").click()
+        assert (office.status().obstacles, office.status().risks) == ("ฝนตกหนัก", "น้ำหลาก")
+
+        page.goto(f"{address}/budget/1/progress/report")
+        page = reopened(page, "ถนนขาด")
+        with page.expect_navigation():
+            page.click("#report-form .btn-primary")
+        assert (office.status().obstacles, page.evaluate("localStorage.unsent")) == ("ถนนขาด", None)

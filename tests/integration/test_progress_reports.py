@@ -56,7 +56,7 @@ def test_each_quarter_has_one_task_per_office_until_all_is_finished(office):
     assert office.asked().keys() == {PLANNERS}
     assert office.asked("2027-07-01")[PLANNERS].id != first[PLANNERS].id
     too_late = office.browser("planner").post(f"/tasks/{first[PLANNERS].id}/complete", answer(2, risks="น้ำหลาก"))
-    assert (too_late.status_code, "น้ำหลาก" in too_late.text) == (409, True)
+    assert (too_late.status_code, too_late.location) == (307, "/budget/1/progress/reports")
     office.report("water", milestone="finished")
     assert not office.rows(Report, Report.project_id == 2)[0].after_due
     assert office.asked("2028-01-04").keys() == {"agency"}

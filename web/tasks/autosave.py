@@ -103,6 +103,5 @@ def _keep_after_the_end(uow: UnitOfWork, task: Task) -> Response:
         is_saved = keep_unsent(uow, task, typed, 0)
     except drafts.DraftTooLarge:
         abort(413)
-    return make_response(
-        render_template("tasks/_draft_state.html", ended=told_end(uow, task, me), is_saved=is_saved, task=task)
-    )
+    state = {"is_saved": is_saved, "can_send": composition().panels.fallback(uow, task)}
+    return make_response(render_template("tasks/_draft_state.html", ended=told_end(uow, task, me), task=task, **state))

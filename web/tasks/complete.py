@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from contextlib import suppress
 
 import structlog
-from flask import flash, render_template, request
+from flask import flash, redirect, render_template, request
 from flask_babel import gettext as _
 from flask_login import current_user
 from werkzeug.wrappers import Response as AnyResponse
@@ -276,10 +276,12 @@ def _render_whole(read: Reading, page: TaskPageView, choice: Met | None = None) 
     return render_template("tasks/task.html", page=page, task=page.task, draft=None, difference=choice, now=read.now)
 
 
-def _lost(task_id: str, typed: Mapping[str, list[str]]) -> tuple[str, int]:
+def _lost(task_id: str, typed: Mapping[str, list[str]]) -> tuple[str, int] | AnyResponse:
     """Tell who was faster, and keep what the slower one typed."""
     with unit_of_work() as uow:
         task = visible_task(uow, current_user, task_id)
+        if "draft_keep" not in request.form and (url := composition().panels.fallback(uow, task)):
+            return redirect(url, 307)
         if task.state is TaskState.CREATED and not can_work_on(uow, task, current_user.actor):
             raise NotAuthorized  # nobody was faster: this person may not do it
         form = read_form(uow, task)

@@ -13,6 +13,7 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 from werkzeug.wrappers import Response
 
+from engine import Task
 from web.budget.layout import YearFrame, add_project_section, add_tab, writable_frame, year_frame
 from web.budget.ledger.words import AMOUNTS
 from web.core.composition import Reading, directory, reading, unit_of_work
@@ -30,9 +31,11 @@ from workflows.calendar import day_of
 from workflows.monitoring.reports.answers import CHANGED
 from workflows.monitoring.reports.models import Report
 from workflows.monitoring.reports.periods import is_monthly, set_monthly
-from workflows.monitoring.reports.queries import ProjectProgress, open_period, open_requests, progress_of
+from workflows.monitoring.reports.queries import ProjectProgress, open_period, open_requests, progress_of, request_of
 from workflows.monitoring.reports.recording import may_report, record_reports, withdraw_reports
 from workflows.monitoring.reports.status import in_force
+from workflows.monitoring.reports.tasks import STEP
+from workflows.organization.doers import PROGRESS_REPORT
 from workflows.spreadsheets import Sheet, Value
 
 blueprint = Blueprint("progress", __name__, url_prefix="/budget/<int:year_id>")
@@ -53,6 +56,13 @@ _FILTERS: Final[dict[str, Callable[[ProjectProgress], object]]] = {
 def install_panels(panels: Panels) -> None:
     """Supply the form of the report task."""
     panels.add_widget("progress_report", widget_of)
+    panels.add_fallback(PROGRESS_REPORT, _record_url)
+
+
+def _record_url(read: Reading, task: Task) -> str | None:
+    """A report counts even if a new period or an imported sheet closed its task while it was being typed."""
+    asked = request_of(read.session, task.instance_id)
+    return url_for("progress.record", year_id=asked.year_id) if asked and task.element_id == STEP else None
 
 
 @blueprint.get("/progress")

@@ -1,10 +1,13 @@
 // What was typed and is not known to have arrived outlives the browser's error page, and is there again after Back.
 // It stays in this tab only, for who typed it, and is forgotten as soon as the next page shows that the server was there.
+// A form with [data-keep-on-device] also has a copy that outlives the tab.
 
 import { isCut } from "./line.js";
 
 const KEY = "unsent";
 const KEPT_FOR = 2 * 60 * 60 * 1000;
+const DEVICE = "localStorage";
+const KEPT_ON_DEVICE_FOR = 7 * 24 * 60 * 60 * 1000;
 const SECRETS = "[type=password], [autocomplete$=password], [autocomplete=one-time-code]";
 const TEXTS = "textarea, input:not([type=checkbox], [type=radio], [type=file], [type=hidden])";
 
@@ -13,24 +16,37 @@ const here = () => location.pathname + location.search;
 const token = () => document.querySelector('meta[name="csrf-token"]').content;
 const finishesTask = ({ to }) => /^\/tasks\/[^/]+\/complete\b/.test(to);
 const isSame = (one) => (other) => other.at === one.at && other.to === one.to;
-const forget = (one) => write(read().filter((other) => !isSame(one)(other)));
+const setCopy = (to, ...copy) => write([...read(DEVICE).filter((one) => one.to !== to), ...copy], DEVICE);
+const forget = (one) => {
+  write(read().filter((other) => !isSame(one)(other)));
+  setCopy(one.to);
+};
 const isUnread = document.querySelector("[data-unread]") !== null; // the server was there, but took nothing of a form so large
 const typed = new Map(); // by form: the names of the fields that the server may not have
 let returned = null; // what is on its way back into the page of its task
 
-export const hasArrived = (form) => typed.delete(form);
+export function hasArrived(form) {
+  typed.delete(form);
+  setCopy(form.getAttribute("action"));
+}
 
 export function startUnsent() {
   const [{ type, redirectCount } = {}] = performance.getEntriesByType("navigation");
   const wasSentAgain = person && type === "reload" && redirectCount > 0;
   const isAnswered = (one) => !isUnread && !one.refused && (one.answeredBy || wasSentAgain);
-  const all = read().filter((one) => Date.now() - one.at < KEPT_FOR && (!person || one.person === person));
+  const isKept = (limit) => (one) => Date.now() - one.at < limit && (!person || one.person === person);
+  const all = read().filter(isKept(KEPT_FOR));
   write(all.filter((one) => !isAnswered(one)));
+  write(read(DEVICE).filter(isKept(KEPT_ON_DEVICE_FOR)), DEVICE);
+  for (const one of all) if (person && isAnswered(one) && !one.onlyHere) setCopy(one.to);
   if (person && all.some((one) => one.returned && isAnswered(one) && (wasSentAgain || one.answeredBy === location.pathname))) tell([]);
 
   document.addEventListener("input", ({ target }) => {
     const form = target.closest("form[method=post]");
     if (form) typed.set(form, (typed.get(form) ?? new Set()).add(target.getAttribute("name")));
+    if (!form?.querySelector("[data-keep-on-device]")) return;
+    const one = describe(form);
+    setCopy(one.to, { ...one, names: one.entries.map(([name]) => name), at: Date.now(), isCopy: true });
   });
   document.addEventListener(
     "submit",
@@ -38,6 +54,7 @@ export function startUnsent() {
       if (!target.matches("[data-sign-out]")) return;
       typed.clear();
       write([]);
+      write([], DEVICE);
     },
     true,
   );
@@ -79,11 +96,12 @@ function describe(form) {
 }
 
 function bringBack() {
-  for (const one of read()) {
+  const inTab = [...read().map(({ to }) => to), ...[...typed.keys()].map((form) => form.getAttribute("action"))];
+  for (const one of [...read(), ...read(DEVICE).filter(({ to }) => !isUnread && !inTab.includes(to))]) {
     const goesThere = (form) => [one.to, one.to ?? one.page].includes(form.getAttribute("action"));
     const forms = [...document.querySelectorAll("form[method=post]")].filter(goesThere);
     const isTask = !isUnread && forms.some((form) => form.matches("[data-draft]") && form.elements.namedItem("draft_version"));
-    if (returned || (!isTask && !isUnread && one.page !== here())) continue;
+    if (returned || (!isTask && !isUnread && one.page !== here() && !(one.isCopy && forms.length))) continue;
     if (!isTask && !isUnread && finishesTask(one)) {
       tellUnlessArrived(one);
       continue;
@@ -102,7 +120,7 @@ function bringBack() {
 async function tellUnlessArrived(one) {
   const body = new URLSearchParams([["csrf_token", token()], ["draft_keep", "ask"], ...one.entries]);
   const answer = await fetch(one.to, { method: "POST", body, redirect: "manual" }).catch(() => null);
-  if (!read().some(isSame(one))) return; // it was asked twice
+  if (![...read(), ...read(DEVICE)].some(isSame(one))) return; // it was asked twice
   forget(one);
   if (answer?.status !== 204) tell(one.texts);
 }
@@ -144,18 +162,18 @@ function tell(texts) {
   place.after(notice);
 }
 
-function read() {
+function read(storage = "sessionStorage") {
   try {
-    return JSON.parse(sessionStorage.getItem(KEY)) ?? [];
+    return JSON.parse(window[storage].getItem(KEY)) ?? [];
   } catch {
     return []; // the browser allows no storage
   }
 }
 
-function write(all) {
+function write(all, storage = "sessionStorage") {
   try {
-    if (all.length > 0) sessionStorage.setItem(KEY, JSON.stringify(all));
-    else sessionStorage.removeItem(KEY);
+    if (all.length > 0) window[storage].setItem(KEY, JSON.stringify(all));
+    else window[storage].removeItem(KEY);
   } catch {
     // the browser allows no storage
   }
