@@ -12,8 +12,12 @@ from tests.support.budget import PROJECTS, funded_year
 from tests.support.list_files import workbook
 from tests.support.progress_files import FAIR, FIRST, WEIR, fair, sheet, weir
 from tests.support.proposals import register_plan
+from tests.support.spending import import_report
+from workflows.budget.owners import is_own_office
 from workflows.monitoring.progress_sheet.matching import Targets
 from workflows.monitoring.reports.status import statuses_of
+from workflows.organization.offices import add_office
+from workflows.organization.roles import UnitKind
 
 
 @pytest.fixture
@@ -56,6 +60,11 @@ def projects(office, *names):
         return [tuple(getattr(one, name) for name in names) for one in Targets(read.session, 1).projects]
 
 
+def tasks(office):
+    office.engine.run_due()
+    return {one.element_id for one in office.engine.tasks(process_id="follow-up-year")}
+
+
 def progress(office):
     with office.engine.reading() as read:
         return [(one.percent, str(one.expected_end)) for one in statuses_of(read.session, [1], dt.date.max).values()]
@@ -64,7 +73,7 @@ def progress(office):
 def test_one_upload_registers_the_year_and_can_be_undone(office):
     assert "/budget/register" in office.client.get("/budget").text
     file = workbook(*FIRST)
-    first = imported(office, file)
+    first, opened = imported(office, file), tasks(office)
     assert office.browser("agency").get(first).status_code == 404
     assert projects(office, "owner", "district") == [("TH-55-A1", ""), ("", "5505")]
     assert [money(office, name)[-1] for name in ("budget", "committed", "paid")] == [2_500_000, 1_850_000, 500_000]
@@ -77,7 +86,10 @@ def test_one_upload_registers_the_year_and_can_be_undone(office):
         submit(office, f"{url}/undo")
         assert money(office) == paid
     assert not progress(office)
+    assert tasks(office) == set()
+    assert not any("/budget/1" in office.client.get(url).text for url in ("/budget", "/monitoring"))
     imported(office, FIRST)
+    assert tasks(office) == opened != set()
     assert money(office) == [400_000, 100_000, 500_000]
 
 
@@ -142,3 +154,44 @@ def test_a_list_without_ranks_explains_y2_and_is_ranked_in_its_order(office):
     assert office.client.get(f"{url}?sheet_edit=1").status_code == 200
     assert submit(office, url) == 303
     assert projects(office, "rank") == [(1,), (2,)]
+
+
+def test_an_office_that_is_added_later_gets_its_projects(office):
+    imported(office, [["โครงการ", "หน่วยงาน", "งบประมาณ", "เบิกจ่าย"], [WEIR, "สนง.ประมงจังหวัด", 900_000, 0]])
+    office.engine.run_due()
+    with office.engine.unit_of_work() as uow:
+        code = add_office(uow.session, "TH-55", kind=UnitKind.AGENCY, name_th="สำนักงานประมงจังหวัดน่าน").code
+    office.engine.run_due()
+    assert projects(office, "owner") == [(code,)]
+
+
+def test_the_provincial_office_needs_no_registration():
+    names = ["สำนักงานจังหวัดน่าน", "สนง.จังหวัด", "สำนักงานจังหวัดแพร่", "สำนักงานประมงจังหวัด", ""]
+    assert [one for one in names if is_own_office(one, "TH-55")] == names[:2]
+
+
+def test_a_project_without_figures_is_not_uncommitted(office):
+    head = ["โครงการ", "งบประมาณ", "PO", "เบิกจ่าย"]
+    imported(office, [head, [WEIR, 900_000, 300_000, 500_000], [FAIR, 700_000]])
+    assert (money(office, "uncommitted"), money(office, "unreported")[-1]) == ([100_000, None, 100_000], 700_000)
+    for url in ("/budget/1/projects", "/budget/1/spending", "/budget/1/evaluation"):
+        page = office.client.get(url, follow_redirects=True).text
+        assert (">100,000<" in page, ">800,000<" in page) == (True, False)
+    imported(office, [head, ["ชื่อที่จับคู่ไม่ได้", 700_000, 0, 200_000]])
+    assert (money(office, "uncommitted")[-1], money(office, "unreported")[-1]) == (600_000, 0)
+
+
+def test_a_cluster_runs_its_year_with_the_offices_of_its_provinces(database_url, tmp_path):
+    with closing(ActionOffice(database_url, tmp_path, "NU2", opened=False)) as office:
+        office.client = office.browser("planner")
+        head = ["โครงการ", "หน่วยงาน", "งบประมาณ", "PO", "เบิกจ่าย"]
+        rows = [[name, f"สำนักงานเกษตรจังหวัด{at}", 900_000, 0, 500_000] for name, at in ((WEIR, "น่าน"), (FAIR, "แพร่"))]
+        imported(office, [head, *rows])
+        import_report(office.client)
+        assert "evaluate" in tasks(office)
+        assert projects(office, "owner") == [("TH-55-A1",), ("",)]
+        assert "18 กลุ่มจังหวัด" in office.client.get("/budget/1/summary").text
+        for tab in ("projects", "progress", "spending", "indicators", "evaluation"):
+            assert office.client.get(f"/budget/1/{tab}", follow_redirects=True).status_code == 200
+        page = office.browser("agency").get("/budget/1/progress").text
+        assert (WEIR in page, FAIR in page) == (True, False)

@@ -8,7 +8,7 @@ from typing import Final
 from sqlalchemy import select
 
 from engine import Prepared, UnitOfWork
-from workflows.budget.lines import current_statements
+from workflows.budget.lines import current_statements, is_in_use
 from workflows.budget.models import BudgetYear
 from workflows.budget.positions import YearPosition, position_of
 from workflows.budget.states import StatementKind
@@ -31,7 +31,7 @@ _MAKES_NEEDLESS: Final[dict[str, tuple[StatementKind, ...]]] = {
 }
 _UNSTARTED: Final = (
     select(BudgetYear.opened_at, BudgetYear.id)
-    .where(BudgetYear.process_instance_id.is_(None))
+    .where(BudgetYear.process_instance_id.is_(None), is_in_use())
     .order_by(BudgetYear.opened_at)
     .limit(1)
 )
@@ -94,10 +94,22 @@ def synchronize(uow: UnitOfWork, year: BudgetYear) -> None:
             }
             year.process_instance_id = int(uow.instances.start(FOLLOW_UP_YEAR, variables, subject).id)
             uow.session.flush()
+        once = f"{key}-{year.process_instance_id}"  # A year that is registered again has a new instance.
         for kind in max((_MAKES_NEEDLESS.get(one, ()) for one in recorded), key=len, default=()):
-            uow.messages.correlate(f"budget-{kind}-recorded", key, message_id=key)
+            uow.messages.correlate(f"budget-{kind}-recorded", key, message_id=once)
         for step in _year_end_steps(uow, year):
-            uow.messages.correlate(f"budget-{step}-recorded", key, message_id=key)
+            uow.messages.correlate(f"budget-{step}-recorded", key, message_id=once)
+
+
+def stop_if_unused(uow: UnitOfWork, year: BudgetYear, reason: str) -> None:
+    """Cancel the process and the tasks of a locked year in which an undo has left nothing."""
+    if year.process_instance_id and not uow.session.scalar(
+        select(BudgetYear.id).filter_by(id=year.id).where(is_in_use())
+    ):
+        with uow.as_system():
+            if uow.instances.get(str(year.process_instance_id)).ended_at is None:
+                uow.instances.cancel(str(year.process_instance_id), reason=reason)
+        year.process_instance_id = None
 
 
 def _year_end_steps(uow: UnitOfWork, year: BudgetYear) -> list[str]:

@@ -10,7 +10,8 @@ from typing import NamedTuple
 from sqlalchemy import ColumnElement, exists, select
 from sqlalchemy.orm import Session, aliased
 
-from workflows.budget.models import Line, Share, Statement, Withdrawal
+from workflows.budget.models import BudgetYear, Line, Share, Statement, Withdrawal, YearProject
+from workflows.budget.states import State
 
 
 class Portion(NamedTuple):
@@ -53,6 +54,14 @@ def is_valid() -> ColumnElement[bool]:
     withdrawn = select(Withdrawal.statement_id)
     superseded = exists().where(later.supersedes_id == Statement.id, later.id.not_in(withdrawn))
     return Statement.id.not_in(withdrawn) & ~superseded
+
+
+def is_in_use() -> ColumnElement[bool]:
+    """Return the condition that leaves out years whose registration was undone. The ledger keeps their history."""
+    projects = select(YearProject.id).where(YearProject.year_id == BudgetYear.id).correlate(BudgetYear)
+    statements = select(Statement.id).where(Statement.year_id == BudgetYear.id, is_valid()).correlate(BudgetYear)
+    kept = projects.where(YearProject.state != State.DROPPED).exists()
+    return BudgetYear.document_id.is_not(None) | kept | statements.exists() | ~projects.exists()
 
 
 def current_statements(session: Session, year_ids: Collection[int]) -> dict[int, dict[str, Statement]]:

@@ -10,6 +10,7 @@ from sqlalchemy.orm import Session
 from engine import SYSTEM, Actor, NotAuthorized
 from workflows.budget.context import Context
 from workflows.budget.errors import BudgetNotFound
+from workflows.budget.lines import is_in_use
 from workflows.budget.models import BudgetYear, YearProject
 from workflows.data.permissions import OWNER_ROLES
 from workflows.organization.capacities import Directory
@@ -53,7 +54,7 @@ class Access:
         """Return the condition for the years that the person reads in whole or in part."""
         units = [unit for unit in (*provinces(), *clusters()) if self.may_read(unit)]
         owned = select(YearProject.year_id).where(YearProject.owner.in_(self.offices))
-        return or_(BudgetYear.unit.in_(units), BudgetYear.id.in_(owned))
+        return or_(BudgetYear.unit.in_(units), BudgetYear.id.in_(owned)) & is_in_use()
 
     def projects(self, year: BudgetYear) -> ColumnElement[bool]:
         """Return the condition for the projects of a year that the person reads."""

@@ -55,6 +55,7 @@ class Position:
     released: int = 0  # as leftover, and no longer part of the activity's budget
     lapsed_contract: int = 0  # the part of `lapsed` that was committed
     stated_committed: int | None = None  # unlike `committed`, this includes what has lapsed
+    unreported: int = 0  # the outstanding budget about which no spending statement says anything
 
     @property
     def outstanding(self) -> int:
@@ -63,8 +64,10 @@ class Position:
 
     @property
     def uncommitted(self) -> int | None:
-        """The outstanding budget without a known commitment."""
-        return None if self.budget is None or self.paid is None else self.outstanding - (self.committed or 0)
+        """The outstanding budget that has spending data and no known commitment."""
+        if self.budget is None or self.paid is None:
+            return None
+        return self.outstanding - (self.committed or 0) - self.unreported
 
     @property
     def available(self) -> int | None:
@@ -160,6 +163,7 @@ def positions_of(session: Session, year_ids: Collection[int]) -> dict[int, YearP
         _set_budget(year, transfers[year_id])
         _set_spending(year)
         _set_year_end(year)
+        _set_unreported(year)
         year.total = summed([*year.activities.values(), year.pool, year.unassigned])
     for (year_id, project_id), parts in projects.items():
         years[year_id].projects[project_id] = summed(parts)
@@ -292,3 +296,19 @@ def _set_year_end(year: YearPosition) -> None:
         one.stated_committed = one.committed
         if one.lapsed and one.committed:
             one.committed = min(one.committed, max(0, one.outstanding))
+
+
+def _set_unreported(year: YearPosition) -> None:
+    """Mark the budget without a payment figure. Shared and unassigned lines reduce only the year's total of it."""
+    rest, missing, covered = year.unassigned, 0, 0
+    for one in year.activities.values():
+        if one.paid is None:
+            one.unreported = max(0, one.outstanding - (one.committed or 0))
+            missing += one.unreported
+    for line in year.lines.get(StatementKind.SPENDING, ()) if missing or rest.budget else ():
+        if line.line.paid is not None:
+            covered += line.remainder + sum(year.activities[key].unreported for key in line.portions)
+    covered = max(covered, (rest.paid or 0) + (rest.committed or 0))
+    rest.unreported = max(-missing, (rest.budget or 0) - rest.lapsed - rest.returned - covered)
+    if rest.paid is not None:
+        year.pool.paid = 0

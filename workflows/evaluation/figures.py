@@ -17,7 +17,17 @@ from workflows.monitoring.indicators import State
 
 OVERALL: Final = "overall"
 NO_ISSUE: Final = "none"
-AMOUNTS: Final = ("planned", "budget", "paid", "committed", "uncommitted", "carried", "lapsed", "returned")
+AMOUNTS: Final = (
+    "planned",
+    "budget",
+    "paid",
+    "committed",
+    "uncommitted",
+    "unreported",
+    "carried",
+    "lapsed",
+    "returned",
+)
 Money: TypeAlias = dict[str, int]
 """The known ones of `AMOUNTS`."""
 

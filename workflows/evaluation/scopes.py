@@ -8,6 +8,7 @@ from typing import Final, NamedTuple
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from workflows.budget.lines import is_in_use
 from workflows.budget.models import BudgetYear
 from workflows.calendar import fiscal_year
 from workflows.plans.families import DEVELOPMENT_CYCLE
@@ -48,12 +49,12 @@ class Scope(NamedTuple):
 def years_of(session: Session, scope: Scope) -> list[BudgetYear]:
     """Return the recorded budget years, the oldest first."""
     wanted = select(BudgetYear).where(BudgetYear.unit == scope.unit, BudgetYear.fiscal_year.in_(scope.years))
-    return list(session.scalars(wanted.order_by(BudgetYear.fiscal_year)))
+    return list(session.scalars(wanted.where(is_in_use()).order_by(BudgetYear.fiscal_year)))
 
 
 def scopes_of(session: Session, unit: str) -> list[Scope]:
     """Return everything that a unit can evaluate, the oldest first."""
-    years = session.scalars(select(BudgetYear.fiscal_year).where(BudgetYear.unit == unit)).all()
+    years = session.scalars(select(BudgetYear.fiscal_year).where(BudgetYear.unit == unit, is_in_use())).all()
     found = {Scope(unit, year, year) for year in years}
     plans = select(Cycle, Document.state).join(Document).where(Document.unit == unit, DEVELOPMENT_CYCLE)
     for cycle, state in session.execute(plans):

@@ -11,6 +11,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.budget.errors import BudgetNotFound
+from workflows.budget.lines import is_in_use
 from workflows.budget.models import BudgetYear, YearProject
 from workflows.budget.permissions import Access
 from workflows.budget.positions import YearPosition, positions_of
@@ -33,6 +34,7 @@ class Money:
     uncommitted: int | None
     lost: int | None = None  # returned or lapsed
     report: Report | None = None  # the Comptroller General's; None for the unit's own records
+    unreported: int = 0  # the budget without spending data
 
     @property
     def used(self) -> int | None:
@@ -102,7 +104,7 @@ def readable_units(session: Session, access: Access) -> list[str]:
 def years_with_data(session: Session, units: Sequence[str]) -> set[int]:
     """Return the fiscal years for which any of the units has a budget year or a national report."""
     reports = select(SpendingReport.fiscal_year).filter_by(withdrawn_at=None)
-    years = select(BudgetYear.fiscal_year).where(BudgetYear.unit.in_(units))
+    years = select(BudgetYear.fiscal_year).where(BudgetYear.unit.in_(units), is_in_use())
     return set(session.scalars(years.union(reports.where(SpendingReport.scope.in_([*units, NATION])))))
 
 
@@ -123,9 +125,9 @@ def overviews_of(
         unit: Overview(unit, fiscal_year, _control(shared, unit) or _control(reports.get(unit), unit), plans.get(unit))
         for unit in units
     }
-    years = session.scalars(select(BudgetYear).filter_by(fiscal_year=fiscal_year).where(BudgetYear.unit.in_(units)))
+    years = select(BudgetYear).filter_by(fiscal_year=fiscal_year).where(BudgetYear.unit.in_(units), is_in_use())
     by_id = {}
-    for year in years:
+    for year in session.scalars(years):
         by_id[year.id] = found[year.unit]
         found[year.unit].year = year
     positions, statuses = positions_of(session, by_id), statuses_of(session, by_id, today)
@@ -148,4 +150,5 @@ def _own(position: YearPosition) -> Money | None:
     if (day := dates.get("paid") or dates.get("committed") or dates.get("budget")) is None:
         return None
     uncommitted = None if total.paid is None or total.committed is None else total.uncommitted
-    return Money(day, total.budget, total.paid, total.committed, uncommitted, total.lapsed + total.returned)
+    lost = total.lapsed + total.returned
+    return Money(day, total.budget, total.paid, total.committed, uncommitted, lost, unreported=total.unreported)

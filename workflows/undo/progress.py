@@ -10,6 +10,7 @@ from sqlalchemy import select
 from typing_extensions import override
 
 from workflows.approvals.differences import Difference, dry_run, text
+from workflows.budget.follow_up import stop_if_unused
 from workflows.budget.lines import is_valid
 from workflows.budget.models import Statement, Withdrawal, YearProject
 from workflows.budget.statements import withdraw_statement
@@ -73,5 +74,6 @@ class UndoProgressImport(UndoImport):
             withdraw_statement(uow, done.year_id, statement_id, UNDO_REASON)
         if added := set(done.projects):
             kept = (one for one in Targets(uow.session, done.year_id).projects if one.id not in added)
-            open_year(uow, *split_scope(stored.scope), [row_of(uow.session, one) for one in kept])
+            year = open_year(uow, *split_scope(stored.scope), [row_of(uow.session, one) for one in kept])
+            stop_if_unused(uow, year, UNDO_REASON)
         withdraw_reports(uow, done.year_id, done.reports)

@@ -61,7 +61,10 @@ def export(year_id: int, kind: str) -> Response:
     """Download the same list with all amounts, in baht."""
 
     def amounts(money: Position) -> list[Value]:
-        return [None if (satang := getattr(money, name)) is None else Decimal(satang) / 100 for name in AMOUNTS]
+        known = {name: getattr(money, name) for name in AMOUNTS}
+        if position.total.committed is None:
+            known["uncommitted"] = None
+        return [None if satang is None else Decimal(satang) / 100 for satang in known.values()]
 
     with reading() as read:
         frame = year_frame(read, year_id, whole=False)

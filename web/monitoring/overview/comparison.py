@@ -46,7 +46,12 @@ def sorted_units(rows: Sequence[Overview], order: str) -> list[Overview]:
 
 def comparison_sheet(rows: Sequence[Overview], fiscal_year: int) -> Sheet:
     """Return the table in baht. Unknown figures are empty cells."""
-    amounts = {"budget": _("Budget"), **PARTS, "lost": _("Returned or lapsed")}
+    amounts = {
+        "budget": _("Budget"),
+        **PARTS,
+        "lost": _("Returned or lapsed"),
+        "unreported": _("Spending not recorded"),
+    }
     headings = [_("Code"), _("Province or cluster"), _("Source"), _("Spending as of")]
     headings += [f"{label} ({_('baht')})" for label in amounts.values()]
     headings += [_("Funded projects"), _("Projects with a report"), _("Late projects"), _("Last report")]

@@ -50,6 +50,9 @@ def money_section(read: Reading, overview: Overview) -> MoneySection:
         if measure == "paid":
             heading = _("%(share)s of %(total)s million baht paid", **values)
         notes.insert(0, _target(overview, money, measure, target))
+    if measure and money.unreported:
+        text = _("No spending data for %(amount)s million baht", amount=millions(money.unreported))
+        notes.append(Line(text, rows_url(overview, money)))
     if overview.year and overview.own and overview.own.lost:
         text = _("Returned or lapsed: %(amount)s million baht", amount=millions(overview.own.lost))
         notes.append(Line(text, url_for("year_end.show", year_id=overview.year.id)))

@@ -51,7 +51,7 @@ def reconciliation(own: Position, control: Figures | None) -> list[tuple[str, in
     """Return each amount's name, the office's figure, the Comptroller General's and their difference."""
     amounts = {"budget": own.budget, "paid": own.paid, "committed": own.committed, "uncommitted": None}
     if own.budget is not None and own.paid is not None and own.committed is not None:
-        amounts["uncommitted"] = own.budget - own.paid - own.committed
+        amounts["uncommitted"] = own.budget - own.paid - own.committed - own.unreported
     pairs = ((name, ours, getattr(control, name, None)) for name, ours in amounts.items())
     return [
         (name, ours, theirs, None if ours is None or theirs is None else ours - theirs) for name, ours, theirs in pairs

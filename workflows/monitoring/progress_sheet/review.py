@@ -13,6 +13,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.budget.models import Movement
+from workflows.budget.owners import is_own_office
 from workflows.budget.positions import summed
 from workflows.budget.states import Outcome, StatementKind
 from workflows.budget.years import ProjectRow, find_year
@@ -130,6 +131,11 @@ class Review:
             return rows
         last = max([len(taken), *(one.rank or 0 for one in self.targets.projects)])
         return [replace(row, rank=rank) for rank, row in enumerate(rows, last + 1)]
+
+    @property
+    def unowned(self) -> int:
+        """The number of new projects that belong neither to a registered office nor to the unit's own."""
+        return sum(not (one.owner or is_own_office(one.owner_name, self.unit)) for one in self.projects)
 
     def unfunded(self, result: str) -> int:
         """Return the money of the rows with a screening result that is left out of the budget."""

@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session, selectinload
 
 from engine import Prepared, UnitOfWork
 from workflows.budget.models import BudgetYear, YearEvent
+from workflows.budget.owners import match_owners
 from workflows.budget.writing import lock_year
 from workflows.calendar.moments import day_of, moment_of
 from workflows.data.models import Batch
@@ -23,6 +24,7 @@ from workflows.monitoring.signals.outcomes import outcome_of
 from workflows.monitoring.signals.rules import RULES, Finding, Results, Verdict, evaluate
 from workflows.monitoring.signals.summary import summarize
 from workflows.organization.geography import NATION
+from workflows.organization.models import Unit
 
 _BATCH: Final = 10  # years in one transaction
 _DAILY_AT: Final = dt.time(5)
@@ -40,6 +42,7 @@ _REVISION: Final = (
     select(func.count()).where(YearEvent.year_id == BudgetYear.id).scalar_subquery()
     + select(func.count()).where(Report.year_id == BudgetYear.id).scalar_subquery()
     + select(func.count()).where(Batch.catalogue == BudgetYear.unit).scalar_subquery()
+    + select(func.count()).where(Unit.parent == BudgetYear.unit).scalar_subquery()
     + _national(SpendingReport)
     + _national(TargetEntry)
 )
@@ -61,8 +64,10 @@ class RecomputeSignals(TimedDuty):
     next_due = Prepared(_DUE.limit(1))
 
     def run(self, uow: UnitOfWork) -> int:
-        """Check one batch of years."""
+        """Check one batch of years, after looking for the missing owners of their projects."""
         year_ids = {year_id for at, year_id in uow.session.execute(_DUE.limit(_BATCH)) if at <= uow.now}
+        for year_id in sorted(year_ids):
+            match_owners(uow, year_id)
         if year_ids:
             recompute(uow, year_ids)
         return len(year_ids)
