@@ -2,6 +2,7 @@
 
 import datetime as dt
 from contextlib import closing
+from decimal import Decimal
 from io import BytesIO
 from zipfile import ZipFile
 
@@ -18,10 +19,15 @@ from workflows import install
 from workflows.calendar import day_of
 from workflows.content.queries import working_copy
 from workflows.content.results import results_chapter
+from workflows.data.releases.commands import release
+from workflows.data.releases.description import Terms
+from workflows.evaluation.chapter import result_lines
 from workflows.evaluation.commands import conclude, reopen, save_judgement, save_lesson
 from workflows.evaluation.next_plan import answer_lesson, lessons_for, open_lessons
 from workflows.evaluation.queries import figures_of
 from workflows.evaluation.scopes import Scope
+from workflows.monitoring.actuals import record_actual
+from workflows.monitoring.indicators import Point
 from workflows.plans.commands import open_cycle
 from workflows.plans.models import Cycle, Document
 from workflows.plans.schedule.cycles import NewCycle
@@ -178,3 +184,18 @@ def test_a_revision_gets_only_the_lessons_that_its_plan_has_not_answered(office)
     with office.engine.reading() as uow:
         assert [one.lesson.id for one in lessons_for(uow.session, "FY2572-REV/TH-55")] == [second]
         assert open_lessons(uow.session, office.key) == 0
+
+
+def test_the_chapter_has_only_public_values(office):
+    def shown():
+        (plan,) = office.rows(Document, Document.plan_key == office.key)
+        text = str(run(office, lambda uow: result_lines(uow.session, plan, day_of(uow.now))))
+        return [one for one in ("980.5", "777", "888", "ยังไม่เผยแพร่ผล") if one in text]
+
+    register_old_plan(office)
+    run(office, record_actual, "TH-55", 2569, "income1", Point(2026, Decimal(777), "สสช."))
+    assert shown() == ["980.5", "ยังไม่เผยแพร่ผล"]
+    run(office, release, 1, Terms(notes="รายได้ต่อปี", keywords="รายได้", contact_email="plan@example.org"))
+    assert shown() == ["980.5", "777"]
+    run(office, record_actual, "TH-55", 2569, "income1", Point(2026, Decimal(888), "สสช."))
+    assert shown() == ["980.5", "ยังไม่เผยแพร่ผล"]

@@ -178,3 +178,22 @@ def test_an_indicator_has_a_result_or_a_named_gap(baseline, targets, actual, sta
     values = tuple(YearValue(year=year, target=Decimal(value)) for year, value in targets.items())
     body = Indicator(name="a", baseline=baseline and Baseline(value=Decimal(baseline), year=2022), values=values)
     assert IndicatorStatus("a", body, "", "", 2023, 2026, [Point(actual[0], Decimal(actual[1]))]).state == state
+
+
+@pytest.mark.parametrize("name", ["รายได้เกษตรกร", "รายได้รายเดือน"])
+def test_a_monthly_series_is_summarized_until_a_yearly_value_is_recorded(office, name):
+    open_year(office)
+    with office.engine.unit_of_work() as uow:
+        values = [Observation(f"2025-0{month}", Decimal(10 + month), name, "พันบาท", "TH-55") for month in range(1, 10)]
+        record(uow.session, "TH-55", values, Origin(Channel.IMPORT), actor=uow.actor, now=uow.now)
+    register_indicators(office, measure=MeasureLink(catalogue="TH-55", id=1, series=1, name=name))
+    planner = office.browser("planner")
+
+    def listed(show):
+        return html.fromstring(planner.get(f"/budget/1/indicators?show={show}").text).xpath("//tr/@data-state")
+
+    assert (sorted(listed("gaps")), listed("on_track")) == (["no_target", "not_yearly"], [])
+    summary = html.fromstring(planner.get(INCOME).text).xpath("//*[@data-summaries]//td/text()")
+    assert summary == ["9 / 12", "135", "15.00", "19"]
+    assert submit(planner, INCOME, {"v:year": "2025", "v:number": "135", "v:source": "สศก."}).status_code == 303
+    assert (listed("gaps"), listed("on_track")) == (["no_target"], ["on_track"])

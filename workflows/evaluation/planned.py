@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Collection, Mapping
 from dataclasses import replace
+from decimal import Decimal
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
@@ -88,6 +89,13 @@ def read_plans(session: Session, scope: Scope, current_year: int) -> Outline:
     return outline
 
 
+def public_values(session: Session, scope: Scope) -> set[tuple[str, int, Decimal]]:
+    """Return the indicator, year and number of each actual value that is released or stands in an announced plan."""
+    plans = indicators_of_plans(session, _plans(session, scope), scope.last, released=True)
+    rows = [row for some in plans.values() for row in some]
+    return {(row.uid, one.year + BUDDHIST_ERA, one.value) for row in rows for one in row.actuals}
+
+
 def _plans(session: Session, scope: Scope) -> Collection[Document]:
     if scope.is_year:
         return plans_in_force(session, [scope.unit], scope.first).values()
@@ -116,7 +124,8 @@ def _indicator(status: IndicatorStatus, scope: Scope, *, removed: bool) -> Indic
     """Keep the values within the scope. An earlier year's value is no result of it."""
     actuals = {one.year: one.value for one in status.actuals}
     values = [Measured(y, status.targets.get(y - BUDDHIST_ERA), actuals.get(y - BUDDHIST_ERA)) for y in scope.years]
-    state = status.state if any(one.actual is not None for one in values) else State.NO_ACTUAL
+    missing = State.NOT_YEARLY if status.shorter_series_id else State.NO_ACTUAL
+    state = status.state if any(one.actual is not None for one in values) else missing
     return IndicatorResult(status.uid, status.body.called, status.body.unit, state, values, removed)
 
 

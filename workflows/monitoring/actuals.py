@@ -2,6 +2,11 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
+from decimal import Decimal
+from typing import NamedTuple
+
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.budget.context import Context
@@ -10,12 +15,42 @@ from workflows.budget.permissions import access_of
 from workflows.budget.writing import checked_text
 from workflows.calendar import day_of
 from workflows.calendar import fiscal_year as fiscal_year_of
-from workflows.data.models import Measure
+from workflows.data.models import Measure, Series, Value, is_current
 from workflows.data.observations import Observation, Origin
+from workflows.data.periods import PeriodKind, containing, first_day, last_day, ordinal
 from workflows.data.recording import record
 from workflows.data.states import Channel, Status
 from workflows.monitoring.indicators import IndicatorStatus, Point, catalogue_area, catalogue_name, indicators_for
 from workflows.thai import BUDDHIST_ERA
+
+
+class YearSummary(NamedTuple):
+    """A fiscal year of a series by quarter, month or day. The catalogue does not say which figure suits a measure."""
+
+    year: int
+    periods: int
+    expected: int
+    total: Decimal
+    mean: Decimal
+    last: Decimal
+
+
+def year_summaries(session: Session, row: IndicatorStatus) -> list[YearSummary]:
+    """Summarize an indicator's shorter periods from the year before the plan, newest first."""
+    if row.shorter_series_id is None:
+        return []
+    kind, fiscal = session.get_one(Series, row.shorter_series_id).period_kind, PeriodKind.FISCAL_YEAR
+    wanted = select(Value.period, Value.number).where(Value.series_id == row.shorter_series_id, is_current())
+    years, found = defaultdict(list), []
+    for period, number in session.execute(wanted.where(Value.period >= str(row.first_year - 2)).order_by(Value.period)):
+        if number is not None:
+            years[int(containing(first_day(period, kind), fiscal))].append(number)
+    for year in range(row.year, row.first_year - 2, -1):
+        if numbers := years[year]:
+            first, last = (ordinal(containing(edge(str(year), fiscal), kind), kind) for edge in (first_day, last_day))
+            total = sum(numbers, Decimal(0))
+            found.append(YearSummary(year, len(numbers), last - first + 1, total, total / len(numbers), numbers[-1]))
+    return found
 
 
 def find_indicator(session: Session, unit: str, fiscal_year: int, uid: str) -> IndicatorStatus | None:

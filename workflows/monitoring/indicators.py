@@ -26,6 +26,8 @@ from workflows.content.values import Kind
 from workflows.data.measures import name_key
 from workflows.data.models import Batch, Measure, MeasureName, Series, Value, is_current
 from workflows.data.periods import PeriodKind
+from workflows.data.releases.models import ReleasedValue
+from workflows.data.releases.queries import find_release
 from workflows.data.states import Status
 from workflows.plans.families import DEVELOPMENT_CYCLE
 from workflows.plans.models import Cycle, Document, Edition, PlanFile
@@ -33,7 +35,7 @@ from workflows.plans.states import DocumentState, EditionState, FileRole
 from workflows.thai import BUDDHIST_ERA
 
 _MAX_AGE: Final = 2  # years; provincial statistics often appear that late
-_YEARLY: Final = Series.period_kind.in_((PeriodKind.YEAR, PeriodKind.FISCAL_YEAR))
+_YEARLY: Final = (PeriodKind.YEAR, PeriodKind.FISCAL_YEAR)
 _SIGNS: Final = {"up": 1, "down": -1}
 
 
@@ -44,6 +46,7 @@ class State(StrEnum):
     BEHIND = "behind"
     NO_TARGET = "no_target"
     NO_ACTUAL = "no_actual"
+    NOT_YEARLY = "not_yearly"
     OUTDATED = "outdated"
     NO_DIRECTION = "no_direction"
     NO_BASELINE = "no_baseline"
@@ -72,6 +75,7 @@ class IndicatorStatus:
     measure_id: int | None = None
     series_id: int | None = None
     measure_direction: str = ""
+    shorter_series_id: int | None = None  # of its values by quarter, month or day
 
     @cached_property
     def targets(self) -> dict[int, Decimal]:
@@ -131,7 +135,8 @@ class IndicatorStatus:
         """Compares the actual value with its year's target. In a year without one, the pace decides."""
         actual, target = self.actual, self.target
         if target is None or actual is None:
-            return State.NO_ACTUAL if target else State.NO_TARGET
+            missing = State.NOT_YEARLY if self.shorter_series_id else State.NO_ACTUAL
+            return missing if target else State.NO_TARGET
         if min(self.year, max(self.targets)) - actual.year > _MAX_AGE:
             return State.OUTDATED
         if not self.sign and actual.value != target.value:
@@ -172,6 +177,7 @@ class _Series(NamedTuple):
     measure_id: int
     catalogue: str
     direction: str
+    is_yearly: bool
 
 
 _PLANNED: Final = Cache[str, list[_Planned]](50_000, weigh=lambda rows: 1 + len(rows))
@@ -198,9 +204,12 @@ def indicators_for(session: Session, units: Collection[str], fiscal_year: int) -
 
 
 def indicators_of_plans(
-    session: Session, plans: Collection[Document], fiscal_year: int
+    session: Session, plans: Collection[Document], fiscal_year: int, *, released: bool = False
 ) -> dict[int, list[IndicatorStatus]]:
-    """Return the indicators of each plan's last sealed edition, without those of its projects."""
+    """Return the indicators of each plan's last sealed edition, without those of its projects.
+
+    With `released`, the catalogue contributes only the values that are public.
+    """
     files = session.execute(
         select(Document, Cycle.plan_from, PlanFile.sha256)
         .join(Cycle, Cycle.id == Document.cycle_id)
@@ -212,7 +221,8 @@ def indicators_of_plans(
     editions = {plan: (first - BUDDHIST_ERA, sha256) for plan, first, sha256 in files}
     planned = {plan: _planned(session, sha256) for plan, (_, sha256) in editions.items()}
     series = _series(session, planned)
-    values = _values(session, {one.id for some in series.values() for one in some})
+    yearly = {one for some in series.values() for one in some if one.is_yearly}
+    values = _released(session, yearly) if released else _values(session, {one.id for one in yearly})
     year = fiscal_year - BUDDHIST_ERA
     found: dict[int, list[IndicatorStatus]] = {plan.id: [] for plan in plans}
     for plan, rows in planned.items():
@@ -220,11 +230,24 @@ def indicators_of_plans(
             points = {
                 v.year: Point(v.year, v.actual, "", v.provisional) for v in row.body.values if v.actual is not None
             }
-            sources = series[plan.id, row.uid]
+            sources = [one for one in series[plan.id, row.uid] if one.is_yearly]
+            shorter = next((one for one in series[plan.id, row.uid] if not one.is_yearly), None)
             points.update((point.year, point) for one in sources for point in values[one.id])
             actuals = sorted(point for point in points.values() if point.year <= year)
-            link = (sources[-1].measure_id, sources[-1].id, sources[-1].direction) if sources else (None, None, "")
-            found[plan.id].append(IndicatorStatus(*row[:4], editions[plan][0], year, actuals, *link))
+            link = (sources[-1].measure_id, sources[-1].id) if sources else (None, None)
+            direction = next((one.direction for one in (*sources[-1:], shorter) if one and one.direction in _SIGNS), "")
+            found[plan.id].append(
+                IndicatorStatus(
+                    *row[:4],
+                    editions[plan][0],
+                    year,
+                    actuals,
+                    link[0],
+                    link[1],
+                    direction,
+                    shorter.id if shorter else None,
+                )
+            )
     return found
 
 
@@ -266,11 +289,11 @@ def catalogue_area(body: Indicator, unit: str) -> str:
 
 
 def _series(session: Session, planned: Mapping[Document, list[_Planned]]) -> dict[tuple[int, str], list[_Series]]:
-    """Return each indicator's yearly series: one with the same name, unit and area, then the linked one."""
+    """Return each indicator's series: one with the same name, unit and area, then the linked one."""
     rows = [(plan, row) for plan, some in planned.items() for row in some]
-    query = (
-        select(Series.id, Measure.id, Measure.catalogue, Measure.direction).join_from(Series, Measure).where(_YEARLY)
-    )
+    is_yearly = Series.period_kind.in_(_YEARLY)
+    query = select(Series.id, Measure.id, Measure.catalogue, Measure.direction, is_yearly).join_from(Series, Measure)
+    query = query.where(is_yearly | Series.latest_period.is_not(None))
     links = {row.body.measure.series for _, row in rows if row.body.measure}
     linked = {one[0]: _Series(*one) for one in session.execute(query.where(Series.id.in_(links)))}
     by_name = (
@@ -281,16 +304,26 @@ def _series(session: Session, planned: Mapping[Document, list[_Planned]]) -> dic
         .where((Series.area == Measure.catalogue) | Series.area.in_({row.body.area for _, row in rows} - {""}))
         .order_by(Series.latest_period.nulls_first(), Series.id)
     )
-    named = {(one.catalogue, one.key, one.area): _Series(*one[:4]) for one in session.execute(by_name)}
+    named = {(one.catalogue, one.key, one.area, one[4]): _Series(*one[:5]) for one in session.execute(by_name)}
     found = {}
     for plan, row in rows:
-        same = named.get((plan.unit, row.name_key, catalogue_area(row.body, plan.unit)))
+        key = (plan.unit, row.name_key, catalogue_area(row.body, plan.unit))
+        same = {yearly: named[(*key, yearly)] for yearly in (True, False) if (*key, yearly) in named}
         link = linked.get(row.body.measure.series) if row.body.measure else None
-        if link and link.catalogue in catalogues_for(plan.unit):
-            # A province cannot add to its cluster's series, so its own values fill the gaps there.
-            found[plan.id, row.uid] = [same, link] if same and link.catalogue != plan.unit else [link]
-        else:
-            found[plan.id, row.uid] = [same] if same else []
+        usable = [link] if link and link.catalogue in catalogues_for(plan.unit) else []
+        # A province cannot add to its cluster's series, so its own values fill the gaps there.
+        if link and link.catalogue == plan.unit:
+            same.pop(link.is_yearly, None)
+        found[plan.id, row.uid] = [*same.values(), *usable]
+    return found
+
+
+def _released(session: Session, series: Collection[_Series]) -> dict[int, list[Point]]:
+    found = defaultdict(list)
+    for one in series:
+        if release := find_release(session, one.measure_id):
+            values = session.scalars(select(ReleasedValue).filter_by(release_id=release.id, series_id=one.id))
+            found[one.id] = [Point(int(value.period), value.number) for value in values if value.number is not None]
     return found
 
 

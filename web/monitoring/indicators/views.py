@@ -20,7 +20,7 @@ from web.task_forms import BoundForm, TaskForm
 from web.text.lists import year_words
 from workflows.budget.errors import BudgetChanged
 from workflows.data.errors import UnconfirmedJump
-from workflows.monitoring.actuals import find_indicator, open_years, record_actual
+from workflows.monitoring.actuals import find_indicator, open_years, record_actual, year_summaries
 from workflows.monitoring.indicators import IndicatorStatus, Point, indicators_for
 
 blueprint: Final = Blueprint("plan_indicators", __name__, url_prefix="/budget/<int:year_id>/indicators")
@@ -34,11 +34,16 @@ def index(year_id: int) -> str:
     with reading() as read:
         frame = year_frame(read, year_id)
         plan = indicators_for(read.session, [frame.year.unit], frame.year.fiscal_year).get(frame.year.unit)
-        rows = plan.rows if plan else []
+        every, show = plan.rows if plan else [], request.args.get("show", "")
+        groups = {
+            name: [one for one in every if one.state in states] for name, (_label, states) in words.FILTERS.items()
+        }
+        rows = groups.get(show, every)
         page = offset_page("page", len(rows))
         return render_template(
-            "monitoring/indicators/index.html", frame=frame, plan=plan, rows=page.slice(rows), page=page, words=words
-        )
+            "monitoring/indicators/index.html", frame=frame, plan=plan, rows=page.slice(rows), page=page, words=words,
+            groups=groups, show=show,
+        )  # fmt: skip
 
 
 @blueprint.get("/values")
@@ -51,7 +56,7 @@ def show(year_id: int) -> Response | str:
             return redirect(url_for(".index", year_id=year_id), 303)
         source = (row.actual.source if row.actual else "") or row.body.source
         is_open = frame.may_write and open_years(read, row)
-        return _page(frame, row, _form(read, row).open({"source": source[:300]}) if is_open else None)
+        return _page(read, frame, row, _form(read, row).open({"source": source[:300]}) if is_open else None)
 
 
 @blueprint.post("/values")
@@ -65,7 +70,7 @@ def record(year_id: int) -> Response | tuple[str, int]:
         key = (frame.year.unit, frame.year.fiscal_year, row.uid)
         form = _form(read, row).submit({}, request.form.to_dict(flat=False))
         if form.errors:
-            return _page(frame, row, form), 422
+            return _page(read, frame, row, form), 422
     values, typed = form.values, str(form.values["number"])
     point = Point(int(str(values["year"])), Decimal(typed), str(values["source"]), bool(values.get("provisional")))
     try:
@@ -73,7 +78,7 @@ def record(year_id: int) -> Response | tuple[str, int]:
     except UnconfirmedJump:
         add_error(form, "number", _("This differs more than tenfold from a stored value. If it is right, save again."))
         with reading() as read:
-            return _page(year_frame(read, year_id), row, form, checked=typed), 422
+            return _page(read, year_frame(read, year_id), row, form, checked=typed), 422
     flash(_("The value was saved in the data catalogue."), "done")
     return redirect(url_for(".show", year_id=year_id, uid=row.uid), 303)
 
@@ -94,8 +99,8 @@ def _form(read: Reading, row: IndicatorStatus) -> TaskForm:
     return page_form(read, schema("actual", *fields))
 
 
-def _page(frame: YearFrame, row: IndicatorStatus, form: BoundForm | None, checked: str = "") -> str:
+def _page(read: Reading, frame: YearFrame, row: IndicatorStatus, form: BoundForm | None, checked: str = "") -> str:
     return render_template(
         "monitoring/indicators/show.html", frame=frame, tab="plan_indicators.index", row=row, form=form,
-        checked=checked, words=words,
+        checked=checked, words=words, summaries=year_summaries(read.session, row),
     )  # fmt: skip

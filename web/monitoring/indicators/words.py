@@ -20,12 +20,19 @@ STATES: Final[Mapping[str, LazyString]] = {
     State.BEHIND: _l("Behind target"),
     State.ON_TRACK: _l("On target"),
     State.NO_ACTUAL: _l("No actual value yet"),
+    State.NOT_YEARLY: _l("Needs a yearly value"),
     State.OUTDATED: _l("Value is over two years old"),
     State.NO_TARGET: _l("No target in the plan"),
     State.NO_DIRECTION: _l("Better direction not stated"),
     State.NO_BASELINE: _l("No earlier value to compare"),
 }
 CHIPS: Final = {State.BEHIND: "chip-due", State.ON_TRACK: "chip-done"}
+FILTERS: Final = {
+    "": (_l("All"), set(State)),
+    "behind": (STATES[State.BEHIND], {State.BEHIND}),
+    "on_track": (STATES[State.ON_TRACK], {State.ON_TRACK}),
+    "gaps": (_l("Some data is missing"), set(State) - CHIPS.keys()),
+}
 
 
 def pace(change: Decimal | None) -> str:

@@ -121,7 +121,7 @@ def _warnings(read: Reading, year: BudgetYear) -> tuple[list[Line], Line]:
     text = _("Warnings: %(count)s", count=len(signals)) if check else _("Warnings are not checked yet")
     if check and check.gaps:
         text = _("Warnings: %(count)s (data is incomplete)", count=len(signals))
-    return rows, Line(text, url_for("signals.index", year_id=year.id))
+    return rows, Line(text, url_for("signals.index", year_id=year.id, show="active"))
 
 
 def late_projects(read: Reading, overview: Overview) -> Section:
@@ -170,8 +170,8 @@ def indicators(overview: Overview) -> Section:
         heading = _("Indicators")
         notes.append(step(overview, _("Enter the actual values"), url) if year else register_step(overview))
     elif missing := len(plan.rows) - judged:
-        notes.append(Line(_("Lacking data: %(count)s", count=missing), url))
-    return Section(Line(heading, url), rows, notes)
+        notes.append(Line(_("Lacking data: %(count)s", count=missing), f"{url}?show=gaps" if year else url))
+    return Section(Line(heading, f"{url}?show=on_track" if year and on_track else url), rows, notes)
 
 
 def _indicator(row: IndicatorStatus, url: str) -> Line:

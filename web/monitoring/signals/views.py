@@ -53,10 +53,13 @@ def index(year_id: int) -> str:
     """List the signals, the data that each rule had, and each rule's outcomes."""
     with reading() as read:
         session, frame = read.session, year_frame(read, year_id)
+        every = queries.open_signals(session, [year_id], list(State))[year_id]
+        found = [one for one in every if request.args.get("show") != "active" or one.state in queries.ACTIVE]
         return render_template(
             "monitoring/signals/index.html",
             frame=frame,
-            found=queries.open_signals(session, [year_id], list(State))[year_id],
+            found=found,
+            is_filtered=found != every,
             check=queries.checks_of(session, [year_id]).get(year_id),
             scores=queries.scores_of(session, frame.year.unit),
         )

@@ -13,6 +13,8 @@ from workflows.budget.models import BudgetYear
 from workflows.monitoring.signals.models import Signal, SignalCheck, SignalDecision, SignalItem
 from workflows.monitoring.signals.states import Rule, State
 
+ACTIVE = (State.OPEN, State.ASSIGNED)
+
 
 class Score(NamedTuple):
     """What became of the items that one version of a rule flagged."""
@@ -26,7 +28,7 @@ class Score(NamedTuple):
 
 
 def open_signals(
-    session: Session, year_ids: Collection[int], states: Collection[State] = (State.OPEN, State.ASSIGNED)
+    session: Session, year_ids: Collection[int], states: Collection[State] = ACTIVE
 ) -> dict[int, list[Signal]]:
     """Return each year's signals, the most urgent first."""
     found: dict[int, list[Signal]] = {key: [] for key in year_ids}
