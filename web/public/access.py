@@ -27,12 +27,21 @@ ROUTES: Final = under(
     Route("POST", "public.open_receipt", _l("Open the receipt"), page_lines(EVERYBODY, answer=Answer.CHECKED)),
     Route("GET", "public.receipt", _l("Receipt for your opinion"), _BY_CODE),
     Route("POST", "public.change", _l("Correct or withdraw an opinion by its receipt"), _BY_CODE),
+    Route("GET", "public.invitation", _l("Your invitation to the consultation"), _BY_CODE),
+    Route("POST", "public.answer_invitation", _l("Send my reply"), (
+        line(Thing.KNOWN, EVERYBODY, Answer.UNKNOWN, answer=Answer.CHECKED), _UNKNOWN,
+    )),
     Route("GET", "public.report", _l("What you said, what we did"), _OPEN),
     Route("GET", "public.answer", _l("One answer, once it is published"), _NOT_YET),
     Route("GET", "public.report_file", _l("The report as a file, once it is published"), _NOT_YET),
     Route("GET", "public.forum", _l("The forum"), _OPEN),
     Route("GET", "public.opinions", _l("Read what others have said"), _OPEN),
     Route("GET", "public.projects", _l("Projects of the plan"), _OPEN),
+    Route("GET", "public.support", _l("Support from partners"), _OPEN),
+    Route("GET", "public.support_project", _l("Offer to support this project"), _OPEN),
+    Route("POST", "public.offer_support", _l("Send the offer of support"), (
+        line(Thing.OWN_PLAN, EVERYBODY, Answer.UNKNOWN, answer=Answer.CHECKED), _UNKNOWN,
+    )),
     Route("GET", "public.notice", _l("Link and poster"), _OPEN),
     Route("GET", "public.book", _l("Download the whole book"), (
         line(Thing.FINISHED_PLAN, EVERYBODY, Answer.UNKNOWN),
@@ -44,6 +53,11 @@ ROUTES: Final = under(
     Route("GET", "public.dataset_csv", _l("Download for Excel (CSV)"), _BY_CODE),
     Route("GET", "public.dataset_json", _l("Download released data as JSON"), _BY_CODE),
     Route("GET", "public.data_catalogue", _l("Catalogue for other systems (DCAT)"), page_lines(EVERYBODY)),
+    Route("GET", "public.delivery", _l("Public progress"), _OPEN),
+    Route("GET", "public.delivery_project", _l("Project"), _OPEN),
+    Route("GET", "public.delivery_photo", _l("Photographs from the site"), _OPEN),
+    Route("GET", "public.delivery_csv", _l("Download for Excel (CSV)"), _OPEN),
+    Route("GET", "public.delivery_json", _l("Download released data as JSON"), _OPEN),
     Route("GET", "public.image", _l("An image in a chapter"), _NOT_YET),
     Route("GET", "public.draft", _l("Read the draft of the plan"), _OPEN),
 )  # fmt: skip
