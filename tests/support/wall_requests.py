@@ -124,6 +124,11 @@ def address_of(world: Walls, who: Identity, address: str, thing: str) -> str | N
 def _parts(world: Walls, who: Identity, address: str, thing: str) -> Iterator[tuple[str, str | int | None]]:
     """Yield what stands in the places of an address."""
     known = thing != "unknown"
+    yield "/participation/<unit>/invitations", f"/participation/TH-{52 if known else 99}/invitations"
+    yield "/invitations/<int:round_id>/<int:invitation_id>", "/invitations/<int:round_id>/1"
+    yield "/invitations/<int:round_id>", f"/invitations/{world.rounds[LAMPANG]}"
+    yield "<any(reply, email, revoke, reissue):action>", "revoke"
+    yield "/p/i/<code>", f"/p/i/{world.invitation if known else UNKNOWN_ID}"
     yield "/participation/<unit>/surveys", f"/participation/TH-{52 if known else 99}/surveys"
     yield from (("<int:survey_id>", 1 if known else UNKNOWN_ID), ("<int:key>", 1))
     yield "/survey/invited/<code>", f"/survey/invited/{world.survey[0] if known else UNKNOWN_ID}"
@@ -134,6 +139,7 @@ def _parts(world: Walls, who: Identity, address: str, thing: str) -> Iterator[tu
         yield "<task_id>", UNKNOWN_ID  # who sees the plan is told that it has no such due date
     elif "<task_id>" in address:
         yield "<task_id>", task_of(world, who, thing)
+    yield "<unit>/stakeholders", f"TH-{52 if known else 99}/stakeholders"
     yield "/entries/<office>", "/entries/TH-52-AGRI"
     yield "/stakeholders/import/<int:import_id>", f"/stakeholders/import/{world.stakeholder_import}"
     yield "/invitees/<int:consultation_id>", f"/invitees/{world.rounds.get(PLANS['own_plan'], UNKNOWN_ID)}"
@@ -186,6 +192,12 @@ def _parts(world: Walls, who: Identity, address: str, thing: str) -> Iterator[tu
     yield "/meetings/<int:meeting_id>", f"/meetings/{1 if known else UNKNOWN_ID}"
     yield "/items/<int:item_id>", "/items/1"
     yield "<int:signal_id>", 1
+    yield "<int:partnership_id>", 1 if known else UNKNOWN_ID
+    yield "<unit>/partnerships", f"TH-{52 if known else 99}/partnerships"
+    yield from ((f"<int:{name}_id>", 1) for name in ("commitment", "proof"))
+    yield "/deliveries/<int:entry_id>", "/deliveries/1"
+    yield "<any(close, reopen, withdraw):transition>", "close"
+    yield "<path:about>", "water"
     yield from (("<int:visit_id>", 1), ("<int:site_photo_id>", 1))
     yield "<scope>/<int:fiscal_year>", "TH-52/2575" if known else "TH-99/2575"
     yield "/evaluations/<scope>", f"/evaluations/TH-{52 if known else 99}_2575-2575"

@@ -41,11 +41,16 @@ def entries(office):
         return {one.name: one for one in stakeholders(read.session, NAN, read.now)}
 
 
+def query(office, statement):
+    with office.engine.reading() as read:
+        return read.session.execute(statement).all()
+
+
 def page(office, url):
     return html.fromstring(office.client.get(url).text)
 
 
-def submit(office, url, action=URL, **changes):
+def submit(office, url, action=URL, /, **changes):
     form = next(one for one in page(office, url).forms if action in (one.action or ""))
     return office.client.post(form.action, dict(form.form_values()) | changes)
 
@@ -149,9 +154,10 @@ def test_an_export_restores_the_details(office, form):
 
 def test_an_unknown_sector_is_asked_and_id_numbers_are_not_stored(office):
     url = upload(office, workbook(HEAD, [1, "ฮักบ้านเกิด", "ไม่มีจริง", None, "081-000-0000, 1-1017-00203-45-0"]))
-    assert "00203" not in "".join(one.source + one.content for one in office.rows(StoredImport))
+    assert "00203" not in str(query(office, select(StoredImport.source, StoredImport.content)))
     assert submit(office, url).status_code == 422
-    assert submit(office, url, sector="civil", fingerprint="older").status_code == 409
+    submit(office, url, sector="civil", fingerprint="older")
+    assert "ฮักบ้านเกิด" not in entries(office)
     assert submit(office, url, sector="civil").status_code == 303
     assert entries(office)["ฮักบ้านเกิด"].phone == "081-000-0000"
     office.start_after("draft")
@@ -188,12 +194,12 @@ def test_commands_protect_offices(office):
         commands.edit(uow, NAN, entry.code, {"contact": "ก"}, shown=commands.version(entry))
         with pytest.raises(StakeholderChanged):
             commands.edit(uow, NAN, entry.code, {"contact": "ข"}, shown=commands.version(entry))
-    assert not office.rows(Profile, has_unused_contact())
+    assert not query(office, select(Profile.unit).where(has_unused_contact()))
     with office.engine.unit_of_work() as uow:
         with pytest.raises(NotFound):
             commands.remove(uow, "NU2", entry.code, reason="ของจังหวัด")
         close_office(uow.session, entry.code, reason="ยุบ", actor=SYSTEM, now=uow.now)
-    assert len(office.rows(Profile, has_unused_contact())) == 1
+    assert len(query(office, select(Profile.unit).where(has_unused_contact()))) == 1
 
 
 def add_last_year(session, *names):

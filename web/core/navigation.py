@@ -60,6 +60,14 @@ PLACES: Final = (
     ),
     Place("analytics.index", _l("Slow steps"), "graph-up", "KeyZ", _l("See which steps take the longest"), PLANNING),
     Place(
+        "stakeholders.index",
+        _l("Participation"),
+        "people",
+        "",
+        _l("Stakeholders, invitations, surveys, meetings and partnerships"),
+        PLANNING,
+    ),
+    Place(
         "opinions.index",
         _l("Consultations"),
         "megaphone",

@@ -36,7 +36,9 @@ _LABELS = {
     "deleted": _l("Removed by the import"),
     "removed": _l("Removed from the plan"),
     "restored": _l("As before the import"),
+    "unlisted": _l("Removed from the register"),
     "withdrawn": _l("Withdrawn from the ledger"),
+    "replies_deleted": _l("Its replies are deleted"),
     "withheld": _l("Withheld as entered by mistake"),
 }
 

@@ -34,7 +34,7 @@ ROUTES: Final = under(
     Route("POST", "stakeholders.save_quotas", _l("Quotas"), write_lines(Answer.CHECKED)),
     Route("GET", "stakeholders.upload", _l("Import a stakeholder list"), write_lines()),
     Route("POST", "stakeholders.read_file", _l("Preview file"), write_lines(Answer.CHECKED)),
-    Route("POST", "stakeholders.apply", _l("Import a stakeholder list"), write_lines(Answer.CONFLICT)),
+    Route("POST", "stakeholders.apply", _l("Import a stakeholder list"), write_lines()),
     Route("GET", "stakeholders.invitees", _l("Who is missing"), READ_LINES),
     Route("POST", "stakeholders.choose", _l("Choose from the register"), write_lines(Answer.CONFLICT)),
 )

@@ -23,6 +23,7 @@ _USES: Final = {
     Use.ACTED: _l("Already acted in the new position: %(names)s. Correct the appointments individually."),
     Use.HAS_TASKS: _l("Open tasks are with: %(names)s. Reassign them first."),
     Use.APPOINTED: _l("Later appointment, acting order or absence of: %(names)s. Cancel it first."),
+    Use.TAKES_PART: _l("Already invited or in use: %(names)s. Remove the wrong organisations individually."),
     Use.GROUPED: _l("Opinions in a group: %(names)s. Remove them from the group first."),
     Use.ANSWERED: _l("Opinions with an answer: %(names)s. Withhold the wrong opinions individually."),
     Use.PUBLISHED: _l("Opinions released to the public: %(names)s. Withhold the wrong opinions individually."),

@@ -141,6 +141,14 @@ COLUMNS: Final[Labels] = {
     "end_time": _l("End time"),
 }
 COLUMNS_BY_KIND: Final[Mapping[str, Labels]] = {
+    "stakeholders": {
+        "name": _l("Organisation"),
+        "kind": _l("Kind of organisation"),
+        "district": _l("District"),
+        "address": _l("Postal address"),
+        "contact": _l("Contact person"),
+        "phone": _l("Phone"),
+    },
     "progress": {
         "name": _l("Project name"),
         "code": _l("Project code"),

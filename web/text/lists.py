@@ -10,6 +10,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from web.text.areas import area_name
+from web.text.missing_tables import MISSING_TABLES
 from web.text.spending import spending_message
 from workflows.lists.errors import FileUnreadable, Reason
 from workflows.lists.findings import Code, Finding, Place
@@ -62,40 +63,6 @@ _REASONS: Final[Mapping[Reason, tuple[LazyString, LazyString]]] = {
     Reason.NO_TABLE: (
         _l("No people were found in “%(file)s”."),
         _l("Check that people appear below headings such as name, position, office and email, and send it again."),
-    ),
-}
-_NONE_FOUND: Final[Mapping[object, tuple[LazyString, LazyString]]] = {
-    "projects": (
-        _l("No projects were found in “%(file)s”."),
-        _l("Check that projects appear below headings such as name of the project and budget, and send it again."),
-    ),
-    "indicators": (
-        _l("No indicators were found in “%(file)s”."),
-        _l("Check that the table names its indicators or districts, and the year of each value, and send it again."),
-    ),
-    "opinions": (
-        _l("No opinions were found in “%(file)s”."),
-        _l("Check that they appear below headings such as date, sector and opinion, and send it again."),
-    ),
-    "budget": (
-        _l("No budget lines were found in “%(file)s”."),
-        _l("Check that it has headings such as item and amount, and upload it again."),
-    ),
-    "progress": (
-        _l("No projects with spending or progress were found in “%(file)s”."),
-        _l("The sheet needs project names or codes, and a column for payments, commitments or progress."),
-    ),
-    "screening": (
-        _l("No screening results were found in “%(file)s”."),
-        _l("The list needs project names, and either a result column or amount columns for Y1 and Y2."),
-    ),
-    "references": (
-        _l("No goals were found in “%(file)s”."),
-        _l("Check that it has headings such as code and name, or one heading for each level, and send it again."),
-    ),
-    "projects or indicators": (
-        _l("Neither projects nor indicators were found in “%(file)s”."),
-        _l("Check that it has headings such as name of the project or indicator and years, and send it again."),
     ),
 }
 _LISTS: Final[Mapping[str, LazyString]] = {
@@ -272,7 +239,7 @@ def refusal_words(error: FileUnreadable, file: str) -> list[str]:
     """Return why a file cannot be read, what to do, and that nothing has changed, a sentence each."""
     wrong, remedy = _REASONS[error.reason]
     if error.reason is Reason.NO_TABLE:
-        wrong, remedy = _NONE_FOUND.get(error.facts.get("kind"), (wrong, remedy))
+        wrong, remedy = MISSING_TABLES.get(error.facts.get("kind"), (wrong, remedy))
     if other := error.facts.get("looks_like"):
         return [other_kind_words(file, str(error.facts["kind"]), str(other)), _("Nothing has been changed.")]
     limits = {"rows": f"{MOST_ROWS:,}", "columns": MOST_COLUMNS, "megabytes": LARGEST // 1_000_000}

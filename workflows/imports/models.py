@@ -17,6 +17,7 @@ class ImportKind(StrEnum):
     CONTENT = "content"  # Projects or indicators. The id of the plan's document.
     TEXT = "text"  # The id of the plan's document.
     STAFF = "staff"  # The code of the province.
+    STAKEHOLDERS = "stakeholders"  # The code of the province.
     OPINIONS = "opinions"  # The id of the consultation.
     REFERENCES = "references"  # Empty.
     HOLIDAYS = "holidays"  # Empty.
@@ -24,6 +25,7 @@ class ImportKind(StrEnum):
     SPENDING = "spending"  # The code of the importing province or cluster, or of the nation.
     PROGRESS = "progress"  # The unit and fiscal year, as in TH-52/2570.
     SCREENING = "screening"  # The id of the action plan's document.
+    SURVEY = "survey"  # The code of the province or cluster.
     DATA = "data"  # The code of the catalogue's province or cluster.
 
 

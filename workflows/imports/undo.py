@@ -93,6 +93,7 @@ class Use(StrEnum):
     ACTED = "acted"
     HAS_TASKS = "has_tasks"
     APPOINTED = "appointed"
+    TAKES_PART = "takes_part"
     GROUPED = "grouped"
     ANSWERED = "answered"
     PUBLISHED = "published"

@@ -45,7 +45,7 @@ def sector_of(name: str, province: str) -> str:
     words = read_office(name, province)
     if words.kind is UnitKind.AGENCY and SECTOR_WORDS.meant(words.name) == "state":
         return "state"
-    if words.kind in SECTORS:
+    if words.kind and words.kind in SECTORS:
         return SECTORS[words.kind]
     return "civil" if name.startswith(("กลุ่ม", "สภา", "สหกรณ์")) and kind_in(name) else ""
 

@@ -31,7 +31,7 @@ EMAIL: Final = re.compile(r"[\w.+'-]{1,64}@[\w-]+(?:\.[\w-]+)+", re.ASCII)
 
 def validate(values: Mapping[str, str], province: str) -> None:
     """Raise `InvalidStakeholder` for the first value that cannot be stored."""
-    allowed = {"sector": set(Sector), "kind": {"", *KINDS}, "district": {"", *district_names(province)}}
+    allowed = {"sector": set[str](Sector), "kind": {"", *KINDS}, "district": {"", *district_names(province)}}
     for field, value in values.items():
         if (
             len(value) > MAX_LENGTH

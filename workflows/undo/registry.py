@@ -16,6 +16,8 @@ from workflows.undo.references import UndoTreeImport
 from workflows.undo.screening import UndoScreeningImport
 from workflows.undo.spending import UndoSpendingImport
 from workflows.undo.staff import UndoStaffImport
+from workflows.undo.surveys import UndoSurveyImport
+from workflows.undo.stakeholders import UndoStakeholderImport
 
 UNDO_COMMANDS: Final[tuple[type[UndoImport], ...]] = (
     UndoBudgetImport,
@@ -23,6 +25,8 @@ UNDO_COMMANDS: Final[tuple[type[UndoImport], ...]] = (
     UndoSpendingImport,
     UndoProgressImport,
     UndoScreeningImport,
+    UndoSurveyImport,
+    UndoStakeholderImport,
 )  # fmt: skip
 
 

@@ -46,7 +46,7 @@ def staff_dependencies(
         *((Use.HAS_TASKS, person) for person in _assignees(uow, terms)),
         *((Use.EDITED, key) for key in _edited(session, rows)),
         *((Use.APPOINTED, person) for person in _appointed(session, rows, since)),
-        *_used_offices(uow, stored.scope, {row.code for row in added if isinstance(row, Unit)}),
+        *used_offices(uow, stored.scope, {row.code for row in added if isinstance(row, Unit)}),
     ]
     people = session.execute(select(Person.id, Person.name).where(Person.id.in_({key for _use, key in found})))
     names = {one.id: one.name for one in people} | {row.code: row.name_th for row in rows if isinstance(row, Unit)}
@@ -123,7 +123,7 @@ def _appointed(session: Session, rows: Mapping[Row, WrittenRow], since: dt.datet
         yield from (person for key, person in session.execute(later.order_by(table.id)) if key not in own)
 
 
-def _used_offices(uow: UnitOfWork, province: str, offices: set[str]) -> Iterator[tuple[Use, str]]:
+def used_offices(uow: UnitOfWork, province: str, offices: set[str]) -> Iterator[tuple[Use, str]]:
     """Yield the new offices that have open tasks, or that a plan of the province or a cluster names."""
     if not offices:
         return

@@ -83,7 +83,7 @@ export function startDrafts() {
   };
   const send = (event) =>
     afterDraft(event, event.target.closest("form[data-after-draft]"), (form) => form.requestSubmit(event.submitter));
-  const open = (event) => afterDraft(event, event.target.closest("[data-letter-kind] a"), (link) => link.click());
+  const open = (event) => afterDraft(event, event.target.closest("[data-letter-kind] a, [data-choose-invitees]"), (link) => link.click());
   document.addEventListener("submit", send, true);
   document.addEventListener("click", open, true);
 
