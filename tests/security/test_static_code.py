@@ -67,6 +67,7 @@ ALLOWED = {
     ("web/frontend/src/modeler/step-edits.js", "raw markup"): "escaped templates, and a button built with textContent",
     ("web/frontend/src/app/errors.js", "raw markup"): "parses an answer of our own and takes its text",
     ("web/frontend/src/app/ranking.js", "raw markup"): "reloads its own page, which the server has escaped",
+    ("web/frontend/src/app/photos.js", "raw markup"): "reloads its own page, which the server has escaped",
     ("web/frontend/src/app/lists.js", "raw markup"): "copies a template of the page, which the server has escaped",
     ("web/frontend/src/modeler/saving.js", "raw markup"): "a comparison made by a template, which has escaped it",
     ("web/core/config/nightly_timer.py", "starts programs"): "systemctl show, without a shell, with a name of ours",
