@@ -10,7 +10,8 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import Actor, Prepared, UnitOfWork, events
+import engine
+from engine import Actor, Prepared, UnitOfWork
 from workflows.budget.context import Acting
 from workflows.budget.models import BudgetYear
 from workflows.budget.writing import MAX_TEXT, checked_text, lock_year, stamp
@@ -121,6 +122,7 @@ def _answer(answers: object, check: CompletionCheck) -> tuple[str, str]:
 
 def follow_visits(session: Session, event: object, now: dt.datetime) -> None:
     """Keep requests and visits in step with their tasks. Raise `IncompleteCheck` if an answer is missing."""
+    events = engine.events
     if not isinstance(event, events.TaskCreated | events.TaskCompleted | events.TaskCancelled | events.TaskReopened):
         return
     step = event.process_id, event.element_id
