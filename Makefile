@@ -130,7 +130,11 @@ bench: setup system ## measure speed, storage and memory on SQLite and PostgreSQ
 	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.plan_book)
 	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.ranking)
 	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.evaluation)
+	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.check_in)
+	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.surveys)
+	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.committees)
 	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.signals)
+	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.partnerships)
 
 .PHONY: docs
 docs: $(VENV)/.ready ## build the searchable manual into build/docs/html; a broken internal link fails the build

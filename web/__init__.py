@@ -134,6 +134,8 @@ def _register_pages(app: Flask, panels: Panels) -> None:
     from web.monitoring.visits import views as visits
     from web.monitoring.year_end import views as year_end
     from web.operations import healthz, metrics
+    from web.partnerships import panels as partnership_panels
+    from web.partnerships.views import blueprint as partnerships
     from web.stakeholders import views as stakeholders
 
     for shared in (
@@ -156,6 +158,7 @@ def _register_pages(app: Flask, panels: Panels) -> None:
         delivery_releases,
         budget_statements,
         monitoring,
+        partnerships,
         *DATA_BLUEPRINTS,
     ):
         app.register_blueprint(shared)
@@ -182,6 +185,7 @@ def _register_pages(app: Flask, panels: Panels) -> None:
     )
     for room in (*of_content, projects, plans, data_requests, evaluation_tasks, budget, processes, opinions):
         room.install_panels(panels)
+    partnership_panels.install_panels(panels)
     meeting_tasks.install_panels(panels)
     for room in (
         tasks, plans, processes, operations, cycles, holidays, deadlines, clocks, ladders, enclosures, staffing,

@@ -32,6 +32,8 @@ from workflows.replay.fresh import holds_work
 from workflows.replay.invented import Round, invented_uid
 from workflows.replay.paper_reply import record_reply
 from workflows.replay.participation.committees import add_meeting
+from workflows.replay.participation.invitations import add_replies
+from workflows.replay.participation.partnerships import add_partnership
 from workflows.replay.participation.stakeholders import add_stakeholders
 from workflows.replay.participation.surveys import add_survey
 from workflows.replay.player import Player
@@ -145,6 +147,7 @@ def load(
         add_budget_year(engine, now)
         add_visits(engine, store, now)
         add_stakeholders(engine, "TH-52")
+        add_partnership(engine, "TH-52")
         add_survey(engine, "TH-52")
         add_meeting(engine, "TH-52", now)
         engine.run_due()  # computes the early warnings
@@ -196,6 +199,7 @@ def _scenes(today: dt.date, store: FileStore) -> Iterator[Scene | Writing]:
     yield from _content(today)
     yield from _catalogue(today)
     yield from _hearings(today)
+    yield Writing(at=_moment(today, -3), key=f"{CYCLE}/TH-50", act=add_replies)
     heard_on = [_moment(today, days) for days in range(-4, 0)]
     yield from hearing.this_year(f"{CYCLE}/{hearing.UNIT}", heard_on, due=_workday(today, 4))
     yield Writing(at=_moment(today, -1), key=f"{CYCLE}/TH-51", act=hearing.come_late)

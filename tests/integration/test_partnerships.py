@@ -8,7 +8,7 @@ import pytest
 
 from engine import NotAuthorized
 from tests.support.partnerships import deliver, offered, pledge, proof, proposed, recorded, terms
-from tests.support.project_changes import ChangeOffice
+from tests.support.project_changes import ANSWERS, ChangeOffice
 from workflows.budget.models import YearEvent
 from workflows.calendar import day_of
 from workflows.clocks.models import ClockEvent
@@ -61,8 +61,10 @@ def test_a_proposal_counts_only_after_the_resolution_and_the_signature(office):
 
 def test_a_resolution_can_be_undone_and_a_rejection_ends_the_proposal(office):
     _, waiting = replay.propose(office.engine, UNIT, office.actor("planner"))
-    office.answer(waiting, "secretary")
-    office.engine.withdraw(waiting.id, actor=office.actor("secretary"))
+    with acting(office, "secretary") as uow, uow.reopenings.keeping(waiting.id):
+        uow.tasks.complete(waiting.id, ANSWERS, outcome="approve")
+    with acting(office, "secretary") as uow:
+        uow.reopenings.reopen(waiting.id, reason="กดผิด")
     assert office.rows(Partnership)[0].state == "proposed"
     office.answer(office.task("committee_decision"), "secretary", "reject")
     assert (office.rows(Partnership)[0].state, steps(office)) == ("rejected", [])

@@ -28,7 +28,16 @@ MOST_ABLE: Final = (
     "governor",
     "central_team",
 )
-SIGNED_OTHERWISE: Final = {"own_addresses.line_events", "public.send", "public.open_receipt", "public.change"}
+SIGNED_OTHERWISE: Final = {
+    "own_addresses.line_events",
+    "public.send",
+    "public.offer_support",
+    "public.send_survey",
+    "public.send_invited_survey",
+    "public.open_receipt",
+    "public.change",
+    "public.answer_invitation",
+}
 """Without a session: machines sign each request (tests/web/test_own_addresses.py), and the public has tickets and
 receipts (tests/web/test_sending_opinions.py)."""
 

@@ -85,6 +85,8 @@ def test_no_command_ends_on_a_bare_page_or_cuts_what_was_typed(walls: Walls, rou
     page = {"proof_from": address} if "GET" in methods_at(walls, address) else {}  # as a browser names it
     if route.endpoint in {"budget.withdraw", "project_changes.withdraw"}:
         page = {"proof_from": address.removesuffix("/withdraw")}
+    if not page and address.startswith("/partnerships/"):
+        page = {"proof_from": "/partnerships/1"}
     if not page and any(part in address for part in ("/topics/", "/confirmations/", "/checks/")):  # on the parent page
         page = {"proof_from": address.rpartition("/")[0]}
     for how in wrong_forms(form_of(walls, who, route.endpoint, thing)):

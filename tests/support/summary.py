@@ -4,6 +4,7 @@ import datetime as dt
 from decimal import Decimal
 
 from tests.support.budget import MILLION, funded_year
+from tests.support.partnerships import deliver, pledge, recorded
 from tests.support.progress import report
 from tests.support.spending import register_indicators
 from workflows.budget.statements import NewLine, NewStatement, record_statement
@@ -66,6 +67,8 @@ def crowded_year(office, name=LONG):
             report(uow, year, f"p{n}", percent=50 if n < 30 else 100, expected_end=today - dt.timedelta(days=n + 1))
         for n in range(4):
             commands.send(uow, Request(year.id, [Edit(f"p{n}", budgets={f"a{n}": 4 * MILLION})], "ราคากลางลดลง"))
+        support = recorded(uow, office.unit, pledge(uow, days=-1, amount=250 * MILLION), pledge(uow, in_kind=True))
+        deliver(uow, support, 125 * MILLION)
         _publish_promises(uow, office.unit, name, ("p0", "a1", "p30", "p39", "absent"))
     with office.engine.unit_of_work() as uow:
         recompute(uow, [year.id])

@@ -16,6 +16,7 @@ from werkzeug.datastructures import MultiDict
 from werkzeug.test import TestResponse
 
 from engine import SYSTEM, Actor, RepairAct, RepairPlan, RepairStep, Task, sqlite3
+from tests.support import partnerships
 from tests.support.bpmn import process
 from tests.support.budget import funded_year
 from tests.support.budget_files import previewed_bill
@@ -23,6 +24,7 @@ from tests.support.committees import called_meeting
 from tests.support.data import record_values
 from tests.support.identities import FAR, HOME, NO_POSITION, identities, office_of, person_of
 from tests.support.images import picture, store_of
+from tests.support.invitations import invite_one
 from tests.support.product import Product, leave_to_one
 from tests.support.progress_files import previewed_sheet
 from tests.support.project_changes import change_at_committee
@@ -119,6 +121,7 @@ class Walls:
     action_plans: dict[str, int] = field(default_factory=dict)  # document ids, by the access table's thing
     screening: tuple[int, int] = (0, 0)  # a submitted action plan and its import
     action_cycle: int = 0
+    invitation: tuple[int, str] = (0, "")  # a meeting in Lampang, and its invitee's code
     receipt: str = ""  # the code for one of these opinions
     mark: str = ""  # on the papers of the finished plan
     case: int = 0
@@ -398,6 +401,7 @@ def _action_plans(world: Walls) -> None:
             evidence = Evidence(topic="", file_name="a.pdf", sha256=stored.sha256, media_type=stored.media_type)
             copy.add(Item(uid="proposal", body=Project(name="ฝายชะลอน้ำ", request=Request(evidence=(evidence,)))))
         world.screening = plan_with_preview(uow, 2569, "TH-52")
+        world.invitation = invite_one(uow, world.screening[0], world.product.app.secret_key)
         world.action_plans = {thing: get_document(uow.session, f"{cycle}/{unit}").id for thing, unit in units.items()}
 
 
@@ -441,6 +445,8 @@ def _budget(world: Walls) -> None:
         visit(uow, store_of(world.product), 1, 1)
         visit(uow, store_of(world.product), 1, 2, approved=True)
         release_year(uow, 1)
+        receipt = Attachment("receipt.pdf", store_of(world.product).put(io.BytesIO(PDF)))
+        partnerships.deliver(uow, partnerships.recorded(uow, "TH-52"), 100, file=receipt)
         world.budget_import = previewed_bill(uow, 1)
         world.sheet_import = previewed_sheet(uow, "TH-52")
         world.stakeholder_import = previewed_list(uow, "TH-52")

@@ -60,7 +60,7 @@ def signature_form(read: Reading) -> CommandForm:
 
 
 def delivery_form(read: Reading, commitment: Commitment) -> CommandForm:
-    """Return the form for a delivery. Cash completes a commitment by its sum, and help in kind when a person says so."""
+    """Return the form for a delivery. For help in kind, it asks whether everything has arrived."""
     asked = [fields.text_field("amount", _("Amount received (baht)"), longest=30)]
     values: dict[str, object] = {"day": day_of(read.now), "amount": baht(commitment.amount - commitment.delivered)}
     if commitment.in_kind:
@@ -145,7 +145,7 @@ def _choice(key: str, label: str, options: Mapping[T, object], *, hint: str = ""
 def _proof(label: str) -> list[Values]:
     hint = _("Name the document, attach it, or both.")
     reference = fields.text_field("reference", _("Document and its number"), hint=hint, required=False)
-    return [fields.date_field("day", label, within=fields.ON_A_PAPER), reference]
+    return [fields.date_field("day", label, within=fields.ON_A_PAPER), fields.with_own(reference, oneOf=True)]
 
 
 def _terms(read: Reading, unit: str, known: Mapping[str, Target], *, is_signed: bool) -> list[Values]:
@@ -179,7 +179,7 @@ def _pledge_fields(read: Reading, unit: str, known: Mapping[str, Target]) -> lis
         fields.text_field("partner", _("Partner organisation"), longest=200),
         fields.text_field("description", _("What the partner gives"), longest=4000),
         _choice("gives", _("Form of support"), {"cash": _("Cash support"), "kind": _("Help in kind")}),
-        amount,
+        fields.with_own(amount, oneOf=True),
         fields.date_field("due_on", _("Delivery due"), within=within),
         *([about] if targets else []),
         *([owner] if owners else []),

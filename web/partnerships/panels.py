@@ -35,7 +35,8 @@ def _slots(read: Reading, task: Task) -> Contribution | None:
     partnership = commitment.partnership if commitment else queries.partnership_of_instance(session, task.instance_id)
     if partnership is None or not queries.may_read(partnership, access):
         return None
-    context = {"partnership": partnership, "commitment": commitment, "access": access, "today": day_of(read.now)}
+    context: dict[str, object] = {"partnership": partnership, "commitment": commitment}
+    context |= {"access": access, "today": day_of(read.now)}
     if partnership.state == State.RETURNED:
         remarks = select(PartnershipEvent.detail).filter_by(partnership_id=partnership.id)
         context["remark"] = session.scalar(remarks.order_by(PartnershipEvent.id.desc()).limit(1))

@@ -47,6 +47,7 @@ from workflows.content.errors import SealBroken
 from workflows.files.errors import FileRefused
 from workflows.files.intact import is_intact
 from workflows.files.kinds import KIND_OF_TYPE, PDF
+from workflows.partnerships.models import ProofFile
 from workflows.plans import commands
 from workflows.plans.access.read_log import ReadingWay, keep_reading
 from workflows.plans.commands import Uploaded, Vacated
@@ -195,7 +196,7 @@ def answer_bytes(file: PlanFile | ReturnFile, bytes_of: BinaryIO, size: int) -> 
 
 
 def send_bytes(
-    file: PlanFile | ReturnFile | ApprovalFile, bytes_of: BinaryIO, size: int, *, name: str, shown: bool
+    file: PlanFile | ReturnFile | ApprovalFile | ProofFile, bytes_of: BinaryIO, size: int, *, name: str, shown: bool
 ) -> AnyResponse:
     """Answer such bytes under a name, whole or the part that is asked for."""
     media_type, sha256 = file.media_type, file.sha256
@@ -241,7 +242,7 @@ def remove(cycle: str, unit: str, file_id: int) -> AnyResponse:
     return redirect(_back(key), code=303)
 
 
-def open_stored(file: PlanFile | ReturnFile | ApprovalFile) -> tuple[BinaryIO, int] | None:
+def open_stored(file: PlanFile | ReturnFile | ApprovalFile | ProofFile) -> tuple[BinaryIO, int] | None:
     """Return the bytes of a file and how many they are; None where they are not those that its hash names."""
     if isinstance(file, PlanFile) and file.role in WRITTEN:
         try:

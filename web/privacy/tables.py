@@ -23,10 +23,13 @@ from workflows.data.subscriptions import models as subscriptions
 from workflows.data_requests import models as data_requests
 from workflows.deadlines import models as deadlines
 from workflows.imports import models as imports
+from workflows.invitations import models as invitations
 from workflows.monitoring.national import models as national
+from workflows.monitoring.releases import models as delivery
 from workflows.notifications import models as notifications
 from workflows.opinions import models as opinions
 from workflows.organization import models as organization
+from workflows.partnerships import models as partnerships
 from workflows.plans import models as plans
 from workflows.project_changes import models as project_changes
 from workflows.recounts import models as recounts
@@ -35,9 +38,11 @@ from workflows.trials import models as trials
 ROOMS: Final = (
     accounts, operations, privacy, processes, tasks, calendar, clocks, content, deadlines, notifications,
     opinions, organization, plans, recounts, trials, core, imports, data_requests, releases, subscriptions,
-    national,
+    invitations,
+    national, delivery,
     ministries, screening,
     project_changes,
+    partnerships,
 )  # fmt: skip
 """The modules whose import registers the tables."""
 

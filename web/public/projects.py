@@ -15,6 +15,7 @@ from web.public.blueprint import PLAN, blueprint, shared
 from web.public.outline import Entry, outline_of
 from web.public.paging import paged
 from web.public.plain_words import money_words
+from web.public.support.queries import supported
 from workflows.content.tree import Content
 from workflows.lists.values.areas import PROVINCE, full_name
 from workflows.opinions import public as seen
@@ -47,6 +48,7 @@ def projects(unit: str, cycle: str) -> Response:
             document=plan.document,
             books=seen.approved_books(read.session, plan),
             money=money_words,
+            supported=supported(read.session, whose.code),
             **(_listed(content) if content else {}),
         )
         return shared(page)

@@ -12,12 +12,14 @@ from web.help.guide import pages
 from web.public import plain_words
 from web.public.blueprint import PLAN, ROUND, blueprint, shared
 from web.public.outline import outline_of
+from web.public.support.queries import supported
 from workflows.data.releases.queries import count_releases
 from workflows.monitoring.releases.queries import released_years
 from workflows.opinions import public as seen
 from workflows.opinions.gate import tally
 from workflows.plans.states import DocumentState
 from workflows.registration.queries import find_registered
+from workflows.surveys.queries import open_surveys
 
 
 @blueprint.get("/", strict_slashes=False)
@@ -94,6 +96,8 @@ def _standing(code: str, cycle: str | None) -> Response:
             in_force=announced not in {None, shown} and seen.find_plan(session, unit, announced, now=read.now),
             years={key: one for key, one in years.items() if key not in {shown, announced}},
             delivery_years=released_years(session, unit.code),
+            surveys=open_surveys(session, unit.code, read.now),
+            has_support=bool(supported(session, unit.code)),
             has_data=count_releases(session, unit.code) > 0,
             beside=seen.units_beside(session, unit, now=read.now),
             words=plain_words,

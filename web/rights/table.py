@@ -52,6 +52,7 @@ from web.operations import access as operations
 from web.opinions import access as opinions
 from web.paper_records import access as paper_records
 from web.papers import access as papers
+from web.partnerships import access as partnerships
 from web.plans import access as plans
 from web.privacy import access as privacy
 from web.processes import access as processes
@@ -91,6 +92,7 @@ _ROOMS: Final = (
     opinions,
     papers,
     project_changes,
+    partnerships,
     committees,
     evaluation,
     stakeholders,

@@ -71,17 +71,18 @@ def write_terms(uow: UnitOfWork, partnership: Partnership, terms: Terms, offered
         names |= {uid: one.name for uid, one in targets_of(session, partnership.unit).items()}
     owners = owners_of(session, partnership.unit) | {one.owner.code: one.owner for one in stored.values() if one.owner}
     for row, pledge in enumerate(terms.pledges):
+        is_stored = pledge.id in stored
         one = stored.pop(pledge.id or 0, None) or Commitment()
         try:
             name = checked_text(pledge.partner, "partner", required=True)
-            is_same = one.id is not None and one.partner.name_th == name
+            is_same = is_stored and one.partner.name_th == name
             code = one.partner_code if is_same else find_or_add(uow, partnership.unit, name, sector=pledge.sector).code
             _write_pledge(one, pledge, names, owners)
         except DomainError as error:
             error.facts["row"] = row
             raise
         one.partner = session.get_one(Unit, code)
-        if one.id is None:
+        if not is_stored:
             partnership.all_commitments.append(one)
     for one in stored.values():
         require_no_deliveries(one, "commitments")

@@ -10,6 +10,7 @@ from sqlalchemy import select
 
 import workflows
 from engine import SYSTEM, DiagramSteps
+from tests.support import partnerships
 from tests.support.action_plans import add_project
 from tests.support.budget import funded_year
 from tests.support.committees import called_meeting
@@ -31,6 +32,7 @@ from workflows.monitoring.visits.commands import NewVisit, assign_follow_up, rec
 from workflows.opinions.admitting import let_in
 from workflows.opinions.rounds import get_round
 from workflows.organization.scope import serve
+from workflows.partnerships import commands as agreements
 from workflows.plans.commands import open_cycle
 from workflows.plans.editions.documents import get_document
 from workflows.plans.models import Opinion
@@ -125,6 +127,7 @@ def every_task(run):
     _project_changes(run)
     _committee_meeting(run)
     _warning(run)
+    _partnership(run)
     _site_visit(run)
     _progress_report(run)
     _next_cycle(run)
@@ -157,6 +160,29 @@ def _committee_meeting(run):
         close(uow, called_meeting(uow).id)
     for step in ("record_committee_meeting", "sign_minutes", "call_meeting"):
         run.show(step)
+
+
+def _partnership(run):
+    with run.engine.unit_of_work(SYSTEM) as uow:
+        made = partnerships.proposed(uow, "TH-52")
+        partnerships.offered(uow, "TH-52")
+    for outcome in ("return", "approve"):
+        (task,) = run.engine.tasks(instance_id=made.instance_id)
+        run.visit(task, None)
+        if run.is_open(task):
+            answers = {"outcome": outcome, "comment": REMARK, **_letter(run)}
+            run.engine.complete(task.id, answers, run.actor(task.candidate_groups[0]))
+        run.visit(run.engine.tasks(instance_id=made.instance_id)[0], None)
+        with run.engine.unit_of_work(SYSTEM) as uow:
+            if outcome == "return":
+                agreements.resubmit(uow, made.id, partnerships.terms(uow))
+            else:
+                agreements.sign(uow, made.id, partnerships.proof(uow))
+    run.show("follow_commitment")
+    with run.engine.unit_of_work(SYSTEM) as uow:
+        partnerships.deliver(uow, made)
+    run.show("close_partnership")
+    run.show("review_offer")
 
 
 def _warning(run):

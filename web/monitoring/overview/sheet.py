@@ -17,9 +17,17 @@ from workflows.monitoring.overview import Overview
 from workflows.papers.reports.model import Block, Column, Grid, Heading, Report
 
 
-def sheet_of(overview: Overview, spending: MoneySection, sections: Mapping[str, Section], today: dt.date) -> Report:
+def sheet_of(
+    overview: Overview,
+    spending: MoneySection,
+    sections: Mapping[str, Section],
+    partners: Sequence[Line],
+    today: dt.date,
+) -> Report:
     """Return the sheet with the same figures as the page."""
     first, *others = map(_section, sections.values())
+    if partners:
+        others.append([" · ".join(_facts(partners))])
     ended = " (" + _("year ended") + ")" if overview.fiscal_year < fiscal_year(today) else ""
     title = _("Monitoring for fiscal year %(year)s", year=overview.fiscal_year)
     return Report(

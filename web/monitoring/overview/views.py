@@ -19,6 +19,7 @@ from web.core.pagination import int_cursor, offset_page
 from web.core.route_guards import requires_role, signed_in
 from web.monitoring.overview import comparison, sections, words
 from web.monitoring.overview.money import money_section, rows_url
+from web.monitoring.overview.partners import partner_lines
 from web.monitoring.overview.sheet import sheet_of
 from web.papers.reports import download_report
 from workflows import calendar
@@ -93,7 +94,8 @@ def sheet(scope: str, fiscal_year: int) -> Response:
     with reading() as read, force_locale("th"):
         overview = _overview(read, scope, fiscal_year)
         parts = _sections(read, overview, printed=True)
-        report = sheet_of(overview, money_section(read, overview), parts, calendar.day_of(read.now))
+        partners = partner_lines(read, overview)
+        report = sheet_of(overview, money_section(read, overview), parts, partners, calendar.day_of(read.now))
     return download_report(report)
 
 
@@ -132,6 +134,7 @@ def _summary(read: Reading, code: str, year: int) -> str:
         overview=overview,
         frame=YearFrame(overview.year, current_access()) if overview.year else None,
         spending=money_section(read, overview),
+        partners=partner_lines(read, overview),
         sections=_sections(read, overview),
         years=_years(read, [code], year),
         has_ended=year < _current_year(read),

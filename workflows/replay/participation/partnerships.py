@@ -6,7 +6,8 @@ import datetime as dt
 from typing import TYPE_CHECKING, Final
 
 from engine import SYSTEM, Actor, Task, UnitOfWork
-from workflows.calendar import day_of
+from workflows.calendar import day_of, read_calendar
+from workflows.organization.geography import areas_or_nation
 from workflows.partnerships import commands, deliveries
 from workflows.partnerships.choices import targets_of
 from workflows.partnerships.models import Partnership
@@ -55,7 +56,7 @@ def deliver_and_close(engine: ProcessEngine, partnership_id: int, planner: Actor
 
 def _terms(uow: UnitOfWork, unit: str, about: str) -> Terms:
     about = about or next((uid for uid, one in targets_of(uow.session, unit).items() if not one.is_issue), "")
-    due = day_of(uow.now) + dt.timedelta(days=60)
+    due = read_calendar(uow.session, areas_or_nation(unit)).days_off.next_working(day_of(uow.now) + dt.timedelta(60))
     pledges = [
         Pledge("บริษัท ร่วมพัฒนาสมมติ จำกัด", "สมทบค่าวัสดุและอุปกรณ์", 500_000_00, due, about=about, sector="business"),
         Pledge("มูลนิธิชุมชนสมมติ", "อาสาสมัคร 40 คน", 80_000_00, due, in_kind=True, about=about, sector="civil"),
