@@ -18,7 +18,8 @@ def test_features_start_no_threads_of_their_own():
 
 def test_the_worker_runs_every_kind_of_queued_job():
     source = "\n".join(path.read_text("utf-8") for path in SOURCES)
-    runners = re.findall(r"class (\w+)\(QueueRunner\[", source)
+    kinds = re.findall(r"class (\w+)\(QueueRunner\[", source)
+    runners = [name for kind in kinds for name in re.findall(rf"class (\w+)\({kind}\)", source) or [kind]]
     worker = (ROOT / "web/cli/worker.py").read_text("utf-8")
 
     assert runners

@@ -77,7 +77,7 @@ def break_the_quorum(page, word):
     expect(page.locator("[data-quorum=lacking]")).to_be_visible()
     expect(page.locator("[name='v:outcome']")).to_have_count(0)
     inspect(page, "no-quorum")
-    press(page, "[data-back]")
+    press(page, "[data-to-meeting]")
 
 
 def agree_to_next_item(page):
@@ -125,8 +125,7 @@ def test_a_recusal_breaks_the_quorum_for_one_of_three_items(desk, sqlite_url, tm
         sign_in(desk, address, "governor")
         sign_minutes(desk, url)
         for name in ("pack", "minutes"):
-            (tmp_path / f"{name}.pdf").write_bytes(body := desk.request.get(f"{url}/{name}").body())
-            assert body.startswith(b"%PDF")
+            assert desk.request.get(f"{url}/{name}").body().startswith(b"%PDF")
         desk.goto(index)
         expect(desk.locator("[data-waiting]")).to_contain_text("คำขอเปลี่ยนแปลง")
         inspect(desk, "list")

@@ -126,9 +126,10 @@ def _parts(world: Walls, who: Identity, address: str, thing: str) -> Iterator[tu
     known = thing != "unknown"
     yield "/participation/<unit>/invitations", f"/participation/TH-{52 if known else 99}/invitations"
     yield "/invitations/<int:round_id>/<int:invitation_id>", "/invitations/<int:round_id>/1"
-    yield "/invitations/<int:round_id>", f"/invitations/{world.rounds[LAMPANG]}"
+    yield "/invitations/<int:round_id>", f"/invitations/{world.invitation[0]}"
     yield "<any(reply, email, revoke, reissue):action>", "revoke"
-    yield "/p/i/<code>", f"/p/i/{world.invitation if known else UNKNOWN_ID}"
+    yield "/p/i/<code>", f"/p/i/{world.invitation[1] if known else UNKNOWN_ID}"
+    yield "/participation/<unit>/meetings", f"/participation/TH-{52 if known else 99}/meetings"
     yield "/participation/<unit>/surveys", f"/participation/TH-{52 if known else 99}/surveys"
     yield from (("<int:survey_id>", 1 if known else UNKNOWN_ID), ("<int:key>", 1))
     yield "/survey/invited/<code>", f"/survey/invited/{world.survey[0] if known else UNKNOWN_ID}"

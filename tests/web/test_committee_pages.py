@@ -9,7 +9,7 @@ from lxml import html
 from pypdf import PdfReader
 
 from tests.support.committees import Sitting, make_packs, office_with_matters, text_of
-from tests.support.paper_records import ADOPTED
+from tests.support.paper_records import ADOPTED, LoneOffice
 from tests.support.pdf_text import bare
 from workflows.committees import meetings
 from workflows.committees.models import Seat
@@ -18,6 +18,7 @@ from workflows.jobs.queue import Progress
 from workflows.papers.meetings.pack import Enclosure, Section, join
 from workflows.papers.reports.model import Report
 from workflows.papers.reports.printing import print_report
+from workflows.plans.commands import attach_file
 from workflows.plans.states import FileRole
 from workflows.replay.participation.partnerships import propose
 
@@ -90,3 +91,19 @@ def test_seats_come_from_a_list_and_the_register_and_survive_another_save(office
             ("ปลัดจังหวัด", ""),
             ("ผู้แทนสำนักงานเกษตรจังหวัดน่าน", ""),
         ]
+
+
+def test_an_uploaded_plan_is_in_the_pack_and_is_agreed_in_one_request(sqlite_url, tmp_path):
+    with closing(LoneOffice(sqlite_url, tmp_path)) as office:
+        office.upload("plan.pdf")
+        office.start_after("consultation")
+        book = office.store.put(io.BytesIO(print_report(Report(title="Vision2575", day=ADOPTED, blocks=[]), "pdf")))
+        with office.engine.unit_of_work(office.actor("planner")) as uow:
+            edition = attach_file(uow, office.key, book, name="book.pdf", role=FileRole.PLAN, to_edition=True).edition
+        office.do("planner", "amend_draft", edition=edition)
+        sitting, browser = Sitting(office), office.browser("secretary")
+        make_packs(office)
+        assert "Vision2575" in text_of(browser.get(f"/meetings/{sitting.id}/pack").data)
+        url = f"/meetings/{sitting.id}/items/{sitting.item('ร่าง').id}"
+        assert browser.post(url, fields(browser.get(url)) | {"v:outcome": "approve"}).status_code == 303
+        assert office.task("sign_submission")

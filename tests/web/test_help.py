@@ -25,6 +25,7 @@ ROLES_BY_VARIABLE = {
     "convener": ["governor", "cluster_head"],
     "signer": ["governor", "cluster_head"],
     "committee_secretary": ["province_committee", "cluster_committee"],
+    "organisers": ["province_committee", "cluster_committee"],  # planners only stand in for them
     "recorders": PLANNERS,
     "committee_position": ["province_committee", "cluster_committee"],
     "regional_position": ["regional_subcommittee"],

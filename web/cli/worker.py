@@ -40,10 +40,12 @@ def command(*, with_parent: bool) -> None:
     from web import create_app
     from web.cli.context import begin_service, opened, read_settings
     from web.cli.exit_process import leave
+    from web.committees.worker import PackMaker
     from web.core.composition import file_store
     from web.core.config.databases import shown
     from web.core.logs import log
     from web.core.people_directory import OrganizationDirectory
+    from web.invitations.worker import InvitationMailer
     from web.notifications.channels import transports_of
     from web.notifications.worker import Courier
     from web.operations.worker import LifeSign
@@ -70,6 +72,7 @@ def command(*, with_parent: bool) -> None:
             seal_watch.SealWatch(engine, file_store(settings)),
         )
         app = cache(lambda: create_app(pages, engine=engine, people=OrganizationDirectory()))
+        jobs.append(PackMaker(engine, settings, app))
         courier = Courier(engine, transports_of(settings), app, site=settings.site_url)
         teller, reminder = (
             Teller(engine, pages, app),
@@ -77,6 +80,7 @@ def command(*, with_parent: bool) -> None:
         )
         polled: list[Callable[[dt.datetime], object]] = [sign, courier, teller, *jobs, sweep, seals, reminder]
         polled.append(Refresher(engine))
+        polled.append(mailer := InvitationMailer(engine, pages, app))
 
         def after_beat(now: dt.datetime) -> None:
             for part in polled:
@@ -92,8 +96,10 @@ def command(*, with_parent: bool) -> None:
         ended.set()
         for job in jobs:
             job.stop()
+        mailer.stop()
         courier.stop(timeout=_FOR_LETTERS)
         teller.stop(timeout=_FOR_LETTERS / 2)
+        mailer.wait(_FOR_LETTERS / 4)
         keeper.join()  # what it is writing would outlive the sign, and keep the database open
         sign.withdraw()
     leave()

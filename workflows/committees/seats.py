@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import csv
-import io
 import re
 from collections.abc import Sequence
 from typing import Final
@@ -14,6 +12,7 @@ from workflows.budget.context import Context
 from workflows.committees.errors import InvalidEntry, InvalidSeats, PageOutdated
 from workflows.committees.models import OPEN, Committee, Meeting, Member, Seat
 from workflows.committees.rules import Presence, Rules
+from workflows.lists.formats.quoting import Splitter
 from workflows.organization.geography import clusters
 from workflows.organization.models import Unit
 from workflows.payloads import dump_payload
@@ -42,7 +41,7 @@ def read_seats(pasted: str) -> list[tuple[str, str]]:
     if len(pasted) > MAX_SEATS * MAX_LINE:
         raise InvalidSeats(field="seats")
     seats = []
-    for row in csv.reader(io.StringIO(pasted.replace("|", "\t").replace("\0", ""), newline=None), delimiter="\t"):
+    for row in Splitter(pasted.replace("|", "\t").replace("\0", ""), "\t").records():
         cells = [text for cell in row if (text := _FUNCTION.sub("", _NUMBERING.sub("", tidy(cell))))]
         if cells and _HEADINGS.isdisjoint(map(str.lower, cells)):
             name = next((one for one in reversed(cells) if _PERSON.match(one)), cells[-1])

@@ -332,6 +332,7 @@ def test_no_column_of_bytes_but_state_and_hashes_is_searched_in_vain(product: Pr
         "bpm_anchor.signature",
         "paper_font.body",  # a typeface
         "paper_file.body",  # packed, but only a print of content, whose texts are searched in the content_ tables
+        "committee_pack.body",  # the same
         "paper_book.pdf",  # the same
         "paper_book.docx",
         "paper_letter.pdf",  # stays by law, like minutes that were uploaded

@@ -81,7 +81,8 @@ def _attendance(meeting: Meeting) -> Iterator[Block]:
             yield Heading(heading)
             yield Grid(columns, [[number, *_member(meeting, one)] for number, one in enumerate(members, 1)])
     if meeting.guests:
-        yield from (Heading("ผู้เข้าร่วมประชุม"), *filter(None, meeting.guests.splitlines()))
+        yield Heading("ผู้เข้าร่วมประชุม")
+        yield from filter(None, meeting.guests.splitlines())
 
 
 def _member(meeting: Meeting, member: Member) -> list[str]:

@@ -97,7 +97,8 @@ def _append(writer: PdfWriter, body: bytes) -> int:
         if start + len(reader.pages) <= MAX_PAGES:
             writer.append(reader, import_outline=False)
     except Exception:  # noqa: BLE001 - pypdf also raises built-in errors for damaged files
-        del writer.pages[start:]
+        while len(writer.pages) > start:
+            writer.remove_page(start)
     return len(writer.pages) - start
 
 
