@@ -1,15 +1,10 @@
 """Times the check-in of 300 invitees at one desk, and the printing of their letters."""
 
-import logging
 import sys
-import tempfile
 import time
 from contextlib import closing
-from pathlib import Path
 
-import structlog
-
-from tests.benchmarks.insight import STORES
+from tests.benchmarks.evaluation import main
 from tests.support.invitations import MEETING, links_of, planner, to_the_invitations
 from tests.support.product import Product
 from web.cli.serve.processes import tune_collector
@@ -17,7 +12,7 @@ from web.cli.serve.processes import tune_collector
 TARGET_MS = 100
 
 
-def measure(product):
+def time_requests(product):
     to_the_invitations(product, 300)
     tune_collector()
     desk, times = planner(product), []
@@ -34,11 +29,10 @@ def measure(product):
     print(f"invitations/letters: {time.perf_counter() - began:.1f} s (one run)", flush=True)
 
 
+def measure(database, folder):
+    with closing(Product(database, folder)) as product:
+        time_requests(product)
+
+
 if __name__ == "__main__":
-    structlog.configure(wrapper_class=structlog.make_filtering_bound_logger(logging.ERROR))
-    for name in sys.argv[1:] or STORES:
-        with STORES[name]() as store, tempfile.TemporaryDirectory() as folder:
-            print(store.durability if store else "PostgreSQL is not installed, so it was not measured.", flush=True)
-            if store:
-                with closing(Product(store.database(), Path(folder))) as opened:
-                    measure(opened)
+    main(sys.argv[1:], measure)

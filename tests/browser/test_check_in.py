@@ -65,7 +65,7 @@ def check_in_at_the_desk(page: Page, meeting: str, links: list[str]) -> None:
     expect(page.locator("[data-result=repeated]")).to_contain_text("นางสมมติ", timeout=30_000)
     page.keyboard.type("สภาเด็ก\n")
     page.locator("[data-result=search] [value=attended]").click()
-    expect(page.locator("[data-count]")).to_contain_text(f"{len(links) + 1} จาก")
+    expect(page.locator("[data-door] [data-count]")).to_contain_text(f"{len(links) + 1} จาก")
     look(page, "door")
     page.locator("#name").fill("ชมรมจักรยานสมมติ")
     page.keyboard.press("Enter")

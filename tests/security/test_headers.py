@@ -76,7 +76,9 @@ def check_headers(answer: TestResponse, *, secure: bool) -> None:
     assert not [word for value in policy.values() for word in value.split() if word in FORBIDDEN_IN_POLICY], what
     assert headers["X-Content-Type-Options"] == "nosniff", what
     assert headers["Referrer-Policy"] in {"same-origin", "no-referrer"}, what
-    assert all(feature in headers["Permissions-Policy"] for feature in FEATURES), what
+    is_check_in = answer.status_code == 200 and answer.request.path.endswith("/door")  # it scans QR codes
+    features = ("camera=(self)", *FEATURES[1:]) if is_check_in else FEATURES
+    assert all(feature in headers["Permissions-Policy"] for feature in features), what
     assert headers["Cross-Origin-Opener-Policy"] == "same-origin", what
     assert headers["Cross-Origin-Resource-Policy"] == "same-origin", what
     assert ("Strict-Transport-Security" in headers) is secure, what

@@ -14,6 +14,7 @@ from workflows.invitations.issuing import add_invitee
 from workflows.invitations.links import code_of
 from workflows.invitations.queries import invitees
 from workflows.opinions.rounds import get_round, round_of
+from workflows.plans.models import Consultation
 from workflows.stakeholders.commands import find_or_add
 
 MEETING = "/participation/TH-52/invitations/1"
@@ -54,12 +55,14 @@ def open_invitations(database_url, folder, **settings) -> Product:
     return Product(database_url, folder, prepared=True, **settings)
 
 
-def invite_one(uow, round_id: int, secret: str) -> str:
-    """Give a round without a process instance a meeting and an invitee, and return the link's code."""
-    round_ = round_of(uow.session, round_id)
-    round_.consultation.meeting_date = uow.now.date()
-    add_invitee(uow, round_, **invented_invitees(1)[0])
-    return code_of(invitees(uow.session, round_id)[0].link, secret)
+def invite_one(uow, document_id: int, secret: str) -> tuple[int, str]:
+    """Give a plan a meeting without a process instance, and return its id and its invitee's code."""
+    texts = dict.fromkeys(("place", "channel", "letter_number", "summary"), "")
+    held = Consultation(document_id=document_id, round=1, opened_at=uow.now, meeting_date=uow.now.date(), **texts)
+    uow.session.add(held)
+    uow.session.flush()
+    add_invitee(uow, round_of(uow.session, held.id), **invented_invitees(1)[0])
+    return held.id, code_of(invitees(uow.session, held.id)[0].link, secret)
 
 
 def links_of(product: Product, key: str = LAMPANG) -> list[str]:

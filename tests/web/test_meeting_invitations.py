@@ -149,7 +149,8 @@ def test_a_walk_in_counts_once_even_if_invited_later(product):
     assert desk.post(f"{MEETING}/walk-ins", {"name": "อบต. สมมติ ๐๐๑"}).status_code == 422
     assert rows(product, WalkIn.name) == [(guest["name"],)]
     assert desk.post(MEETING, guest).location == f"{MEETING}/7"
-    assert (rows(product, WalkIn.name), present(product)) == ([], {7: "attended"})
+    desk.post(f"{MEETING}/walk-ins", {"name": links_of(product)[0]})  # scanned into the wrong field
+    assert (rows(product, WalkIn.name), present(product)) == ([], {1: "attended", 7: "attended"})
 
 
 def test_later_arrivals_reach_a_draft_of_the_minutes_and_a_stale_form_is_questioned(product):

@@ -39,7 +39,10 @@ def door(unit: str, round_id: int) -> Response:
 @signed_in
 def arrive(unit: str, round_id: int) -> Response:
     """Check in by code or button, or search by name. Searches are posted too, so that no code ends up in a URL."""
-    typed = request.form.get("scan_token", "")[-_MAX_SEARCH:].strip()
+    return _arrive(unit, round_id, request.form.get("scan_token", "")[-_MAX_SEARCH:].strip())
+
+
+def _arrive(unit: str, round_id: int, typed: str) -> Response:
     code, chosen = scanned_code(typed), int_cursor("invitation", request.form)
     if not (code or chosen):
         with reading() as read:
@@ -62,14 +65,16 @@ def arrive(unit: str, round_id: int) -> Response:
 @signed_in
 def walk_in(unit: str, round_id: int) -> Response:
     """Add or remove somebody who has no invitation."""
+    if code := scanned_code(request.form.get("name", "")):  # a scanner typed while this field had the focus
+        return _arrive(unit, round_id, code)
 
     def act(uow: UnitOfWork) -> str:
         round_, form = open_meeting(uow, unit, round_id).round, request.form
         if removed := int_cursor("remove", form):
             check_in.remove_walk_in(uow, round_, removed)
-            return _("Check-in undone")
+            return str(_("Check-in undone"))
         check_in.add_walk_in(uow, round_, form.get("name", ""), form.get("sector", ""))
-        return _("Checked in")
+        return str(_("Checked in"))
 
     flash(transact(act), "done")
     return redirect(url_for("invitations.door", unit=unit, round_id=round_id), 303)

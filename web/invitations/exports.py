@@ -23,7 +23,7 @@ from workflows.papers.occasions import day_words
 from workflows.papers.personal_letters import Recipient, original_of
 from workflows.papers.reports.model import Block, Column, Grid, Heading, Report, Value
 
-_TO_WRITE_IN = "." * 24
+_TO_WRITE_IN = "\u00a0\n" + "." * 44  # two lines high, for handwriting
 
 
 @blueprint.get(f"{MEETING}/letters.pdf")
@@ -74,7 +74,8 @@ def report(unit: str, round_id: int) -> Response:
             [[str(words.SECTORS[sector]), *figures] for sector, figures in sectors.items()],
             [_("Total"), *total_of(sectors.values())],
         )
-        document = _report(read, meeting, _("Participation by sector"), [grid, chart_of(sectors)])
+        shares = chart_of(sectors)
+        document = _report(read, meeting, _("Participation by sector"), [grid, Heading(shares.title), shares])
     return download_report(document)
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from itertools import count
 
-from flask import request
+from flask import has_request_context, request
 from flask_babel import gettext as _
 
 from engine import Task
@@ -52,7 +52,7 @@ def _current_invitees(read: Reading, task: Task) -> Mapping[str, object]:
     if round_ is None or not (invited := invitees(read.session, round_.id)):
         return {}
     news: dict[str, object] = {"invited": [attendance_row(one.invitation) for one in invited]}
-    sent = request.form.to_dict(flat=False) if request else {}
+    sent = request.form.to_dict(flat=False) if has_request_context() else {}
     if _status(0) not in sent:
         return news
     differing = [

@@ -24,7 +24,7 @@ from workflows.jobs.runner import Runner
 from workflows.opinions.public import as_public
 from workflows.opinions.rounds import round_of
 from workflows.papers.occasions import when_words
-from workflows.plans.queries.letters import called_in
+from workflows.plans.queries.letters import invitation_of
 
 log = structlog.get_logger("web.invitations")
 _MAX_UNCERTAIN: Final = 3  # attempts at an email that may have arrived each time
@@ -77,7 +77,7 @@ class InvitationMailer(Runner):
         round_ = as_public(uow.session, round_of(uow.session, invitee.invitation.consultation_id), now=uow.now)
         held = round_.consultation
         subject = _("Invitation to the consultation on the draft of %(plan)s", plan=round_.document.title)
-        when = when_words(held.meeting_date, called_in(uow, str(held.process_instance_id or 0)).time)
+        when = when_words(held.meeting_date, invitation_of(uow, held).time)
         paragraphs = (
             _("To the invitee %(name)s", name=invitee.invitation.name),
             f"{subject}\n{when}\n{held.place}",

@@ -5,14 +5,18 @@ from __future__ import annotations
 from web.public import (  # noqa: F401 (they add their pages)
     book,
     data,
+    delivery,
     draft,
     notices,
     projects,
     receipt,
     report,
     say,
+    support,
+    survey,
     views,
 )
 from web.public.blueprint import blueprint
+from web.public.invitation import views as invitation_views  # noqa: F401
 
 __all__ = ["blueprint"]

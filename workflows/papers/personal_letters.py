@@ -18,7 +18,7 @@ from workflows.papers.occasions import when_words
 from workflows.papers.pdf import as_pdf_copies, letter_blocks, qr_code
 from workflows.papers.sheets import NOTHING, Forms, Imprint
 from workflows.papers.style import Style
-from workflows.plans.queries.letters import called_in, invitation_signed_in
+from workflows.plans.queries.letters import invitation_of, invitation_signed_in
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -61,7 +61,7 @@ def original_of(read: UnitOfWork, round_: Round, site: str) -> Original:
         if occasion.kind is LetterKind.INVITATION:
             order = order_of(read, occasion, site=site)
             return Original(*in_first_of(order.styles, partial(letter_of, order.facts)))
-    title, time = "เอกสารแนบหนังสือเชิญประชุมปรึกษาหารือ", called_in(read, str(held.process_instance_id or 0)).time
+    title, time = "เอกสารแนบหนังสือเชิญประชุมปรึกษาหารือ", invitation_of(read, held).time
     heading = f"{title}\nร่าง{document.title}\n{when_words(held.meeting_date, time)}\nณ {held.place}"
     imprint = Imprint(title=title, unit="", edition=0, day=day_of(read.now), code=NOTHING)
     forms = Forms(imprint=imprint, foot=[""], summary=[], briefs=[])

@@ -24,7 +24,7 @@ from workflows.invitations.errors import InvalidEntry, MeetingClosed, TooManyCom
 from workflows.invitations.queries import is_open
 from workflows.opinions.public import as_public
 from workflows.opinions.rounds import round_of
-from workflows.plans.queries.letters import called_in
+from workflows.plans.queries.letters import invitation_of
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -76,7 +76,7 @@ def _page(code: str, form: Form, status: HTTPStatus) -> Response:
             heard=as_public(read.session, round_, now=read.now),
             one=invitee,
             code=code,
-            called=called_in(read, str(round_.consultation.process_instance_id or 0)),
+            called=invitation_of(read, round_.consultation),
             is_open=is_open(read.session, round_),
             comments=replies.comments_of(read.session, invitee),
             qr=picture_of(address_of(invitee)),

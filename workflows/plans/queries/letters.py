@@ -55,6 +55,12 @@ def called_in(read: UnitOfWork, instance_id: str, *, until: str | None = None) -
     return Called({}, None, dated)
 
 
+def invitation_of(read: UnitOfWork, consultation: Consultation) -> Called:
+    """Return the last invitation of a round, which is empty if the round has no process instance."""
+    instance_id = consultation.process_instance_id
+    return called_in(read, str(instance_id)) if instance_id else Called({}, None, None)
+
+
 def invitation_signed_in(read: UnitOfWork, document: Document, round_: int | None) -> Task | None:
     """Return the task by which the invitation of a round went out, or that of the last; None where none has."""
     invited = select(Consultation).where(

@@ -98,5 +98,7 @@ camera.addEventListener("click", async () => {
   camera.disabled = false;
   video.hidden = !video.srcObject;
   camera.setAttribute("aria-pressed", !video.hidden);
-  if (video.srcObject) readFrame();
+  if (!video.srcObject) return;
+  desk.scrollIntoView(); // on a phone, the result must fit below the picture
+  readFrame();
 });
