@@ -14,6 +14,7 @@ from workflows.content.values import NeedSource, Place
 from workflows.content.working_copy import uid_of, writing
 from workflows.plans.families import DEVELOPMENT_PLAN
 from workflows.plans.models import Document
+from workflows.plans.states import FINAL_STATES
 from workflows.surveys.commands import lock_survey
 from workflows.surveys.errors import NoDraftPlan, SurveyNotFound
 from workflows.surveys.models import Survey
@@ -27,8 +28,10 @@ _SUMMARY_QUESTIONS: Final = 20  # with shortened labels, they fit the task's fie
 
 
 def plan_for_needs(session: Session, unit: str) -> Document | None:
-    """Return the unit's newest development plan that has started and is not announced yet."""
-    query = select(Document).filter_by(unit=unit, announced_on=None).order_by(Document.id.desc())
+    """Return the unit's newest development plan that has started and has not ended."""
+    query = (
+        select(Document).filter_by(unit=unit).where(Document.state.not_in(FINAL_STATES)).order_by(Document.id.desc())
+    )
     return session.scalar(query.where(DEVELOPMENT_PLAN, Document.process_instance_id.is_not(None)).limit(1))
 
 
