@@ -13,6 +13,7 @@ _MESSAGES: Final[Mapping[str, LazyString]] = {
         "No visible sheet lists the provinces with columns for the budget after transfers, PO and payments."
     ),
     "central": _l("It lists the money that central agencies allot to provinces, but not the provinces' own budgets."),
+    "partial": _l("It covers only capital expenditure or carried-over money, not the whole budget of the year."),
     "sheets_differ": _l("These sheets have different figures for the same date: %(text)s."),
     "unit": _l("Row %(text)s repeats a unit, or its name and code do not identify the same unit."),
     "amount": _l("Cell %(text)s does not hold a valid amount."),

@@ -8,6 +8,8 @@ from workflows.lists.progress.reader import read_progress
 from workflows.lists.progress.records import latest
 
 PLAIN = ["โครงการ", "งบประมาณ", "ก่อหนี้ผูกพัน", "เบิกจ่าย"]
+ROW = ["ฝาย", 900_000, 800_000, 500_000]
+INSTALMENTS = [["งวดที่ 1", None, None, 200_000], ["- งวดที่ 2", None, None, 300_000]]
 LAYOUTS = {
     "commitment includes payments": [PLAIN, ["ฝาย", 900_000, 800_000, 500_000]],
     "commitment is the open part": [PLAIN, ["ฝาย", 900_000, 300_000, 500_000]],
@@ -38,6 +40,15 @@ LAYOUTS = {
     "activities without spending": [
         PLAIN, ["โครงการน้ำ", 900_000, 800_000, 500_000], ["กิจกรรมฝาย", 600_000], ["กิจกรรมคลอง", 300_000],
     ],
+    "plan and actual": [
+        [*PLAIN, "แผน/ผล"], ["ฝาย", 900_000, 900_000, 700_000, "แผน"], [None, None, 800_000, 500_000, "ผล"],
+    ],
+    "instalments": [PLAIN, ROW[:3], *INSTALMENTS],
+    "instalments below their total": [PLAIN, ROW, *INSTALMENTS],
+    "statistics below": [PLAIN, ROW, ["คิดเป็นร้อยละ", 100, 89, 56], ["คงเหลือ", None, None, 400_000]],
+    "summary below": [PLAIN, ROW, ["รวม", *ROW[1:]], ["งบลงทุน", *ROW[1:]]],
+    "stacked quarters": [["ปีงบประมาณ 2569"], PLAIN, ["ไตรมาสที่ 1"], [*ROW[:3], 200_000], ["ไตรมาสที่ 2"], ROW],
+    "amount with its share": [PLAIN, [*ROW[:3], "500,000 (55.56%)"]],
 }  # fmt: skip
 QUESTIONS = {
     "spending_meaning": ([["โครงการ", "PO", "การใช้จ่าย"], ["ฝาย", 300_000, 800_000]], "committed", "paid", 500_000_00),
@@ -87,6 +98,30 @@ def test_a_project_is_not_the_heading_of_its_neighbour_with_the_same_budget():
     assert len(read([HEAD, weir(budget=500_000, name="โครงการฝาย"), fair()]).lines) == 2
 
 
+def test_orders_that_seem_to_include_payments_are_asked_about():
+    rows = [["โครงการ", "งบประมาณ", "วงเงิน PO", "เบิกจ่าย"], ROW]
+    (question,) = read(rows).interpretation.questions
+    assert read(rows, {question.choice.key: "committed"}).lines[0].unpaid == 300_000_00
+
+
+def test_carried_money_keeps_its_year():
+    rows = [["ปีงบประมาณ 2569"], PLAIN, ROW, ["เงินกันไว้เบิกเหลื่อมปี พ.ศ. 2568"], ["ถนน", *ROW[1:]]]
+    found = read(rows, more={"เงินกัน 67": [PLAIN, ["คลอง", *ROW[1:]]]})
+    assert [one.year for one in found.lines] == [2026, 2025, 2024]
+
+
+def test_a_report_date_counts_unless_a_period_is_stated():
+    rows = [["วันที่รายงาน", *PLAIN, "ไตรมาส"], ["20/4/2569", *ROW, 2], ["15/1/2569", *ROW, 1]]
+    for width, day in ((5, "2026-04-20"), (6, "2026-03-31")):
+        found = read([["ปีงบประมาณ 2569"], *(row[:width] for row in rows)])
+        assert [str(one.as_of) for one in latest(found.lines)] == [day]
+
+
+def test_categories_divide_the_project_above_them():
+    found = read([["ที่", *PLAIN], [1, *ROW], [None, "งบลงทุน", 600_000, 0, 0], [None, "งบดำเนินงาน", 300_000, 0, 0]])
+    assert [one.title for one in found.lines] == ["ฝาย / งบลงทุน", "ฝาย / งบดำเนินงาน"]
+
+
 def test_only_the_last_filled_quarter_counts():
     found = read(FIRST, more={"ค": sheet(3, weir()[:4], fair()[:4]), "ข": sheet(2, weir(300_000), fair(600_000))})
     assert [(one.quarter, one.paid) for one in latest(found.lines)] == [(2, 300_000_00), (2, 600_000_00)]
@@ -104,6 +139,12 @@ def test_a_title_gives_the_date(title):
     [
         {"PO": 3, "เบิกจ่าย": 5, "รวมใช้จ่าย (ก่อหนี้+เบิกจ่าย)": 8},
         {"PO": 3, "เบิกจ่าย": 5, "รวม PO+เบิกจ่าย": 8},
+        {"PO": 3, "เบิกจ่าย": 5, "เบิกจ่ายสะสมสูง/ต่ำกว่าเป้าหมาย": 1, "เบิกจ่ายเพิ่มขึ้น": 1, "เบิกเกินส่งคืน": 1},
+        {"PO": 3, "เบิกจ่าย ณ 31 มี.ค. 69": 5, "เบิกจ่าย ณ 28 ก.พ. 69": 2},
+        {"PO": 3, "เบิกจ่าย ปี 2569": 5, "เบิกจ่ายสะสม ปี 2568": 7},
+        {"PO": 3, "เบิกจ่ายงวดที่ 1": 2, "เบิกจ่ายงวดที่ 2": 3, "งบประมาณที่เสนอขอ": 12},
+        {"PO ทั้งหมด": 8, "PO คงเหลือ": 3, "เบิกจ่าย": 5},
+        {"PO": 40_012, "วงเงินสัญญา": 8, "เบิกจ่าย": 5},
         {"เบิกจ่าย": 5, "PO+เบิกจ่าย": 8},
         {"PO": 3, "ผลการใช้จ่าย (เบิกจ่าย+PO)": 8},
         {"PO": 3, "เบิกจ่ายสะสมยกมา": 4, "เบิกจ่ายเดือนนี้": 1, "รวมเบิกจ่าย": 5},

@@ -44,6 +44,11 @@ def test_the_newest_of_several_weeks_is_read():
     assert (found.lines[0].amounts["all"], found.notices) == (NAN, {"several_sheets": "ใหม่"})
 
 
+@pytest.mark.parametrize("title", ["ข้อมูล ณ 6 มี.ค. 69", "1 ต.ค. 68 - 6 มี.ค. 69"])
+def test_the_date_of_the_figures_is_not_that_of_printing(title):
+    assert read([["พิมพ์ ณ วันที่ 30 มีนาคม 2569"], *changed(2, 0, title)]).as_of == dt.date(2026, 3, 6)
+
+
 def test_what_a_saved_copy_has_lost_is_named():
     rows = report_rows(paid="40.12345")
     rounded = read([[round(one, 2) if isinstance(one, Decimal) else one for one in row] for row in rows])
@@ -60,6 +65,8 @@ def test_what_a_saved_copy_has_lost_is_named():
     ("rows", "problem", "text"),
     [
         (CENTRAL, "central", ""),
+        (changed(1, 0, "ผลการเบิกจ่ายเงินกันไว้เบิกเหลื่อมปี"), "partial", ""),
+        ([["ผลการเบิกจ่ายงบลงทุน"], [], ["หน่วย: ล้านบาท"], ["จังหวัด", *ROWS[4][6:9]], ["น่าน", 9, 3, 5]], "partial", ""),
         (changed(5, 11, "การใช้จ่าย"), "no_sheet", ""),
         (changed(6, 12, "#REF!"), "amount", "M6"),
         (changed(6, 12, None), "amount", "M6"),
@@ -96,6 +103,7 @@ def flat(row):
 
 BY_AMOUNT = [1, 2, 6, 10, 3, 7, 11, 4, 8, 12]
 REARRANGED = {
+    "repeated headings and an average": [*ROWS[3:40], *ROWS[3:5], *ROWS[40:], [None, "เฉลี่ย", *ROWS[9][2:]]],
     "reversed": [(row + [None] * 15)[14::-1] for row in ROWS[3:100]],
     "centred groups": [[*ROWS[3][:2], None, *ROWS[3][2:13]], *ROWS[4:]],
     "one header row": [flat(ROWS[4]), *ROWS[5:]],

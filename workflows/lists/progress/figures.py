@@ -22,6 +22,7 @@ from workflows.lists.progress.headings import (
     PROGRESS,
     STANDBY,
 )
+from workflows.lists.progress.periods import in_time_order
 from workflows.lists.progress.records import added
 from workflows.lists.projects.proposals import Proposals
 from workflows.lists.projects.units import IMPOSSIBLE_BAHT, decide_scales
@@ -34,9 +35,13 @@ _NET: Final = "สุทธิ|หลังโอน|หลังปรับ|ne
 _PERIOD: Final = re.compile(
     "ยกมา|(?:เดือน|ไตรมาส|งวด|ครั้ง)(?:ก่อน|ที่แล้ว)|^(?!.*(?:สะสม|ถึง)).*(?:เดือน|ไตรมาส|งวด|ครั้ง|สัปดาห์)นี้"
 )
-_PART: Final = re.compile("เอง|ลงทุน|งบดำเนินงาน|(?:งบ|รายจ่าย)ประจำ(?!ปี)|อุดหนุน|รายจ่ายอื่น")
+_PART: Final = re.compile(
+    "เอง|ลงทุน|งบดำเนินงาน|(?:งบ|รายจ่าย)ประจำ(?!ปี)|อุดหนุน|รายจ่ายอื่น|^(?!.*(?:สะสม|ถึง|หลัง|ปรับ|รวม)).*(?:งวด|ครั้ง|รอบ)(?:ที่)?[0-9]"
+)
+_WITH_SHARE: Final = re.compile(r"([\d,.]+) ?\((?:[\d.]+ ?%|ร้อยละ ?[\d.]+)\)")
 _PREFERRED: Final = {
-    ALLOTTED: (_NET, "จัดสรร|ได้รับ|allo|y1", _TOTAL),
+    ALLOTTED: (_NET, "จัดสรร|ได้รับ|allo|y1", "^(?!.*ขอ(?!ง))", _TOTAL),
+    ORDERS: ("คง|ค้าง|ยังไม่", _TOTAL),
     PAID: ("สะสม|cumulative", _TOTAL),
     PROGRESS: ("ร้อยละ",),
 }
@@ -65,6 +70,7 @@ class Figures:
         money = [one for name in MONEY for one in self.columns[name]]
         self.scales = decide_scales(money, rows, declared, table.key_suffix, proposals)
         self.includes_paid = not self.columns[ORDERS] and self._includes_paid(rows)
+        self._check_orders()
         self._percent = self._percent_factor(rows)
 
     def amount(self, cells: Cells, name: str) -> int | None:
@@ -98,7 +104,9 @@ class Figures:
 
     def _money(self, cells: Cells, column: Column) -> int | None:
         value = cells.values.get(column.at)
-        if "%" in cells.texts.get(column.at, ""):
+        if with_share := _WITH_SHARE.fullmatch(cells.texts.get(column.at, "")):
+            value = with_share[1]
+        elif "%" in cells.texts.get(column.at, ""):
             return None
         if isinstance(value, str) and re.fullmatch(r"[\d,]+\.\d\d-", value.strip()):  # GFMIS puts the minus last.
             value = f"-{value.strip()[:-1]}"
@@ -112,9 +120,11 @@ class Figures:
         every = [one for one in every if proposals.sample(one.at)]
         columns = [one for one in every if one.is_chosen] or every
         columns = [one for one in columns if re.search(r"\d", "".join(proposals.sample(one.at)))] or columns
-        columns, are_parts = _preferred(name, columns)
+        columns = [one for one in columns if not self._holds_order_numbers(one)]
+        dated = in_time_order(columns) if name in (PAID, COMMITTED, ORDERS) else []
+        columns, are_parts = (dated, False) if dated else _preferred(name, columns)
         if columns[1:] and name != PROGRESS:
-            default = "sum" if are_parts or (name == PAID and self._falls(columns)) else "last"
+            default = "sum" if are_parts or (name == PAID and not dated and self._falls(columns)) else "last"
             value = proposals.ask(
                 "several_figure_columns", Aspect.MONEY_COLUMNS, default, proposals.heading_of(columns[-1]),
                 subject=proposals.table.subject(columns[0].at), options=("first", "last", "sum"),
@@ -124,6 +134,22 @@ class Figures:
             self._summed |= {name} if value == "sum" else set()
         proposals.refine({one.at: "ignore" for one in every if one not in columns})
         return columns
+
+    def _holds_order_numbers(self, column: Column) -> bool:
+        """GFMIS numbers its purchase orders with ten digits."""
+        if column.field != ORDERS or column.is_chosen:
+            return False
+        numbers = [number for row in self._rows if (number := read_number(row.values.get(column.at)))]
+        return bool(numbers) and all(re.fullmatch(r"[2-9]\d{9}", f"{one:.0f}") for one in numbers)
+
+    def _check_orders(self) -> None:
+        """Ask about orders that fit the budget only if they include the payments."""
+        if len(columns := self.columns[ORDERS]) != 1 or columns[0].is_chosen or _matching(columns, "คง|ค้าง|ยังไม่"):
+            return
+        amounts = ([self.amount(row, name) or 0 for name in (ALLOTTED, ORDERS, PAID)] for row in self._rows)
+        whole = [paid <= held <= budget < (held + paid) * 99 // 100 for budget, held, paid in amounts if held and paid]
+        if 3 * sum(whole) > len(whole):
+            self._ask_meaning("commitment_meaning", columns[0], (ORDERS, COMMITTED))
 
     def _falls(self, columns: Sequence[Column]) -> bool:
         """Tell whether payments often fall from one column to the next, which cumulative ones do not."""

@@ -27,7 +27,7 @@ _SUM_OF: Final = "(?:ผล|การ|ยอด|รวม|จำนวน|วง
 _ORDER: Final = "(?:po|ใบสั่งซื้อ|ก่อหนี้|ผูกพัน)+"
 PAID_AND_ORDERED: Final = f"(?:เบิกจ่าย(?:สะสม|แล้ว)?(?:รวม|และ)?{_ORDER}|{_ORDER}(?:รวม|และ)?เบิกจ่าย)"
 _COUNTED: Final = re.compile(r"\((?:งวด|ครั้ง|คน|ราย|แห่ง|ไร่|รุ่น|ครัวเรือน|กม\.?|เมตร|โครงการ|กิจกรรม|รายการ)\)")
-_NOT_ACTUAL: Final = re.compile("ตามแผน|ตามเป้า|ปีที่แล้ว|ปีก่อน|ปีที่ผ่านมา")
+_NOT_ACTUAL: Final = re.compile("ตามแผน|ตามเป้า|ปีที่แล้ว|ปีก่อน|ปีที่ผ่านมา|(?:สูง|ต่ำ)กว่า|ผลต่าง|เพิ่มขึ้น|ลดลง|เลขที่|^(?!.*หัก).*คืน")
 _by_words: Final = field_finder(
     (
         ("mark", "รหัสอ้างอิง"),
@@ -38,6 +38,7 @@ _by_words: Final = field_finder(
         ("flagship", "(?:เป็น)?(?:โครงการ(?:สำคัญ)?)?(?:flagship(?:project)?|เรือธง)"),
         ("quarter", "(?:รอบ)?ไตรมาส(?:ที่)?|quarter"),
         ("month", "(?:ประจำ)?เดือน|month"),
+        ("month", "วัน(?:ที่|เดือนปี)+(?:รายงาน|บันทึก)(?:ผล|ข้อมูล)?|ประทับเวลา|timestamp|reportdate"),
         ("category", "(?:หมวด|ประเภท)(?:งบ|งบประมาณ|รายจ่าย)+|งบรายจ่าย|(?:รายจ่าย)?ประจำลงทุน"),
         ("note", "(?:ปัญหา|อุปสรรค|สาเหตุ).{0,40}|หมายเหตุ|remarks?|notes?|obstacles?|problems?"),
         ("expected_end", "(?:วัน|เดือน|ปี|ที่|กำหนด|คาดว่า|จะ|ดำเนินการ)+(?:แล้ว)?(?:เสร็จ|สิ้นสุด).{0,15}"),
@@ -74,10 +75,14 @@ def _refined(column: Column) -> Column:
     is_general = field == ALLOTTED and not _by_words(plain_heading(column.levels[-1]))
     if is_general or (field in ("quarter", "month") and re.search(r"\d", column.levels[-1])):
         field = next((one for one in reversed(above) if one in (*MONEY, _OTHER)), field)
-    is_share = field in MONEY and _PERCENT.search(column.levels[-1])
+    is_share = field in MONEY and (_PERCENT.search(column.levels[-1]) or _is_satang(column))
     is_count = field in (*MONEY, PROGRESS) and _COUNTED.search(column.levels[-1])
     is_plan = field in (PAID, COMMITTED, ORDERS) and _NOT_ACTUAL.search(column.levels[-1])
     return replace(column, field=None if is_share or is_count or is_plan or field == _OTHER else field)
+
+
+def _is_satang(column: Column) -> bool:
+    return plain_heading(column.levels[-1]) in ("สต", "สตางค์")
 
 
 def _is_enough(fields: Collection[str]) -> bool:

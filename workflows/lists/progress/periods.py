@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import datetime as dt
 import re
+from collections.abc import Sequence
 from typing import Final
 
 from workflows.lists.context import Title, titles_of
 from workflows.lists.interpretation.choices import Aspect
-from workflows.lists.progress.headings import PAID
 from workflows.lists.projects.proposals import Proposals
+from workflows.lists.tables import Column
 from workflows.lists.values.dates import ToldDate, month_of, read_cell
 from workflows.lists.values.years import read_year
 from workflows.thai import BUDDHIST_ERA, canonical
@@ -17,7 +18,8 @@ from workflows.thai import BUDDHIST_ERA, canonical
 OCTOBER: Final = 10
 _QUARTER: Final = re.compile(r"(?:ไตรมาส(?:ที่)?|\bq(?:uarter)?) ?(?:[1-3] ?[-–] ?)?([1-4])(?!\d)", re.IGNORECASE)
 _YEAR: Final = re.compile(
-    r"(?:(?:ปี|\bfy|fiscal year)(?:งบ|ประมาณ|[ .ฯพคศ]){0,12}|(?:ไตรมาส|\bq)\D{0,6}[1-4]/)(\d{4}|\d\d)(?!\d| ?[-–] ?\d)",
+    r"(?:(?:ปี|เงินกัน|\bfy|fiscal year)(?:งบ|ประมาณ|[ .ฯพคศ]){0,12}|(?:ไตรมาส|\bq)\D{0,6}[1-4]/)"
+    r"(\d{4}|\d\d)(?!\d| ?[-–] ?\d)",
     re.IGNORECASE,
 )
 _DATE: Final = re.compile(
@@ -41,18 +43,37 @@ def quarter_month(text: str) -> int | None:
     return (12, 3, 6, 9)[int(found[1]) - 1] if found else None
 
 
-def table_period(proposals: Proposals, listed: set[int], wanted: int | None) -> tuple[int | None, dt.date | None]:
+def named_year(text: str) -> int | None:
+    """Return the fiscal year (C.E.) that a text names."""
+    found = _YEAR.search(canonical(text))
+    return read_year(f"ปี{found[1]}") if found else None
+
+
+def in_time_order(columns: Sequence[Column]) -> list[Column]:
+    """Return the columns from oldest to newest if each names its own day or year, and otherwise none."""
+    days = {}
+    for one in columns:
+        dated, year = _DATE.search(canonical(one.heading)), named_year(one.heading)
+        if dated and (told := read_cell(dated[1])) and told.first == told.last:
+            days[told.last] = one
+        elif year and not dated:
+            days[month_end(year, OCTOBER - 1)] = one
+    return [days[day] for day in sorted(days)] if len(days) == len(columns) else []
+
+
+def table_period(
+    proposals: Proposals, paid: Sequence[Column], listed: set[int], wanted: int | None
+) -> tuple[int | None, dt.date | None]:
     """Return the year and date from the titles. `listed` holds the years that the rows name."""
     table = proposals.table
     beside = [one for one in table.columns if not proposals.sample(one.at) and not one.field]
-    paid = [one for one in table.columns if one.field == PAID and proposals.sample(one.at)][-1:]
-    titles = [*titles_of(table), *(Title(one.heading, proposals.heading_of(one)) for one in (*beside, *paid))]
+    titles = [*titles_of(table), *(Title(one.heading, proposals.heading_of(one)) for one in (*beside, *paid[-1:]))]
     year = month = day = source = None
     for title, cell in titles:
         text = canonical(title[:300])
-        named, dated = _YEAR.search(text), _DATE.search(text)
+        dated = _DATE.search(text)
         told = read_cell(dated[1] if dated else text)
-        year = year or (read_year(f"ปี{named[1]}") if named else None)
+        year = year or named_year(text)
         day = day or (told.last if told and told.first.month == told.last.month else None)
         month = month or quarter_month(text) or (month_of(text) if cell.row is None else None)
         source = source or (cell if year or day or month else None)

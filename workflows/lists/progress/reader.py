@@ -15,12 +15,12 @@ from workflows.lists.figures import unused_row
 from workflows.lists.findings import Code, Finding, Place
 from workflows.lists.interpretation.choices import Aspect, Choice, Choices, Origin
 from workflows.lists.interpretation.interpreter import Interpreter
-from workflows.lists.interpretation.model import Interpretation
+from workflows.lists.interpretation.model import Interpretation, RowRole
 from workflows.lists.progress.figures import COMPLETE
 from workflows.lists.progress.headings import MARKS, TABLE_KIND, field_of
 from workflows.lists.progress.marks import Marks, mark_columns, marks_of
 from workflows.lists.progress.records import ProgressLine, latest
-from workflows.lists.progress.rows import TableRows
+from workflows.lists.progress.rows import TableRows, is_summary
 from workflows.lists.projects.reader import read_projects
 from workflows.lists.reading.driver import Reading, interpret
 from workflows.lists.reading.layouts import sheet_tables
@@ -50,6 +50,10 @@ def read_progress(
             raise no_table("progress", [one for one in findings if one.code is Code.OTHER_UNITS][:1])
         skipped = repeated_sheets((one.at, (one.title, one.as_of, one.allotted, one.paid)) for one in lines)
         lines = [one for one in lines if one.at.sheet not in skipped]
+        summaries = {one.at: one.name for one in _summaries(lines) if not interpreter.chosen_role(one.at)}
+        interpreter.roles.update(dict.fromkeys(summaries, RowRole.TOTAL))
+        findings += [unused_row(at, [name]) for at, name in summaries.items()]
+        lines = [one for one in lines if one.at not in summaries]
         findings = [*dict.fromkeys(without_sheets(findings, skipped)), *_oddities(lines)]
         return Reading(lines, findings, Decimal(sum(one.allotted or 0 for one in latest(lines))) / SATANG)
 
@@ -107,6 +111,15 @@ def _marks(
         layouts[index] = replace(layout, columns=columns)
     choices = [named.get(one.key, one) for one in interpretation.choices]
     return marks, used, replace(interpretation, tables=layouts, choices=choices)
+
+
+def _summaries(lines: Sequence[ProgressLine]) -> list[ProgressLine]:
+    """Return the rows that repeat the projects' whole budget by category, issue or office, once or several times."""
+    if not (found := [one for one in lines if is_summary(one)]):
+        return []
+    repeated = sum(one.allotted or 0 for one in latest(found))
+    whole = sum(one.allotted or 0 for one in latest(lines)) - repeated
+    return found if whole and repeated in (whole, 2 * whole, 3 * whole) else []
 
 
 def _oddities(lines: Sequence[ProgressLine]) -> Iterator[Finding]:

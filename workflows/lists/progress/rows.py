@@ -6,7 +6,7 @@ import datetime as dt
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from itertools import pairwise
+from itertools import groupby, pairwise
 from typing import Final
 
 from workflows.lists.budget.outline import Entry, Level, assign_roles, level_of, subtotal_checks
@@ -17,8 +17,8 @@ from workflows.lists.interpretation.choices import Aspect
 from workflows.lists.interpretation.interpreter import Interpreter
 from workflows.lists.interpretation.model import RowRole
 from workflows.lists.offices import title_office
+from workflows.lists.progress import details, periods
 from workflows.lists.progress import headings as fields
-from workflows.lists.progress import periods
 from workflows.lists.progress.figures import Figures
 from workflows.lists.progress.marks import marks_of
 from workflows.lists.progress.records import ProgressLine, added
@@ -34,6 +34,11 @@ from workflows.thai import canonical
 
 _FIGURES: Final = (*fields.MONEY, fields.PROGRESS)
 _OFFICE: Final = re.compile("สำนักงาน|สนง|ที่ทำการ|ที่ว่าการ|อำเภอ|แขวงทางหลวง|เทศบาล|องค์การ|อบ[จต]|ตำรวจภูธร")
+_DERIVED: Final = re.compile(
+    r"(?:คิดเป็น|ร้อยละ|%|(?:งบประมาณ|งบ|ยอด|เงิน)*คงเหลือ|เป้าหมาย(?:การ)?(?:ไตรมาส|เบิก|ใช้จ่าย|$)|[สูงต่ำ/]+กว่าเป้า).{0,30}"
+)
+_YEAR_SECTION: Final = re.compile(r"[\d. ]*(?:เงินกัน|งบ|ปีงบ)")
+_REPORT_DATE: Final = re.compile("วัน|เวลา|time|date", re.IGNORECASE)
 _MAX_TEXT: Final = 1900
 
 
@@ -44,24 +49,31 @@ class TableRows:
         self._interpreter, self._findings, self._proposals = interpreter, findings, Proposals([table], interpreter)
         self._rows, self._marks = Rows(table.sheet, findings, interpreter), marks_of(table)
         self._columns = {name: table.of_field(name) for name in fields.TABLE_KIND.fields}
+        months_at = [one.at for one in table.columns if one.field == "month" and not _REPORT_DATE.search(one.heading)]
+        self._has_report_dates = not (months_at or self._columns["quarter"])
+        if not self._has_report_dates:  # A stated period outranks the day on which a row was reported.
+            self._columns["month"] = months_at
         self._numeric = [at for name in _FIGURES for at in self._columns[name]]
         self._width = max((one.at + 1 for one in table.columns), default=0)
         taken = [at for columns in self._columns.values() for at in columns]
         cells = self._rows.of(table, taken, [*self._numeric, *self._columns["code"]])
-        self._cells = [self._proposals.corrected(row, self._numeric) for row in cells]
+        self._cells = [self._proposals.corrected(row, self._numeric) for row in self._joined(cells)]
         self._figures = Figures(self._proposals, self._cells, self._rows.notes, findings)
-        self._month_first = month_first_columns(table, self._columns["expected_end"], interpreter)
+        self._month_first = month_first_columns(
+            table, [*self._columns["expected_end"], *self._columns["month"]], interpreter
+        )
         years = set(filter(None, map(self._year_of, self._cells)))
-        months = [one.last for row in self._cells if (one := self._month(row))]
+        months = [one.last for row in self._cells if months_at and (one := self._month(row))]
         # GFMIS writes October to December with the fiscal year, and offices with the calendar year.
         years = years or {one.year for one in months if one.month < periods.OCTOBER}
-        self._year, self._day = periods.table_period(self._proposals, years, wanted)
+        self._year, self._day = periods.table_period(self._proposals, self._figures.columns[fields.PAID], years, wanted)
         self._has_years = self._year in years
 
     def lines(self, province: str) -> list[ProgressLine]:
         """Return the rows of a province or cluster."""
         entries = [self._entry(cells) for cells in self._cells]
         self._flatten(entries)
+        _nest_categories(entries)
         assign_roles(entries, self._proposals)
         self._keep_figures_of_parents(entries)
         self._check_totals(entries)
@@ -83,7 +95,47 @@ class TableRows:
                     entry.role = RowRole.REJECTED
             self._interpreter.roles[cells.at] = entry.role or RowRole.DATA
         self._proposals.ask_about_cells(())
-        return self._cumulative(lines)
+        return self._cumulative(self._in_sections(lines))
+
+    def _joined(self, rows: Sequence[Cells]) -> Iterator[Cells]:
+        """Yield the rows, with actual figures and instalments joined to their project."""
+        columns = self._columns
+        paid = {one.at: "สะสม" in one.heading for one in self._proposals.table.columns if one.field == fields.PAID}
+        results = set(self._numeric) - set(columns[fields.ALLOTTED])
+        names = [*columns["name"], *columns["activity"]]
+        others = {*self._numeric, *columns["code"], *columns["mark"]} - set(paid)
+
+        def continues(above: Cells, row: Cells) -> bool:
+            is_detail = details.is_actual(above, row) or details.is_instalment(row, names, paid, others)
+            return is_detail and len(above.texts) > 1 < len(row.texts) and not self._proposals.chosen_role(row.at.row)
+
+        for group in details.grouped(rows, continues):
+            row, *parts = group
+            if parts and details.is_actual(row, parts[0]):
+                self._marks[parts[0].at.row] = self._marks[row.at.row]
+                row = details.with_actual(row, parts.pop(0), results)
+            if parts:
+                row, agrees = details.with_instalments(row, parts, paid)
+                self._findings += [unused_row(one.at, list(one.texts.values())) for one in parts if not agrees]
+            self._interpreter.roles.update({one.at: RowRole.NOTE for one in group if one.at != row.at})
+            yield row
+
+    def _in_sections(self, lines: list[ProgressLine]) -> list[ProgressLine]:
+        """Apply the headings within a table that name another year, or a quarter for which the projects repeat."""
+        by_row = {one.at: one for one in lines}
+        year: int | None = None
+        month: int | None = None
+        repeats = 3 * len({one.identity for one in lines}) <= 2 * len(lines)
+        for cells in self._cells:
+            if line := by_row.get(cells.at):
+                its_year = year or line.year
+                day = periods.month_end(its_year, month) if its_year and month else line.as_of
+                by_row[cells.at] = replace(line, year=its_year, as_of=day and min(day, line.as_of or day))
+            elif _YEAR_SECTION.match(text := " ".join(cells.texts.values())) and not self._has_years:
+                year = periods.named_year(text) or (year if category_of(text) else None)
+            elif repeats and len(cells.texts) == 1:
+                month = periods.quarter_month(text) or month
+        return list(by_row.values())
 
     def _is_split(self, cells: Cells) -> bool:
         """Tell whether an amount without quotes was split at its commas, which shifts the cells after it."""
@@ -117,6 +169,8 @@ class TableRows:
             return entry
         if self._text(cells, "mark"):
             entry.role = RowRole.DATA
+        elif not is_listed and _DERIVED.fullmatch(text):
+            entry.role, entry.amounts = RowRole.NOTE, {}
         elif not is_listed and (is_total(text) or is_total(first) or (entry.amounts and not (text or code or number))):
             entry.role = RowRole.TOTAL
         elif len(cells.texts) == 1 and entry.level is not Level.PROJECT and _group(text):
@@ -137,8 +191,8 @@ class TableRows:
     def _flatten(self, entries: Sequence[Entry]) -> None:
         """In a flat list only some names begin with โครงการ. Such a row is no heading if the next one looks alike."""
         for one, below in pairwise(entries):
-            details = (at for name in ("code", "unit") for at in self._columns[name])
-            is_alike = any(at in one.cells.texts and at in below.cells.texts for at in details)
+            shared = (at for name in ("code", "unit") for at in self._columns[name])
+            is_alike = any(at in one.cells.texts and at in below.cells.texts for at in shared)
             if is_alike and one.level in (Level.PROJECT, Level.ACTIVITY) and below.level is Level.ITEM:
                 one.level = Level.ITEM if one.style[:2] == below.style[:2] else one.level
 
@@ -209,10 +263,13 @@ class TableRows:
         return read_year(re.sub(r"(?<=^2)[,. ]|[.,]00?$", "", self._text(cells, YEAR)))
 
     def _month(self, cells: Cells) -> ToldDate | None:
-        return next((read_cell(cells.values.get(at)) for at in self._columns["month"]), None)
+        told = (read_cell(cells.values.get(at), month_first=at in self._month_first) for at in self._columns["month"])
+        return next(told, None)
 
     def _as_of(self, cells: Cells, year: int | None) -> dt.date | None:
         told, name, quarter = self._month(cells), self._text(cells, "month"), self._text(cells, "quarter")
+        if told and self._has_report_dates:
+            return min(told.last, self._day or told.last)
         month = told.last.month if told else name and month_of(name)
         month = month or periods.quarter_month(f"Q {quarter}")
         return periods.month_end(year, month) if year and month else told.last if told else self._day
@@ -243,6 +300,20 @@ class TableRows:
             paid, allotted = added(before.paid, line.paid), line.allotted or before.allotted
             sums[line.year, line.identity] = replace(line, paid=paid, allotted=allotted)
         return list(sums.values())
+
+
+def _nest_categories(entries: Sequence[Entry]) -> None:
+    """A numbered row is the heading of the expense categories below it, if they add up to it."""
+    runs = [list(run) for _key, run in groupby(entries, lambda one: one.level is Level.CATEGORY and bool(one.amounts))]
+    for (*_earlier, above), parts in pairwise(runs):
+        is_divided = len(parts) > 1 and parts[0].level is Level.CATEGORY
+        if is_divided and above.number and above.amount == sum(one.amount for one in parts):
+            above.role = above.role or RowRole.HEADING
+
+
+def is_summary(line: ProgressLine) -> bool:
+    """Tell whether a line is named after an expense category, an issue or an office."""
+    return not (line.code or line.mark) and bool(category_of(line.name) or _group(line.name))
 
 
 def _parents(entry: Entry) -> Iterator[Entry]:

@@ -36,7 +36,9 @@ _HEADINGS: Final = {
     "name": "^(?:ชื่อ)?(?:จังหวัด|กลุ่มจังหวัด|หน่วยงาน)",
 }
 _CENTRAL: Final = re.compile("ส่วนกลางจัดสรร|ถือจ่าย")
-_AS_OF: Final = re.compile(r"(?:ถึง|ณ) ?วันที่ ?(\d{1,2} ?\D{3,22}\d{2,4}|[\d/.-]{6,10})")
+_AS_OF: Final = re.compile(r"(?:ถึง|ณ|\d [-–]) ?(?:วันที่)? ?(\d{1,2} ?\D{3,22}\d{2,4}|[\d/.-]{6,10})")
+_PRINTED: Final = re.compile("(?:พิมพ์|เรียก|ออก|จัดทำ)(?:รายงาน|ข้อมูล)? ?ณ")
+_PARTIAL: Final = re.compile("(?:เบิก|ใช้)จ่าย(?:เงิน|งบประมาณ|งบ|รายจ่าย| )*(?:(?P<carried>กันไว้)|ลงทุน(?! ?(?:และ|ร้อยละ)))")
 _YEAR: Final = re.compile(r"ปี(?:งบประมาณ)? ?(?:พ\. ?ศ\.)? ?(2[56]\d\d)")
 _TARGET: Final = re.compile(r"เป้าหมายการ(ใช้|เบิก)จ่าย ?เดือน ?(\D{3,12}?) ?(?:พ\.ศ\. ?)?(2[56]\d\d)((?:(?!เป้าหมาย).)*)")
 
@@ -65,9 +67,15 @@ class Table:
         return named & coded or named | coded
 
     @property
+    def is_partial(self) -> bool:
+        """Whether the title limits the table to carried money or to capital expenditure."""
+        part = _PARTIAL.search(_text(self.sheet.rows[: -len(self.rows) - 1]))
+        return bool(part and (part["carried"] or ("capital", "paid") not in self.amounts))
+
+    @property
     def as_of(self) -> dt.date | None:
         """The date of the figures, which is earlier than the date of printing."""
-        return next(filter(None, map(read_date, _AS_OF.findall(self.text))), None)
+        return next(filter(None, map(read_date, _AS_OF.findall(_PRINTED.sub("", self.text)))), None)
 
     @property
     def fiscal_year(self) -> int | None:

@@ -22,6 +22,7 @@ from workflows.lists.values.scales import in_unit
 _MILLION: Final = 1_000_000
 _MAX_SATANG: Final = 10**14
 _TOTAL: Final = re.compile(r"(?:ยอด|ผล)?รวม|(?:grand |sub)?total", re.IGNORECASE)
+_NO_UNIT: Final = re.compile("(?:ชื่อ|กลุ่ม|จังหวัด|[/ ])+|(?:(?:ค่า)?เฉลี่ย|คิดเป็น|ร้อยละ).*")  # a heading or a statistic
 _Amounts = Mapping[tuple[str, str], int]
 
 
@@ -63,6 +64,8 @@ def read_spending(content: bytes) -> SpendingFile:
     tables = list(filter(None, map(find_table, prepare(Opened(sheets), Interpreter({}))[0].sheets)))
     if not tables:
         raise refusal("central" if any(map(is_central, opened.sheets)) else "no_sheet")
+    if not (tables := [one for one in tables if not one.is_partial]):
+        raise refusal("partial")
     newest = max(one.as_of or dt.date.min for one in tables)
     readings = [_read(one) for one in tables if (one.as_of or dt.date.min) == newest]
     found = max(readings, key=lambda one: len(one.lines))
@@ -114,6 +117,8 @@ def _read(table: Table) -> SpendingFile:
 
 
 def _has_figures(table: Table, row: Row) -> bool:
+    if _NO_UNIT.fullmatch(table.label(row)):
+        return False
     return any(read_number(cell(row, at)) is not None for at in table.amounts.values()) or bool(table.units(row))
 
 
