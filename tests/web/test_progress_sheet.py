@@ -15,6 +15,7 @@ from tests.support.proposals import register_plan
 from tests.support.spending import import_report
 from workflows.budget.owners import is_own_office
 from workflows.monitoring.progress_sheet.matching import Targets
+from workflows.monitoring.releases.queries import released_years
 from workflows.monitoring.reports.status import statuses_of
 from workflows.organization.offices import add_office
 from workflows.organization.roles import UnitKind
@@ -91,6 +92,22 @@ def test_one_upload_registers_the_year_and_can_be_undone(office):
     imported(office, FIRST)
     assert tasks(office) == opened != set()
     assert money(office) == [400_000, 100_000, 500_000]
+
+
+def test_the_summary_bar_leaves_budget_without_spending_data_empty(office):
+    imported(office, sheet(1, weir(), fair()[:4]))
+    page = html.fromstring(office.client.get("/monitoring", follow_redirects=True).text)
+    widths = [page.xpath(f"//rect[@class='is-{name}']/@width") for name in ("paid", "committed", "uncommitted")]
+    assert widths == [["16.0%"], ["76.0%"], ["80.0%"]]
+
+
+def test_undoing_the_registration_withdraws_the_public_release(office):
+    url = imported(office, FIRST)
+    (previewed,) = html.fromstring(office.client.get("/budget/1/public").text).xpath("//*[@name='previewed']/@value")
+    assert office.client.post("/budget/1/public", {"previewed": previewed}).status_code == 303
+    assert submit(office, f"{url}/undo") == 303
+    with office.engine.reading() as read:
+        assert released_years(read.session, "TH-55") == []
 
 
 def test_each_project_keeps_its_newest_figures(office):

@@ -41,6 +41,11 @@ class Money:
         """What is paid or committed."""
         return None if self.paid is None or self.committed is None else self.paid + self.committed
 
+    @property
+    def explained(self) -> int:
+        """What is known to be paid, committed or uncommitted."""
+        return sum(filter(None, (self.paid, self.committed, self.uncommitted)))
+
     def percent(self, name: str) -> Decimal | None:
         """Return an amount as a share of the budget."""
         amount = getattr(self, name)

@@ -11,8 +11,8 @@ from typing_extensions import override
 
 from workflows.approvals.differences import Difference, dry_run, text
 from workflows.budget.follow_up import stop_if_unused
-from workflows.budget.lines import is_valid
-from workflows.budget.models import Statement, Withdrawal, YearProject
+from workflows.budget.lines import is_in_use, is_valid
+from workflows.budget.models import BudgetYear, Statement, Withdrawal, YearProject
 from workflows.budget.statements import withdraw_statement
 from workflows.budget.writing import keeping_funds, stamp
 from workflows.budget.years import open_year, row_of
@@ -20,6 +20,7 @@ from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.undo import UNDO_REASON, Dependency, NothingToUndo, Use
 from workflows.monitoring.progress_sheet.imports import SheetRecord, lock_scope, split_scope
 from workflows.monitoring.progress_sheet.matching import Targets
+from workflows.monitoring.releases.commands import withdraw_year
 from workflows.monitoring.reports.models import Report
 from workflows.monitoring.reports.recording import withdraw_reports
 from workflows.monitoring.reports.status import in_force
@@ -76,4 +77,6 @@ class UndoProgressImport(UndoImport):
             kept = (one for one in Targets(uow.session, done.year_id).projects if one.id not in added)
             year = open_year(uow, *split_scope(stored.scope), [row_of(uow.session, one) for one in kept])
             stop_if_unused(uow, year, UNDO_REASON)
+            if not uow.session.scalar(select(BudgetYear.id).filter_by(id=year.id).where(is_in_use())):
+                withdraw_year(uow, year.id)
         withdraw_reports(uow, done.year_id, done.reports)
