@@ -19,9 +19,13 @@ import click
 from web.cli.lean_log import load_lean_log
 
 if TYPE_CHECKING:
+    from flask import Flask
+
     from engine import Duty, ProcessEngine
     from web.core.config.settings import Settings
     from workflows.jobs.runner import Runner
+
+    _Polled = Callable[[dt.datetime], object]
 
 _LONGEST_GOODBYE: Final = 9.0  # seconds that the job in hand has when the worker is stopped
 _FOR_LETTERS: Final = 5.0  # of them for messages that are just being handed over
@@ -40,8 +44,6 @@ def command(*, with_parent: bool) -> None:
     from web import create_app
     from web.cli.context import begin_service, opened, read_settings
     from web.cli.exit_process import leave
-    from web.committees.worker import PackMaker
-    from web.core.composition import file_store
     from web.core.config.databases import shown
     from web.core.logs import log
     from web.core.people_directory import OrganizationDirectory
@@ -49,11 +51,7 @@ def command(*, with_parent: bool) -> None:
     from web.notifications.channels import transports_of
     from web.notifications.worker import Courier
     from web.operations.worker import LifeSign
-    from web.privacy.worker import DailySweep
     from web.public.worker import Teller
-    from workflows.analytics import Refresher
-    from workflows.content import seal_watch
-    from workflows.opinions import reminding
 
     settings = read_settings()
     begin_service(settings)
@@ -66,21 +64,11 @@ def command(*, with_parent: bool) -> None:
     if with_parent:
         threading.Thread(target=end_with_parent, daemon=True).start()
     with opened(duties=duties, tell=lambda url: log.info("working", database=shown(url))) as engine:
-        sign, jobs = LifeSign(engine), _runners(engine, settings)
-        sweep, seals = (
-            DailySweep(engine, settings, file_store(settings)),
-            seal_watch.SealWatch(engine, file_store(settings)),
-        )
         app = cache(lambda: create_app(pages, engine=engine, people=OrganizationDirectory()))
-        jobs.append(PackMaker(engine, settings, app))
+        sign, jobs = LifeSign(engine), _runners(engine, settings, app)
         courier = Courier(engine, transports_of(settings), app, site=settings.site_url)
-        teller, reminder = (
-            Teller(engine, pages, app),
-            reminding.Reminder(engine, settings.release_days, is_public=settings.public_site),
-        )
-        polled: list[Callable[[dt.datetime], object]] = [sign, courier, teller, *jobs, sweep, seals, reminder]
-        polled.append(Refresher(engine))
-        polled.append(mailer := InvitationMailer(engine, pages, app))
+        teller, mailer = Teller(engine, pages, app), InvitationMailer(engine, pages, app)
+        polled: list[_Polled] = [sign, courier, teller, *jobs, *_maintenance(engine, settings), mailer]
 
         def after_beat(now: dt.datetime) -> None:
             for part in polled:
@@ -105,9 +93,25 @@ def command(*, with_parent: bool) -> None:
     leave()
 
 
-def _runners(engine: ProcessEngine, settings: Settings) -> list[Runner]:
+def _maintenance(engine: ProcessEngine, settings: Settings) -> list[_Polled]:
+    from web.core.composition import file_store
+    from web.privacy.worker import DailySweep
+    from workflows.analytics import Refresher
+    from workflows.content.seal_watch import SealWatch
+    from workflows.opinions.reminding import Reminder
+
+    return [
+        DailySweep(engine, settings, file_store(settings)),
+        SealWatch(engine, file_store(settings)),
+        Reminder(engine, settings.release_days, is_public=settings.public_site),
+        Refresher(engine),
+    ]
+
+
+def _runners(engine: ProcessEngine, settings: Settings, app: Callable[[], Flask]) -> list[Runner]:
     from web.audit.anchors.delivery import Deliveries
     from web.audit.verification import Verifier
+    from web.committees.worker import PackMaker
     from web.core.composition import file_store
     from web.data.subscriptions.transport import CheckedTransport
     from workflows.content.similarity.duplicate_search import Seeker
@@ -124,6 +128,7 @@ def _runners(engine: ProcessEngine, settings: Settings) -> list[Runner]:
         ImportRunner(engine),
         SubscriptionRefresher(engine, CheckedTransport(settings.ckan_hosts)),
         Verifier(engine, settings),
+        PackMaker(engine, settings, app),
     ]
 
 
