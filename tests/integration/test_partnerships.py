@@ -5,13 +5,15 @@ from contextlib import closing
 from dataclasses import replace
 
 import pytest
+from sqlalchemy import delete
 
 from engine import NotAuthorized
 from tests.support.partnerships import deliver, offered, pledge, proof, proposed, recorded, terms
 from tests.support.project_changes import ANSWERS, ChangeOffice
+from web.accounts.models import Account
 from workflows.budget.models import YearEvent
 from workflows.calendar import day_of
-from workflows.clocks.models import ClockEvent
+from workflows.clocks.models import Clock, ClockEvent
 from workflows.errors import DomainError
 from workflows.partnerships import commands, deliveries, errors, offers, queries
 from workflows.partnerships.models import Commitment, Offer, Partnership, PartnershipEvent
@@ -121,6 +123,7 @@ def test_a_correction_moves_the_task_and_closing_keeps_what_was_promised(office)
     with acting(office) as uow:
         commands.close(uow, made.id, "ภาคีเลิกกิจการ")
     assert (totals(office), steps(office)) == ([(False, 900, 100)], [])
+    assert [one.state for one in office.engine.instances(process_id="partnership")] == ["completed"]
     with acting(office) as uow:
         commands.reopen(uow, made.id, "ปิดผิดรายการ")
     assert steps(office) == ["follow_commitment"]
@@ -169,3 +172,21 @@ def test_offers_are_limited_and_only_waiting_ones_outlast_retention(office, monk
     office.answer(office.task_of(first), "planner")
     assert {one.key: one.state for one in office.rows(Offer)} == {"a": "declined", "b": "waiting", "c": "held"}
     assert {one.key for one in office.rows(Offer, offers.expired_offers(tomorrow))} == {"a", "c"}
+
+
+def test_a_late_commitment_is_escalated_no_further_than_the_governor(office):
+    with acting(office) as uow:
+        recorded(uow, UNIT, pledge(uow, days=1))
+    office.clock.advance(days=21)
+    office.engine.run_due()
+    (clock,) = office.rows(Clock, Clock.process_id == "partner-commitment")
+    last = office.rows(ClockEvent, ClockEvent.clock_id == clock.id, ClockEvent.rung.is_not(None))[-1]
+    assert (last.rung, clock.next_at) == (3, None)
+    assert "governor" in str(last.told)
+
+
+def test_the_planners_follow_up_for_an_office_whose_staff_have_no_account(office):
+    with acting(office) as uow:
+        uow.session.execute(delete(Account).filter_by(person_id="agency"))
+        recorded(uow, UNIT, pledge(uow, owner="TH-55-A1"))
+    assert list(office.task("follow_commitment").candidate_groups) == ["province_strategy@TH-55"]

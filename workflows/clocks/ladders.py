@@ -16,7 +16,7 @@ from sqlalchemy.orm import Session
 from engine import Cache, Prepared
 from workflows.clocks.ladder import Ladder, read_rungs
 from workflows.clocks.models import LadderRevision, LadderUse, LadderVersion
-from workflows.clocks.shipped_ladders import DEFAULT, FOR_ROLES, LADDERS
+from workflows.clocks.shipped_ladders import DEFAULT, FOR_ROLES, FOR_STEPS, LADDERS
 
 _KEPT: Final = 16
 _IN_SESSION: Final = "workflows.clocks.ladders"
@@ -54,7 +54,10 @@ class Book:
         yield self.uses.get(Use("", "", role), "")
 
 
-SHIPPED: Final = Book(LADDERS, {Use(role=role): name for role, name in FOR_ROLES.items()})
+SHIPPED: Final = Book(
+    LADDERS,
+    {Use(role=role): name for role, name in FOR_ROLES.items()} | {Use(*one): name for one, name in FOR_STEPS.items()},
+)
 
 _NEWEST: Final = Prepared(select(LadderRevision.stamp).order_by(LadderRevision.id.desc()).limit(1))
 

@@ -91,9 +91,7 @@ def close(uow: UnitOfWork, partnership_id: int, result: str) -> None:
     partnership = _managed(uow, partnership_id, State.ACTIVE)
     partnership.state, partnership.result = State.CLOSED, checked_text(result, "reason", required=True)
     log(uow, partnership, "closed", partnership.result)
-    tasks.update_tasks(uow, partnership)
-    if not tasks.finish(uow, partnership.instance_id, Step.CLOSE, result=partnership.result):
-        tasks.stop(uow, partnership.instance_id)
+    tasks.finish_partnership(uow, partnership)
 
 
 def reopen(uow: UnitOfWork, partnership_id: int, reason: str) -> None:

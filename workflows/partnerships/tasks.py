@@ -10,8 +10,9 @@ from engine import Task, TaskFilter, UnitOfWork
 from workflows.data.permissions import OWNER_ROLES
 from workflows.definitions import task_of_an_office
 from workflows.matters import LONGEST_SUBJECT, matter_key
-from workflows.organization.capacities import filled
+from workflows.organization.capacities import holders_of
 from workflows.organization.doers import PARTNER_COMMITMENT, PARTNERSHIP
+from workflows.organization.last_administrator import can_sign_in
 from workflows.organization.roles import group
 from workflows.organization.scope import planner_of
 from workflows.organization.units import get_unit
@@ -37,7 +38,7 @@ def start_partnership(uow: UnitOfWork, partnership: Partnership) -> None:
     unit = get_unit(uow.session, partnership.unit)
     partnership.instance_id = start(
         uow, PARTNERSHIP, unit.code, partnership.title, partnership=str(partnership.id), sha256=partnership.sha256,
-        signed=partnership.state == State.ACTIVE,
+        signed=partnership.state == State.ACTIVE, is_closed=False,
         committee_position=_or_planners(uow, unit.code, group(f"{unit.kind}_committee", unit.code)),
     )  # fmt: skip
 
@@ -55,6 +56,15 @@ def finish(uow: UnitOfWork, instance_id: str, step: Step, **variables: object) -
         with uow.as_system() if uow.tasks.refusal("complete", task, uow.actor) else nullcontext():
             uow.tasks.complete(task.id, variables)
     return bool(tasks)
+
+
+def finish_partnership(uow: UnitOfWork, partnership: Partnership) -> None:
+    """Complete a closed agreement's process. If it has not asked for the result yet, it skips that step."""
+    instance_id = partnership.instance_id
+    if not finish(uow, instance_id, Step.CLOSE, result=partnership.result) and _is_running(uow, instance_id):
+        with uow.as_system():
+            uow.instances.set_variables(instance_id, {"is_closed": True, "result": partnership.result})
+    update_tasks(uow, partnership)
 
 
 def stop(uow: UnitOfWork, instance_id: str) -> None:
@@ -91,7 +101,8 @@ def _follow(uow: UnitOfWork, one: Commitment) -> None:
 
 
 def _or_planners(uow: UnitOfWork, unit: str, position: str) -> str:
-    return position if position and filled(uow.session, [position], uow.now) else planner_of(unit)
+    holders = holders_of(uow.session, position, uow.now) if position else ()
+    return position if can_sign_in(uow.session, [one.actor.id for one in holders]) else planner_of(unit)
 
 
 def _is_running(uow: UnitOfWork, instance_id: str) -> bool:
