@@ -5,10 +5,13 @@ from contextlib import closing
 from dataclasses import replace
 
 import pytest
+from sqlalchemy import delete
 
 from engine import NotAuthorized
 from tests.support.committees import SIX_SEATS, TODAY, Sitting, office_with_matters
 from tests.support.paper_records import ADOPTED, LoneOffice
+from web.accounts.models import Account
+from workflows.calendar import day_of
 from workflows.committees import agenda, errors, meetings
 from workflows.committees.models import Meeting
 from workflows.committees.resolutions import Attendance, Notes, record_attendance, save_notes
@@ -43,11 +46,13 @@ def test_resolutions_complete_their_tasks_and_signed_minutes_are_final(office):
     sitting.resolve(PLAN)
     sitting.resolve(CHANGE, votes=Votes(2, 2, casting=True))
     office.clock.advance(days=1)
-    sitting.resolve(EVALUATION, by="planner")
+    office.engine.claim(office.task("evaluate").id, office.actor("planner"))
+    sitting.resolve(EVALUATION)
     (decision,), (change,) = office.rows(Decision), office.rows(ChangeDecision, ChangeDecision.reference == "1/2569")
     assert (decision.meeting_no, decision.meeting_date, change.dated) == ("1/2569", ADOPTED, ADOPTED)
     assert decision.edition_hash in sitting.item(PLAN).shown
     assert office.rows(Evaluation)[0].concluded_on
+    assert office.rows(Evaluation)[0].recorded_by == "secretary"
     with pytest.raises(errors.WrongStage):
         sitting.do(meetings.cancel, "ยกเลิก")
     sitting.do(meetings.close)
@@ -135,3 +140,31 @@ def test_a_replayed_meeting_decides_a_development_plan(sqlite_url, tmp_path, uni
         hold_meeting(office.engine, unit, office.actor("secretary"), office.actor("governor"), answers)
         assert office.task("sign_submission")
         assert office.rows(Meeting)[0].stage == "signed"
+
+
+def test_due_dates_follow_the_day_of_the_meeting(office):
+    def on(day):
+        return replace(TODAY, day=dt.date(2027, 1, day))
+
+    with office.engine.unit_of_work(office.actor("secretary")) as uow:
+        save_committee(uow, office.unit, SIX_SEATS, Rules())
+        meeting, due = meetings.plan_meeting(uow, office.unit, "1/2570", on(12)), []
+        for command, *arguments in (
+            (agenda.add_free_item, FREE),
+            (meetings.reschedule, on(14)),
+            (meetings.call,),
+            (meetings.reschedule, on(15)),
+        ):
+            command(uow, meeting.id, *arguments)
+            due.append(day_of(meetings.open_task(uow, meeting).due_at))
+    assert due == [on(day).day for day in (8, 11, 28, 29)]
+
+
+def test_the_secretary_signs_when_the_governor_has_no_account(office):
+    sitting = Sitting(office)
+    with office.engine.unit_of_work() as uow:
+        uow.session.execute(delete(Account).filter_by(person_id="governor"))
+    sitting.do(meetings.close)
+    assert day_of(office.task("sign_minutes").due_at) == ADOPTED + dt.timedelta(days=7)
+    sitting.sign(by="secretary")
+    assert sitting.meeting.signed_by == "secretary"

@@ -9,16 +9,21 @@ from lxml import html
 from pypdf import PdfReader
 
 from tests.support.committees import Sitting, make_packs, office_with_matters, text_of
+from tests.support.letters import said_in
 from tests.support.paper_records import ADOPTED, LoneOffice
 from tests.support.pdf_text import bare
+from tests.support.rich_chapter import paragraph
 from workflows.committees import meetings
 from workflows.committees.models import Seat
 from workflows.committees.resolutions import Attendance, record_attendance
+from workflows.content import commands, kinds
 from workflows.jobs.queue import Progress
+from workflows.papers.letterheads import TEXTS, change_letterhead
 from workflows.papers.meetings.pack import Enclosure, Section, join
 from workflows.papers.reports.model import Report
 from workflows.papers.reports.printing import print_report
 from workflows.plans.commands import attach_file
+from workflows.plans.editions.documents import get_document
 from workflows.plans.states import FileRole
 from workflows.replay.participation.partnerships import propose
 
@@ -44,15 +49,17 @@ def test_the_pack_holds_the_documents_of_every_item(office):
     for expected in ("การเกษตร", "ถนนลาดยาง", "ตลาด", "annex.pdf"):
         assert bare(expected) in text
     assert "signatures.pdf" not in text
+    sitting.resolve("คำขอ")
+    assert office.browser("secretary").post(f"/meetings/{sitting.id}", {"act": "pack"}).status_code == 409
 
 
 def test_a_file_that_cannot_be_joined_is_named():
     cover = Report(title="cover", day=ADOPTED, blocks=[])
     pdf = print_report(Report(title="enclosed", day=ADOPTED, blocks=[]), "pdf")
     files = [Enclosure("word", bytes), Enclosure("whole", lambda: pdf), Enclosure("cut", lambda: pdf[:500])]
-    body, omitted = join([Section("item", cover, files)], Progress())
+    body, omitted = join(print_report(cover, "pdf"), [Section("item", cover, files)], Progress())
     assert omitted == ["word", "cut"]
-    assert ["enclosed" in page.extract_text() for page in PdfReader(io.BytesIO(body)).pages] == [False, True]
+    assert ["enclosed" in page.extract_text() for page in PdfReader(io.BytesIO(body)).pages] == [False, False, True]
 
 
 def test_a_refused_vote_keeps_its_input_and_the_minutes_record_the_corrected_one(office):
@@ -107,3 +114,31 @@ def test_an_uploaded_plan_is_in_the_pack_and_is_agreed_in_one_request(sqlite_url
         url = f"/meetings/{sitting.id}/items/{sitting.item('ร่าง').id}"
         assert browser.post(url, fields(browser.get(url)) | {"v:outcome": "approve"}).status_code == 303
         assert office.task("sign_submission")
+
+
+def test_a_plan_written_in_the_system_is_in_the_pack_as_a_book(sqlite_url, tmp_path):
+    with closing(LoneOffice(sqlite_url, tmp_path)) as office:
+        office.upload("plan.pdf")
+        office.start_after("consultation")
+        with office.engine.unit_of_work(office.actor("planner")) as uow:
+            commands.add(uow, office.key, kinds.Section(name="บทนำ", blocks=(paragraph("Vision2575", "p"),)))
+            commands.add(uow, office.key, kinds.Project(name="Weir"))
+        office.do("planner", "amend_draft", edition=2)
+        sitting = Sitting(office)
+        make_packs(office)
+        text = text_of(office.browser("secretary").get(f"/meetings/{sitting.id}/pack").data)
+        assert "Vision2575" in text
+        assert "Weir" in text
+
+
+def test_the_notice_is_a_letter_on_the_letterhead(office):
+    with office.engine.unit_of_work(office.actor("planner")) as uow:
+        head = dict.fromkeys(TEXTS, "") | {"prefix": "นน 0017.2/", "address": "ถนนน่าน-พะเยา"}
+        change_letterhead(uow, get_document(uow.session, office.key), head, None)
+    sitting, browser = Sitting(office), office.browser("secretary")
+    url = f"/meetings/{sitting.id}/notice?format=docx"
+    notice = said_in(browser.get(url).data)
+    for expected in ("ที่ นน ๐๐๑๗.๒/ว", "ถนนน่าน-พะเยา", "วันอังคารที่ ๒๔ พฤศจิกายน ๒๕๖๙", "นายวิชัย คำปัน", "งานประจำปี"):
+        assert expected in notice
+    sitting.do(meetings.cancel, "เนื่องจากน้ำท่วม")
+    assert "ขอยกเลิกการประชุมดังกล่าว เนื่องจากน้ำท่วม" in said_in(browser.get(url).data)

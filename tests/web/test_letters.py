@@ -258,7 +258,8 @@ def test_each_task_that_ends_in_a_letter_makes_it(story: Bodies) -> None:
     story.do("announce", {"announced_on": today, "url": "https://lampang.example/2570", "notified": True}, unit=UNIT)
     told = ("ประกาศจังหวัดลำปาง", "มีมติอนุมัติ เมื่อวันที่ ๒๐ มิถุนายน ๒๕๖๘", "example/2570", "ณ วันที่ ๒ มีนาคม พ.ศ. ๒๕๖๙")
     assert lacks(letter("announcement"), *told) == []
-    assert set(kinds(story.browser("nesdc@TH").get(letters).text)) == set(LetterKind) - {LetterKind.UNCHANGED}
+    absent = {LetterKind.UNCHANGED, LetterKind.COMMITTEE_NOTICE, LetterKind.COMMITTEE_CANCELLATION}
+    assert set(kinds(story.browser("nesdc@TH").get(letters).text)) == set(LetterKind) - absent
     assert kinds(agency.get(letters).text) == ["announcement", *for_all]
     unknown = ("minutes.pdf", "invited.pdf", "agenda.odt", "memo.pdf", "agenda.pdf?task=x")
     assert {agency.get(f"{letters}/{one}").status_code for one in unknown} == {404}

@@ -7,13 +7,17 @@ from flask import Response, abort, render_template
 from web.core.composition import Reading, reading
 from web.core.http.downloads import download
 from web.core.route_guards import background, signed_in
-from web.papers.reports import download_report
+from web.papers.reports import ONE_AT_A_TIME, download_report, requested_format
 from web.stakeholders.layout import current_access
 from workflows.calendar import day_of
 from workflows.committees.agenda import PackJob
 from workflows.committees.models import OPEN, Meeting
 from workflows.committees.permissions import readable_meeting, readable_pack
+from workflows.papers.forms import MEDIA_TYPES
+from workflows.papers.letter_kinds import SORTS
+from workflows.papers.letters import SUFFIXES
 from workflows.papers.meetings import documents
+from workflows.papers.meetings.notice import notice_of
 
 
 @signed_in
@@ -21,8 +25,13 @@ def notice(meeting_id: int) -> Response:
     """Print the notice with the agenda."""
     with reading() as read:
         meeting = readable_meeting(read.session, meeting_id, current_access())
-        report = documents.notice(read.session, meeting, day_of(read.now))
-    return download_report(report)
+        order, number = notice_of(read, meeting), meeting.number.replace("/", "-")
+    if (suffix := requested_format()) not in SUFFIXES:
+        abort(404)
+    with ONE_AT_A_TIME:
+        body = order.print(suffix)[0][suffix]
+    name = f"{SORTS[order.facts.kind].name} ครั้งที่ {number}.{suffix}"
+    return download(body, name, MEDIA_TYPES[suffix], ascii_name=f"meeting-notice.{suffix}")
 
 
 @signed_in
@@ -58,5 +67,5 @@ def pack_state(read: Reading, meeting: Meeting) -> dict[str, object]:
     return {
         "pack": readable_pack(read.session, meeting, current_access()),
         "job": PackJob.find(read.session, str(meeting.id)),
-        "may_order": meeting.stage in OPEN and current_access().may_write(meeting.unit),
+        "may_order": meeting.stage in OPEN and not meeting.has_resolved and current_access().may_write(meeting.unit),
     }

@@ -77,7 +77,7 @@ def _page(
     task, shown = matter.task if matter else None, read_shown(found.shown)
     stored = Notes(found.discussion, found.dissent, found.recused, found.chair)
     recorder = ""
-    if task and not can_work_on(read, task, present_user().actor):
+    if task and matter and matter.fields and not can_work_on(read, task, present_user().actor):
         holder = directory().names_of(read.session, [task.assignee]) if task.assignee else {}
         recorder = ", ".join((holder or directory().group_titles(read.session, task.candidate_groups)).values())
     return render(

@@ -25,7 +25,7 @@ SWITCHES: Final = {
     "representatives_count": _l("Representatives count for the quorum and may vote"),
     "recusal_lowers_total": _l("Recused members are also left out of the total on which the quorum is based"),
     "casting_vote": _l("The chair has a casting vote in a tie"),
-    "secretary_signs": _l("The secretary signs the minutes of new meetings, instead of the chair"),
+    "secretary_signs": _l("The secretary signs the minutes instead of the chair"),
 }
 OUTCOMES: Final = {
     "approve": _l("Agree to the item"),

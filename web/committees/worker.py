@@ -23,7 +23,8 @@ from workflows.committees.matters import Matter, matters_of, version_of
 from workflows.committees.models import Item, Meeting, Pack
 from workflows.jobs.leases import Save
 from workflows.jobs.queue import Progress
-from workflows.papers.meetings.documents import introduction, notice
+from workflows.papers.meetings.documents import introduction
+from workflows.papers.meetings.notice import notice_of
 from workflows.papers.meetings.pack import Enclosure, Section, edition_documents, join
 from workflows.papers.reports.model import Report
 from workflows.papers.reports.printing import print_report
@@ -41,7 +42,8 @@ class PackMaker(PackJob):
         with self._app().test_request_context(), force_locale("th"), self._engine.reading() as read:
             meeting = read.session.get_one(Meeting, payload.meeting_id)
             mark, sections = meeting.agenda_mark, [*self._sections(read, meeting)]
-        body, omitted = join(sections, progress)
+            notice = notice_of(read, meeting)
+        body, omitted = join(notice.print("pdf")[0]["pdf"], sections, progress)
 
         def save(uow: UnitOfWork) -> None:
             names = "\n".join(omitted)
@@ -53,8 +55,6 @@ class PackMaker(PackJob):
 
     def _sections(self, read: Reading, meeting: Meeting) -> Iterator[Section]:
         today, matters = day_of(read.now), matters_of(read, meeting)
-        first = notice(read.session, meeting, today)
-        yield Section(first.title, first)
         for number, item in enumerate(meeting.items, 1):
             matter, title = matters.get(item.id), f"ระเบียบวาระที่ {number}"
             blocks = [*introduction(item)] if matter else ["เรื่องนี้มีมติหรือถูกถอนแล้ว"]

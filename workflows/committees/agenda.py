@@ -89,7 +89,9 @@ def present_current(uow: UnitOfWork, meeting_id: int, item_id: int | None = None
 
 
 def order_pack(uow: UnitOfWork, meeting_id: int) -> None:
-    """Queue a pack with the current version of every undecided item."""
+    """Queue a pack with the current version of every item. After the first resolution, the pack stays as it is."""
+    if writable_meeting(uow, meeting_id, *OPEN).has_resolved:
+        raise WrongStage
     present_current(uow, meeting_id)
     PackJob.enqueue(uow, PackOrder(meeting_id), key=str(meeting_id))
 

@@ -12,16 +12,17 @@ from sqlalchemy.orm import Session
 
 import engine
 from engine import Task, TaskFilter, UnitOfWork
-from workflows.calendar import day_of
+from workflows.calendar import day_of, read_calendar
 from workflows.committees.agenda import checked, order_pack
 from workflows.committees.errors import InvalidAgenda, InvalidNumber, InvalidSeats, NotHeld, ShortNotice, WrongStage
 from workflows.committees.models import OPEN, Committee, Meeting, Stage, digest
-from workflows.committees.permissions import head_of, lock, secretary_of, writable_meeting
+from workflows.committees.permissions import lock, secretary_of, signer_of, writable_meeting
 from workflows.committees.rules import Presence
 from workflows.committees.seats import MAX_LINE, committee_name, copy_seats
 from workflows.definitions import task_of_an_office
 from workflows.matters import matter_key
 from workflows.organization.doers import COMMITTEE_MEETING
+from workflows.organization.geography import areas_or_nation
 from workflows.organization.scope import planner_of
 from workflows.organization.units import get_unit
 from workflows.plans.meeting_numbers import meeting_number
@@ -36,6 +37,7 @@ CALL: Final = "call_meeting"
 HOLD: Final = "record_committee_meeting"
 SIGN: Final = "sign_minutes"
 _STAGES: Final = {CALL: Stage.DRAFT, HOLD: Stage.CALLED, SIGN: Stage.SIGNING}
+_DAYS_FOR_MINUTES: Final = 10  # working days
 _NUMBER: Final = re.compile(r"(พิเศษ )?[0-9]{1,3}/25[0-9]{2}")
 
 
@@ -69,8 +71,13 @@ def plan_meeting(uow: UnitOfWork, unit: str, number: str, schedule: Schedule) ->
     meeting = Meeting(unit=unit, number=number, stage=Stage.DRAFT)
     copy_seats(committee, meeting)
     _schedule(uow, meeting, schedule)
-    signer = secretary_of(unit) if committee.rules.secretary_signs else head_of(unit)
-    variables = {"unit": unit, "organisers": [secretary_of(unit), planner_of(unit)], "signer": signer}
+    variables = {
+        "unit": unit,
+        "organisers": [secretary_of(unit), planner_of(unit)],
+        "signer": signer_of(uow, unit),
+        "outcome": "",
+        "due": _due_days(uow, meeting),
+    }
     key = matter_key(f"ประชุม {committee_name(unit)} ครั้งที่ {number}", get_unit(uow.session, unit).name_th)
     with uow.as_system():
         deploy_if_missing(uow, COMMITTEE_MEETING, task_of_an_office)
@@ -83,12 +90,15 @@ def plan_meeting(uow: UnitOfWork, unit: str, number: str, schedule: Schedule) ->
 def reschedule(uow: UnitOfWork, meeting_id: int, schedule: Schedule) -> None:
     """Change the time or place. After the notice, another day needs a reason and clears the attendance."""
     meeting = _without_resolution(uow, meeting_id)
-    if meeting.stage == Stage.CALLED and schedule.day != meeting.day:
+    is_moved = schedule.day != meeting.day
+    if meeting.stage == Stage.CALLED and is_moved:
         checked(schedule.reason, "reason", required=True)
         meeting.postponed_from, meeting.called_on, meeting.chair = meeting.day, day_of(uow.now), 0
         for member in meeting.members:
             member.presence, member.representative = Presence.ABSENT, ""
     _schedule(uow, meeting, schedule)
+    if is_moved:
+        _move_due_date(uow, meeting)
     if meeting.stage == Stage.CALLED:
         order_pack(uow, meeting_id)
 
@@ -164,10 +174,27 @@ def _completed(session: Session, meeting: Meeting, event: engine.events.TaskComp
 
 
 def _complete(uow: UnitOfWork, meeting_id: int, step: str) -> None:
-    task = open_task(uow, writable_meeting(uow, meeting_id, _STAGES[step]))
+    task = open_task(uow, meeting := writable_meeting(uow, meeting_id, _STAGES[step]))
     if task is None or task.element_id != step:
         raise WrongStage
-    uow.tasks.complete(task.id, {})
+    uow.tasks.complete(task.id, {"signer": signer_of(uow, meeting.unit)})
+
+
+def _due_days(uow: UnitOfWork, meeting: Meeting) -> dict[str, str]:
+    """Return the ISO dates for the notice and the minutes by step. Neither is in the past."""
+    days_off, today = read_calendar(uow.session, areas_or_nation(meeting.unit)).days_off, day_of(uow.now)
+    notice = days_off.last_working(max(meeting.day, today) - dt.timedelta(days=meeting.rules.notice_days))
+    minutes = days_off.shift(max(meeting.day, today), _DAYS_FOR_MINUTES)
+    return {CALL: max(notice, days_off.next_working(today)).isoformat(), HOLD: minutes.isoformat()}
+
+
+def _move_due_date(uow: UnitOfWork, meeting: Meeting) -> None:
+    due, task, reason = _due_days(uow, meeting), open_task(uow, meeting), "เปลี่ยนวันประชุม"
+    with uow.as_system():
+        uow.instances.set_variables(meeting.instance_id, {"due": due}, reason=reason)
+        if task and task.due_at and task.element_id in due:
+            shift = dt.date.fromisoformat(due[task.element_id]) - day_of(task.due_at)
+            uow.tasks.set_due(task.id, task.due_at + shift, reason=reason)
 
 
 def _without_resolution(uow: UnitOfWork, meeting_id: int) -> Meeting:

@@ -4,11 +4,14 @@ from __future__ import annotations
 
 from sqlalchemy.orm import Session
 
-from workflows.budget.context import Context
+from engine import UnitOfWork
 from workflows.committees.errors import MeetingNotFound, WrongStage
 from workflows.committees.models import Committee, Item, Meeting, Pack, Stage
+from workflows.organization.capacities import holders_of
 from workflows.organization.geography import clusters
+from workflows.organization.last_administrator import can_sign_in
 from workflows.organization.roles import group, split_group
+from workflows.organization.scope import planner_of
 from workflows.stakeholders.permissions import Access, access_of
 
 
@@ -20,6 +23,17 @@ def secretary_of(unit: str) -> str:
 def head_of(unit: str) -> str:
     """Return the position that chairs a committee."""
     return group("cluster_head" if unit in clusters() else "governor", unit)
+
+
+def signer_of(read: UnitOfWork, unit: str) -> str:
+    """Return who signs the minutes: the first of the chair, the secretary and the planners who has an account."""
+    session = read.session
+    chair = [] if session.get_one(Committee, unit).rules.secretary_signs else [head_of(unit)]
+    positions = (*chair, secretary_of(unit), planner_of(unit))
+    for position in positions:
+        if can_sign_in(session, [one.actor.id for one in holders_of(session, position, read.now)]):
+            return position
+    return positions[0]
 
 
 def readable_pack(session: Session, meeting: Meeting, access: Access) -> Pack | None:
@@ -50,11 +64,12 @@ def lock(session: Session, meeting: Meeting) -> None:
     session.expire(meeting)
 
 
-def writable_meeting(uow: Context, meeting_id: int, *stages: Stage) -> Meeting:
+def writable_meeting(uow: UnitOfWork, meeting_id: int, *stages: Stage) -> Meeting:
     """Lock and return a meeting that the actor keeps and that is at one of these stages."""
     access = access_of(uow)
     meeting = readable_meeting(uow.session, meeting_id, access)
     access.require_write(meeting.unit)
+    uow.instances.hold(meeting.instance_id)  # first, as when a task is completed on its own page
     lock(uow.session, meeting)
     if meeting.stage not in stages:
         raise WrongStage

@@ -11,7 +11,7 @@ from workflows.committees import errors
 from workflows.committees.agenda import checked
 from workflows.committees.matters import DEFER, Matter, matters_of, version_of
 from workflows.committees.models import Item, Meeting, Resolution, Stage
-from workflows.committees.permissions import item_of, writable_meeting
+from workflows.committees.permissions import item_of, secretary_of, writable_meeting
 from workflows.committees.rules import Presence, Votes, check_votes
 from workflows.committees.seats import MAX_LINE
 from workflows.payloads import dump_payload
@@ -106,6 +106,10 @@ def resolve(
         values = {**cleared, **answers, **supplied}
         uow.tasks.complete(task.id, values, outcome=outcome, comment=comment or None, words={outcome: label})
     elif task and outcome != DEFER:
+        with uow.as_system():  # the planners' evaluation task ends with the resolution, whoever records it
+            uow.tasks.offer(task.id, [secretary_of(meeting.unit)])
+            if task.assignee:
+                uow.tasks.release(task.id)
         uow.tasks.complete(task.id, {"note": f"มติที่ประชุมครั้งที่ {meeting.number}: {label}"})
 
 

@@ -63,7 +63,8 @@ def facts_of(read: UnitOfWork, it: Occasion, head: Letterhead, site: str) -> Fac
     dated, is_open = typed_day or day_of(it.at), it.is_draft and it.task.ended_at is None
     writer = signature_lines(read, it.by, it.at)
     signs_here = it.by is not None and it.task.element_id in {INVITING, *SIGNINGS}
-    signer = writer if signs_here else _signatory(read, it, head)
+    chief = f"{Body.GOVERNOR if document.level == Level.PROVINCE else Body.CLUSTER_HEAD}@{document.unit}"
+    signer = writer if signs_here else signatory(read, chief, head, it.at)
     circular_date = f" ลงวันที่ {day_words(cycle.circular_date)}" if cycle.circular_date else ""
     said = {
         "เจ้าของแผน": session.get_one(Unit, document.unit).name_th,
@@ -110,11 +111,10 @@ def number_of(typed: str, prefix: str, *, is_circular: bool) -> str:
     return f"{start}{'ว ' * has_mark}{running or BLANK}"
 
 
-def _signatory(read: UnitOfWork, it: Occasion, head: Letterhead) -> tuple[str, str]:
-    """Return who signs on paper: whom the letterhead names, else who heads the unit."""
-    position = f"{Body.GOVERNOR if it.document.level == Level.PROVINCE else Body.CLUSTER_HEAD}@{it.document.unit}"
-    holder = next((one for one in holders_of(read.session, position, it.at) if one.order is None), None)
-    name = head.signer or (signature_lines(read, holder.actor, it.at)[0] if holder else BLANK)
+def signatory(read: UnitOfWork, position: str, head: Letterhead, at: dt.datetime) -> tuple[str, str]:
+    """Return who signs on paper: the person on the letterhead, or else the holder of a position."""
+    holder = next((one for one in holders_of(read.session, position, at) if one.order is None), None)
+    name = head.signer or (signature_lines(read, holder.actor, at)[0] if holder else BLANK)
     return name, head.post or position_title(read.session, position)
 
 

@@ -32,6 +32,8 @@ class LetterKind(StrEnum):
     UNCHANGED = "unchanged"
     ANSWERS = "answers"
     ANNOUNCEMENT = "announcement"
+    COMMITTEE_NOTICE = "committee-notice"  # these two belong to a meeting, not to a plan
+    COMMITTEE_CANCELLATION = "committee-cancellation"
 
 
 class Audience(Enum):
@@ -83,7 +85,7 @@ NUMBERED: Final = frozenset({
     "เจ้าของแผน", "แผน", "ปีงบประมาณ", "เลขที่", "วันที่", "ตำแหน่ง", "ตำแหน่งผู้บันทึก", "หนังสือเวียน", "ฉบับที่", "จำนวนโครงการ",
     "งบรวม", "วันครบกำหนด", "วันประชุม", "เวลาประชุม", "ครั้งที่", "วันรับฟัง", "เรื่อง", "วันประกาศ", "ลำดับ", "วันและเวลา",
     "ส่วนราชการ", "เจ้าของเรื่อง", "เวลาเลิกประชุม", "สิ่งที่ส่งมาด้วย", "มติที่อ้างถึง", "กำหนดแก้ไข", "สังกัด",
-    "ติดต่อ", "ผู้ลงนาม", "การประชุมครั้งก่อน", "การประชุมที่ส่งกลับ", "จำนวนข้อสังเกต",
+    "ติดต่อ", "ผู้ลงนาม", "การประชุมครั้งก่อน", "การประชุมที่ส่งกลับ", "จำนวนข้อสังเกต", "วันประชุมเดิม",
 })  # fmt: skip
 """The fields that get the digits of a version, the letterhead's too; codes and other typed texts stay as they are."""
 
@@ -131,6 +133,7 @@ _ASKED: Final[Said] = {
 }
 _NAMED: Final[Said] = {"ลำดับ": "1", "ชื่อ": "หน่วยงานตัวอย่าง"}
 _ANSWERED: Final[Said] = {**_NAMED, "ความเห็น": "ข้อความตัวอย่าง", "ผล": "ผลตัวอย่าง", "คำชี้แจง": "คำชี้แจงตัวอย่าง"}
+_NOTICE: Final[Said] = {**_WHEN, "ครั้งที่": "2/2569", "วันประชุมเดิม": "9 มีนาคม 2569", "เหตุผล": "เหตุผลตัวอย่าง"}
 _INVITING: Final = (MEETING.element_id, INVITING)
 _DECIDING: Final = (REVIEWING, COMMITTEE)
 
@@ -167,6 +170,10 @@ SORTS: Final[Mapping[LetterKind, Sort]] = {
         Audience.ALL,
         {**_DECIDED, "วันประกาศ": "1 ตุลาคม พ.ศ. 2569", "ลิงก์": "https://example.go.th/plan"},
     ),
+    LetterKind.COMMITTEE_NOTICE: Sort(
+        "หนังสือนัดประชุมคณะกรรมการ", (), Audience.ABOVE, _NOTICE, {"ลำดับ": "1", "เรื่อง": "เรื่องตัวอย่าง"}
+    ),
+    LetterKind.COMMITTEE_CANCELLATION: Sort("หนังสือแจ้งยกเลิกการประชุมคณะกรรมการ", (), Audience.ABOVE, _NOTICE),
 }
 STEPS: Final = frozenset(step for sort in SORTS.values() for step in sort.steps)
 

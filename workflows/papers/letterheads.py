@@ -13,6 +13,7 @@ from sqlalchemy.orm import Session
 from workflows.content.working_copy import POLICY
 from workflows.files.images import size_of
 from workflows.organization.models import Unit
+from workflows.organization.scope import planner_of
 from workflows.organization.titles import position_title
 from workflows.papers.errors import EmblemRefused, NotPrinted
 from workflows.papers.letter_kinds import LetterKind
@@ -33,15 +34,20 @@ _PIXELS: Final = range(1, 4_001)
 
 
 def letterhead_of(session: Session, document: Document, at: dt.datetime) -> Letterhead:
-    """Return that of a plan's unit at a moment; before it had one its first, and without any the usual one."""
-    own = select(Letterhead).where(Letterhead.unit == document.unit).limit(1)
+    """Return the letterhead of a plan's unit at a moment."""
+    return unit_letterhead(session, document.unit, at)
+
+
+def unit_letterhead(session: Session, unit: str, at: dt.datetime) -> Letterhead:
+    """Return a unit's letterhead at a moment, or else its first one, or else the default."""
+    own = select(Letterhead).where(Letterhead.unit == unit).limit(1)
     then = session.scalar(own.where(Letterhead.at <= at).order_by(Letterhead.id.desc()))
     if found := then or session.scalar(own.order_by(Letterhead.id)):
         return found
-    name = session.get_one(Unit, document.unit).name_th
+    owner = session.get_one(Unit, unit)
     usual = {
-        "address": f"ศาลากลาง{name}" if document.level == Level.PROVINCE else name,
-        "owner": position_title(session, drafters_of(document)),
+        "address": f"ศาลากลาง{owner.name_th}" if owner.kind == Level.PROVINCE else owner.name_th,
+        "owner": position_title(session, planner_of(unit)),
     }
     return Letterhead(id=0, emblem=b"", **dict.fromkeys(TEXTS, "") | usual)
 

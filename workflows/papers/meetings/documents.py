@@ -1,46 +1,25 @@
-"""Words the notice and the minutes of a committee meeting, in Thai."""
+"""Words the minutes of a committee meeting, in Thai."""
 
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from typing import Final
 
 from sqlalchemy.orm import Session
 
 from workflows.calendar import day_of
-from workflows.committees.models import Item, Meeting, Member, Stage
+from workflows.committees.models import Item, Meeting, Member
 from workflows.committees.rules import Presence, Quorum, Votes
 from workflows.committees.seats import committee_name
 from workflows.organization.capacities import names_of
 from workflows.organization.units import get_unit
 from workflows.papers.orders import CODE
-from workflows.papers.reports.model import Block, Column, Grid, Heading, Report, Value
+from workflows.papers.reports.model import Block, Column, Grid, Heading, Report
 from workflows.papers.style import Digits, Style
 from workflows.plans.handover.shown_content import read_shown
 
 _BLANK: Final = "." * 50
-
-
-def notice(session: Session, meeting: Meeting, today: dt.date) -> Report:
-    """Return the notice with the agenda, or the notice of a postponement or cancellation."""
-    name, is_cancelled = committee_name(meeting.unit), meeting.stage == Stage.CANCELLED
-    dated = today if is_cancelled else meeting.called_on or today
-    blocks: list[Block] = [f"ที่ {_BLANK} ลงวันที่ {_day(dated)}", f"เรียน กรรมการ {name} ทุกท่าน"]
-    if is_cancelled:
-        blocks.append("ขอแจ้งยกเลิกการประชุมตามวัน เวลา และสถานที่ข้างต้น")
-    else:
-        if meeting.postponed_from:
-            blocks.append(f"การประชุมครั้งนี้เลื่อนมาจากวันที่ {_day(meeting.postponed_from)}")
-        blocks.append("ขอเชิญท่านเข้าร่วมประชุมตามวัน เวลา และสถานที่ข้างต้น โดยมีระเบียบวาระดังนี้")
-        rows: list[list[Value]] = [[number, one.title] for number, one in enumerate(meeting.items, 1)]
-        blocks.append(Grid([Column("วาระที่"), Column("เรื่อง", 80)], rows))
-        blocks.append("หากท่านมีส่วนได้เสียในเรื่องใด หรือมอบหมายผู้แทนเข้าประชุม โปรดแจ้งฝ่ายเลขานุการก่อนการประชุม")
-    if meeting.reason:
-        blocks.append(f"หมายเหตุ: {meeting.reason}")
-    blocks += [Heading(f"เลขานุการ {name}"), f"ลงชื่อ {_BLANK} ({_BLANK})"]
-    title = "หนังสือแจ้งยกเลิกการประชุม" if is_cancelled else "หนังสือนัดประชุม"
-    return _report(session, meeting, title, today, blocks, draft=meeting.stage == Stage.DRAFT)
 
 
 def minutes(session: Session, meeting: Meeting, today: dt.date) -> Report:
@@ -53,7 +32,12 @@ def minutes(session: Session, meeting: Meeting, today: dt.date) -> Report:
     blocks.append(f"ผู้ตรวจรายงานการประชุม: {names.get(meeting.signed_by, _BLANK)}")
     if meeting.signed_at:
         blocks.append(f"ลงนามในระบบเมื่อวันที่ {_day(day_of(meeting.signed_at))} รหัส {meeting.sha256[:CODE]}")
-    return _report(session, meeting, "รายงานการประชุม", today, blocks, draft=meeting.signed_at is None)
+    title = f"รายงานการประชุม {committee_name(meeting.unit)} ครั้งที่ {meeting.number}"
+    when = f"วันที่ {_day(meeting.day)} เวลา {meeting.starts:%H.%M} น."
+    subtitle = f"{get_unit(session, meeting.unit).name_th}\n{when}\nณ {meeting.place}"
+    return Report(
+        title=title, subtitle=subtitle, day=today, blocks=blocks, draft=not meeting.signed_at, provisional=True
+    )
 
 
 def introduction(item: Item) -> Iterator[str]:
@@ -63,15 +47,6 @@ def introduction(item: Item) -> Iterator[str]:
         yield f"เอกสารที่เสนอ: ฉบับที่ {shown.edition} รหัส {shown.hash[:CODE]}"
     if item.revised:
         yield "เอกสารของวาระนี้ปรับปรุงหลังออกหนังสือนัดประชุม"
-
-
-def _report(
-    session: Session, meeting: Meeting, kind: str, today: dt.date, blocks: Sequence[Block], *, draft: bool
-) -> Report:
-    title = f"{kind} {committee_name(meeting.unit)} ครั้งที่ {meeting.number}"
-    when = f"วันที่ {_day(meeting.day)} เวลา {meeting.starts:%H.%M} น."
-    subtitle = f"{get_unit(session, meeting.unit).name_th}\n{when}\nณ {meeting.place}"
-    return Report(title=title, subtitle=subtitle, day=today, blocks=blocks, draft=draft, provisional=True)
 
 
 def _attendance(meeting: Meeting) -> Iterator[Block]:

@@ -67,9 +67,10 @@ def edition_documents(
                 yield Enclosure(file.name, partial(_stored, store, file.sha256) if fits else bytes)
 
 
-def join(sections: Sequence[Section], progress: Progress) -> tuple[bytes, list[str]]:
+def join(notice: bytes, sections: Sequence[Section], progress: Progress) -> tuple[bytes, list[str]]:
     """Return the pack, and the names of the documents that are no readable PDF or exceed its limits."""
     writer, omitted, size = PdfWriter(), [], 0
+    writer.append(io.BytesIO(notice), "หนังสือนัดประชุมและระเบียบวาระ", import_outline=False)
     for done, section in enumerate(sections):
         progress.report(done, len(sections))
         start, lines = len(writer.pages), []

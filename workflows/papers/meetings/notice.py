@@ -1,0 +1,57 @@
+"""Collects the facts of a meeting's notice, which is printed like the unit's other official letters."""
+
+from __future__ import annotations
+
+from engine import UnitOfWork
+from workflows.calendar import day_of
+from workflows.calendar.moments import fiscal_year
+from workflows.committees.models import Meeting, Stage
+from workflows.committees.permissions import head_of, secretary_of
+from workflows.organization.roles import split_group
+from workflows.organization.units import get_unit
+from workflows.papers.letter_facts import number_of, signatory
+from workflows.papers.letter_kinds import LetterKind, Said
+from workflows.papers.letter_layout import Facts
+from workflows.papers.letterheads import unit_letterhead
+from workflows.papers.letters import LetterOrder
+from workflows.papers.occasions import BODIES, day_words, time_words, when_words
+from workflows.papers.style import Style
+from workflows.papers.versions import style_in_force
+
+
+def notice_of(read: UnitOfWork, meeting: Meeting) -> LetterOrder:
+    """Return the notice with the agenda, or that of a cancellation. The registry adds the running number."""
+    session, unit, is_cancelled = read.session, meeting.unit, meeting.stage == Stage.CANCELLED
+    ended_at = read.instances.get(meeting.instance_id).ended_at
+    at, year = ended_at or read.now, fiscal_year(meeting.day)
+    dated = day_of(at) if is_cancelled else meeting.called_on
+    head = unit_letterhead(session, unit, at)
+    signer, post = signatory(read, head_of(unit), head, at)
+    said: Said = {
+        "เจ้าของแผน": get_unit(session, unit).name_th,
+        "ปีงบประมาณ": str(year),
+        "คณะกรรมการ": BODIES[split_group(secretary_of(unit))[0]],
+        "เลขที่": number_of("", head.prefix, is_circular=True),
+        "วันที่": day_words(dated),
+        "ส่วนราชการ": head.address,
+        "เจ้าของเรื่อง": head.owner,
+        "ติดต่อ": head.contact,
+        "ผู้ลงนาม": signer,
+        "ตำแหน่ง": post,
+        "ครั้งที่": meeting.number,
+        "วันประชุม": day_words(meeting.day),
+        "เวลาประชุม": time_words(meeting.starts),
+        "วันและเวลา": when_words(meeting.day, meeting.starts),
+        "วันประชุมเดิม": day_words(meeting.postponed_from) if meeting.postponed_from else "",
+        "สถานที่": meeting.place,
+        "เหตุผล": meeting.reason.removeprefix("เนื่องจาก").strip(),
+    }
+    facts = Facts(
+        kind=LetterKind.COMMITTEE_CANCELLATION if is_cancelled else LetterKind.COMMITTEE_NOTICE,
+        said=said,
+        rows=[{"ลำดับ": str(number), "เรื่อง": one.title} for number, one in enumerate(meeting.items, 1)],
+        day=dated or day_of(at),
+        is_draft=meeting.stage == Stage.DRAFT,
+        emblem=head.emblem,
+    )
+    return LetterOrder(facts, [style_in_force(session, unit, year), Style()], head.id)
