@@ -68,6 +68,8 @@ def test_every_export_of_a_form_gives_the_same_replies(save, separator, stamp):
         ("จำนวนสมาชิก", ["2", "3"] * 2, "single", {"2", "3"}),
         ("พอใจ", ["5 = มากที่สุด", "น้อย (2)", "ไม่ทราบ"], "rating", {"น้อยที่สุด", "น้อย", "ปานกลาง", "มาก", "มากที่สุด"}),
         ("คะแนน", ["4", "5"] * 20 + ["#REF!"], "rating", set("12345")),
+        ("พอใจ", list("3459") * 2, "rating", set("12345")),
+        ("มีน้ำใช้", list("0101"), "single", {"0", "1"}),
         ("อยากได้อะไร", [f"ถนนสาย {number}" for number in range(40)], "text", set()),
     ],
 )
@@ -81,6 +83,32 @@ def test_a_typed_table_may_have_a_title_merged_headings_and_a_total():
     result = converted(workbook(rows, "A1:E1", "B2:E2"))
     assert [one.text for one in result.questions] == [f"ความพอใจ [{item}]" for item in "กขคง"]
     assert [one.answers[1].options for one in result.replies] == [(5,), (1,)]
+
+
+def typed(text, *merged):
+    return workbook([[cell or None for cell in row.split("|")] for row in text.split("¶")], *merged)
+
+
+@pytest.mark.parametrize(
+    "layout",
+    [
+        ("ที่|อำเภอ|ปัญหา||พอใจ¶||น้ำ|ถนน¶1|ปัว|✓|/|5¶2||✓||4", "C1:D1", "B3:B4"),
+        ('ที่|อำเภอ|ปัญหา||พอใจ¶||น้ำ|ถนน¶1|ปัว|1|1|5¶2|"|1|0|4¶||2|1|9',),
+        ("วันที่|1 ต.ค. 69¶ที่|ปัญหา|พอใจ¶อำเภอปัว¶1|น้ำ,ถนน|5¶2|น้ำ|4¶Mean||4.5¶แปลผล||มาก",),
+        ("ที่|อำเภอ|ปัญหา|พอใจ|คะแนนรวม¶1|ปัว|น้ำ, ถนน|5|5¶2|ปัว|น้ำ|4|4",),
+        ("ID|เวลาเริ่มต้น|อำเภอ|ปัญหา|พอใจ¶1|1/2/26 9:00|ปัว|น้ำ;ถนน;|5¶2|1/2/26 9:05|ปัว|น้ำ;|4",),
+    ],
+    ids=["ticks", "ones and sums", "heading rows", "total column", "Microsoft Forms"],
+)
+def test_every_layout_gives_the_same_replies(layout):
+    result = converted(typed(*layout))
+    assert [(one.text, one.options) for one in result.questions] == [("ปัญหา", ("น้ำ", "ถนน")), ("พอใจ", tuple("12345"))]
+    replies = [(one.district, one.answers[1].options, one.answers[2].options) for one in result.replies]
+    assert replies == [("5505", (1, 2), (5,)), ("5505", (1,), (4,))]
+
+
+def test_a_lone_column_of_ticks_also_counts_those_who_did_not_tick():
+    assert read_replies(typed("ที่|น้ำ|พอใจ¶1|✓|5¶2||4¶3")).columns[0].cells == ["เลือก", "ไม่เลือก", ""]
 
 
 def test_paper_forms_with_swapped_numbers_are_different_replies():

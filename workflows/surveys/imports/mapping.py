@@ -14,8 +14,9 @@ from workflows.lists.values.areas import DISTRICT as DISTRICT_DIGITS
 from workflows.lists.values.areas import Areas
 from workflows.plans.states import Sector
 from workflows.surveys.errors import ColumnRepeated
+from workflows.surveys.imports.layout import SUMMARY, Column
 from workflows.surveys.imports.options import AnswerReader, infer_question
-from workflows.surveys.imports.reading import Column, ReplyFile, unnumbered
+from workflows.surveys.imports.reading import ReplyFile, unnumbered
 from workflows.surveys.queries import districts_of, provinces_in
 from workflows.surveys.questions import FIVE_LEVELS, MAX_LABEL, MAX_OPTIONS, OTHER, Answer, Question, QuestionKind
 from workflows.surveys.replies import NewReply
@@ -58,6 +59,8 @@ def suggest_uses(file: ReplyFile, unit: str, questions: Sequence[Question]) -> l
             uses.append(ColumnUse(str(exact.key), _new_options(exact, column)))
         elif group := next((one for one in _HEADINGS if one not in taken and _holds(column, one, unit)), None):
             uses.append(ColumnUse(group))
+        elif SUMMARY.fullmatch(name) and not file.has_timestamps:
+            uses.append(ColumnUse(""))
         else:
             stem = column.heading.rpartition("[")[0]  # The rows of a grid share their options.
             grid = [one for one in file.columns if one is column or (stem and one.heading.startswith(f"{stem}["))]

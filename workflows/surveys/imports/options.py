@@ -27,6 +27,7 @@ _SCALES: Final = (
     *(tuple(map(str, range(low, high + 1))) for high in (5, 10) for low in (1, 0)),
 )
 _NOT_RATED: Final = frozenset({"ไม่ทราบ", "ไม่มีความเห็น", "ไม่ตอบ", "ไม่เคยใช้บริการ", "n/a"})
+_MISSING_CODES: Final = frozenset({"9", "99"})  # what typists enter for an unanswered question
 _SCORE: Final = re.compile(r"^\d ?[-=.]? ?(?=[^\d\W])|(?<=\D) ?\(\d\)$")
 _SEPARATOR: Final = re.compile(r"(;|,(?!\d{3}))")
 _CODES: Final = re.compile(r"\d[\d ,;.]*+$|(?:\d\d?[ ,;]+){2,}")
@@ -44,7 +45,9 @@ def infer_question(heading: str, cells: Sequence[str]) -> tuple[QuestionKind, tu
     stray = {one for one, count in answers.items() if count == 1 and one not in _SCALES[-1]}
     on_scale = answers.keys() - (stray if _SMALL_FILE * len(stray) <= answers.total() else set())
     levels = {_plain(_SCORE.sub("", one)) for one in on_scale} - _NOT_RATED
-    for scale in _SCALES if levels and not _NO_SCALE.search(heading) else ():
+    if set("345") <= levels - _MISSING_CODES <= set("12345"):
+        levels -= _MISSING_CODES
+    for scale in _SCALES if levels - {"0", "1"} and not _NO_SCALE.search(heading) else ():
         if levels <= set(map(_plain, scale)):
             return QuestionKind.RATING, scale
     counts = _count_options(answers)
@@ -103,7 +106,7 @@ def _plain(text: str) -> str:
 
 def _count_options(answers: Counter[str]) -> Counter[str]:
     has_semicolons = 10 * sum(count for cell, count in answers.items() if re.search(r";(?! )", cell)) > answers.total()
-    separator = ";" if has_semicolons else r";(?! )|, "
+    separator = ";" if has_semicolons else r";(?! )|, |,(?=[ก-ไ])"
     split = {cell: [one.strip() for one in re.split(separator, cell) if one.strip()] for cell in answers}
     joined = set() if has_semicolons else _inseparable(list(split.values()))
     counts, spellings = Counter[str](), dict[str, str]()

@@ -14,16 +14,13 @@ from workflows.lists.errors import no_table
 from workflows.lists.formats.format_detection import open_file
 from workflows.lists.formats.zip_archives import Package
 from workflows.lists.opinions.ratings import is_closed_question
-from workflows.lists.sheets import Sheet, Value, letters, shown
 from workflows.lists.tables import plain_heading
 from workflows.lists.values.dates import read_date
 from workflows.personal_data.masking import PUBLIC
-from workflows.spreadsheets import unescape
-from workflows.thai import canonical, tidy
+from workflows.surveys.imports.layout import NUMBER_COLUMN, TIME_COLUMN, Column, columns_of, marked_header
+from workflows.thai import canonical
 
 NUMBER_HEADING: Final = "ลำดับ"
-_TIME_HEADING: Final = re.compile(r"(?:การ)?ประทับเวลา|timestamp|(?:start|completion)time|วันที่(?:ตอบ|กรอก)?|date")
-_NUMBER_HEADING: Final = re.compile(r"ลำดับ(?:ที่)?|ที่|เลขที่(?:แบบ.*)?|(?:ชุด|คน)ที่|no|id")
 _PERSONAL_WORDS: Final = (
     r"(?<!เ)ชื่อ(?!เสียง|โครงการ|อำเภอ)|(?:นาม)?สกุล|คำนำหน้า|อีเมล์?|e?mail|name|ที่อยู่|บ้านเลขที่|address|เบอร์|โทร(?:ศัพท์)?|มือถือ"
     r"|phone|ติดต่อ|contact|ไลน์|line|facebook|(?:บัตร|ประจำตัว)ประชาชน|วัน(?:เดือนปี)?เกิด|birth|ผู้(?:ตอบ|กรอก|ให้ข้อมูล)|ตำแหน่ง"
@@ -36,16 +33,6 @@ _OPINION: Final = re.compile(r"ปัญหา|เสนอแนะ|คิด�
 _PLACEHOLDER: Final = re.compile(r"\[ไม่แสดง[^\]]*\]\S*(?: \S+)?")
 _NUMBERING: Final = re.compile(r"^(?:ข้อ ?)?\d+(?:(?:\.\d+)+\.?|[.)]) ?")
 _TIME: Final = re.compile(r"(?:,? |T)(\d{1,2})[:.](\d\d)(?:[:.]\d\d)? ?([AP]M|ก่อนเที่ยง|หลังเที่ยง)?", re.IGNORECASE)
-_TOTAL: Final = re.compile(r"รวม(?:ทั้งสิ้น|ทั้งหมด)?|(?:ค่า)?เฉลี่ย|ร้อยละ|total|sd")
-_HEADER_WITHIN: Final = 10
-
-
-@dataclass(frozen=True, slots=True)
-class Column:
-    """A heading with one masked cell for each reply."""
-
-    heading: str
-    cells: list[str]
 
 
 @dataclass(slots=True)
@@ -67,19 +54,20 @@ def unnumbered(label: str) -> str:
 def read_replies(content: bytes) -> ReplyFile:
     """Read the sheet with timestamps or form numbers, or else the longest. Raises `FileUnreadable`."""
     opened = open_file(_unzipped(content))
-    sheet = max(opened.sheets, key=lambda one: (_marked_header(one) is not None, len(one.rows)), default=None)
+    sheet = max(opened.sheets, key=lambda one: (marked_header(one) is not None, len(one.rows)), default=None)
     if sheet is None or not sheet.rows:
         raise no_table("replies", ())
-    headings, rows = _table(sheet)
+    columns = columns_of(sheet)
+    count = len(columns[0].cells)
     file = ReplyFile(other_sheets=[one.name or "" for one in opened.sheets if one is not sheet and one.rows])
-    times, numbers, mask = [""] * len(rows), [""] * len(rows), cache(_masked)
-    for index, heading in enumerate(headings):
-        cells, plain = [row[index] for row in rows], plain_heading(unnumbered(heading))
+    times, numbers, mask = [""] * count, [""] * count, cache(_masked)
+    for index, column in enumerate(columns):
+        heading, cells, plain = column.heading, column.cells, plain_heading(unnumbered(column.heading))
         if not any(cells):
             continue
-        if _TIME_HEADING.fullmatch(plain) or (index == 0 and _TIME.search(cells[0]) and _minute(cells[0]) != cells[0]):
+        if TIME_COLUMN.fullmatch(plain) or (index == 0 and _TIME.search(cells[0]) and _minute(cells[0]) != cells[0]):
             times, file.has_timestamps = [_minute(one) for one in cells], any(map(_TIME.search, cells))
-        elif _NUMBER_HEADING.fullmatch(plain):
+        elif NUMBER_COLUMN.fullmatch(plain):
             numbers = [plain_heading(one) for one in cells]
         elif _PERSONAL.fullmatch(plain) or _is_personal(heading, masked := [mask(one) for one in cells]):
             file.dropped.append(heading)
@@ -120,41 +108,6 @@ def _letters_only(cell: str) -> str:
     return plain_heading(cell.replace(";", "").replace(",", ""))
 
 
-def _marked_header(sheet: Sheet) -> int | None:
-    for index, row in enumerate(sheet.rows[:_HEADER_WITHIN]):
-        plain = [plain_heading(shown(one)) for one in row.values if one]
-        if plain[1:] and (any(map(_TIME_HEADING.fullmatch, plain)) or _NUMBER_HEADING.fullmatch(plain[0])):
-            return index
-    return None
-
-
-def _table(sheet: Sheet) -> tuple[list[str], list[list[str]]]:
-    """Return the headings and the replies, without titles, repeated headings and totals."""
-    width, text = max(len(row.values) for row in sheet.rows), cache(_text)
-    rows = [[*map(text, row.values), *[""] * (width - len(row.values))] for row in sheet.rows]
-    marked, filled = _marked_header(sheet), [sum(map(bool, row)) for row in rows[:_HEADER_WITHIN]]
-    start = next((index for index, count in enumerate(filled) if index == marked or 2 * count > max(filled)), 0)
-    headings, number = list(rows[start]), sheet.rows[start].number
-    spans = [one for one in sheet.merged if one.first_row == number and one.last_column > one.first_column]
-    end = start + (2 if spans and rows[start + 1 :] else 1)
-    for span in spans:
-        for column in range(span.first_column, min(span.last_column + 1, width)):
-            headings[column] = f"{rows[start][span.first_column]} [{rows[end - 1][column]}]"
-    replies = [
-        row
-        for row in rows[end:]
-        if row not in rows[start:end] and not _TOTAL.fullmatch(plain_heading(next(filter(None, row), "")))
-    ]
-    return [one or letters(index) for index, one in enumerate(headings)], replies
-
-
-def _text(value: Value) -> str:
-    text = tidy(unescape(shown(value)))
-    if re.fullmatch(r"\d\d?(?:\.0+)?(?:[eE]\+?0+)?", text):
-        return str(int(float(text)))
-    return text if text.strip("-–—. ") else ""
-
-
 def _minute(timestamp: str) -> str:
     """Return the same text for a moment in any era, date order and clock. Excel drops the seconds from a CSV file."""
     time = _TIME.search(text := canonical(timestamp))
@@ -173,5 +126,6 @@ def _is_personal(heading: str, masked: Sequence[str]) -> bool:
     cells, plain = [one for one in masked if one], plain_heading(heading)
     if 2 * sum(bool(_PLACEHOLDER.fullmatch(one)) for one in cells) > len(cells):
         return True
-    is_suspect = bool(_MAYBE_PERSONAL.search(plain)) and not _OPINION.search(plain)
+    subheading = plain_heading(heading.rpartition("[")[2])
+    is_suspect = bool(_PERSONAL.fullmatch(subheading) or (_MAYBE_PERSONAL.search(plain) and not _OPINION.search(plain)))
     return is_suspect and 2 * len(set(cells)) > len(cells) and not is_closed_question(heading, cells)
