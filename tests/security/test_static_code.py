@@ -100,6 +100,7 @@ ALLOWED = {
     ("workflows/deadlines/survival.py", "guessable numbers"): "draws for that forecast",
     ("workflows/replay/participation/surveys.py", "guessable numbers"): "invented replies for the demo; no secret",
     ("workflows/deploy_rules/table_contracts.py", "guessable numbers"): "repeatable sample inputs; no secret",
+    ("workflows/undo/stakeholders.py", "SQL from strings"): "this text() makes a table cell, not SQL",
     ("workflows/undo/screening.py", "SQL from strings"): "this text() makes a table cell, not SQL",
     ("web/action_plans/proposals/proposal.py", "SQL from strings"): "this text() reads a form field, not SQL",
     ("workflows/files/scanning.py", "connects out"): "the virus scanner, at the address of the settings",

@@ -9,6 +9,7 @@ from lxml import html
 from sqlalchemy import select
 
 from engine import SYSTEM, NotAuthorized, NotFound, TaskFilter
+from tests.support.command import Command
 from tests.support.list_files import open_document, quoted, workbook
 from tests.support.paper_records import LoneOffice, ago
 from tests.support.stakeholders import HEAD, NAN_LIST, fill_register
@@ -16,6 +17,7 @@ from tests.support.word_files import document, p, table
 from web.stakeholders.words import KINDS
 from workflows.imports.models import StoredImport
 from workflows.lists.stakeholders.reader import read_stakeholders
+from workflows.organization.models import Unit
 from workflows.organization.offices import close_office
 from workflows.organization.vacancies import count_vacancies
 from workflows.plans.models import Consultation, Cycle, Document, Invitation
@@ -105,6 +107,29 @@ def test_every_format_gives_the_same_rows():
 )
 def test_layouts(rows, expected):
     assert [(one.name, one.group, one.district) for one in read_stakeholders(workbook(*rows)).lines] == expected
+
+
+def test_a_split_name_is_joined_and_every_phone_number_is_kept():
+    rows = [
+        ["ที่", "ประเภท อปท.", "ชื่อ อปท.", "โทร"],
+        [1, "อบต", "อวน", "054–710000-2, 081.000.0000"],
+        [None, None, None, 890000000],
+        [2, "เทศบาลตำบล", "ทต.ปัว", "1101700203451"],
+    ]
+    found = [(one.name, one.phone) for one in read_stakeholders(workbook(*rows)).lines]
+    assert found == [("อบต.อวน", "054-710000-2, 081.000.0000, 0890000000"), ("ทต.ปัว", "")]
+
+
+def test_an_agency_owes_data_from_its_first_staff_import_until_that_is_undone(office, database_url, tmp_path):
+    name, run, file = "สำนักงานประมงจังหวัดน่าน", Command(database_url, tmp_path), tmp_path / "staff.xlsx"
+    with office.engine.unit_of_work() as uow:
+        commands.find_or_add(uow, NAN, name)
+    file.write_bytes(workbook(["ชื่อ-สกุล", "ตำแหน่ง", "หน่วยงาน"], ["นายสมมติ รักปลา", "นักวิชาการประมง", name]))
+    importing = ("people", "import", "--province", NAN, str(file))
+    for command, owes in ((importing, True), (("imports", "undo", "1"), False), (importing, True)):
+        result = run(*command)
+        assert result.exit_code == 0, result.output
+        assert query(office, select(Unit.owes_data, Unit.closed_at).filter_by(name_th=name)) == [(owes, None)]
 
 
 def test_a_missing_row_is_a_question():

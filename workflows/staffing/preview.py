@@ -122,6 +122,8 @@ class _Comparison:
             was = (label("closed" if before.closed_at else "open"),) if isinstance(before, Unit) else ()
             item = (label("office"), text(row.name_th), Value("office_kind", row.kind))
             duties = [label("owes_data")] if row.owes_data else []
+            if isinstance(before, Unit) and not (before.closed_at or row.closed_at):
+                yield Difference(item, (label("owes_data"),) if before.owes_data else (), tuple(duties))
             duties += [Value("invited_sector", row.sector)] if row.sector else []
             yield Difference(item, was, (label("closed" if row.closed_at else "open"), *(() if was else duties)))
         elif isinstance(row, Person):

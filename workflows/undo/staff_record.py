@@ -53,8 +53,8 @@ def recording_staff(uow: UnitOfWork, stored: StoredImport) -> Iterator[None]:
             if isinstance(row, Person) and row in reusable:
                 added[row] = {}
             elif isinstance(row, Row) and (before := _earlier_values(row)):
-                # An import changes an office only to reopen one that an undo has closed, which counts as adding it.
-                changed[row] = {} if isinstance(row, Unit) else before | changed.get(row, {})
+                # Reopening an office that an undo has closed counts as adding it.
+                changed[row] = {} if "closed_at" in before else before | changed.get(row, {})
 
     session.flush()
     event.listen(session, "before_flush", collect)

@@ -10,22 +10,27 @@ from workflows.lists.reading.layouts import TableKind
 from workflows.lists.sheets import Row, Sheet, shown
 from workflows.lists.tables import Table, find_tables, table_below
 
-_BODY: Final = "(?:หน่วยงาน|องค์กร|ส่วนราชการ|อปท|องค์กรปกครองส่วนท้องถิ่น|ภาคี|ผู้มีส่วนได้(?:ส่วน)?เสีย|ผู้รับเชิญ|สังกัด)"
+_BODY: Final = (
+    "(?:หน่วยงาน|องค์กร|ส่วนราชการ|อปท|องค์กรปกครองส่วนท้องถิ่น|ภาคี|ผู้มีส่วนได้(?:ส่วน)?เสีย|ผู้รับเชิญ|สังกัด"
+    "|สถานประกอบการ|บริษัท|สมาคม|มูลนิธิ|ชมรม|เครือข่าย|สหกรณ์|วิสาหกิจชุมชน|สถานศึกษา)"
+)
 _HEADINGS: Final = {
     "number": "(?:ลำดับ)?ที่|ลำดับ|no",
-    "name": f"(?:(?:ราย)?ชื่อ)?(?:กลุ่ม)?{_BODY}(?:{_BODY}|หรือ|และ|กลุ่ม|เครือข่าย|ผู้แทน|ที่เชิญ)*|ชื่อกลุ่ม|organi[sz]ation(?:name)?",
+    "name": f"(?:(?:ราย)?ชื่อ)?(?:กลุ่ม)?{_BODY}(?:{_BODY}|หรือ|และ|กลุ่ม|ผู้แทน|ที่เชิญ)*|ชื่อกลุ่ม|organi[sz]ation(?:name)?",
     "position": f"ตำแหน่ง{_BODY}*|{_BODY}ตำแหน่ง|position",
     "sector": "ภาค(?:ส่วน)?|(?:ประเภท|กลุ่ม)ภาคส่วน|sector",
     "kind": f"ประเภท(?:{_BODY}|กลุ่ม)*|กลุ่ม(?:เป้าหมาย)?|ด้าน|kind(?:oforganisation)?|type",
     "district": "(?:เขต|พื้นที่)?อำเภอ(?:เขต|ที่ตั้ง)?|พื้นที่|district",
     "address": "ที่อยู่|(?:สถาน)?ที่ตั้ง|address",
-    "contact": "(?:ชื่อ)?(?:ผู้ประสาน(?:งาน)?|ผู้ติดต่อ|ผู้แทน|ผู้บริหาร)|ชื่อ(?:นาม)?สกุล(?:ผู้.*)?|contact(?:person)?",
+    "contact": "(?:ชื่อ)?(?:ผู้ประสาน(?:งาน)?|ผู้ติดต่อ|ผู้แทน|ผู้บริหาร|ประธาน)|ชื่อ(?:นาม)?สกุล(?:ผู้.*)?|contact(?:person)?",
     "phone": r"(?:เบอร์|หมายเลข|โทร(?!สาร|คม)|มือถือ|ช่องทาง(?:การ)?ติดต่อ|(?:tele)?phone|tel$)(?!โทรสาร|บัตร|ประจำตัว)\D*",
-    "email": "อีเมล(?:ล?์)?(?:email|หน่วยงาน)?|email(?:address)?|ไปรษณีย์อิเล็กทรอนิกส์",
+    "email": "(?:ที่อยู่)?อีเมล(?:ล?์)?(?:email|หน่วยงาน|ติดต่อ|ผู้ประสานงาน)?|email(?:address)?|ไปรษณีย์อิเล็กทรอนิกส์",
 }
 
 
 def _field_of(heading: str) -> str | None:
+    if re.match(r"\d+(?:ชื่อ|เบอร์|อีเมล|ตำแหน่ง|ภาคส่วน|อำเภอ$)", heading):  # a numbered question of an online form
+        heading = heading.lstrip("0123456789")
     return next((field for field, words in _HEADINGS.items() if re.fullmatch(words, heading)), None)
 
 

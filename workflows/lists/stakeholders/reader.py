@@ -24,13 +24,15 @@ from workflows.lists.sheets import Opened, Value, letters, shown
 from workflows.lists.stakeholders.headings import TABLE_KIND
 from workflows.lists.tables import Table
 from workflows.lists.values.emails import find_addresses
+from workflows.personal_data.numbers import Kind, find_numbers, keyboard_form
 from workflows.spreadsheets import unescape
-from workflows.thai import canonical
+from workflows.thai import canonical, tidy
 
 _BULLET: Final = re.compile(r"^(?:\(?\d{1,4}(?:\.\d+)*[.)]|\d+\.\d+ |[ก-จ][.)] |[-–•] |(?:กลุ่ม|ส่วน|หมวด)ที่ ?\d+ ?:?) ?")
 _COUNT: Final = re.compile(r" ?\(?(?:จำนวน|รวม)? ?\d+ ?(?:แห่ง|หน่วย(?:งาน)?|องค์กร|คน|ราย)\)?$| ?\(ต่อ\)$")
 _TOTAL: Final = re.compile(r"(?:รวม(?:ทั้งสิ้น|ทั้งหมด|จำนวน)*|total)(?![ก-๏a-z])", re.IGNORECASE)
-_PHONE: Final = re.compile(r"(?<![\d-])(?:\+66|0)(?:[ -]?\d){8,9}(?!\d)(?:-\d{1,2}\b)?(?: ?ต่อ ?\d+)?")
+_EXTENSION: Final = re.compile(r"(?:-\d{1,2}\b)?(?: ?ต่อ ?\d+)?")
+_LOCAL_TYPE: Final = re.compile(r"(?:อบต|อบจ|ท[ตมน])\.?|เทศบาล(?:ตำบล|เมือง|นคร)|องค์การบริหารส่วน(?:ตำบล|จังหวัด)")
 _GROUP: Final = re.compile(
     "(?:หัวหน้า|ผู้บริหาร|ผู้แทน)?(?:ภาค(?!ี)|ส่วนราชการ|ราชการ|หน่วยงาน|องค์กรปกครอง|รัฐวิสาหกิจ|สถาบันการศึกษา)"
 )
@@ -85,11 +87,28 @@ def mask_except_phones(opened: Opened) -> Opened:
 
 def _phones(value: Value) -> list[str]:
     text = canonical(shown(value)).replace("(", "").replace(")", "")
-    return _PHONE.findall(f"0{text}" if re.fullmatch(r"[1-9]\d{7,8}", text) else text)  # Excel drops the zero.
+    text = keyboard_form(f"0{text}" if re.fullmatch(r"[1-9]\d{7,8}", text) else text)  # Excel drops the zero.
+    phones, reached = [], 0
+    for start, end, kind in sorted(find_numbers(text, mistyped=True)):
+        if start >= reached:
+            reached = extension.end() if (extension := _EXTENSION.match(text, end)) else end
+            phones += [text[start:reached]] if kind is Kind.PHONE else []
+    return phones
+
+
+def _phone_cells(table: Table) -> dict[int, list[Value]]:
+    """Return the phone cells by row. A row with nothing else continues the row above it."""
+    found: dict[int, list[Value]] = {row.number: [] for row in table.rows}
+    columns, owner = table.of_field("phone"), None
+    for row in table.rows:
+        if owner is None or any(value for at, value in enumerate(row.values) if at not in columns):
+            owner = row.number
+        found[owner] += [row.values[at] for at in columns if at < len(row.values)]
+    return found
 
 
 def _bare(text: str) -> str:
-    return _COUNT.sub("", _BULLET.sub("", text[:300]))
+    return _COUNT.sub("", _BULLET.sub("", tidy(text[:300])))
 
 
 def _names_sector(text: str) -> bool:
@@ -100,7 +119,7 @@ class _TableRows:
     def __init__(self, table: Table, interpreter: Interpreter, findings: list[Finding]) -> None:
         self._table, self._interpreter, self._findings = table, interpreter, findings
         self._columns = {field: table.of_field(field) for field in TABLE_KIND.fields}
-        self._values = {row.number: row.values for row in table.rows}
+        self._phone_cells = _phone_cells(table)
         self._rows, start = Rows(table.sheet, findings, interpreter), len(findings)
         taken = [at for columns in self._columns.values() for at in columns]
         self._cells = self._rows.of(table, taken, (), lambda _text: not self._columns["number"] and len(taken) == 1)
@@ -111,7 +130,9 @@ class _TableRows:
     def lines(self) -> Iterator[StakeholderLine]:
         titles = map(_bare, [*reversed(self._table.above), self._table.sheet.name or ""])
         group = next(filter(_names_sector, titles), "")
-        district = next(filter(_DISTRICT.match, map(_bare, self._table.above[-1:])), "")
+        district = next(
+            filter(_DISTRICT.match, map(_bare, [*self._table.above[-1:], self._table.sheet.name or ""])), ""
+        )
         starts: list[int] = []
         is_district_outer = False
         for cells in self._cells:
@@ -164,15 +185,18 @@ class _TableRows:
         return unescape(next(filter(None, (self._rows.text(cells, at, field) for at in self._columns[field])), ""))
 
     def _line(self, cells: Cells, name: str, group: str, district: str) -> StakeholderLine:
-        values = self._values[cells.at.row]
-        phone_cells = [values[at] for at in self._columns["phone"] if at < len(values)]
+        phone_cells = self._phone_cells[cells.at.row]
         for value in phone_cells:
             if not _phones(value) and "@" not in shown(value) and any(map(str.isdigit, shown(value))):
                 self._findings.append(replace(unused_row(cells.at, [shown(value)], Code.UNREADABLE), field="phone"))
         email = self._text(cells, "email")
         addresses = find_addresses(email or " ".join(map(shown, phone_cells)))
+        kind = self._text(cells, "kind")
+        if _LOCAL_TYPE.fullmatch(kind):  # Lists of local governments often split อบต.อวน into a type and a name.
+            prefix = kind if kind.startswith(("เทศบาล", "องค์การ")) else f"{kind.rstrip('.')}."
+            name, kind = name if _LOCAL_TYPE.search(name) or "เทศมนตรี" in name else prefix + name, ""
         return StakeholderLine(
             at=cells.at, name=name, group=group, district=self._text(cells, "district") or district,
             phone=", ".join(one for value in phone_cells for one in _phones(value)), email=next(iter(addresses), email),
-            **{field: self._text(cells, field) for field in ("sector", "kind", "address", "contact")},
+            kind=kind, **{field: self._text(cells, field) for field in ("sector", "address", "contact")},
         )  # fmt: skip

@@ -16,8 +16,8 @@ from workflows.lists.staff import StaffList
 from workflows.organization.appointments import Appointment, appoint_all, correct_person, leave, register_people
 from workflows.organization.corrections import correct
 from workflows.organization.endings import bring_to_end
-from workflows.organization.models import Holding, Person, Unit
-from workflows.organization.offices import add_office
+from workflows.organization.models import Correction, Holding, Person, Position, Unit
+from workflows.organization.offices import OWING, add_office
 from workflows.organization.roles import group, split_group
 from workflows.organization.second_person import guard
 from workflows.organization.staff_lists.looking_up import look_up
@@ -26,7 +26,7 @@ from workflows.organization.staff_lists.proposal import Choice, MayStaff, Propos
 from workflows.organization.staff_lists.register import Register
 from workflows.organization.staff_lists.summing import Sum, sum_up
 from workflows.organization.staff_lists.term import Change, Term
-from workflows.organization.undone_imports import undone_people
+from workflows.organization.undone_imports import is_undone_term, undone_people
 
 
 class ListChanged(DomainError):
@@ -103,6 +103,7 @@ def take(
         if shown.mark != seen.mark:
             raise ListChanged
     offices = _make_offices(session, found, province)
+    _ask_for_data(session, found, today=register.today, reason=reason, actor=actor, now=now)
     ids = _write_people(session, found, province, reason=reason, actor=actor, now=now)
     ended = _end(session, found, today=register.today, reason=reason, actor=actor, now=now)
     _appoint(session, found.terms, offices, ids, today=register.today, actor=actor, now=now)
@@ -129,6 +130,18 @@ def _make_offices(session: Session, found: Proposal, province: str) -> Mapping[s
         )
         codes[office.mark] = made.code
     return codes
+
+
+def _ask_for_data(
+    session: Session, found: Proposal, *, today: dt.datetime, reason: str, actor: Actor, now: dt.datetime
+) -> None:
+    """Treat a stakeholder that gets its first staff like a new office, unless somebody has excused it from data."""
+    codes = {split_group(term.position)[1] for term in found.terms if term.written_from(today)}
+    staffed = select(Holding.id).join(Position).where(Position.unit == Unit.code, ~is_undone_term()).exists()
+    excused = select(Correction.id).filter_by(unit=Unit.code, what="owes_data", by_list=False).exists()
+    offices = select(Unit).where(Unit.code.in_(codes), Unit.kind.in_(OWING), Unit.sector != "", ~Unit.owes_data)
+    for office in session.scalars(offices.where(~staffed, ~excused)).all():
+        correct(session, office, {"owes_data": True}, reason=reason, actor=actor, now=now, by_list=True)
 
 
 def _write_people(
