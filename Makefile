@@ -131,6 +131,7 @@ bench: setup system ## measure speed, storage and memory on SQLite and PostgreSQ
 	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.ranking)
 	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.evaluation)
 	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.check_in)
+	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.stakeholders)
 	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.surveys)
 	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.committees)
 	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.signals)
