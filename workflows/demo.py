@@ -31,7 +31,7 @@ from workflows.replay.demo_visits import add_visits
 from workflows.replay.fresh import holds_work
 from workflows.replay.invented import Round, invented_uid
 from workflows.replay.paper_reply import record_reply
-from workflows.replay.participation.committees import add_meeting
+from workflows.replay.participation.committees import add_meeting, add_planned_meeting
 from workflows.replay.participation.invitations import add_replies
 from workflows.replay.participation.partnerships import add_partnership
 from workflows.replay.participation.stakeholders import add_stakeholders
@@ -150,6 +150,7 @@ def load(
         add_partnership(engine, "TH-52")
         add_survey(engine, "TH-52")
         add_meeting(engine, "TH-52", now)
+        add_planned_meeting(engine, "TH-51", now)
         engine.run_due()  # computes the early warnings
         with engine.unit_of_work() as uow:
             _mark(uow.session).value = now.isoformat()

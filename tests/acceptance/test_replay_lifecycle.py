@@ -12,8 +12,14 @@ from workflows.evaluation.next_plan import lessons_for
 
 MAIN_STEPS = [
     ("provincial-plan", "announce"),
+    ("committee-meeting", "sign_minutes"),
     ("action-plan", "announce"),
     ("follow-up-year", "record_act"),
+    ("committee-meeting", "call_meeting"),
+    ("partnership", "committee_decision"),
+    ("committee-meeting", "sign_minutes"),
+    ("partnership", "record_agreement"),
+    ("partnership", "close_partnership"),
     ("progress-report", "report_progress"),
     ("project-change", "record_transfer"),
     ("follow-up-year", "record_settlement"),

@@ -16,6 +16,7 @@ _STAGES = (
     planning.development_plan,
     planning.action_plan,
     running_year.budget,
+    running_year.partnership,
     running_year.first_half,
     running_year.change,
     running_year.second_half,

@@ -30,7 +30,7 @@ from workflows.replay.demo_data import UNIT
 from workflows.replay.invented import MILLION, said_in
 from workflows.replay.lifecycle.simulation import SECRETARY, SOURCE, YEAR, Simulation
 from workflows.replay.player import sample_pdf
-from workflows.replay.scenes import meeting, scenes_of
+from workflows.replay.scenes import scenes_of
 from workflows.replay.script import Scene, at
 
 PLAN: Final = f"{fy2570.CYCLE}/{UNIT}"
@@ -61,7 +61,7 @@ def action_plan(run: Simulation) -> None:
         propose(uow, ACTION_PLAN, {key: data["proposals"][key] for key in _PROJECTS})
     run.complete("2025-11-24", "call", asks_agencies=False)
     run.complete("2025-12-08", "rank")
-    run.complete("2025-12-17", "committee_resolution", "approve", **meeting("3/2568", "2025-12-17"))
+    run.meet("2025-12-17", "committee_resolution")
     run.complete("2025-12-19", "sign_submission", "sign", document_number="ลป 0017.2/2104")
     run.go_to("2026-01-20")
     with run.acting() as uow:

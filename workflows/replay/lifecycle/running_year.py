@@ -1,4 +1,4 @@
-"""The stages of the fiscal year: its budget, four quarters, a change and the evaluation."""
+"""The stages of the fiscal year: its budget, a partnership, four quarters, a change and the evaluation."""
 
 from __future__ import annotations
 
@@ -24,6 +24,7 @@ from workflows.project_changes.proposals import Edit, Request
 from workflows.replay.demo_data import UNIT
 from workflows.replay.invented import MILLION
 from workflows.replay.lifecycle.simulation import SOURCE, YEAR, Simulation
+from workflows.replay.participation import partnerships
 
 
 def budget(run: Simulation) -> None:
@@ -35,8 +36,19 @@ def budget(run: Simulation) -> None:
     ):
         with run.working_on(day, f"record_{kind}") as uow:
             activities = activities_of(uow.session, _year_id(uow)).values()
-            lines = [NewLine(one.name, one.requested, shares={one.id: one.requested}) for one in activities]
+            amounts = {one: one.requested or 0 for one in activities}
+            lines = [NewLine(one.name, amount, shares={one.id: amount}) for one, amount in amounts.items()]
             record_statement(uow, _year_id(uow), NewStatement(kind, run.today, lines, SOURCE))
+
+
+def partnership(run: Simulation) -> None:
+    """Agree on a co-investment in a project, and record that the partners delivered."""
+    partnership_id, task = partnerships.propose(run.engine, UNIT, run.actor())
+    run.meet("2026-10-28", task.element_id)
+    run.go_to("2026-11-03")
+    partnerships.sign(run.engine, partnership_id, run.actor())
+    run.go_to("2026-12-15")
+    partnerships.deliver_and_close(run.engine, partnership_id, run.actor())
 
 
 def first_half(run: Simulation) -> None:
@@ -48,9 +60,9 @@ def first_half(run: Simulation) -> None:
 def change(run: Simulation) -> None:
     """Reduce the largest activity by one million baht."""
     with run.acting() as uow:
-        activity = max(activities_of(uow.session, _year_id(uow)).values(), key=lambda one: one.requested)
+        activity = max(activities_of(uow.session, _year_id(uow)).values(), key=lambda one: one.requested or 0)
         project = uow.session.get_one(YearProject, activity.project_id)
-        edit = Edit(project.uid, budgets={activity.uid: activity.requested - MILLION})
+        edit = Edit(project.uid, budgets={activity.uid: (activity.requested or 0) - MILLION})
         send(uow, Request(_year_id(uow), [edit], "ราคากลางลดลง (สมมติ)"))
     run.complete("2027-04-20", "bureau_opinion", "approve", document_number="นร 0731/88")
     run.complete("2027-04-28", "committee_decision", "approve", document_number="2/2570")
@@ -87,7 +99,7 @@ def _quarter(run: Simulation, day: str, milestone: Milestone, *, paid: int, comm
         year_id, lines, answers = _year_id(uow), [], {}
         position = position_of(uow.session, year_id)
         for one in activities_of(uow.session, year_id).values():
-            amount = position.of(one.id).budget
+            amount = position.of(one.id).budget or 0
             spent, contracted = amount * paid // 100, amount * committed // 100
             lines.append(NewLine(one.name, amount, shares={one.id: amount}, paid=spent, committed=contracted))
             answers[str(one.project_id)] = {

@@ -23,6 +23,7 @@ from workflows.plans.values import text
 from workflows.replay.cast import office_holder
 from workflows.replay.clock import ScriptClock
 from workflows.replay.demo_data import UNIT
+from workflows.replay.participation.committees import hold_meeting
 from workflows.replay.player import Player, SceneImpossible
 from workflows.replay.report import StepLine
 from workflows.replay.script import Reissue, Scene, Writing, at
@@ -80,6 +81,14 @@ class Simulation:
         self.engine.complete(task.id, answers, self.actor(task.candidate_groups[0]), outcome=outcome)
         Press(self.engine, site="").print_due()
 
+    def meet(self, day: str, element: str) -> None:
+        """Hold a committee meeting that approves the waiting task of a step."""
+        self.go_to(day)
+        answers = {self.task(element).id: {"outcome": "approve"}}
+        chair = self.actor(group("governor", UNIT))
+        hold_meeting(self.engine, UNIT, self.actor(SECRETARY), chair, answers, pause=self._pause)
+        Press(self.engine, site="").print_due()
+
     @contextmanager
     def working_on(self, day: str, element: str) -> Iterator[UnitOfWork]:
         """Open a transaction for a command that closes a task, such as recording the budget act."""
@@ -98,14 +107,17 @@ class Simulation:
         return sorted((self._line(new[key]) for key in sorted(new, key=int)), key=lambda line: line.done)
 
     def states(self) -> dict[str, str]:
-        """Return the state of each plan and cycle by its key, and of the year's follow-up by its process id."""
+        """Return the state of each plan and cycle by its key, and of the year and the partnership by process id."""
         states = {}
         for one in self.engine.instances(limit=_LIMIT):
             if one.process_id in {"planning-cycle", "provincial-plan", "action-cycle", "action-plan"}:
                 states[str(one.business_key)] = str(one.state)
-            elif one.process_id == "follow-up-year":
+            elif one.process_id in {"follow-up-year", "partnership"}:
                 states[one.process_id] = str(one.state)
         return dict(sorted(states.items()))
+
+    def _pause(self) -> None:
+        self.clock.go_to(self.clock.now() + dt.timedelta(minutes=30))
 
     def _line(self, task: Task) -> StepLine:
         if task.ended_at is None:

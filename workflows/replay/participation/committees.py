@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from typing import Final
 
 from engine import Actor, ProcessEngine, UnitOfWork
-from workflows.calendar import day_of
+from workflows.calendar import day_of, read_calendar
 from workflows.committees import agenda, meetings
 from workflows.committees.errors import NotWaiting
 from workflows.committees.matters import matters_of, waiting
@@ -16,6 +16,7 @@ from workflows.committees.permissions import head_of, secretary_of
 from workflows.committees.resolutions import Attendance, record_attendance, resolve
 from workflows.committees.rules import Rules
 from workflows.committees.seats import save_committee
+from workflows.organization.geography import areas_or_nation
 from workflows.replay.cast import office_holder
 
 SEATS: Final = (
@@ -31,20 +32,34 @@ SEATS: Final = (
 
 
 def plan_today(uow: UnitOfWork, unit: str) -> Meeting:
-    """Plan a meeting for today with one free item, and set up the committee if it has no seats."""
+    """Plan an urgent meeting for today."""
+    return _plan(uow, unit, day_of(uow.now), "มีเรื่องเร่งด่วน (สมมติ)")
+
+
+def _plan(uow: UnitOfWork, unit: str, day: dt.date, reason: str = "") -> Meeting:
+    """Plan a meeting with one free item, and set up the committee if it has no seats."""
     if uow.session.get(Committee, unit) is None:
         save_committee(uow, unit, [(title, "") for title in SEATS], Rules())
-    today = day_of(uow.now)
-    schedule = meetings.Schedule(today, dt.time(9, 30), "ห้องประชุมศาลากลางจังหวัด (สมมติ)", "เรื่องเร่งด่วน (สมมติ)")
-    meeting = meetings.plan_meeting(uow, unit, meetings.next_number(uow.session, unit, today), schedule)
+    schedule = meetings.Schedule(day, dt.time(9, 30), "ห้องประชุมศาลากลางจังหวัด (สมมติ)", reason)
+    meeting = meetings.plan_meeting(uow, unit, meetings.next_number(uow.session, unit, day), schedule)
     agenda.add_free_item(uow, meeting.id, "ความก้าวหน้าของการจัดทำแผน (สมมติ)")
     return meeting
 
 
 def hold_meeting(
-    engine: ProcessEngine, unit: str, secretary: Actor, chair: Actor, answers: Mapping[str, Mapping[str, object]]
+    engine: ProcessEngine,
+    unit: str,
+    secretary: Actor,
+    chair: Actor,
+    answers: Mapping[str, Mapping[str, object]],
+    *,
+    pause: Callable[[], None] = lambda: None,
 ) -> int:
-    """Hold a meeting today, sign its minutes and return its id. It decides the tasks in `answers`, by task id."""
+    """Hold a meeting today, sign its minutes and return its id. It decides the tasks in `answers`, by task id.
+
+    `pause` is called between the steps, so that a replay can move its clock.
+    """
+    pause()
     with engine.unit_of_work(secretary) as uow:
         meeting = plan_today(uow, unit)
         meeting_id = meeting.id
@@ -56,13 +71,17 @@ def hold_meeting(
         record_attendance(uow, meeting_id, Attendance([one.seat for one in meeting.members], {3: "ผู้แทน (สมมติ)"}))
         matters = matters_of(uow, meeting)
     for item_id, matter in matters.items():
+        pause()
         with engine.unit_of_work(secretary) as uow:
             resolve(uow, meeting_id, item_id, answers[matter.task.id] if matter.task else {"outcome": "note"})
+    pause()
     with engine.unit_of_work(secretary) as uow:
         meetings.close(uow, meeting_id)
         task = meetings.open_task(uow, uow.session.get_one(Meeting, meeting_id))
     assert task is not None
-    engine.complete(task.id, {"outcome": "sign"}, chair, outcome="sign")
+    pause()
+    signer = chair if head_of(unit) in task.candidate_groups else secretary
+    engine.complete(task.id, {"outcome": "sign"}, signer, outcome="sign")
     return meeting_id
 
 
@@ -70,3 +89,10 @@ def add_meeting(engine: ProcessEngine, unit: str, now: dt.datetime) -> None:
     """Give the demo a committee and a signed meeting. Waiting tasks are left to its visitors."""
     secretary, chair = (office_holder(engine, one, now).actor for one in (secretary_of(unit), head_of(unit)))
     hold_meeting(engine, unit, secretary, chair, {})
+
+
+def add_planned_meeting(engine: ProcessEngine, unit: str, now: dt.datetime) -> None:
+    """Give the demo a meeting next week on everything that waits for a unit's committee."""
+    with engine.unit_of_work(office_holder(engine, secretary_of(unit), now).actor) as uow:
+        day = read_calendar(uow.session, areas_or_nation(unit)).days_off.shift(day_of(now), 5)
+        agenda.add_waiting(uow, _plan(uow, unit, day).id, [one.key for one in waiting(uow, unit)])

@@ -51,6 +51,7 @@ def deliver_and_close(engine: ProcessEngine, partnership_id: int, planner: Actor
         for one in uow.session.get_one(Partnership, partnership_id).commitments:
             if one.is_open:
                 deliveries.deliver(uow, partnership_id, one.id, Proof(day_of(uow.now), _SOURCE))
+    with engine.unit_of_work(planner) as uow:
         commands.close(uow, partnership_id, f"ภาคีส่งมอบครบตามข้อตกลง ({_SOURCE})")
 
 
