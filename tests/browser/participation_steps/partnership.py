@@ -1,22 +1,11 @@
-"""The steps of a partnership in a browser in which a planner is signed in."""
+"""A planner records an agreement and its deliveries."""
 
 from playwright.sync_api import expect
 
 from tests.acceptance.story import A_PDF
-from tests.support.browser import flaws, look, submit_task
+from tests.browser.participation_steps.pages import inspect, press
+from tests.support.browser import look, submit_task
 from tests.support.partnerships import PARTNER
-
-
-def press(page, selector="main .btn-primary:visible"):
-    with page.expect_navigation():
-        page.locator(selector).first.click()
-
-
-def inspect(page, name):
-    for width in (360, 1280):
-        page.set_viewport_size({"width": width, "height": 800})
-        look(page, f"partnership-{name}")
-    assert flaws(page) == []
 
 
 def fill_day(within, key, day):
@@ -42,7 +31,7 @@ def record_agreement(page, address, unit, signed_on, due_on, *, about=""):
     page.click("[data-list-add]")
     expect(page.locator("[data-list-row]")).to_have_count(2)
     page.locator("[data-list-remove]").last.click()
-    inspect(page, "form")
+    inspect(page, "partnership-form")
     press(page)
     expect(page.locator("[data-state=active]")).to_be_visible()
     return page.url
@@ -62,7 +51,7 @@ def keep_late_commitment(page, address, url):
     """Deliver an overdue commitment in two parts, and close the agreement."""
     deliver_from_inbox(page, address, "200,000")
     expect(page.locator("[data-commitment=late]")).to_contain_text("200,000 จาก 500,000")
-    inspect(page, "late")
+    inspect(page, "partnership-late")
     deliver_from_inbox(page, address)
     expect(page.locator("[data-commitment=kept_late]")).to_contain_text("500,000 จาก 500,000")
     press(page)

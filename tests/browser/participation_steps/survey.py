@@ -1,15 +1,9 @@
-"""A survey from its creation to a need in the plan. Each step is a function that other journeys can use."""
+"""A survey goes from its creation to a need in the plan."""
 
-from contextlib import closing
-
-import pytest
 from playwright.sync_api import expect
 
-from tests.support.browser import look, served
-from tests.support.paper_records import PASSWORD, LoneOffice
+from tests.support.browser import look
 from tests.support.surveys import csv_file, form_rows
-
-pytestmark = pytest.mark.browser
 
 
 def open_survey(page, address, unit):
@@ -36,8 +30,11 @@ def import_google_form(page, address, unit):
     )
     page.locator("main .btn-primary").click()
     expect(page.locator("[data-counts]")).to_contain_text("คำตอบใหม่ 60")
+    expect(page.locator("main progress")).to_be_hidden()
     look(page, "survey-import")
-    page.get_by_role("button", name="นำเข้าคำตอบ").click()
+    assert page.get_by_role("button", name="นำเข้าคำตอบ").evaluate(
+        "button => { button.click(); return button.form.querySelector('progress').checkVisibility() }"
+    )
     page.get_by_role("link", name="ผลสำรวจ").click()
 
 
@@ -48,27 +45,3 @@ def add_leading_need(page):
     look(page, "survey-groups")
     page.get_by_role("button", name="เพิ่มเป็นความต้องการในแผน").click()
     expect(page.locator("main")).to_contain_text("ที่มา: แบบสำรวจ")
-
-
-def test_a_survey_reaches_the_plan(sqlite_url, tmp_path, desk, phone, own_page):
-    with closing(LoneOffice(sqlite_url, tmp_path)) as office, served(office.app) as address:
-        for page in (desk, phone):
-            page.goto(f"{address}/sign-in")
-            page.locator("[name=login]").fill("planner")
-            page.locator("[name=password]").fill(PASSWORD)
-            with page.expect_navigation():
-                page.keyboard.press("Enter")
-        url, citizen = open_survey(phone, address, office.unit), own_page("phone", java_script_enabled=False)
-        for _person in range(5):
-            answer_survey(citizen, url)
-        phone.reload()
-        add_leading_need(phone)
-        phone.goto(f"{address}/surveys/1/invitees")
-        phone.get_by_role("button", name="สร้างลิงก์เฉพาะราย").click()
-        look(phone, "survey-invitees")
-        answer_survey(citizen, phone.locator("[data-link]").first.inner_text())
-        for name, page_url in (("public", url), ("question", f"{address}/surveys/1/questions/1")):
-            phone.goto(page_url)
-            look(phone, f"survey-{name}")
-        import_google_form(desk, address, office.unit)
-        add_leading_need(desk)

@@ -1,19 +1,13 @@
-"""A consultation of 200 invitees, from a reply on a phone through the door to the minutes."""
+"""An invitee replies on a phone, and staff record arrivals."""
 
 from __future__ import annotations
 
-import pytest
 import segno
 from playwright.sync_api import Page, expect
 
-from tests.browser.test_a_plan_by_hand import write_date
-from tests.support.browser import look, served, sign_in, submit_task
-from tests.support.drafting import LAMPANG
-from tests.support.invitations import THAI_KEYS, links_of, to_the_invitations
-from tests.support.product import Product
-from tests.support.writing import WRITERS
+from tests.support.browser import look
+from tests.support.invitations import THAI_KEYS
 
-pytestmark = pytest.mark.browser
 FAKE_CAMERA = """async source => {
   const image = Object.assign(new Image(), {src: source});
   await image.decode();
@@ -63,7 +57,7 @@ def check_in_at_the_desk(page: Page, meeting: str, links: list[str]) -> None:
         page.keyboard.insert_text(link.translate(THAI_KEYS))
         page.keyboard.press("Enter")
     expect(page.locator("[data-result=repeated]")).to_contain_text("นางสมมติ", timeout=30_000)
-    page.keyboard.type("สภาเด็ก\n")
+    page.keyboard.type("สภาเด็กสมมติ\n")
     page.locator("[data-result=search] [value=attended]").click()
     expect(page.locator("[data-door] [data-count]")).to_contain_text(f"{len(links) + 1} จาก")
     look(page, "door")
@@ -88,37 +82,3 @@ def tick_the_list(page: Page, meeting: str, numbers: str) -> None:
     page.locator("#numbers").fill(numbers)
     press(page, "บันทึกผู้มาประชุม")
     page.wait_for_url(meeting)
-
-
-def record_the_minutes(product: Product, page: Page, address: str, key: str) -> None:
-    page.goto(f"{address}/tasks/{product.task(key, 'hold_meeting').id}")
-    write_date(page.locator("form[data-draft]"), "วันที่ประชุม", product.day())
-    page.locator("[name='v:summary']").fill("ที่ประชุมเห็นพ้องกับร่างแผน")
-    submit_task(page, page.locator("button", has_text="บันทึกรายงานการประชุม").first)
-
-
-def consult_200_invitees(product: Product, desk: Page, phone: Page, address: str, key: str = LAMPANG) -> None:
-    """Run a signed consultation whose meeting is ten days away."""
-    links = [address + link for link in links_of(product, key)]
-    reply_and_comment(phone, links[0])
-    product.clock.advance(days=10)
-    for page in (desk, phone):
-        sign_in(page, address, person=product.holder(WRITERS).actor.id)
-    desk.goto(f"{address}/participation/TH-52/invitations")
-    meeting = address + desk.locator("[data-row-link]").first.get_attribute("href")
-    add_late_invitee(desk, meeting)
-    check_in_at_the_desk(desk, meeting, links[:20])
-    scan_with_the_camera_and_undo(phone, meeting, links[-1])
-    tick_the_list(desk, meeting, "15-170")
-    record_the_minutes(product, desk, address, key)
-    assert "hold_meeting" not in product.open(key)
-    for page in (desk, phone):
-        page.goto(f"{meeting}?q=00")
-        expect(page.locator("[data-sectors] tfoot td")).to_have_text(["201", "1", "171", "1", "1", "–"])
-        look(page, "meeting")
-
-
-def test_200_invitees_reach_the_minutes_without_being_typed_again(product: Product, desk: Page, phone: Page) -> None:
-    to_the_invitations(product, 200)
-    with served(product.app) as address:
-        consult_200_invitees(product, desk, phone, address)

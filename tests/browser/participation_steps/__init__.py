@@ -1,0 +1,1 @@
+"""The steps of the participation year, one module for each feature."""
