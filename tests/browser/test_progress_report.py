@@ -117,6 +117,13 @@ def test_a_report_outlives_its_tab_and_its_task(phone, tmp_path):
 
         page.goto(f"{address}/budget/1/progress/report")
         page = reopened(page, "ถนนขาด")
+        expect(page.locator("[data-brought-back] > *")).to_have_count(1)  # the notice, without a copy of the answers
+        page.context.set_offline(True)
+        page.click("#report-form .btn-primary")
+        expect(page.locator("#held-notice")).to_be_visible()
+        held = page.inner_text("#held-notice")
+        page.context.set_offline(False)
+        expect(page.locator("#held-notice")).not_to_have_text(held, timeout=20_000)
         with page.expect_navigation():
             page.click("#report-form .btn-primary")
         assert (office.status().obstacles, page.evaluate("localStorage.unsent")) == ("ถนนขาด", None)

@@ -139,3 +139,17 @@ def test_planners_record_for_anybody_and_offices_see_their_own(office):
         for suffix in ("", ".csv"):
             text = browser.get(f"/budget/1/progress{suffix}?show={show}").text
             assert (name in text, other in text) == (True, False)
+
+
+def test_a_missed_expected_end_does_not_become_the_actual_end(office):
+    missed = dt.date(2027, 1, 15)
+    for uid in ("road", "water"):
+        office.report(uid, percent=60, expected_end=missed, source="sheet")
+    office.report("water", percent=100, expected_end=missed, source="sheet")
+    assert office.status(2).finished_on == dt.date(2027, 2, 10)
+    agency, path = office.browser("agency"), "/budget/1/progress/reports"
+    assert find(agency.get("/budget/1/progress/report"), "//*[@id='report-1-expected_end']/@value") == [""]
+    finished = {"milestone": "finished", "expected_end": "15/1/2570"}
+    assert find(agency.post(path, answer(**finished)), "//*[@aria-invalid]/@id") == ["report-1-expected_end"]
+    agency.post(path, answer(**finished, note="ตารางเป็นข้อมูลเก่า"))
+    assert office.status().finished_on == missed

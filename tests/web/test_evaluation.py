@@ -12,6 +12,7 @@ from sqlalchemy import update
 
 from engine import NotAuthorized
 from tests.support.budget import MILLION, funded_year
+from tests.support.delivery import register_sheet
 from tests.support.evaluation import PLAN, PLANNED, YEAR, register_old_plan, reported_year
 from tests.support.paper_records import ADOPTED, LoneOffice
 from tests.support.progress import report
@@ -28,6 +29,9 @@ from workflows.evaluation.queries import figures_of
 from workflows.evaluation.scopes import Scope
 from workflows.monitoring.actuals import record_actual
 from workflows.monitoring.indicators import Point
+from workflows.monitoring.reports.status import statuses_of
+from workflows.papers.sheets import SMALL
+from workflows.papers.widths import INSETS, text_width
 from workflows.plans.commands import open_cycle
 from workflows.plans.models import Cycle, Document
 from workflows.plans.schedule.cycles import NewCycle
@@ -199,3 +203,52 @@ def test_the_chapter_has_only_public_values(office):
     assert shown() == ["980.5", "777"]
     run(office, record_actual, "TH-55", 2569, "income1", Point(2026, Decimal(888), "สสช."))
     assert shown() == ["980.5", "ยังไม่เผยแพร่ผล"]
+
+
+def test_budget_years_alone_give_judgements_lessons_and_gaps(office):
+    run(office, save_judgement, YEAR, "overall", "ช้ากว่าที่คาด")
+    run(office, save_judgement, YEAR, figures(office, YEAR).issues[0].key, "ได้ผลบางส่วน")
+    for text, used in (("ซื้อก่อนฝน", True), ("รวมงานเล็ก", False)):
+        lesson = run(office, save_lesson, YEAR, str(used), "overall", text)
+        run(office, answer_lesson, office.key, lesson, used=used, reason="ตามมติ")
+
+    def shown():
+        (plan,) = office.rows(Document, Document.plan_key == office.key)
+        text = str(run(office, lambda uow: result_lines(uow.session, plan, day_of(uow.now))))
+        assert "ส่วนที่ไม่มีข้อมูลการเบิกจ่าย 6,000,000 บาท" in text
+        return [one for one in ("2569: ช้ากว่าที่คาด", "ได้ผลบางส่วน", "ซื้อก่อนฝน", "รวมงานเล็ก") if one in text]
+
+    assert shown() == ["ซื้อก่อนฝน"]
+    run(office, conclude, YEAR)
+    planner = office.browser("planner")
+    assert "งบประมาณปี 2569:" in planner.get(f"/tasks/{office.task('work_plan').id}").text
+    page = html.fromstring(planner.get(f"{NEXT}/previous").text)
+    assert page.xpath("//*[@id='judgement-overall']//p/text()") == ["ช้ากว่าที่คาด"]
+    register_old_plan(office)
+    assert shown() == ["2569: ช้ากว่าที่คาด", "ได้ผลบางส่วน", "ซื้อก่อนฝน"]
+
+
+def test_the_report_has_dates_the_reason_for_stopping_and_space_for_totals(office):
+    run(office, report, office.year, "water", milestone="stopped", note="ที่ดินมีข้อพิพาท")
+    run(office, report, office.year, "water", note="งบลงทุน", source="sheet")
+    file = ZipFile(BytesIO(office.browser("planner").get(f"{URL}/report?format=docx").data))
+    word = etree.fromstring(file.read("word/document.xml"))
+    text = " ".join("".join(word.itertext()).replace("\u200b", "").split())
+    assert [one for one in ("ที่ดินมีข้อพิพาท", "เดิม 1 มี.ค. 69") if one not in text] == []
+    budget_column = word.findall(".//{*}tblGrid")[-1][2]
+    assert int(budget_column.values()[0]) / 20 > INSETS + text_width("12,000,000.00") * SMALL * 1.5
+
+
+def test_the_obstacles_of_a_sheet_reach_the_evaluation(office):
+    rows = [
+        ["โครงการ", "หน่วยงาน", "งบประมาณ (บาท)", "เบิกจ่ายสะสม", "หมายเหตุ", "ปัญหา/อุปสรรค"],
+        ["ก่อสร้างฝาย", "อำเภอปัว", 900_000, 100_000, "งวดแรก", "น้ำท่วม"],
+        ["จัดงานผ้าทอ", "อำเภอปัว", 500_000, 200_000, "งวดสอง", "ไม่มี"],
+    ]
+    run(office, register_sheet, "TH-55", 2570, rows)
+    parts = [one.years[0] for one in figures(office, Scope("TH-55", 2570, 2570)).projects]
+    assert [(one.owner, one.obstacles) for one in parts] == [("อำเภอปัว", ["น้ำท่วม"]), ("อำเภอปัว", [])]
+    rows[1][3:] = 300_000, "งวดสอง", "ไม่มีปัญหา"
+    run(office, register_sheet, "TH-55", 2570, rows)
+    status = run(office, lambda uow: statuses_of(uow.session, [parts[0].year_id], dt.date.max))[parts[0].project_id]
+    assert (status.obstacles, status.note) == ("", "งวดสอง")

@@ -193,3 +193,16 @@ def test_a_receipt_leads_through_the_plan_and_the_budget_to_the_finished_work(da
         (link,) = find(get(f"/p/receipt/{CODE}"), "//*[@data-promises]//@href")
         assert "เสร็จ" in find(get(link), "string(//*[@data-progress])")
         assert all(one in get(link).text for one in (WEIR, "10,800,000", "อ.เถิน"))
+
+
+def test_imported_projects_have_a_status_a_short_heading_and_unused_money(office):
+    name = "ก่อสร้างถนน" + " บ้านนาหนุน ตำบลแสนทอง" * 12
+    with office.engine.unit_of_work(office.actor("planner")) as uow:
+        register_sheet(uow, "TH-55", 2569, [SHEET[0], SHEET[2], [name, None, None, 500_000, 450_000, 450_000, 100]])
+        release_year(uow, 1)
+    rows = csv.DictReader(office.get(f"{YEAR}/projects.csv").text.splitlines())
+    assert [one["status"] for one in rows] == ["half", "finished"]
+    pages = [office.get(f"{YEAR}/projects/{number}") for number in (1, 2)]
+    assert ["ยังไม่ทำสัญญา" in one.text for one in pages] == [True, False]
+    assert len(find(pages[1], "string(//h1)")) <= 90
+    assert name in find(pages[1], "//p/text()")

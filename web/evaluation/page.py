@@ -18,7 +18,7 @@ from workflows.calendar import day_of, fiscal_year
 from workflows.charts.specs import Bar, BarChart
 from workflows.evaluation.figures import OVERALL, Figures
 from workflows.evaluation.models import Evaluation, Note
-from workflows.evaluation.queries import figures_of, find_evaluation, notes_of
+from workflows.evaluation.queries import figures_of, find_evaluation, judgements_by_issue, notes_of
 from workflows.evaluation.scopes import Scope, scopes_of
 
 
@@ -69,7 +69,7 @@ class View:
 
     def judgements(self, key: str) -> list[Note]:
         """Return the judgements of an issue, including those of a plan's years."""
-        return [one for one in self.notes if not one.is_lesson and one.key == key]
+        return judgements_by_issue(self.notes, self.figures).get(key, [])
 
     def url(self, endpoint: str = "show", **query: Any) -> str:
         """Return the URL of one of its routes."""
@@ -97,7 +97,8 @@ class View:
                 _("Later checks that are due but not done: %(count)s", count=count),
                 self.url("projects", show="checks"),
             )
-        if count := sum(not self.judgement(key) for key in (OVERALL, *(one.key for one in figures.issues))):
+        written = self.judgements if self.latest else self.judgement  # The next plan also accepts those of years.
+        if count := sum(not written(key) for key in (OVERALL, *(one.key for one in figures.issues))):
             yield _("Judgements not written: %(count)s", count=count), ""
 
 

@@ -84,5 +84,9 @@ def _issue(view: View, issue: IssueResult) -> Iterator[Block]:
 
 
 def _judgement(view: View, key: str) -> Iterator[str]:
-    note = view.judgement(key)
-    yield from (f"{_('Evaluators’ judgement')}: {note.text}" if note else _("No judgement is written.")).splitlines()
+    for note in view.judgements(key):
+        origin = "" if note.evaluation is view.evaluation else f" ({words.origin(note)})"
+        about = "" if note.about == key else f" {words.subject(note)}"
+        yield from f"{_('Evaluators’ judgement')}{origin}{about}: {note.text}".splitlines()
+    if not view.judgements(key):
+        yield _("No judgement is written.")

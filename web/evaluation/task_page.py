@@ -52,6 +52,8 @@ def _plan_slots(read: Reading, task: Task) -> Contribution | None:
     context = {
         "url": url_for("previous_plan.show", cycle=document.plan_key.partition("/")[0], unit=document.unit),
         "counts": {"indicators": len(figures.indicators), "projects": len(figures.projects), "gaps": gaps},
+        "has_plan": figures.has_plan,
+        "years": ", ".join(str(one.fiscal_year) for one in figures.years if one.year_id),
         "open": open_lessons(read.session, document.plan_key),
     }
     return Contribution("evaluation/slots/previous.html", context)

@@ -13,7 +13,7 @@ from web.budget.ledger import words as ledger
 from web.monitoring.indicators.words import STATES
 from web.monitoring.visits.words import VERDICTS
 from web.text.formatting import number, short_date
-from workflows.evaluation.figures import OVERALL, IndicatorResult, Measured, ProjectResult, Result
+from workflows.evaluation.figures import OVERALL, IndicatorResult, Measured, ProjectResult, ProjectYear, Result
 from workflows.evaluation.models import Note
 from workflows.evaluation.scopes import Scope
 
@@ -77,13 +77,17 @@ def measured(value: Measured) -> str:
 
 
 def details(project: ProjectResult, scope: Scope) -> Iterator[str]:
-    """Yield a project's outputs, obstacles, risks, later checks and own indicators."""
+    """Yield a project's owner, dates, outputs, obstacles, risks, later checks and own indicators."""
     if project.removed:
         yield str(_REMOVED)
     for part in project.years:
         year = "" if scope.is_year else f"{part.fiscal_year} · "
-        if part.reported_on:
-            yield year + _("Last reported on %(date)s", date=short_date(part.reported_on))
+        if part.owner:
+            yield f"{year}{_('Office in charge')}: {part.owner}"
+        if dates := " · ".join(_dates(part)):
+            yield year + dates
+        if part.stop_reason:
+            yield f"{year}{_('Reason for stopping')}: {part.stop_reason}"
         texts = ((_("Outputs"), [part.outputs]), (_("Obstacles"), part.obstacles), (_("Risks"), part.risks))
         yield from (f"{year}{label}: {text}" for label, some in texts for text in some if text)
     for check in project.checks:
@@ -93,3 +97,11 @@ def details(project: ProjectResult, scope: Scope) -> Iterator[str]:
     for one in project.indicators:
         values = (f"{v.year}: {measured(v)}" for v in one.values if (v.actual, v.target) != (None, None))
         yield " · ".join((indicator_name(one), str(STATES[one.state]), *values))
+
+
+def _dates(part: ProjectYear) -> Iterator[str]:
+    first = None if part.first_end in (part.expected_end, part.finished_on) else part.first_end
+    ends = {_("Original end date"): first, _("Expected end"): part.expected_end, _("Finished as of"): part.finished_on}
+    yield from (f"{label} {short_date(day)}" for label, day in ends.items() if day)
+    if part.reported_on:
+        yield _("Last reported on %(date)s", date=short_date(part.reported_on))

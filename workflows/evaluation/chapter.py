@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from decimal import Decimal
 from typing import Final
 
@@ -13,8 +13,10 @@ from workflows.calendar.moments import buddhist_year
 from workflows.content.results import Line
 from workflows.content.values import BlockKind
 from workflows.evaluation.figures import OVERALL, IndicatorResult, IssueResult, Money, Result
+from workflows.evaluation.models import Note
+from workflows.evaluation.next_plan import lessons_for
 from workflows.evaluation.planned import public_values
-from workflows.evaluation.queries import figures_of, find_evaluation, notes_of
+from workflows.evaluation.queries import figures_of, judgements_by_issue, notes_of
 from workflows.evaluation.scopes import previous_scope
 from workflows.plans.models import Document
 
@@ -23,6 +25,7 @@ _AMOUNTS: Final = {
     "budget": "ได้รับงบประมาณ",
     "paid": "เบิกจ่าย",
     "committed": "ก่อหนี้ผูกพันรอเบิกจ่าย",
+    "unreported": "งบประมาณส่วนที่ไม่มีข้อมูลการเบิกจ่าย",
 }
 _RESULTS: Final = {
     Result.FINISHED: "แล้วเสร็จตามกำหนด",
@@ -42,10 +45,11 @@ def result_lines(session: Session, document: Document, today: dt.date) -> list[L
     """Return a heading and the results by issue, or nothing if no result is recorded at all."""
     if (scope := previous_scope(session, document)) is None:
         return []
-    figures, evaluation = figures_of(session, scope, today, latest=True), find_evaluation(session, scope)
-    notes = notes_of(session, scope) if evaluation and evaluation.concluded_on else []
-    judged = {one.about: one.text for one in notes if one.evaluation is evaluation and not one.is_lesson}
-    if not (judged or figures.money or any(_values(one) for issue in figures.issues for one in _indicators(issue))):
+    figures = figures_of(session, scope, today, latest=True)
+    judged = judgements_by_issue((one for one in notes_of(session, scope) if one.evaluation.concluded_on), figures)
+    lessons = list(_used_lessons(session, document))
+    has_values = any(_values(one) for issue in figures.issues for one in _indicators(issue))
+    if not (any(judged.values()) or lessons or figures.money or has_values):
         return []
     day, public = figures.as_of, public_values(session, scope)  # The public reads the chapter.
     private = {
@@ -56,13 +60,31 @@ def result_lines(session: Session, document: Document, today: dt.date) -> list[L
         if missing := [str(one.fiscal_year) for one in figures.years if name not in one.money]:
             summary.append(f"{gap}ของปี พ.ศ. {', '.join(missing)}")
     lines = [(BlockKind.HEADING, f"ผลการดำเนินงานตามแผน พ.ศ. {scope.first}–{scope.last}")]
-    lines += [(BlockKind.PARAGRAPH, text) for text in (*summary, *judged.get(OVERALL, "").splitlines())]
+    lines += [(BlockKind.PARAGRAPH, text) for text in (*summary, *_judgements(judged[OVERALL], ""))]
     for issue in figures.issues:
         lines.append((BlockKind.PARAGRAPH, f"ประเด็นการพัฒนา: {issue.name or 'ไม่ระบุ'}"))
         lines += [
-            (BlockKind.BULLET, text) for text in (*_of_issue(issue, private), *judged.get(issue.key, "").splitlines())
+            (BlockKind.BULLET, text)
+            for text in (*_of_issue(issue, private), *_judgements(judged[issue.key], issue.name))
         ]
+    if lessons:
+        lines += [(BlockKind.PARAGRAPH, "บทเรียนที่นำมาใช้ในแผนนี้"), *((BlockKind.BULLET, text) for text in lessons)]
     return [line for line in lines if line[1].strip()]
+
+
+def _judgements(notes: Iterable[Note], issue_name: str) -> Iterator[str]:
+    for one in notes:
+        year = one.evaluation.first_year
+        about = "" if one.about == OVERALL or one.about_name in ("", issue_name) else f" ({one.about_name})"
+        origin = f"ผลการประเมินปีงบประมาณ พ.ศ. {year}{about}: " if year == one.evaluation.last_year else ""
+        yield from (origin + one.text).splitlines()
+
+
+def _used_lessons(session: Session, document: Document) -> Iterator[str]:
+    for one in lessons_for(session, document.plan_key):
+        if one.answer and one.answer.used and not one.is_open and one.lesson.text:
+            use = f" (การนำไปใช้: {one.answer.reason})" if one.answer.reason else ""
+            yield " ".join((one.text + use).split())
 
 
 def _indicators(issue: IssueResult) -> list[IndicatorResult]:

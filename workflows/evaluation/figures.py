@@ -99,6 +99,11 @@ class ProjectYear:
     obstacles: list[str] = field(default_factory=list)
     risks: list[str] = field(default_factory=list)
     checks: list[Check] = field(default_factory=list)
+    owner: str = ""
+    first_end: dt.date | None = None
+    expected_end: dt.date | None = None  # only while the work goes on
+    finished_on: dt.date | None = None
+    stop_reason: str = ""
 
 
 @dataclass(slots=True)

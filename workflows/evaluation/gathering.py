@@ -63,8 +63,7 @@ def gather(session: Session, scope: Scope, today: dt.date) -> Figures:
             status = statuses.get(row.id)
             result = _year_result(row, ledger, status, year)
             result = Result.NOT_DUE if result.is_gap and year > current else result
-            reported = (status.as_of, status.outputs) if status else (None, "")
-            parts[row.id] = ProjectYear(year, year_id, row.id, result, *reported)
+            parts[row.id] = _project_year(row, year, result, status)
             project.years.append(parts[row.id])
             project.money = total([project.money, _money(ledger, ledger.projects.get(row.id, Position()))])
     _add_problems(session, recorded, parts)
@@ -94,6 +93,16 @@ def with_checks(
     return figures
 
 
+def _project_year(row: YearProject, year: int, result: Result, status: Status | None) -> ProjectYear:
+    part = ProjectYear(year, row.year_id, row.id, result, None, "", owner=row.owner_name)
+    if status:
+        part.reported_on, part.outputs = status.as_of, status.outputs
+        part.first_end, part.finished_on = status.first_end, status.finished_on
+        part.expected_end = status.expected_end if result in {Result.RUNNING, Result.LATE} else None
+        part.stop_reason = status.stop_reason if status.milestone == Milestone.STOPPED else ""
+    return part
+
+
 def _counts(row: YearProject, ledger: YearPosition, statuses: Collection[int]) -> bool:
     """Leave out what an undone import or a resubmission removed before it had money or reports."""
     return row.state != State.DROPPED or row.id in statuses or bool(ledger.projects.get(row.id, Position()).budget)
@@ -114,7 +123,8 @@ def _year_result(row: YearProject, ledger: YearPosition, status: Status | None, 
     if status and (end := status.finished_on):
         return Result.FINISHED_LATE if fiscal_year(end) > year or end > (status.first_end or end) else Result.FINISHED
     if is_followed(row, money) and not (status and status.milestone == Milestone.STOPPED):
-        return (Result.LATE if status.late else Result.RUNNING) if status else Result.UNREPORTED
+        known = Result.RUNNING if status and not status.stale else Result.UNREPORTED
+        return Result.LATE if status and status.late else known
     if row.state != State.ACTIVE or money.budget or money.act or money.released:
         return Result.DROPPED
     may_be_unassigned = ledger.unassigned.budget and money.supported != 0

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+from collections.abc import Iterable
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session, contains_eager
@@ -38,6 +39,16 @@ def figures_of(session: Session, scope: Scope, today: dt.date, *, latest: bool =
         else:
             figures.issues.append(IssueResult(key, judged[key]))
     return figures
+
+
+def judgements_by_issue(notes: Iterable[Note], figures: Figures) -> dict[str, list[Note]]:
+    """Group judgements by issue. One whose issue has neither a known key nor a known name goes under `OVERALL`."""
+    keys, by_name = {OVERALL, *(one.key for one in figures.issues)}, {one.name: one.key for one in figures.issues}
+    found: dict[str, list[Note]] = {key: [] for key in keys}
+    for one in sorted(notes, key=lambda one: (one.evaluation.first_year, -one.evaluation.last_year)):
+        if one.text and not one.is_lesson:
+            found[one.about if one.about in keys else by_name.get(one.about_name, OVERALL)].append(one)
+    return found
 
 
 def notes_of(session: Session, scope: Scope) -> list[Note]:

@@ -53,14 +53,17 @@ class Table:
     landscape: Literal["", "chosen", "automatic"] = ""
     live: str = ""  # the bookmark of the live block that it belongs to
 
-    def fitted(self, *, wide: bool) -> Table:
-        """Widen the columns whose numbers would not fit. If that is not enough, all text gets one smaller size."""
+    def fitted(self, *, wide: bool, slack: float = 1) -> Table:
+        """Widen the columns whose numbers would not fit. If that is not enough, all text gets one smaller size.
+
+        `slack` multiplies the width that numbers need.
+        """
         scale, room = SMALL if self.widths[2:] else 1, ROOM[wide]
         available = [(room * one / sum(self.widths) - INSETS) / scale for one in self.widths]
         numbers, headings = [0.0] * len(available), []
         for row, column, cell in self.placed():
             if cell.value is not None:
-                numbers[column] = max(numbers[column], text_width(cell.text))
+                numbers[column] = max(numbers[column], text_width(cell.text) * slack)
             elif cell.align == "right" and cell.across == 1:  # such as a baseline with its year
                 numbers[column] = max(numbers[column], word_width(cell.text))
             elif row < len(self.head) and cell.across == 1:

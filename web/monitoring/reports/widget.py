@@ -55,11 +55,11 @@ class ReportWidget:
         return {self.name(key, part): [text(mapping(one), part)] for key, one in given for part in answers.INPUTS}
 
     def defaults(self) -> dict[str, list[str]]:
-        """Return the last reports, with no answer chosen."""
+        """Return the last reports, with no answer chosen and without an expected end that has passed."""
         last = {}
         for row in self.rows:
             if status := row.status:
-                end = status.finished_on or status.expected_end
+                end = status.finished_on or (status.expected_end if self.can_repeat(row) else None)
                 values = {name: getattr(status, name) for name in ("milestone", "outputs", "obstacles", "risks")}
                 values["expected_end"] = f"{end.day}/{end.month}/{buddhist_year(end)}" if end else ""
                 last[str(row.project.id)] = values

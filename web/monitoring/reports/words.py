@@ -33,11 +33,13 @@ PROBLEMS: Final = {
     "too_long": _l("Use at most 1,000 characters."),
     "no_date": _l("Enter a day or month within five years, such as 31/8/2570 or 8/2570."),
     "future_end": _l("Enter the day on which the work was finished. It cannot be in the future."),
+    "early_end": _l("A later report says that the work was unfinished. Enter the actual end, or give a reason below."),
     "past_end": _l("This date has passed. Enter a new one, or report the work as finished."),
 }
 FILTERS: Final = {
     "": _l("All projects"),
     "late": _l("Late projects"),
+    "stale": _l("No report after the due date"),
     "waiting": _l("Report awaited"),
     "unreported": _l("Never reported"),
     "obstacles": _l("With obstacles or risks"),

@@ -17,6 +17,8 @@ from web.public.blueprint import blueprint, shared
 from web.public.delivery.views import YEAR, requested_release
 from workflows.monitoring.releases.queries import Released
 from workflows.monitoring.releases.snapshot import OUTSIDE, Amounts, Project
+from workflows.monitoring.reports.states import Milestone
+from workflows.monitoring.reports.status import COMPLETE
 from workflows.spreadsheets import Sheet, Value
 
 _PROGRESS: Final = ("status", "percent", "late", "reported_on", "expected_end", "finished_on", "outputs", "spending_on")
@@ -62,6 +64,9 @@ def _placed(code: str, money: Amounts) -> _Row:
 
 def _project(project: Project) -> _Row:
     progress = {name: getattr(project, name) for name in _PROGRESS}
+    if project.status is None and project.percent is not None:
+        started = Milestone.HALF if 2 * project.percent >= COMPLETE else Milestone.STARTED
+        progress["status"] = started if project.percent else Milestone.NOT_STARTED
     if not (project.late or project.expected_end):
         progress["late"] = None
     return {"project_id": project.id, "project": project.name, "owner": project.owner, **progress}

@@ -106,7 +106,14 @@ def _problems(report: NewReport, last: Status | None) -> dict[str, str]:
     found = {"milestone": "" if report.milestone in _ORDER else "no_milestone", "expected_end": _end_problem(report)}
     if not report.note and not found["milestone"] and _needs_reason(report.milestone or "", last):
         found["note"] = "no_reason"
+    if not report.note and not found["expected_end"] and last and _ends_too_early(report, last):
+        found["expected_end"] = "early_end"
     return found | {name: "too_long" for name in TEXTS if len(getattr(report, name)) > MAX_LENGTH}
+
+
+def _ends_too_early(report: NewReport, last: Status) -> bool:
+    end = report.expected_end
+    return end is not None and end != last.finished_on and end < (last.unfinished_on or end)
 
 
 def _needs_reason(milestone: str, last: Status | None) -> bool:

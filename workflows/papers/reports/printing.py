@@ -21,6 +21,7 @@ from workflows.papers.style import Digits, Style
 from workflows.papers.word_book import book_styles
 
 SUFFIXES: Final = ("pdf", "docx", "xlsx")
+_SLACKS: Final = (1.55, 1.4, 1.25, 1.1)  # Other fonts are about half as wide again as TH Sarabun of the same size.
 
 
 def print_report(report: Report, suffix: str, style: Style | None = None, forms: Forms | None = None) -> bytes:
@@ -45,6 +46,12 @@ def print_report(report: Report, suffix: str, style: Style | None = None, forms:
     return as_pdf_report(page | {"scale": SMALL if report.compact else 1}, passages, forms, style)
 
 
+def _widened(table: Table, *, wide: bool) -> Table:
+    """Leave space for numbers in a substituted font, as far as the page allows without smaller text."""
+    tried = (table.fitted(wide=wide, slack=slack) for slack in _SLACKS)
+    return next((replace(table, widths=one.widths) for one in tried if one.scale >= table.scale), table)
+
+
 def _as_word(report: Report, passages: Sequence[Passage], forms: Forms, style: Style) -> bytes:
     charts = [one.picture.svg for one in passages if isinstance(one, Paragraph) and one.picture]
     text = WordText(style, dict(zip(charts, as_pngs(charts), strict=True)))
@@ -56,7 +63,7 @@ def _as_word(report: Report, passages: Sequence[Passage], forms: Forms, style: S
     for one in passages:
         if isinstance(one, Table):
             body.append(word.paragraph("", "<w:keepNext/>" + word.spacing(0.2)))
-            body += word.tabled(one, word.room_of(wide=report.wide), int(size * one.scale))
+            body += word.tabled(_widened(one, wide=report.wide), word.room_of(wide=report.wide), int(size * one.scale))
             body.append(word.paragraph("", word.spacing(0.2)))
         elif one.level or one.picture:
             shown = replace(one, level=3) if one.level and report.compact else one

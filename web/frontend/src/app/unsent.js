@@ -112,7 +112,8 @@ function bringBack() {
       continue;
     }
     if (forms.length === 1) fill(forms[0], one);
-    tell(one.texts);
+    const shown = [...document.querySelectorAll(`[data-keep-unsent] :is(${TEXTS})`)].filter((field) => !field.closest("details:not([open])"));
+    tell(one.texts.filter((text) => !shown.some(({ value }) => value === text)));
   }
 }
 
