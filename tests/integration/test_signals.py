@@ -219,3 +219,15 @@ def test_a_large_topic_without_a_project_is_an_opportunity(office):
     office.go_to("2027-04-06")
     assert office.signal("needs").state == "cleared"
     assert score(office, "needs") == (1, 0, 0)
+
+
+def test_the_governors_instruction_reaches_the_task_and_outlasts_it(office):
+    office.spend()
+    url, governor = f"{office.url}/{office.signal().id}", office.browser("governor")
+    (form,) = html.fromstring(governor.get(url).text).xpath("//main//form[.//textarea]")
+    values = dict(form.form_values()) | {form.find(".//textarea").name: "เร่งลงนาม <b>"}
+    assert governor.post(form.action, values).status_code == 303
+    task = office.action_tasks()["province_strategy"]
+    assert "เร่งลงนาม &lt;b&gt;" in office.browser("planner").get(f"/tasks/{task.id}").text
+    office.engine.complete(task.id, {"comment": "ลงนามแล้ว"}, office.actor("planner"))
+    assert all(one in governor.get(url).text for one in ("เร่งลงนาม &lt;b&gt;", "ลงนามแล้ว"))

@@ -1,5 +1,9 @@
 """An invented progress sheet."""
 
+from io import BytesIO
+
+from lxml import html
+
 from tests.support.list_files import workbook
 from workflows.imports.models import ImportKind
 from workflows.imports.reading import read_table
@@ -39,3 +43,23 @@ def previewed_sheet(uow, unit):
     """Store the first sheet as a preview, and return its id."""
     parsed = read_table(uow.session, SheetReader(unit, 2569), open_file(workbook(*FIRST)), {})
     return add_import(uow, ImportKind.PROGRESS, f"{unit}/2569", "sheet.xlsx", parsed).id
+
+
+def upload(office, rows, year=2569):
+    file = BytesIO(rows if isinstance(rows, bytes) else workbook(*rows))
+    return office.client.post("/budget/register", {"year": year, "file": (file, "ผล.xlsx")}).location
+
+
+def submit(office, url, *ticked, choice=None):
+    forms = html.fromstring(office.client.get(url).text).forms
+    form = next(one for one in forms if "/sheets/" in (one.action or "") or (one.action or "").endswith("undo"))
+    values = dict(form.form_values()) | {name: form.inputs[name].get("value") for name in ticked}
+    values |= {key: choice for key in values if choice and key.startswith("row:")}
+    return office.client.post(form.action, values).status_code
+
+
+def imported(office, rows, *ticked, year=2569, choice=None):
+    url = upload(office, rows, year)
+    assert submit(office, url, *ticked, choice=choice) == 303
+    assert f"{url}/undo" in office.client.get(url).text
+    return url

@@ -87,6 +87,7 @@ def test_unknown_is_not_zero_and_the_newer_source_leads(office):
             change(uow)
         assert amounts(planner) == expected
     assert "เบิกจ่ายแล้ว 50.00" in section(planner, "money")
+    assert "40.0% ตามกรมบัญชีกลาง" in find(planner, "string(//li[contains(., 'อันดับ 3')])")
 
 
 def test_counts_lead_to_their_rows(office):

@@ -2,7 +2,6 @@
 
 import datetime as dt
 from contextlib import closing
-from io import BytesIO
 
 import pytest
 from lxml import html
@@ -10,7 +9,7 @@ from lxml import html
 from tests.support.action_plans import ActionOffice
 from tests.support.budget import PROJECTS, funded_year
 from tests.support.list_files import workbook
-from tests.support.progress_files import FAIR, FIRST, WEIR, fair, sheet, weir
+from tests.support.progress_files import FAIR, FIRST, WEIR, fair, imported, sheet, submit, upload, weir
 from tests.support.proposals import register_plan
 from tests.support.spending import import_report
 from workflows.budget.owners import is_own_office
@@ -26,26 +25,6 @@ def office(database_url, tmp_path):
     with closing(ActionOffice(database_url, tmp_path, opened=False)) as made:
         made.client = made.browser("planner")
         yield made
-
-
-def upload(office, rows, year=2569):
-    file = BytesIO(rows if isinstance(rows, bytes) else workbook(*rows))
-    return office.client.post("/budget/register", {"year": year, "file": (file, "ผล.xlsx")}).location
-
-
-def submit(office, url, *ticked, choice=None):
-    forms = html.fromstring(office.client.get(url).text).forms
-    form = next(one for one in forms if "/sheets/" in (one.action or "") or (one.action or "").endswith("undo"))
-    values = dict(form.form_values()) | {name: form.inputs[name].get("value") for name in ticked}
-    values |= {key: choice for key in values if choice and key.startswith("row:")}
-    return office.client.post(form.action, values).status_code
-
-
-def imported(office, rows, *ticked, year=2569, choice=None):
-    url = upload(office, rows, year)
-    assert submit(office, url, *ticked, choice=choice) == 303
-    assert f"{url}/undo" in office.client.get(url).text
-    return url
 
 
 def money(office, name="paid"):

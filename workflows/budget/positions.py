@@ -6,6 +6,7 @@ import datetime as dt
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, fields
+from itertools import accumulate
 from operator import attrgetter
 from typing import Any, Final
 
@@ -63,6 +64,11 @@ class Position:
         return (self.budget or 0) - (self.paid or 0) - self.returned - self.lapsed
 
     @property
+    def still_carried(self) -> int:
+        """The carried money that is neither paid, returned nor lapsed."""
+        return max(0, min(self.carried, self.outstanding))
+
+    @property
     def uncommitted(self) -> int | None:
         """The outstanding budget that has spending data and no known commitment."""
         if self.budget is None or self.paid is None:
@@ -91,6 +97,7 @@ class YearPosition:
     unassigned: Position = field(default_factory=Position)  # the remainders of lines
     total: Position = field(default_factory=Position)
     dates: dict[str, dt.date] = field(default_factory=dict)  # by name of the amount
+    spending_days: list[dt.date] = field(default_factory=list)  # in order; a partial sheet leaves several
     basis: Statement | None = None
     shortfalls: dict[int | None, int] = field(default_factory=dict)  # commands keep this empty
     skipped: dict[str, dict[int | None, int]] = field(default_factory=dict)  # the shortfalls of preferred bases
@@ -113,10 +120,17 @@ class YearPosition:
         """Whether the year end is recorded, or there is nothing to record."""
         return bool(self.total.carried or self.total.lapsed) or self.balanced
 
+    def activity_dates(self) -> dict[int, dt.date]:
+        """Return the date of each activity's oldest spending figure. A later sheet may have omitted it."""
+        days: dict[int, dt.date] = {}
+        for one in self.lines.get(StatementKind.SPENDING, ()):
+            day = one.line.as_of or self.statements[StatementKind.SPENDING].as_of
+            days |= {key: min(day, days.get(key, day)) for key in one.portions}
+        return days
+
     def spending_date(self, activity_ids: Collection[int]) -> dt.date | None:
-        """Return the date of some activities' oldest spending figure. A later sheet may have omitted them."""
-        lines = (one.line for one in self.lines.get(StatementKind.SPENDING, ()) if one.portions.keys() & activity_ids)
-        return min((one.as_of or self.statements[StatementKind.SPENDING].as_of for one in lines), default=None)
+        """Return the date of some activities' oldest spending figure."""
+        return min(filter(None, map(self.activity_dates().get, activity_ids)), default=None)
 
     def of(self, activity_id: int | None) -> Position:
         """Return the position of an activity, or of the pool for None."""
@@ -268,15 +282,27 @@ def _deduct_unused(year: YearPosition, freed: Sequence[Movement]) -> None:
             _add(year.unassigned, "budget", taken)
 
 
+def _date_spending(year: YearPosition) -> dt.date | None:
+    """Collect the dates of the spending lines. Return the latest one up to which most of the money is reported."""
+    amounts: Counter[dt.date] = Counter()
+    for one in year.lines.get(StatementKind.SPENDING, ()):
+        amounts[one.line.as_of or year.statements[StatementKind.SPENDING].as_of] += abs(one.line.amount)
+    days = year.spending_days = sorted(amounts)
+    sums, total = accumulate(amounts[day] for day in days), amounts.total()
+    return next((day for day, so_far in zip(days, sums, strict=True) if 2 * so_far >= total), None)
+
+
 def _set_spending(year: YearPosition) -> None:
     """Give an activity the spending of the lines that it has alone. Shared lines are never prorated."""
+    if (day := _date_spending(year)) is None:
+        return
     for one in year.lines.get(StatementKind.SPENDING, ()):
         is_sole = len(one.portions) == 1 and not one.remainder
         for name in ("committed", "paid"):
             rest = getattr(one.line, name)
             if rest is None:
                 continue
-            year.dates[name] = year.statements[StatementKind.SPENDING].as_of
+            year.dates[name] = day
             for activity_id, portion in one.portions.items():
                 amount = rest if is_sole else getattr(portion, name)
                 _add(year.activities[activity_id], name, amount)

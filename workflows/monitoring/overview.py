@@ -11,6 +11,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.budget.errors import BudgetNotFound
+from workflows.budget.follow_up import carry_over_limits, last_day
 from workflows.budget.lines import is_in_use
 from workflows.budget.models import BudgetYear, YearProject
 from workflows.budget.permissions import Access
@@ -35,6 +36,7 @@ class Money:
     lost: int | None = None  # returned or lapsed
     report: Report | None = None  # the Comptroller General's; None for the unit's own records
     unreported: int = 0  # the budget without spending data
+    days: Sequence[dt.date] = ()  # all dates of the own figures, in order
 
     @property
     def used(self) -> int | None:
@@ -52,6 +54,15 @@ class Money:
         return Decimal(amount) * 100 / self.budget if amount is not None and self.budget else None
 
 
+@dataclass(frozen=True, slots=True)
+class CarryOver:
+    """The satang carried into the next year, their unpaid part, and the last day for paying it."""
+
+    amount: int
+    unpaid: int
+    until: dt.date
+
+
 @dataclass(slots=True)
 class Overview:
     """What is known about a unit's year."""
@@ -62,6 +73,8 @@ class Overview:
     indicators: PlanIndicators | None
     year: BudgetYear | None = None
     own: Money | None = None
+    carry_over: CarryOver | None = None
+    awaits_year_end: bool = False  # the year is over, and nobody has decided on its unpaid money
     funded: dict[int, Status | None] = field(default_factory=dict)  # by project id; None if never reported
 
     @property
@@ -76,6 +89,11 @@ class Overview:
         return {key: status for key, status in self.funded.items() if status}
 
     @property
+    def judged(self) -> dict[int, Status]:
+        """The statuses that tell whether a project is late."""
+        return {key: status for key, status in self.reported.items() if status.late or not status.stale}
+
+    @property
     def reported_on(self) -> dt.date | None:
         """The day of the latest progress report."""
         return max((one.as_of for one in self.reported.values()), default=None)
@@ -83,7 +101,7 @@ class Overview:
     @property
     def knows_delays(self) -> bool:
         """Whether any report allows a judgement. A sheet with percentages but no dates does not."""
-        statuses = self.reported.values()
+        statuses = self.judged.values()
         is_over = bool(statuses) and all(one.closed for one in statuses)
         return is_over or any(one.expected_end or one.late for one in statuses)
 
@@ -130,14 +148,16 @@ def overviews_of(
         unit: Overview(unit, fiscal_year, _control(shared, unit) or _control(reports.get(unit), unit), plans.get(unit))
         for unit in units
     }
-    years = select(BudgetYear).filter_by(fiscal_year=fiscal_year).where(BudgetYear.unit.in_(units), is_in_use())
-    by_id = {}
-    for year in session.scalars(years):
+    wanted = select(BudgetYear).filter_by(fiscal_year=fiscal_year).where(BudgetYear.unit.in_(units), is_in_use())
+    years, by_id = session.scalars(wanted).all(), {}
+    for year in years:
         by_id[year.id] = found[year.unit]
         found[year.unit].year = year
     positions, statuses = positions_of(session, by_id), statuses_of(session, by_id, today)
-    for year_id, position in positions.items():
-        by_id[year_id].own = _own(position)
+    for year in years:
+        overview, position = by_id[year.id], positions[year.id]
+        overview.own, overview.carry_over = _own(position), _carry_over(year, position)
+        overview.awaits_year_end = today > last_day(year) and position.basis is not None and not position.settled
     for project in session.scalars(select(YearProject).where(YearProject.year_id.in_(by_id)).order_by(YearProject.id)):
         if is_followed(project, positions[project.year_id].projects.get(project.id)):
             by_id[project.year_id].funded[project.id] = statuses.get(project.id)
@@ -156,4 +176,12 @@ def _own(position: YearPosition) -> Money | None:
         return None
     uncommitted = None if total.paid is None or total.committed is None else total.uncommitted
     lost = total.lapsed + total.returned
-    return Money(day, total.budget, total.paid, total.committed, uncommitted, lost, unreported=total.unreported)
+    amounts = total.budget, total.paid, total.committed, uncommitted, lost
+    return Money(day, *amounts, unreported=total.unreported, days=position.spending_days)
+
+
+def _carry_over(year: BudgetYear, position: YearPosition) -> CarryOver | None:
+    if not position.total.carried:
+        return None
+    unpaid = sum(one.still_carried for one in (*position.activities.values(), position.outside_activities))
+    return CarryOver(position.total.carried, unpaid, position.extended_until or carry_over_limits(year)[0])

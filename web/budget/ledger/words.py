@@ -38,6 +38,7 @@ AMOUNTS: Final = {
     "lapsed_contract": _l("Lapsed with an unpaid contract"),
     "outstanding": _l("Still to settle"),
     "uncommitted": _l("Uncommitted"),
+    "unreported": _l("Spending not recorded"),
 }
 STAGES: Final = ("requested", "supported", "bill", "act", "allotted")
 STATES: Final = {State.CANCELLED: _l("Cancelled by a change"), State.DROPPED: _l("No longer in the plan")}
@@ -70,7 +71,11 @@ def amount(satang: int | None) -> str:
 def columns(position: Position) -> list[str]:
     """Return the amounts that deserve a column in a table with this total."""
     names = [name for name in (*STAGES, "budget", "committed", "paid") if getattr(position, name) is not None]
-    return [*names, "uncommitted"] if {"budget", "committed", "paid"} <= set(names) else names
+    if {"budget", "committed", "paid"} <= set(names):
+        names.append("uncommitted")
+    if position.unreported and {"committed", "paid"} & set(names):
+        names.append("unreported")
+    return [*names, *(name for name in ("returned", "lapsed") if getattr(position, name))]
 
 
 def detail(event: YearEvent) -> str:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import datetime as dt
 from dataclasses import dataclass
 from decimal import Decimal
 
@@ -12,6 +13,7 @@ from web.core.composition import Reading
 from web.monitoring.overview.sections import Line, register_step, step
 from web.monitoring.overview.words import dated_source, millions, percent
 from web.text.formatting import short_date
+from workflows.calendar import day_of
 from workflows.monitoring.national.targets import Target, targets_of
 from workflows.monitoring.overview import Money, Overview
 from workflows.organization.geography import clusters
@@ -36,7 +38,7 @@ def rows_url(overview: Overview, money: Money, scope: str = "") -> str:
 
 def money_section(read: Reading, overview: Overview) -> MoneySection:
     """Lead with the newer source and name the other one. The two are never added."""
-    money, notes = overview.money, [*_standing(overview), *_other_source(overview)]
+    money, notes = overview.money, [*_other_source(overview), *_standing(overview)]
     if money is None:
         return MoneySection(Line(_("Budget")), notes)
     targets = targets_of(read.session, overview.unit, overview.fiscal_year)
@@ -53,11 +55,27 @@ def money_section(read: Reading, overview: Overview) -> MoneySection:
     if measure and money.unreported:
         text = _("No spending data for %(amount)s million baht", amount=millions(money.unreported))
         notes.append(Line(text, rows_url(overview, money)))
-    if overview.year and overview.own and overview.own.lost:
-        text = _("Returned or lapsed: %(amount)s million baht", amount=millions(overview.own.lost))
-        notes.append(Line(text, url_for("year_end.show", year_id=overview.year.id)))
+    notes += _year_end(overview, day_of(read.now))
     line = Line(heading, rows_url(overview, money), dated_source(money))
     return MoneySection(line, notes, money, target.percent if target else None)
+
+
+def _year_end(overview: Overview, today: dt.date) -> list[Line]:
+    if overview.year is None or overview.own is None:
+        return []
+    url, lines = url_for("year_end.show", year_id=overview.year.id), []
+    if carried := overview.carry_over:
+        text = _("Carried over: %(amount)s million baht", amount=millions(carried.amount))
+        rest = _(
+            "%(amount)s unpaid, last day %(date)s", amount=millions(carried.unpaid), date=short_date(carried.until)
+        )
+        tone = "late" if today > carried.until else "due"
+        lines.append(Line(text, url, value=rest if carried.unpaid else "", tone=tone))
+    elif overview.awaits_year_end:
+        lines.append(Line(_("Carry-over and lapse are not recorded yet"), url))
+    if overview.own.lost:
+        lines.append(Line(_("Returned or lapsed: %(amount)s million baht", amount=millions(overview.own.lost)), url))
+    return lines
 
 
 def _target(overview: Overview, money: Money, measure: str, target: Target | None) -> Line:
@@ -81,7 +99,8 @@ def _standing(overview: Overview) -> list[Line]:
     if overview.unit in clusters():
         text = _("Rank %(rank)s of %(count)s clusters in budget used", **values)
     median = _("median %(share)s", share=percent(standing.median))
-    return [Line(text, rows_url(overview, control), value=f"{median} · {short_date(control.as_of)}")]
+    basis = _("%(share)s by the Comptroller General", share=percent(standing.percent))
+    return [Line(text, rows_url(overview, control), value=f"{basis} · {median}")]
 
 
 def _other_source(overview: Overview) -> list[Line]:

@@ -25,6 +25,7 @@ from workflows.budget.models import BudgetYear, YearProject
 from workflows.monitoring.indicators import IndicatorStatus, State
 from workflows.monitoring.overview import Overview
 from workflows.monitoring.promises import Delivery, Promise, promises_of_year
+from workflows.monitoring.reports.status import Status
 from workflows.monitoring.signals.queries import checks_of, open_signals
 from workflows.project_changes.queries import readable_changes
 from workflows.project_changes.values import ChangeState
@@ -42,6 +43,7 @@ class Line(NamedTuple):
     note: str = ""
     value: str = ""
     tone: str = ""
+    detail: str = ""  # only printed
 
 
 @dataclass(frozen=True, slots=True)
@@ -124,8 +126,8 @@ def _warnings(read: Reading, year: BudgetYear) -> tuple[list[Line], Line]:
     return rows, Line(text, url_for("signals.index", year_id=year.id, show="active"))
 
 
-def late_projects(read: Reading, overview: Overview) -> Section:
-    """List the longest delays. A project without a report counts as neither late nor on time."""
+def late_projects(read: Reading, overview: Overview, limit: int = ROWS) -> Section:
+    """List the longest delays. Without a report that tells, a project is neither late nor on time."""
     if overview.year is None or not overview.funded:
         return Section(Line(_("Late projects")), (), [register_step(overview)], _("No funded project is listed yet."))
     year_id, late, reported = overview.year.id, overview.late, len(overview.reported)
@@ -133,20 +135,32 @@ def late_projects(read: Reading, overview: Overview) -> Section:
     if missing := len(overview.funded) - reported:
         url = url_for("progress.index", year_id=year_id, show="unreported")
         notes.append(Line(_("Never reported: %(count)s", count=missing), url))
+    if stale := [one for one in overview.reported.items() if one[1].stale]:
+        url = url_for("progress.index", year_id=year_id, show="stale")
+        notes.append(Line(_("No report after the due date") + f" {len(stale)}", url))
+    listed = list(dict(late + stale).items())[:limit]
+    rows = [_delay(read.session.get_one(YearProject, key), status) for key, status in listed]
     if not overview.knows_delays:
         notes.append(step(overview, _("Record progress"), url_for("progress.form", year_id=year_id)))
-        return Section(Line(_("Late projects")), (), notes, _("No project has reported an expected end yet."))
-    rows = []
-    for project_id, status in late[:ROWS]:
-        project = read.session.get_one(YearProject, project_id)
-        url = url_for("budget.project", year_id=year_id, project_id=project_id)
-        days = ngettext("%(num)d day", "%(num)d days", status.days_late)
-        note = " · ".join(filter(None, (short_date(status.as_of), project.owner_name)))
-        rows.append(Line(project.name, url, note, days, "late"))
-    heading = _("Late projects: %(count)s of %(total)s", count=len(late), total=reported)
+        gap = "" if rows else _("No project has reported an expected end yet.")
+        return Section(Line(_("Late projects")), rows, notes, gap)
+    heading = _("Late projects: %(count)s of %(total)s", count=len(late), total=len(overview.judged))
     url = url_for("progress.index", year_id=year_id, show="late")
     notes.insert(0, Line(_("Last report %(date)s", date=short_date(overview.reported_on))))
-    return Section(Line(heading, url), rows, notes, "" if late else _("No report shows a delay."))
+    return Section(Line(heading, url), rows, notes, "" if rows else _("No report shows a delay."))
+
+
+def _delay(project: YearProject, status: Status) -> Line:
+    url = url_for("budget.project", year_id=project.year_id, project_id=project.id)
+    end = _("Expected end") + f" {short_date(status.expected_end)}" if status.expected_end else ""
+    day = short_date(status.as_of)
+    dated = _("No report since %(date)s", date=day) if status.stale else _("Data as of %(date)s", date=day)
+    value = ngettext("%(num)d day", "%(num)d days", status.days_late) if status.late else dated
+    facts = [end, dated] if status.late else [end]
+    when = (dated if status.stale else day) if status.late else ""
+    note = " · ".join(filter(None, (when, project.owner_name)))
+    detail = " · ".join(filter(None, dict.fromkeys((*facts, status.obstacles, status.note, project.owner_name))))
+    return Line(project.name, url, note, value, "late" if status.late else "due", detail)
 
 
 def indicators(overview: Overview) -> Section:

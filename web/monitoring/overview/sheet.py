@@ -1,10 +1,11 @@
-"""Lays out the summary on one A4 page. Each row is shortened to two lines, so that all rows fit."""
+"""Lays out the summary on one A4 page. The late projects get the space that the other sections leave."""
 
 from __future__ import annotations
 
 import datetime as dt
 import unicodedata
 from collections.abc import Mapping, Sequence
+from typing import Final
 
 from flask_babel import gettext as _
 
@@ -16,6 +17,9 @@ from workflows.calendar import fiscal_year
 from workflows.monitoring.overview import Overview
 from workflows.papers.reports.model import Block, Column, Grid, Heading, Report
 
+SHEET_ROWS: Final = 13  # of two lines each
+_LINE: Final = 95  # Thai letters
+
 
 def sheet_of(
     overview: Overview,
@@ -25,7 +29,8 @@ def sheet_of(
     today: dt.date,
 ) -> Report:
     """Return the sheet with the same figures as the page."""
-    first, *others = map(_section, sections.values())
+    free = SHEET_ROWS - sum(len(one.rows) for name, one in sections.items() if name != "late")
+    first, *others = (_delays(one, free) if name == "late" else _section(one) for name, one in sections.items())
     if partners:
         others.append([" · ".join(_facts(partners))])
     ended = " (" + _("year ended") + ")" if overview.fiscal_year < fiscal_year(today) else ""
@@ -57,7 +62,21 @@ def _section(section: Section) -> list[Block]:
     for index, row in enumerate(section.rows, 1):
         rest = " · ".join(filter(None, (row.value, _shortened(row.note, 50))))
         blocks.append(f"{index}. {_shortened(row.text, 80)} – {rest}")
-    return [*blocks, " · ".join(filter(None, (section.gap, *_facts(section.notes))))]
+    return [*blocks, _footer(section)]
+
+
+def _delays(section: Section, free: int) -> list[Block]:
+    rows = section.rows[:free]
+    blocks: list[Block] = [Heading(_sentence(section.heading))]
+    for index, row in enumerate(rows, 1):
+        width = _LINE * (free // len(rows))
+        blocks.append(f"{index}. {_shortened(row.text, width - len(row.value) - 8)} – {row.value}")
+        blocks.append(_shortened(row.detail, width))
+    return [*blocks, _footer(section)]
+
+
+def _footer(section: Section) -> str:
+    return " · ".join(filter(None, (section.gap, *_facts(section.notes))))
 
 
 def _facts(notes: Sequence[Line]) -> list[str]:

@@ -20,7 +20,7 @@ from web.core.route_guards import requires_role, signed_in
 from web.monitoring.overview import comparison, sections, words
 from web.monitoring.overview.money import money_section, rows_url
 from web.monitoring.overview.partners import partner_lines
-from web.monitoring.overview.sheet import sheet_of
+from web.monitoring.overview.sheet import SHEET_ROWS, sheet_of
 from web.papers.reports import download_report
 from workflows import calendar
 from workflows.budget.models import BudgetYear
@@ -121,7 +121,7 @@ def _overview(read: Reading, code: str, year: int) -> Overview:
 def _sections(read: Reading, overview: Overview, *, printed: bool = False) -> dict[str, sections.Section]:
     return {
         "decisions": sections.decisions(read, overview, printed=printed),
-        "late": sections.late_projects(read, overview),
+        "late": sections.late_projects(read, overview, SHEET_ROWS if printed else sections.ROWS),
         "indicators": sections.indicators(overview),
         "promises": sections.promises(read, overview),
     }

@@ -40,5 +40,7 @@ def source(money: Money) -> str:
 
 
 def dated_source(money: Money) -> str:
-    """Return the source with its date."""
+    """Return the source with its date, or with the first and last of several."""
+    if money.days[1:]:
+        return f"{source(money)} {short_date(money.days[0])} – {short_date(money.days[-1])}"
     return f"{source(money)} {short_date(money.as_of)}"

@@ -46,6 +46,7 @@ _HISTORY: Final = 20
 _FILTERS: Final[dict[str, Callable[[ProjectProgress], object]]] = {
     "": lambda _row: True,
     "late": lambda row: row.status and row.status.late,
+    "stale": lambda row: row.status and row.status.stale,
     "waiting": lambda row: row.waiting,
     "unreported": lambda row: row.status is None,
     "obstacles": lambda row: row.status and (row.status.obstacles or row.status.risks),

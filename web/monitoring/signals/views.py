@@ -110,7 +110,8 @@ def decide(year_id: int, signal_id: int) -> Response | tuple[str, int]:
             pass
         elif action == "assign":
             to = commands.OWNERS if values.get("to") == commands.OWNERS else ""
-            commands.assign(uow, year_id, signal_id, to, dt.date.fromisoformat(values["due_on"]))
+            due_on = dt.date.fromisoformat(values["due_on"])
+            commands.assign(uow, year_id, signal_id, to, due_on, instruction=values.get("instruction", ""))
         elif action == "reopen":
             commands.reopen(uow, year_id, signal_id)
         elif action == "meet":
@@ -138,6 +139,7 @@ def _form(read: Reading, signal: Signal) -> BoundForm:
     fields = {
         "assign": [
             forms.choice_field("to", _("Who follows up"), type="radio", values=forms.choices(owners)),
+            forms.text_field("instruction", _("Instruction"), longest=2000, required=False) | {"type": "textarea"},
             forms.date_field("due_on", _("Due date"), within=_WITHIN_A_YEAR),
         ],
         "postpone": [reason, forms.date_field("until", _("Show it again on"), within=_WITHIN_A_YEAR)],
@@ -183,4 +185,4 @@ def _task_slots(read: Reading, task: Task) -> Contribution | None:
     )
     items = [one for one in _largest_first(signal) if one.key in keys and (reads_all or one.project_id in own)]
     context = {"signal": signal, "flagged": items, "reads_all": reads_all, "uids": _fundable(read, signal, year)}
-    return Contribution("monitoring/signals/task.html", context)
+    return Contribution("monitoring/signals/task.html", {**context, "instruction": decision.instruction})

@@ -118,8 +118,9 @@ def evidence(item: SignalItem) -> Iterator[tuple[str, str]]:
     if "target" in facts:
         yield _("Target for %(day)s", day=_day(facts["target_on"])), f"{facts['target']}%"
     dates = {"first_end": _("First expected end"), "expected_end": _("Expected end"), "reported_on": _("Latest report")}
+    dates["due_on"] = _("Delay counted from")
     yield from ((label, _day(facts[key])) for key, label in dates.items() if facts.get(key))
-    counts = {"days": _("Days of delay"), "opinions": _("Opinions")}
+    counts = {"days": _("Days late"), "opinions": _("Opinions")}
     yield from ((label, number(facts[key])) for key, label in counts.items() if key in facts)
     if "actual" in facts:
         labels = {

@@ -46,6 +46,7 @@ _PREFERRED: Final = {
     PROGRESS: ("ร้อยละ",),
 }
 _STATUS: Final = {COMPLETE: "(?:ดำเนินการ)?(?:แล้วเสร็จ|เสร็จ(?:สิ้น|แล้ว)*)", 0: "ยังไม่(?:ได้|เริ่ม|ดำเนินการ)+"}
+_DASH: Final = re.compile(r"[-–—−][-–—−\s]*")
 _CONVINCING: Final = 10  # rows for one reading against each row for the other
 
 
@@ -80,6 +81,18 @@ class Figures:
             return used - orders if used is not None and used >= orders else None
         amounts = [amount for one in self.columns[name] if (amount := self._money(cells, one)) is not None]
         return added(*(amounts if name in self._summed else amounts[-1:]))
+
+    def dashes(self, cells: Cells) -> tuple[str, ...]:
+        """Return the spending amounts that a row writes as a dash, even in a column that has only dashes."""
+        found = []
+        for name, kinds in (("committed", (ORDERS, COMMITTED)), ("paid", (PAID,))):
+            visible = [one for one in self._proposals.table.columns if one.field in kinds and not one.is_hidden]
+            columns = next((self.columns[kind] for kind in kinds if self.columns[kind]), None)
+            columns = columns or [one for one in visible if not self._proposals.sample(one.at)]
+            texts = [cells.texts[one.at] for one in columns if one.at in cells.texts]
+            if texts and all(map(_DASH.fullmatch, texts)):
+                found.append(name)
+        return tuple(found)
 
     def progress(self, cells: Cells) -> float | None:
         """Return the per cent of the work that is done."""

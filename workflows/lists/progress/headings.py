@@ -20,6 +20,7 @@ ORDERS: Final = "open_orders"  # does not include it
 MONEY: Final = (ALLOTTED, COMMITTED, ORDERS, PAID, ON_BEHALF, STANDBY)
 TEXTS: Final = ("code", "name", "activity", "unit", "issue", "note", "category", "mark")
 MARKS: Final = ("code", "rank", "result", "flagship")
+OBSTACLES: Final = re.compile("ปัญหา|อุปสรรค|สาเหตุ|obstacle|problem", re.IGNORECASE)
 _OTHER: Final = "other"
 _PERCENT: Final = re.compile("ร้อยละ|%|เปอร์เซ็น|percent", re.IGNORECASE)
 _WORK: Final = "(?:ความ)?(?:ก้าวหน้า|คืบหน้า|สำเร็จ)|ผลงาน|ผล(?:การ)?(?:ดำเนิน(?:งาน|การ)|ปฏิบัติงาน|ก่อสร้าง)"

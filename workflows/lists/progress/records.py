@@ -30,9 +30,12 @@ class ProgressLine:
     committed: int | None = None  # as written
     includes_paid: bool = True  # whether `committed` does
     paid: int | None = None
+    dashes: tuple[str, ...] = ()  # which of `committed` and `paid` are written as a dash
     progress: float | None = None  # per cent of the work
     expected_end: ToldDate | None = None
     note: str = ""
+    obstacles: str | None = None  # empty if the row says that there are none
+    remark: str | None = None  # `note` without the obstacles; None in a preview stored without this field
     rank: int | None = None
     result: str = ""  # Y1, Y2 or unsupported
     flagship: bool = False
@@ -68,6 +71,11 @@ class ProgressLine:
     def has_figures(self) -> bool:
         """Whether the row states spending or progress."""
         return self.has_spending or self.progress is not None
+
+    def with_zeros(self) -> ProgressLine:
+        """Return the row with its dashes as 0, as accounts mean them. Apply it after choosing the latest period."""
+        committed = 0 if self.committed is None and "committed" in self.dashes else self.committed
+        return replace(self, committed=committed, paid=0 if self.paid is None and "paid" in self.dashes else self.paid)
 
 
 def latest(lines: Iterable[ProgressLine]) -> list[ProgressLine]:

@@ -39,6 +39,7 @@ _DERIVED: Final = re.compile(
 )
 _YEAR_SECTION: Final = re.compile(r"[\d. ]*(?:เงินกัน|งบ|ปีงบ)")
 _REPORT_DATE: Final = re.compile("วัน|เวลา|time|date", re.IGNORECASE)
+_NO_OBSTACLE: Final = re.compile("[- ]*(?:ไม่(?:มี|พบ)|none|no)(?:ปัญหา|และ|อุปสรรค|[-/. ])*", re.IGNORECASE)
 _MAX_TEXT: Final = 1900
 
 
@@ -57,6 +58,7 @@ class TableRows:
         self._width = max((one.at + 1 for one in table.columns), default=0)
         taken = [at for columns in self._columns.values() for at in columns]
         cells = self._rows.of(table, taken, [*self._numeric, *self._columns["code"]])
+        self._obstacles = {one.at for one in table.columns if fields.OBSTACLES.search(one.heading)}
         self._cells = [self._proposals.corrected(row, self._numeric) for row in self._joined(cells)]
         self._figures = Figures(self._proposals, self._cells, self._rows.notes, findings)
         self._month_first = month_first_columns(
@@ -238,8 +240,9 @@ class TableRows:
         own, its = self._marks[cells.at.row], self._marks[project.cells.at.row]
         texts = {
             one: self._text(cells, one) or self._text(project.cells, one) or groups.get(one, "")
-            for one in ("unit", "issue", "note", "category", PLACE, OF_DISTRICT)
+            for one in ("unit", "issue", "category", PLACE, OF_DISTRICT)
         }
+        note, remark, obstacles = self._notes(cells) or self._notes(project.cells) or ("", "", None)
         figures.report_unreadable(cells)
         money = {one: figures.amount(cells, one) for one in fields.MONEY}
         is_standby = bool(money[fields.STANDBY]) and not money[fields.ALLOTTED]
@@ -249,15 +252,26 @@ class TableRows:
         progress = figures.progress(cells)
         return ProgressLine(
             at=cells.at, name=name, activity=activity, code=own["code"] or its["code"], mark=self._text(cells, "mark"),
-            unit=texts["unit"], issue=texts["issue"], note=texts["note"], category=texts["category"] or entry.category,
+            unit=texts["unit"], issue=texts["issue"], note=note, category=texts["category"] or entry.category,
             place=texts[OF_DISTRICT] or texts[PLACE], year=year, as_of=self._as_of(cells, year),
+            obstacles=obstacles, remark=remark,
             allotted=money[fields.STANDBY if is_standby else fields.ALLOTTED],
             committed=money[fields.ORDERS if figures.columns[fields.ORDERS] else fields.COMMITTED],
             includes_paid=figures.includes_paid, paid=added(money[fields.PAID], money[fields.ON_BEHALF]),
             progress=figures.progress(project.cells) if progress is None else progress,
             expected_end=self._end(cells) or self._end(project.cells), rank=its["rank"], flagship=its["flagship"],
-            result="Y2" if is_standby else own["result"] or its["result"],
+            result="Y2" if is_standby else own["result"] or its["result"], dashes=figures.dashes(cells),
         )  # fmt: skip
+
+    def _notes(self, cells: Cells) -> tuple[str, str, str | None] | None:
+        """Return all of a row's notes, its remarks and its obstacles, unless it has none of them."""
+        texts = {at: text for at in self._columns["note"] if (text := self._rows.text(cells, at, "note"))}
+        denied = {at for at in self._obstacles if _NO_OBSTACLE.fullmatch(cells.texts.get(at, ""))}
+        note, remark, obstacles = (
+            " ".join(text for at, text in texts.items() if at in columns)[:_MAX_TEXT]
+            for columns in (set(texts), texts.keys() - self._obstacles, self._obstacles - denied)
+        )
+        return (note, remark, obstacles or ("" if denied else None)) if note or denied else None
 
     def _year_of(self, cells: Cells) -> int | None:
         return read_year(re.sub(r"(?<=^2)[,. ]|[.,]00?$", "", self._text(cells, YEAR)))

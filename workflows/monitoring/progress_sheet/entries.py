@@ -1,9 +1,8 @@
-"""Turns the reviewed rows into ledger lines and progress reports."""
+"""Turns the reviewed rows into ledger lines."""
 
 from __future__ import annotations
 
-from collections import defaultdict
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Mapping
 from dataclasses import replace
 from itertools import accumulate, pairwise
 
@@ -14,7 +13,6 @@ from workflows.content.matching import key_of
 from workflows.lists.progress.records import ProgressLine, added
 from workflows.monitoring.progress_sheet.matching import Target, Targets
 from workflows.monitoring.progress_sheet.review import Review, budget_of
-from workflows.monitoring.reports.recording import NewReport
 
 
 def budget_lines(review: Review, targets: Targets, matched: Mapping[str, Target]) -> list[NewLine]:
@@ -54,26 +52,6 @@ def spending_lines(review: Review, targets: Targets, matched: Mapping[str, Targe
         if key not in keys and not is_gone and (rest := _without(one, replaced)):
             lines.append(replace(rest, as_of=one.line.as_of or position.statements[StatementKind.SPENDING].as_of))
     return lines
-
-
-def reports(review: Review, matched: Mapping[str, Target]) -> Iterator[NewReport]:
-    """Yield a report for each project. Its progress is that of its activities weighted by budget, if all state one."""
-    projects = defaultdict(list)
-    for key, target in matched.items():
-        projects[target.project.id].append(key)
-    for project_id, keys in projects.items():
-        lines, whole = [review.lines[key] for key in keys], review.targets.by_key.get(f"P{project_id}")
-        funded = {key for key, amount in review.targets.budget(whole).items() if amount} if whole else set()
-        is_whole = funded <= {one.id for key in keys for one in matched[key].activities}
-        percent = None
-        if is_whole and all(one.progress is not None for one in lines):
-            done = sum(round((one.progress or 0) * 100) * (one.allotted or 1) for one in lines)
-            percent = done // sum(one.allotted or 1 for one in lines) // 100
-        end = max((one.expected_end.last for one in lines if one.expected_end and is_whole), default=None)
-        note = "; ".join(dict.fromkeys(one.note for one in lines if one.note))[:2000]
-        if percent is not None or end or note:
-            day = max(map(review.day, keys))
-            yield NewReport(project_id, day, percent=percent, expected_end=end, note=note or None)
 
 
 def _line(key: str, line: ProgressLine, money: Portion, target: Target | None, targets: Targets) -> NewLine:

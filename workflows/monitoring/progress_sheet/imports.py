@@ -33,6 +33,7 @@ from workflows.lists.progress.records import ProgressLine
 from workflows.lists.sheets import Opened
 from workflows.monitoring.progress_sheet import entries
 from workflows.monitoring.progress_sheet.matching import Targets
+from workflows.monitoring.progress_sheet.progress import reports_of
 from workflows.monitoring.progress_sheet.review import Answers, Review
 from workflows.monitoring.reports.recording import record_reports
 from workflows.organization.geography import provinces_around
@@ -132,7 +133,7 @@ def apply_sheet(uow: UnitOfWork, stored: StoredImport, answers: Answers) -> Shee
 
     statements = record(StatementKind.REGISTERED, entries.budget_lines(review, targets, matched))
     statements += record(StatementKind.SPENDING, entries.spending_lines(review, targets, matched))
-    reports = record_reports(uow, year.id, list(entries.reports(review, matched)))
+    reports = record_reports(uow, year.id, list(reports_of(uow.session, year.id, review, targets, matched)))
     done = SheetRecord(year.id, sorted({matched[key].project.id for key in review.new}), statements, reports)
     outcome = {
         "as_of": answers.as_of.isoformat(),

@@ -29,7 +29,7 @@ def prefilled_sheet(session: Session, year: BudgetYear, today: dt.date) -> Sheet
         if project.state == State.ACTIVE and (money.budget != 0 or money.paid):
             names = project.code, project.name, "" if activity.name == project.name else activity.name
             baht = map(_baht, (money.budget, money.committed, money.paid))
-            progress = (status.percent, status.expected_end, status.note) if status else (None, None, None)
+            progress = (status.percent, status.expected_end, status.obstacles) if status else (None, None, None)
             rows.append((*names, project.owner_name, *baht, *progress, target.key))
     loose = (one.line for one in targets.position.lines.get(StatementKind.SPENDING, ()) if not one.portions)
     rows += [(one.code, one.text, None, None, *map(_baht, (one.amount, one.committed, one.paid))) for one in loose]

@@ -63,7 +63,7 @@ class Review:
         self.may_add = self.year is None or self.year.document_id is None
         self.registers = self.may_add and not self.targets.projects
         own = [one for one in lines if one.year in (None, fiscal_year - BUDDHIST_ERA)]
-        rows = keyed(latest(own))
+        rows = keyed(one if one.result and budget_of(one) is None else one.with_zeros() for one in latest(own))
         self.other_years, self.earlier_rows = len(lines) - len(own), len(own) - len(rows)
         self.has_figures = any(one.has_figures for one in own)
         self.lines: dict[str, ProgressLine] = {}

@@ -12,8 +12,8 @@ from sqlalchemy.orm import Session, undefer
 
 from workflows.budget.editions import brief_of
 from workflows.budget.models import BudgetYear, YearActivity, YearProject
-from workflows.budget.positions import Position, YearPosition, position_of
-from workflows.budget.states import State, StatementKind
+from workflows.budget.positions import Position, position_of
+from workflows.budget.states import State
 from workflows.content import kinds
 from workflows.content.matching import Surroundings
 from workflows.lists.values.areas import DISTRICT, Areas
@@ -25,7 +25,7 @@ from workflows.personal_data.masking import PUBLIC_ANSWER
 def preview(session: Session, year: BudgetYear, today: dt.date) -> Snapshot:
     """Return the funded and cancelled projects with masked texts. Requests without money stay private."""
     position, statuses = position_of(session, year.id), statuses_of(session, [year.id], today)
-    areas, days = Surroundings.of(session, year.unit).areas, _spending_days(position)
+    areas, days = Surroundings.of(session, year.unit).areas, position.activity_dates()
     money = {key: _amounts(one) for key, one in position.activities.items()}
     activities = defaultdict(list)
     for one in session.scalars(select(YearActivity).filter_by(year_id=year.id).order_by("position", "id")):
@@ -48,15 +48,6 @@ def preview(session: Session, year: BudgetYear, today: dt.date) -> Snapshot:
 def _amounts(one: Position) -> Amounts:
     uncommitted = None if one.committed is None else one.uncommitted
     return Amounts(one.budget, one.paid, one.committed, uncommitted, one.returned + one.lapsed)
-
-
-def _spending_days(position: YearPosition) -> dict[int, dt.date]:
-    """Return the date of each activity's oldest spending figure, in one pass over the lines."""
-    days: dict[int, dt.date] = {}
-    for one in position.lines.get(StatementKind.SPENDING, ()):
-        day = one.line.as_of or position.statements[StatementKind.SPENDING].as_of
-        days |= {key: min(day, days.get(key, day)) for key in one.portions}
-    return days
 
 
 def _with_progress(project: Project, row: YearProject, status: Status | None) -> Project:

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from sqlalchemy import select
 from sqlalchemy.orm import Session, undefer
 
-from workflows.budget.models import YearProject
+from workflows.budget.models import YearActivity, YearProject
 from workflows.budget.positions import Position, position_of
 from workflows.monitoring.reports.models import ReportRequest, ReportSchedule
 from workflows.monitoring.reports.status import Status, is_followed, statuses_of
@@ -39,12 +39,16 @@ def progress_of(session: Session, year_id: int, today: dt.date, *, briefs: bool 
     """Return a year's funded projects by rank. The report form needs their `briefs` too."""
     position, statuses = position_of(session, year_id), statuses_of(session, [year_id], today)
     period_end, rows = open_period(session, year_id), []
+    days, paid_on = position.activity_dates(), dict[int, dt.date]()
+    for key, parent in session.execute(select(YearActivity.id, YearActivity.project_id).filter_by(year_id=year_id)):
+        if day := days.get(key):
+            paid_on[parent] = min(day, paid_on.get(parent, day))
     projects = select(YearProject).filter_by(year_id=year_id).order_by(YearProject.rank.nulls_last(), YearProject.id)
     for project in session.scalars(projects.options(undefer(YearProject.brief)) if briefs else projects):
         money, status = position.projects.get(project.id, Position()), statuses.get(project.id)
         if is_followed(project, money):
             waiting = period_end is not None and (status is None or (not status.closed and status.as_of < period_end))
-            rows.append(ProjectProgress(project, money, position.dates.get("paid"), status, waiting))
+            rows.append(ProjectProgress(project, money, paid_on.get(project.id), status, waiting))
     return rows
 
 

@@ -35,6 +35,7 @@ class NewReport:
     obstacles: str | None = None
     risks: str | None = None
     source: Source = Source.SHEET
+    parts: Mapping[str, object] | None = None
 
 
 def may_report(access: Access, year: BudgetYear, project: YearProject) -> bool:
@@ -72,15 +73,16 @@ def append_reports(
 ) -> list[int]:
     """Append reports to a locked year and mark those after their project's deadline. This checks no permission."""
     same_days = select(Report).where(in_force([year_id]), Report.as_of.in_({one.as_of for one in reports}))
-    last = {_slot(row): _values(row) for row in uow.session.scalars(same_days.order_by(Report.id))}
+    last = {_slot(row): (_values(row), row.parts) for row in uow.session.scalars(same_days.order_by(Report.id))}
     added = []
     for one in reports:
         row = _checked(uow, year_id, one)
+        row.parts = dict(one.parts) if one.parts else None
         deadline = due.get(one.project_id)
         row.after_due = deadline is not None and one.as_of > day_of(deadline)
         empty = one.source == Source.SHEET and all(value in (None, "") for value in _values(row))
-        if not empty and last.get(_slot(row)) != _values(row):
-            last[_slot(row)] = _values(row)
+        if not empty and last.get(_slot(row)) != (_values(row), row.parts):
+            last[_slot(row)] = _values(row), row.parts
             added.append(row)
     uow.session.add_all(added)
     _check_tasks(uow, year_id)

@@ -34,11 +34,15 @@ class Status:
     obstacles: str = ""
     risks: str = ""
     note: str = ""
+    stop_reason: str = ""
     first_end: dt.date | None = None
     postponements: int = 0
     finished_on: dt.date | None = None
+    unfinished_on: dt.date | None = None  # the last day on which the work was reported as unfinished
     reached: dict[str, dt.date] = field(default_factory=dict)  # the day on which each milestone was first reported
-    days_late: int = 0  # against the first expected end or the end of the fiscal year, whichever is earlier
+    due_on: dt.date | None = None  # the first expected end or the end of the fiscal year, whichever is earlier
+    days_late: int = 0  # after `due_on`, as far as the reports show
+    stale: bool = False  # the expected end has passed since the last report, so the work may be finished
 
     @property
     def closed(self) -> bool:
@@ -47,7 +51,7 @@ class Status:
 
     @property
     def late(self) -> bool:
-        """Whether the unfinished project has missed its end, or expects to."""
+        """Whether a report shows that the unfinished project has missed its end, or expects to."""
         return self.days_late > 0
 
 
@@ -76,14 +80,20 @@ def statuses_of(session: Session, year_ids: Collection[int], today: dt.date) -> 
             years[project_id] = year
         status.report_id, status.as_of = report_id, as_of
         _advance(status, milestone, percent)
-        _set_end(status, end)
+        # A sheet that reaches 100% often keeps its old expected end, which is not the actual one.
+        is_stale = percent == COMPLETE and end and end < (status.unfinished_on or end)
+        _set_end(status, None if is_stale else end)
         for name, text in zip(FIELDS[3:], texts, strict=True):
             if text is not None:
                 setattr(status, name, text)
+        if milestone == Milestone.STOPPED:
+            status.stop_reason = status.note
     for project_id, status in found.items():
         if not status.closed:
-            ends = (status.first_end, status.expected_end, dt.date(years[project_id] - 543, 9, 30))
-            status.days_late = max(0, (max(today, status.expected_end or today) - min(filter(None, ends))).days)
+            year_end = dt.date(years[project_id] - 543, 9, 30)
+            status.due_on = due = min(filter(None, (status.first_end, status.expected_end, year_end)))
+            status.days_late = max(0, (max(status.as_of, status.expected_end or due) - due).days)
+            status.stale = status.as_of <= (status.expected_end or year_end) < today
     return found
 
 
@@ -97,6 +107,8 @@ def _advance(status: Status, milestone: str | None, percent: int | None) -> None
             status.milestone = Milestone.FINISHED
         elif status.milestone == Milestone.FINISHED or (percent and status.milestone == Milestone.NOT_STARTED):
             status.milestone = None
+    if (milestone or percent is not None) and status.milestone != Milestone.FINISHED:
+        status.unfinished_on = status.as_of
     if status.milestone:
         status.reached.setdefault(status.milestone, status.as_of)
 

@@ -83,10 +83,11 @@ def recipients(session: Session, unit: str, items: Sequence[SignalItem], now: dt
     return found
 
 
-def assign(uow: UnitOfWork, year_id: int, signal_id: int, to: str, due_on: dt.date) -> None:
+def assign(uow: UnitOfWork, year_id: int, signal_id: int, to: str, due_on: dt.date, *, instruction: str = "") -> None:
     """Give the undecided items to the planners as one task. With `to=OWNERS`, each owner gets one for its projects."""
     signal = decidable(uow, year_id, signal_id)
     check_date(uow, due_on, "due_on")
+    instruction = checked_text(instruction, "instruction")
     if to not in ("", OWNERS):
         raise InvalidEntry(field="to")
     if not (items := _undecided(uow, signal, State.ASSIGNED)):
@@ -101,7 +102,8 @@ def assign(uow: UnitOfWork, year_id: int, signal_id: int, to: str, due_on: dt.da
             deploy_if_missing(uow, WARNING_ACTION, task_of_an_office)
             variables = {"unit": year.unit, "position": position, "due": due_on.isoformat(), "rule": signal.rule}
             instance = uow.instances.start(WARNING_ACTION, variables, subject)
-        _record(uow, signal, State.ASSIGNED, keys, position=position, process_instance_id=int(instance.id))
+        task = {"position": position, "process_instance_id": int(instance.id), "instruction": instruction}
+        _record(uow, signal, State.ASSIGNED, keys, **task)
 
 
 def set_aside(uow: UnitOfWork, year_id: int, signal_id: int, reason: str, until: dt.date | None = None) -> None:

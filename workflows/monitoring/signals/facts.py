@@ -33,7 +33,7 @@ class Project(NamedTuple):
     money: Position
     status: Status | None = None
     followed: bool = True
-    spending_on: dt.date | None = None  # if the latest sheet omitted it
+    spending_on: dt.date | None = None  # if the year's figures have several dates
 
 
 @dataclass(slots=True)
@@ -88,11 +88,11 @@ def facts_of(session: Session, years: Sequence[BudgetYear], today: dt.date) -> d
 def _add_money(session: Session, facts: Facts, year_id: int, position: YearPosition) -> None:
     facts.leftover, facts.settled = position.leftover, position.settled
     if statement := position.statements.get(StatementKind.SPENDING):
-        facts.spending_on, facts.statement_id = statement.as_of, statement.id
-    lines = position.lines.get(StatementKind.SPENDING, ())
-    if older := {key: one.line.as_of for one in lines if one.line.as_of for key in one.portions}:
-        activities = session.scalars(select(YearActivity).where(YearActivity.id.in_(older)))
-        for day, key in sorted(((older[one.id], one.project_id) for one in activities), reverse=True):
+        facts.spending_on, facts.statement_id = position.dates.get("paid", statement.as_of), statement.id
+    if position.spending_days[1:]:
+        days = position.activity_dates()
+        activities = session.scalars(select(YearActivity).where(YearActivity.id.in_(days)))
+        for day, key in sorted(((days[one.id], one.project_id) for one in activities), reverse=True):
             facts.projects[key] = facts.projects[key]._replace(spending_on=day)
     if facts.leftover:
         standby = standby_projects(session, year_id, position)

@@ -85,6 +85,7 @@ class SignalDecision(Base):
     state: Mapped[Txt]
     item_keys: Mapped[list[str]] = mapped_column(JSON)
     comment: Mapped[Txt] = mapped_column(default="")  # the reason, or the answer to the task
+    instruction: Mapped[Txt] = mapped_column(default="", server_default="")  # for whoever gets the task
     until: Mapped[Day | None]  # when the items may need a decision again
     cancelled: Mapped[bool] = mapped_column(default=False)
     position: Mapped[Txt] = mapped_column(default="")

@@ -77,7 +77,9 @@ def slipping(facts: Facts) -> Results:
     places = max(3, sum(one.followed for one in facts.projects.values()) // 5)
     worst = sorted((days for days, _, _ in slips), reverse=True)[:places]
     for days, one, status in slips:
-        evidence = {"days": days, "first_end": str(status.first_end), **_reported(status)}
+        evidence = {"days": status.days_late, "first_end": str(status.first_end), **_reported(status)}
+        if status.due_on and status.due_on != status.first_end:
+            evidence["due_on"] = str(status.due_on)
         finding = Finding(one.name, status.as_of, evidence, project_id=one.id)
         results[str(one.id)] = finding if days >= max(MIN_SLIP_DAYS, worst[-1]) else Verdict.PASSED
     return results
