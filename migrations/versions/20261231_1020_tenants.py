@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 revision = "20261231_1020"
-down_revision = "20261231_1014"
+down_revision = "20261231_1015"
 branch_labels = None
 depends_on = None
 
