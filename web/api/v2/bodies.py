@@ -1,0 +1,107 @@
+"""Validates JSON request bodies. An option that is not supported is refused, never ignored."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from typing import Any, Final
+
+from engine import InvalidArgument
+from web.api.common.limits import json_body
+
+MAX_INTEGER: Final = 2**31 - 1
+MAX_MILLISECONDS: Final = 10 * 365 * 86_400_000
+MAX_NAME: Final = 255
+MAX_ITEMS: Final = 1_000
+
+
+def invalid(detail: str) -> InvalidArgument:
+    """Return the error that answers with status 400."""
+    return InvalidArgument(detail)
+
+
+class Body:
+    """A JSON object with typed access to its fields. A null field counts as absent."""
+
+    def __init__(self, fields: object, allowed: Collection[str], path: str = "") -> None:
+        if not isinstance(fields, dict):
+            raise invalid(f"`{path}` must be an object.")
+        self._prefix = f"{path}." if path else ""
+        self.fields: dict[str, Any] = {}
+        for name, value in fields.items():
+            if name in allowed and value is not None:
+                self.fields[name] = value
+            elif value not in (None, [], {}):  # clients spell out their empty defaults
+                raise self._wrong(name[:MAX_NAME], f"is not supported. Supported: {', '.join(allowed) or 'no fields'}")
+
+    def __contains__(self, name: str) -> bool:
+        return name in self.fields
+
+    def text(self, name: str, longest: int | None = None) -> str | None:
+        """Return a string, or None if it is absent."""
+        value = self.fields.get(name)
+        if value is not None and not isinstance(value, str):
+            raise self._wrong(name, "must be a string")
+        if value and longest is not None and len(value) > longest:
+            raise self._wrong(name, f"must have at most {longest} characters")
+        return value
+
+    def required_text(self, name: str, longest: int | None = MAX_NAME) -> str:
+        """Return a string that is not blank."""
+        value = self.text(name, longest)
+        if not value or value.isspace():
+            raise self._wrong(name, "is required")
+        return value
+
+    def integer(self, name: str, default: int | None = None, minimum: int = 0, maximum: int = MAX_INTEGER) -> int:
+        """Return a whole number. Without a default, the field is required."""
+        value = self.fields.get(name, default)
+        if type(value) is not int or not minimum <= value <= maximum:
+            raise self._wrong(name, f"must be a whole number from {minimum} to {maximum}")
+        return value
+
+    def flag(self, name: str, *, default: bool = False) -> bool:
+        """Return a boolean."""
+        value = self.fields.get(name, default)
+        if not isinstance(value, bool):
+            raise self._wrong(name, "must be true or false")
+        return value
+
+    def array(self, name: str) -> list[Any]:
+        """Return an array, which is empty if it is absent."""
+        value = self.fields.get(name, [])
+        if not isinstance(value, list) or len(value) > MAX_ITEMS:
+            raise self._wrong(name, f"must be an array of at most {MAX_ITEMS} items")
+        return value
+
+    def texts(self, name: str) -> list[str]:
+        """Return an array of strings."""
+        values = self.array(name)
+        if not all(isinstance(value, str) for value in values):
+            raise self._wrong(name, "must be an array of strings")
+        return values
+
+    def part(self, name: str, *allowed: str) -> Body:
+        """Return a nested object that may have the `allowed` fields."""
+        return Body(self.fields.get(name, {}), allowed, self._prefix + name)
+
+    def one_of(self, *names: str) -> str:
+        """Return which of several alternative fields was sent."""
+        sent = [name for name in names if name in self]
+        if len(sent) != 1:
+            raise invalid(f"Send exactly one of {' and '.join(f'`{self._prefix}{name}`' for name in names)}.")
+        return sent[0]
+
+    def variables(self) -> dict[str, Any]:
+        """Return the process variables."""
+        value = self.fields.get("variables", {})
+        if not isinstance(value, dict):
+            raise self._wrong("variables", "must be an object")
+        return value
+
+    def _wrong(self, name: str, problem: str) -> InvalidArgument:
+        return invalid(f"`{self._prefix}{name}` {problem}.")
+
+
+def read_body(*allowed: str) -> Body:
+    """Read the request's body, which may be absent and may have the `allowed` fields."""
+    return Body(json_body(), allowed)
