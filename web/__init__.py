@@ -71,6 +71,10 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
         part.register(app)
     enforce_access(app)
     kept_pages.register(app)
+    if settings.api or settings.demo:
+        from web.api.mounting import mount_api
+
+        mount_api(app, parts)
     return app
 
 

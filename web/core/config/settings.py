@@ -40,6 +40,8 @@ class Settings:
     data_dir: Path = Path("var")  # uploads, the demo's secret key
     secret_key: str = field(default="", repr=False)  # signs cookies; at least 32 characters
     demo: bool = False  # one-click sign-in, demo clock and mailbox; loopback and demo databases only
+    api: bool = False  # serve the HTTP API; the demo always does
+    api_rate_limit: int = 12_000  # requests a minute, per service account and server process
     host: str = "127.0.0.1"
     port: int = 8000
     workers: int = 2  # processes of `saanphaen serve`

@@ -193,6 +193,7 @@ READERS: dict[str, Callable[[str], object]] = {
     "database_patience": _seconds,
     "data_dir": Path,
     "demo": _flag,
+    "api": _flag,
     "port": _port,
     "workers": _some,
     "threads": _some,

@@ -1,0 +1,38 @@
+"""Creates the Flask application of the API."""
+
+from __future__ import annotations
+
+from flask import Flask, Response
+from werkzeug.middleware.proxy_fix import ProxyFix
+
+from web.api.common import oauth
+from web.api.common.authentication import install_authentication
+from web.api.common.limits import install_limits
+from web.api.common.problems import install_problems
+from web.core.application import Application
+from web.core.composition import EXTENSION, Composition
+from web.core.logs import follow_requests
+
+
+def create_api(parts: Composition) -> Flask:
+    """Create the application. It has no secret key, so it cannot read or set a session cookie."""
+    app = Application("web.api", static_folder=None)
+    app.extensions[EXTENSION] = parts
+    app.url_map.merge_slashes = False
+    if hops := parts.settings.trusted_proxies:
+        app.wsgi_app = ProxyFix(app.wsgi_app, x_for=hops, x_proto=hops, x_host=hops)  # type: ignore[method-assign]
+    follow_requests(app)
+    app.after_request(_add_headers)
+    install_limits(app)
+    install_authentication(app)
+    app.register_blueprint(oauth.blueprint)
+    # Register routes above this line: flask-smorest adds an error handler that ours must replace.
+    install_problems(app)
+    return app
+
+
+def _add_headers(response: Response) -> Response:
+    response.headers.setdefault("Cache-Control", "no-store")
+    response.headers.setdefault("Content-Security-Policy", "default-src 'none'; frame-ancestors 'none'")
+    response.headers.setdefault("X-Content-Type-Options", "nosniff")
+    return response

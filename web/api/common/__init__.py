@@ -1,0 +1,1 @@
+"""What all parts of the API share: authentication, error responses and limits."""
