@@ -92,6 +92,7 @@ from engine.ports import (
     Reserved,
     SpelledDueDates,
     TaskHandler,
+    Tenancy,
     Variables,
     VersionRule,
     WorkingCalendar,
@@ -103,7 +104,14 @@ from engine.states import DraftState, IncidentState, InstanceState, JobKind, Job
 from engine.store.base import Base, UtcDateTime
 from engine.store.database import open_database
 from engine.store.prepared import Prepared, PreparedOfSome
-from engine.store.schema import current_revision, downgrade, head_revision, knows_revision, upgrade
+from engine.store.schema import (
+    current_revision,
+    downgrade,
+    has_only_engine_tables,
+    head_revision,
+    knows_revision,
+    upgrade,
+)
 from engine.store.sqlite import sqlite3
 from engine.views import (
     AdHocChoice,
@@ -112,6 +120,7 @@ from engine.views import (
     AuditFinding,
     AuditReport,
     Awaited,
+    DecisionDefinition,
     Deployment,
     Draft,
     DraftEvent,
@@ -171,8 +180,11 @@ if TYPE_CHECKING:
     from engine.services.history_search import HistoryFilter
     from engine.services.inbox import COUNT_LIMIT, PART_LIMIT, InboxFilter, TaskList, TaskPage, Withheld
     from engine.services.inbox_lists import CameLate
+    from engine.services.queries import Hit, QueryResult
+    from engine.services.query_pages import Condition, Query
     from engine.services.search import Named, find_subjects, words_are_indexed
     from engine.services.search_parts import in_parts
+    from engine.services.targets import CommandTarget, TargetPolicy
     from engine.services.task_lists import TaskFilter
     from engine.unit_of_work import UnitOfWork
     from engine.validation import GATE_RULES, GateResult, Limits, is_variable_path, validate, validate_each
@@ -215,6 +227,8 @@ _LATE = {
     "compile_expression": "engine.feel",
     "compile_unary_tests": "engine.feel",
     "decide": "engine.decisions",
+    "CommandTarget": "engine.services.targets",
+    "TargetPolicy": "engine.services.targets",
     "WrittenDecision": "engine.decisions",
     "written_decisions": "engine.decisions",
     "DecisionGrids": "engine.decisions",
@@ -225,6 +239,10 @@ _LATE = {
     "needed_with": "engine.decisions",
     "read_decisions": "engine.decisions",
     "ProcessEngine": "engine.process_engine",
+    "Condition": "engine.services.query_pages",
+    "Query": "engine.services.query_pages",
+    "Hit": "engine.services.queries",
+    "QueryResult": "engine.services.queries",
     "TaskList": "engine.services.inbox",
     "TaskPage": "engine.services.inbox",
     "TaskFilter": "engine.services.task_lists",
@@ -258,7 +276,7 @@ def __getattr__(name: str) -> Any:
         raise AttributeError(f"module 'engine' has no attribute {name!r}")
     import importlib
 
-    return getattr(importlib.import_module(_LATE[name]), name)
+    return getattr(importlib.import_module(_LATE[name].removeprefix("engine"), __name__), name)
 
 
 __all__ = [
@@ -299,9 +317,12 @@ __all__ = [
     "ChangeRefused",
     "ChangeRule",
     "Clock",
+    "CommandTarget",
     "ConcurrentUpdate",
+    "Condition",
     "DatabaseUnavailable",
     "DecidedByOthers",
+    "DecisionDefinition",
     "DecisionGrids",
     "DefinitionRule",
     "Definitions",
@@ -334,6 +355,7 @@ __all__ = [
     "HandlerContext",
     "HistoryEntry",
     "HistoryFilter",
+    "Hit",
     "IdempotencyMismatch",
     "IdentityProvider",
     "InboxFilter",
@@ -382,6 +404,8 @@ __all__ = [
     "ProcessEngine",
     "ProcessNotFound",
     "PublicKey",
+    "Query",
+    "QueryResult",
     "Rehearsal",
     "RepairAct",
     "RepairPlan",
@@ -405,6 +429,7 @@ __all__ = [
     "StuckProblem",
     "SystemClock",
     "TableRecord",
+    "TargetPolicy",
     "Task",
     "TaskAlreadyClaimed",
     "TaskFilter",
@@ -415,6 +440,7 @@ __all__ = [
     "TaskNotFound",
     "TaskPage",
     "TaskState",
+    "Tenancy",
     "TimeChoice",
     "TimeMove",
     "Token",
@@ -448,6 +474,7 @@ __all__ = [
     "fold",
     "form_ids",
     "group_by_cause",
+    "has_only_engine_tables",
     "head_revision",
     "in_parts",
     "in_utf_8",

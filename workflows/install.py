@@ -23,6 +23,7 @@ from engine import (
     IdentityProvider,
     Ports,
     TaskHandler,
+    Tenancy,
 )
 from workflows.action_plans.ministries.answers import RecordAnswer
 from workflows.action_plans.ministries.objections import OBJECTION_COMMANDS, follow_objections
@@ -58,6 +59,8 @@ from workflows.deploy_rules.required_steps import NEED_GROUNDS, lawful_steps, re
 from workflows.evaluation.chapter import result_lines
 from workflows.evaluation.commands import conclude_with_task
 from workflows.evaluation.next_plan import open_lessons
+from workflows.exchange.progress import SubmitProgress
+from workflows.exchange.values import SubmitValues
 from workflows.invitations.issuing import issue_links
 from workflows.monitoring.reports import periods
 from workflows.monitoring.reports.tasks import ReportTasks, follow_reports
@@ -71,7 +74,6 @@ from workflows.opinions.handlers import CONSULTATION_INVERSES, ConsultationHandl
 from workflows.opinions.owners import TasksOfEndedRounds, follow_owners
 from workflows.organization.absences import HandedOver
 from workflows.organization.areas import areas_of
-from workflows.organization.authority import Authority
 from workflows.organization.barring import know_authors
 from workflows.organization.capacities import Directory
 from workflows.organization.following import follow_terms
@@ -80,6 +82,7 @@ from workflows.organization.lapsing import LapsedTasks
 from workflows.organization.models import Unit
 from workflows.organization.outlasting import cut_what_outlasts
 from workflows.organization.roles import ROLES
+from workflows.organization.tenants import unit_of_instance
 from workflows.organization.units import seed_units
 from workflows.organization.words import keep_words
 from workflows.paper_records import external_decisions
@@ -114,6 +117,7 @@ from workflows.project_changes.paper import RecordChangeDecision
 from workflows.project_changes.queries import is_paper_decision
 from workflows.recounts import Recounting
 from workflows.registration.commands import RegisterPlan
+from workflows.service_accounts.policy import STATUTORY, ServiceAuthority
 from workflows.shipped.commands import deploy_if_missing, upgrade_all
 from workflows.staffing.registry import STAFFING_COMMANDS
 from workflows.undo.registry import UNDO_COMMANDS
@@ -191,7 +195,7 @@ def open_engine(
     follow_terms(tell_of_other_end)
     know_authors(partial(authors_among, changed_by=changed_by))
     directory = Directory()
-    authority = Authority(directory, wrote=partial(wrote, changed_by=changed_by), from_paper=_is_from_paper)
+    authority = ServiceAuthority(directory, wrote=partial(wrote, changed_by=changed_by), from_paper=_is_from_paper)
     positions = OrganizationPositions()
     engine = open_with(
         url,
@@ -263,7 +267,7 @@ def open_with(
 
     keep_words()
     register(*PAPER_COMMANDS, *STAFFING_COMMANDS, *UNDO_COMMANDS, RecordChangeDecision, RegisterPlan)
-    register(RecordAnswer, *OBJECTION_COMMANDS)
+    register(SubmitProgress, SubmitValues, RecordAnswer, *OBJECTION_COMMANDS)
     register_configuration()
     written_by(FileRole.CONTENT, seal_and_index)
     examined_by(FileRole.CONTENT, objections)
@@ -291,6 +295,7 @@ def open_with(
         refuse_stuck=True,
         release_on_migration=True,
         proposal_rules=(default_outcomes,),
+        tenancy=Tenancy(unit_of_instance, default=NATION, protected=STATUTORY),
         mask_history=masked_history,
         messages=messages(),
         listeners=(
@@ -318,7 +323,9 @@ def open_with(
         ),
         duties=duties,
     )
-    return ProcessEngine.open(url, clock=clock, ports=ports, config=config(outbox, patience), migrate=migrate)
+    return ProcessEngine.open(
+        url, clock=clock, ports=ports, config=config(outbox, patience), migrate=migrate, engine_only=False
+    )
 
 
 def deploy_definitions(engine: ProcessEngine, *, actor: Actor = SYSTEM) -> list[Deployment]:

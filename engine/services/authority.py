@@ -10,6 +10,7 @@ from engine.errors import NotAuthorized, TaskAlreadyClaimed
 from engine.execution.reserved import expect_ordinary_task
 from engine.execution.transaction import Transaction
 from engine.ports import SYSTEM, Actor, AsksAhead, ChoicePolicy, StartPolicy, Variables
+from engine.services.targets import check_target
 from engine.views import Instance, Task
 
 if TYPE_CHECKING:
@@ -78,7 +79,7 @@ def _asks_ahead(kind: type) -> bool:
 
 
 def check_task(
-    tx: Transaction, act: str, task: Task, *, assignee: str | None = None, actor: Actor | None = None
+    tx: Transaction, act: str, task: Task, *, assignee: str | None = None, actor: Actor | None = None, **facts: Any
 ) -> None:
     """Ask the one policy about an act on a task; `assignee` is who would get it, `actor` another than who acts now."""
     actor = actor or tx.actor
@@ -86,24 +87,28 @@ def check_task(
         expect_ordinary_task(tx, task.definition_id, task.element_id)
     if tx.ports.authority is not None:
         tx.ports.authority.check_task(tx.session, act, task, actor, tx.now, assignee=assignee)
+        check_target(tx, act, instance_id=task.instance_id, element_id=task.element_id, **facts)
         return
     session = tx.session if tx.ports.identity is not None else None
     DefaultPolicy(tx.ports.identity).check_task(session, act, task, actor, tx.now)
 
 
-def check(tx: Transaction, act: str, instance: Instance | None = None) -> None:
+def check(tx: Transaction, act: str, instance: Instance | None = None, **facts: Any) -> None:
     """Ask the host's policy about any other act; without one the host decides before it calls.
 
     Whatever is done because the actor approves what another person has asked for is asked about as `approve`.
+    `facts` describe the target to a `TargetPolicy`.
     """
     if tx.actor.id == SYSTEM.id:
         return
     act = "approve" if tx.approves else act
     if tx.ports.authority is not None:
         tx.ports.authority.check(tx.session, act, tx.actor, tx.now, instance)
+        if instance is not None or facts:
+            check_target(tx, act, instance_id=instance.id if instance else None, **facts)
 
 
-def check_start(tx: Transaction, definition_id: int, variables: Variables) -> None:
+def check_start(tx: Transaction, definition_id: int, variables: Variables, tenant: str | None = None) -> None:
     """Ask the host's policy about the start of a version."""
     policy: object = tx.ports.authority
     if tx.actor.id == SYSTEM.id or tx.approves or not isinstance(policy, StartPolicy):
@@ -111,6 +116,7 @@ def check_start(tx: Transaction, definition_id: int, variables: Variables) -> No
         return
     process = tx.models.get(tx.connection, definition_id).model.process
     policy.check_start(tx.session, process, variables, tx.actor, tx.now)
+    check_target(tx, "start", processes=[process], tenants=[tenant], variables=variables)
 
 
 def check_choice(tx: Transaction, instance: Instance, element_id: str) -> None:

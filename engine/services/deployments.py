@@ -27,6 +27,7 @@ from engine.services.bundles import Bundle, Files, bundle_of, stored_bundle
 from engine.services.decision_versions import define_decisions, deployed_decisions, keep_content
 from engine.services.pagination import bounded
 from engine.services.stuck_versions import proposal_problems
+from engine.services.targets import check_target
 from engine.services.version_lock import hold_versions
 from engine.services.version_rules import apply_proposal_rules, of_change
 from engine.store import BundleFileRow, DefinitionRow, DeploymentRow, ResourceRow, TaskNameRow
@@ -128,6 +129,9 @@ class Deployments:
         check(tx, "deploy")
         hold_versions(tx)
         result = self._validate(files)
+        processes = [one for file in result.definitions for one in executable_processes(file)]
+        decisions = [one.id for file in result.decisions.files.values() for one in file.own()]
+        check_target(tx, "deploy", processes=processes, decisions=decisions)
         if not result.deployable:
             raise DeploymentRejected(result.problems)
         warnings = [dataclasses.asdict(problem) for problem in result.warnings]

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from dataclasses import replace
 from typing import Any, Final
 
-from sqlalchemy import bindparam, func, select
+from sqlalchemy import Select, bindparam, func, select
 
 from engine import events
 from engine.errors import ExpressionError, InstanceNotActive, InstanceNotFound, StateConflict
@@ -18,6 +18,7 @@ from engine.execution.reserved import expect_free
 from engine.execution.rows import instance_view
 from engine.execution.run_locks import lock_run
 from engine.execution.stepper import LoadedProcess, StepFailed
+from engine.execution.tenants import checked_tenant
 from engine.execution.transaction import Run, Transaction
 from engine.services.authority import check, check_start
 from engine.services.checked_variables import checked_variables
@@ -56,6 +57,7 @@ class Instances:
         version_tag: str | None = None,
         start_event: str | None = None,
         idempotency_key: str | None = None,
+        tenant: str | None = None,
     ) -> Instance:
         """Start a process instance, run it until it waits or ends, and return it.
 
@@ -67,6 +69,7 @@ class Instances:
             version_tag: Selects the version by its tag.
             start_event: The ID of a start event without a trigger. By default, all such start events fire.
             idempotency_key: A key that makes the call safe to repeat.
+            tenant: Isolates the instance in a tenant, together with its children, messages and signals.
 
         Raises:
             ProcessNotFound: The process version does not exist.
@@ -82,14 +85,22 @@ class Instances:
             "version": version,
             "version_tag": version_tag,
             **({"start_event": start_event} if start_event is not None else {}),
+            **({"tenant": tenant} if checked_tenant(tenant) else {}),
         }
 
         def act() -> Instance:
             definition_id = find_version(self._tx, process_id, version=version, version_tag=version_tag)
-            check_start(self._tx, definition_id, handed)
+            check_start(self._tx, definition_id, handed, tenant)
             try:
                 plain = start_event and plain_start(self._tx, definition_id, start_event)
-                run = start_run(self._tx, definition_id, handed, start_element_id=plain, business_key=business_key)
+                run = start_run(
+                    self._tx,
+                    definition_id,
+                    handed,
+                    start_element_id=plain,
+                    isolated_in=tenant or "",
+                    business_key=business_key,
+                )
             except StepFailed as failure:
                 raise ExpressionError(
                     f"Expected a process that can start, but at {failure.element_id!r}: {failure.message}",
@@ -164,7 +175,7 @@ class Instances:
         """
         handed = checked_variables(self._tx, variables)
         run_id = number(instance_id, InstanceNotFound)
-        check(self._tx, "set_variables", self._plain(run_id))
+        check(self._tx, "set_variables", self._plain(run_id), variables=handed)
         arguments = {"instance": instance_id, "variables": handed, "reason": reason}
         return self._commands.once(
             Instance, "set_variables", arguments, lambda: self._set_variables(run_id, handed, reason), idempotency_key
@@ -224,6 +235,7 @@ class Instances:
         root_id: str | None = None,
         roots_only: bool = False,
         with_incident: bool = False,
+        tenants: Collection[str] | None = None,
         limit: int = 100,
         after: str | None = None,
     ) -> list[Instance]:
@@ -242,12 +254,21 @@ class Instances:
                 statement = statement.where(column == number(text, InstanceNotFound))
         if state is not None:
             statement = statement.where(_I.state == str(InstanceState(state)))
+        statement = statement if tenants is None else statement.where(_I.tenant.in_(tenants))
         if roots_only:
             statement = statement.where(_I.parent_id.is_(None))
         if with_incident:
             statement = statement.where(_I.incidents > 0)
         if after is not None:
             statement = statement.where(_I.id < number(after, InstanceNotFound))
+        return self._views(statement)
+
+    def get_many(self, instance_ids: Collection[str]) -> dict[str, Instance]:
+        """Return those of these instances that exist, by ID, without the variables of running ones."""
+        wanted = _I.id.in_([number(one, InstanceNotFound) for one in instance_ids])
+        return {one.id: one for one in self._views(select(InstanceRow.__table__).where(wanted))}
+
+    def _views(self, statement: Select[Any]) -> list[Instance]:
         get = self._tx.models.get
         return [
             instance_view(row, get(self._tx.connection, row["definition_id"]).definition)

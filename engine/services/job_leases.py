@@ -3,16 +3,18 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from types import NoneType
 from typing import Any, Final
 
-from sqlalchemy import and_, bindparam, or_, select, update
+from sqlalchemy import Select, and_, bindparam, func, or_, select, update
 
+from engine import codec
 from engine.arguments import expect
 from engine.errors import InvalidArgument, JobNotFound, JobNotLocked
 from engine.execution import stepper
 from engine.execution.external_work import as_they_are
+from engine.execution.jobs import read_payload
 from engine.execution.reserved import expect_free
 from engine.execution.rows import job_view
 from engine.execution.run_locks import lock_run
@@ -24,22 +26,35 @@ from engine.services.ids import number
 from engine.services.job_failures import Failure, fail_job
 from engine.services.lapsed_leases import still_offered
 from engine.services.pagination import bounded
+from engine.services.targets import check_target
 from engine.services.unclaimed_jobs import UnclaimedJobs
 from engine.states import JobKind, JobState
-from engine.store import JobRow
-from engine.store.job import EXTERNAL
+from engine.store import DefinitionRow, InstanceRow, JobRow
+from engine.store.job import EXTERNAL, OPEN
 from engine.store.prepared import Prepared
 from engine.views import Job
 
 _J: Final = JobRow.__table__.c
+_I: Final = InstanceRow.__table__.c
+_D: Final = DefinitionRow.__table__.c
 JOB_BY_ID: Final = Prepared(select(JobRow.__table__).where(_J.id == bindparam("key")))
+_AVAILABLE: Final = and_(
+    EXTERNAL,
+    ~_J.held,
+    _J.due_at <= bindparam("now"),
+    or_(_J.state == str(JobState.WAITING), _J.lock_until <= bindparam("now")),
+)
+_COUNTS: Final = (
+    select(_J.type, _I.tenant, _D.key, func.count().label("jobs"))
+    .where(_AVAILABLE, _J.type.in_(bindparam("types", expanding=True)))
+    .where(_I.id == _J.instance_id, _D.id == _I.definition_id)
+    .group_by(_J.type, _I.tenant, _D.key)
+)
 _FREE: Final = (
     select(JobRow.__table__)
-    .where(EXTERNAL, _J.type == bindparam("work"), ~_J.held, _J.due_at <= bindparam("now"))
-    .where(or_(_J.state == str(JobState.WAITING), _J.lock_until <= bindparam("now")))
+    .where(_AVAILABLE, _J.type == bindparam("work"))
     .order_by(_J.due_at, _J.id)
     .limit(bindparam("count"))
-    .with_for_update(skip_locked=True)
 )
 _LEASE: Final = (
     update(JobRow)
@@ -58,24 +73,32 @@ class JobLeases:
         self._tx = tx
 
     def fetch(
-        self, work: str, *, worker: str = "worker", limit: int = 1, lock: dt.timedelta | None = None
+        self,
+        work: str,
+        *,
+        worker: str = "worker",
+        limit: int = 1,
+        lock: dt.timedelta | None = None,
+        tenants: Collection[str] | None = None,
+        process_ids: Collection[str] | None = None,
     ) -> list[Job]:
         """Lease up to `limit` external jobs of the type `work`, and return them with their current variables.
 
         The lease lasts for `lock`, by default `EngineConfig.lock_duration`. After that, another worker can fetch the
-        job.
+        job. `tenants` and `process_ids` limit the instances whose jobs are leased.
 
         Raises:
             NotAuthorized: The actor lacks permission.
         """
-        check(self._tx, "fetch_jobs")
+        check(self._tx, "fetch_jobs", name=work, tenants=tenants, process_ids=process_ids)
         if not worker:
             raise InvalidArgument("Expected the name of the worker, but got none.")
         until = self._until(lock)
         count = bounded(self._tx, limit)
         wanted = {"work": work, "now": self._tx.now, "count": count}
+        free = _free(tenants, process_ids).with_for_update(skip_locked=True)
         while True:  # an empty answer tells a worker that nothing is left
-            rows = self._tx.connection.execute(_FREE, wanted).mappings().all()
+            rows = self._tx.connection.execute(free, wanted).mappings().all()
             offered, given_up = still_offered(self._tx, rows)
             if offered or not given_up:
                 break
@@ -85,6 +108,40 @@ class JobLeases:
             self._tx.connection.execute(_LEASE, {"jobs": ids, "worker": worker, "until": until})
         leased = {"state": str(JobState.LOCKED), "lock_owner": worker, "lock_until": until}
         return as_they_are(self._tx, [{**row, **leased} for row in found])
+
+    def is_available(
+        self, work: str, *, tenants: Collection[str] | None = None, process_ids: Collection[str] | None = None
+    ) -> bool:
+        """Tell whether `fetch` would find a job. This only reads, so it never waits for a write lock.
+
+        Raises:
+            NotAuthorized: The actor may not fetch these jobs.
+        """
+        check(self._tx, "fetch_jobs", name=work, tenants=tenants, process_ids=process_ids)
+        wanted = {"work": work, "now": self._tx.now, "count": 1}
+        return self._tx.connection.execute(_free(tenants, process_ids), wanted).first() is not None
+
+    def count_available(self, types: Collection[str]) -> dict[tuple[str, str | None, str], int]:
+        """Count the external jobs that can be fetched now, by job type, tenant and process ID."""
+        rows = self._tx.connection.execute(_COUNTS, {"types": list(types), "now": self._tx.now})
+        return {(row.type, row.tenant, row.key): row.jobs for row in rows}
+
+    def set_retries(self, job_id: int, retries: int) -> Job:
+        """Set the attempts left for an open external job. A failed job still waits until its incident is retried.
+
+        Raises:
+            JobNotFound: The job does not exist or has finished.
+            NotAuthorized: The actor may not report failures of this job.
+        """
+        if retries < 1:
+            raise InvalidArgument(f"Expected retries of at least 1, but got {retries}.")
+        run, job = self._lock_external(job_id, "fail_job")
+        if not self._tx.connection.execute(
+            update(JobRow).where(_J.id == job_id, OPEN).values(retries=retries)
+        ).rowcount:
+            raise JobNotFound(job_id=job_id)
+        run.record("job_retries_set", job["element_id"], {"job": job_id, "retries": retries}, by=self._tx.actor)
+        return self._saved(run, job_id)
 
     def extend(self, job_id: int, *, worker: str = "worker", lock: dt.timedelta | None = None) -> Job:
         """Renew a worker's lease on a job for the duration `lock`.
@@ -97,6 +154,7 @@ class JobLeases:
         check(self._tx, "fetch_jobs")
         until = self._until(lock)
         job = self._row(job_id)
+        self._check_job("fetch_jobs", job)
         if self._tx.connection.execute(_EXTEND, {"key": job_id, "worker": worker, "until": until}).rowcount != 1:
             raise _not_locked(job)
         return job_view(self._row(job_id))
@@ -112,7 +170,7 @@ class JobLeases:
             DecidedByOthers: A variable belongs to a protected decision step.
         """
         result = checked_variables(self._tx, variables)
-        run, job = self._lock_mine(job_id, worker, "finish_job")
+        run, job = self._lock_mine(job_id, worker, "finish_job", result)
         expect_free(self._tx, run.deployed.process, result)
         self._tx.connection.execute(_FINISH, {"key": job_id, "worker": worker})
         details = {"job": job_id, "worker": worker, "variables": result}
@@ -131,11 +189,13 @@ class JobLeases:
         *,
         retries: int | None = None,
         back_off: dt.timedelta | None = None,
+        variables: Mapping[str, object] | None = None,
         worker: str = "worker",
     ) -> Job:
         """Report a failed attempt at a leased job. When no attempts are left, the engine creates an incident.
 
         `retries` overrides the number of attempts left, and `back_off` overrides the delay before the next one.
+        Later attempts at this job receive `variables`; the process does not.
 
         Raises:
             JobNotFound: The job does not exist.
@@ -144,6 +204,12 @@ class JobLeases:
         if retries is not None and retries < 0:
             raise InvalidArgument(f"Expected retries of at least 0, but got {retries}.")
         run, job = self._lock_mine(job_id, worker, "fail_job")
+        if handed := checked_variables(self._tx, variables):
+            expect_free(self._tx, run.deployed.process, handed)
+            payload = read_payload(job["payload"])
+            local = checked_variables(self._tx, {**payload.get("local", {}), **handed})
+            stored = codec.dumps({**payload, "local": local}).decode()
+            self._tx.connection.execute(update(JobRow).where(_J.id == job_id).values(payload=stored))
         fail_job(self._tx, run, job, Failure("job_failed", str(error)), retries=retries, back_off=back_off)
         return self._saved(run, job_id)
 
@@ -165,7 +231,7 @@ class JobLeases:
             DecidedByOthers: A variable belongs to a protected decision step.
         """
         handed = checked_variables(self._tx, variables)
-        run, job = self._lock_mine(job_id, worker, "throw_error")
+        run, job = self._lock_mine(job_id, worker, "throw_error", handed)
         expect_free(self._tx, run.deployed.process, handed)
         details = {"job": job_id, "worker": worker, "code": code, "message": message, "variables": handed}
         run.record("job_threw_error", job["element_id"], details, by=self._tx.actor)
@@ -183,15 +249,30 @@ class JobLeases:
 
     def _until(self, lock: dt.timedelta | None) -> dt.datetime:
         expect("lock", lock, (dt.timedelta, NoneType))
+        if lock is not None and lock < dt.timedelta(0):
+            raise InvalidArgument(f"Expected a lock that is not negative, but got {lock.total_seconds():g} seconds.")
         return self._tx.now + (self._tx.config.lock_duration if lock is None else lock)
 
-    def _lock_mine(self, job_id: int, worker: str, act: str) -> tuple[Run, dict[str, Any]]:
+    def _check_job(self, act: str, job: Mapping[str, Any], variables: Mapping[str, object] | None = None) -> None:
+        place = {"instance_id": job["instance_id"], "element_id": job["element_id"]}
+        check_target(self._tx, act, name=job["type"] or "", variables=variables or {}, **place)
+
+    def _lock_external(
+        self, job_id: int, act: str, variables: Mapping[str, object] | None = None
+    ) -> tuple[Run, dict[str, Any]]:
         check(self._tx, act)
         job = self._row(job_id)
         if job["kind"] != JobKind.EXTERNAL:
             raise JobNotFound(job_id=job_id)
+        self._check_job(act, job, variables)
         run = lock_run(self._tx, job["instance_id"])
         job = self._row(job_id)
+        return run, job
+
+    def _lock_mine(
+        self, job_id: int, worker: str, act: str, variables: Mapping[str, object] | None = None
+    ) -> tuple[Run, dict[str, Any]]:
+        run, job = self._lock_external(job_id, act, variables)
         if job["state"] != JobState.LOCKED or job["lock_owner"] != worker:
             raise _not_locked(job)
         run.ensure_active()
@@ -207,6 +288,13 @@ class JobLeases:
         if row is None:
             raise JobNotFound(job_id=job_id)
         return dict(row)
+
+
+def _free(tenants: Collection[str] | None, process_ids: Collection[str] | None) -> Select[Any]:
+    limits = [] if tenants is None else [_I.tenant.in_(tenants)]
+    if process_ids is not None:
+        limits.append(_I.definition_id.in_(select(_D.id).where(_D.key.in_(process_ids))))
+    return _FREE.where(select(_I.id).where(_I.id == _J.instance_id, *limits).exists()) if limits else _FREE
 
 
 def _not_locked(job: Mapping[str, Any]) -> JobNotLocked:

@@ -13,6 +13,7 @@ from engine.errors import DecidedByOthers, InvalidArgument
 from engine.events import SignalBroadcast
 from engine.execution import correlation
 from engine.execution.conditional_starts import starts_that_hold
+from engine.execution.tenants import checked_tenant
 from engine.execution.transaction import Run, Transaction
 from engine.ports import SYSTEM
 from engine.search_text import storable
@@ -50,11 +51,13 @@ class Messages:
         time_to_live: dt.timedelta | None = None,
         message_id: str | None = None,
         idempotency_key: str | None = None,
+        tenant: str | None = None,
     ) -> Message:
         """Publish a message to one receiver, matched by `name` and the correlation `key`.
 
         The oldest waiting instance receives it. If none is waiting, the message starts a process with a matching start
         event, or else is buffered for `time_to_live`. A repeated `message_id` is treated as the same message.
+        With a `tenant`, the message reaches or starts only an instance of that tenant.
 
         Raises:
             InvalidArgument: The name is empty, or a text contains characters that cannot be stored.
@@ -66,16 +69,20 @@ class Messages:
             raise InvalidArgument("Expected the name of a message, but got none.")
         for text in (name, key, message_id or ""):
             _must_be_storable(text)
-        check(self._tx, "correlate")
+        check(self._tx, "correlate", name=name, tenants=[tenant], variables=variables or {})
         reserved = self._tx.ports.reserved
         is_authorised = self._tx.actor.id == SYSTEM.id and self._tx.is_delegated
         if reserved is not None and name in reserved.messages and not is_authorised:
             raise DecidedByOthers(message=name)
         handed = checked_variables(self._tx, variables)
         arguments = {"name": name, "key": key, "variables": handed, "message_id": message_id}
+        if own := checked_tenant(tenant):
+            arguments["tenant"] = own
 
         def publish() -> Message:
-            row = correlation.publish(self._tx, name, key, handed, time_to_live=time_to_live, message_id=message_id)
+            row = correlation.publish(
+                self._tx, name, key, handed, time_to_live=time_to_live, message_id=message_id, tenant=own
+            )
             self._tx.dispatch()
             return Message(
                 id=row.id,
@@ -90,8 +97,12 @@ class Messages:
 
         return self._commands.once(Message, "correlate", arguments, publish, idempotency_key)
 
-    def broadcast(self, signal: str, variables: Mapping[str, object] | None = None) -> int:
+    def broadcast(
+        self, signal: str, variables: Mapping[str, object] | None = None, *, tenant: str | None = None
+    ) -> int:
         """Send a signal to all waiting instances and signal start events, and return the number of receivers.
+
+        With a `tenant`, the signal reaches and starts only instances of that tenant.
 
         Raises:
             InvalidArgument: The name is empty or contains characters that cannot be stored.
@@ -101,8 +112,10 @@ class Messages:
         if not signal:
             raise InvalidArgument("Expected the name of a signal, but got none.")
         _must_be_storable(signal)
-        check(self._tx, "broadcast")
-        receivers = correlation.broadcast(self._tx, signal, checked_variables(self._tx, variables))
+        check(self._tx, "broadcast", name=signal, tenants=[tenant], variables=variables or {})
+        receivers = correlation.broadcast(
+            self._tx, signal, checked_variables(self._tx, variables), tenant=checked_tenant(tenant)
+        )
         actor = self._tx.actor
         self._tx.emit(
             SignalBroadcast(at=self._tx.now, actor=actor.id, capacity=actor.capacity, name=signal, receivers=receivers)

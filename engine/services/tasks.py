@@ -321,7 +321,7 @@ class Tasks(TaskLists):
         tx = self._tx
         tx.ask_ahead_of(number(task_id, TaskNotFound))
         run, row = self._lock(task_id, opens=True)
-        check_task(tx, "complete", self._view(run, row))
+        check_task(tx, "complete", self._view(run, row), variables=variables)
         expect_no_decision(run, row["element_id"], variables)
         changed = self._change(row, state=TaskState.COMPLETED, ended_at=tx.now, completed_by=tx.actor.id)
         drop_candidates(tx, row)

@@ -1,10 +1,159 @@
-"""What service accounts may do."""
+"""What service accounts may do. The engine asks this policy, so the rules hold for every entry point."""
 
-from pathlib import Path
+from __future__ import annotations
 
-STATUTORY = frozenset(f.stem for f in (Path(__file__).parents[1] / "definitions").rglob("*.bpmn"))
+import datetime as dt
+from collections.abc import Collection, Iterable, Mapping
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy.orm import Session
+from typing_extensions import override
+
+from engine import Actor, DecidedByOthers, Instance, NotAuthorized, NotFound, Process, Task
+from workflows.deploy_rules.required_steps import lawful_steps
+from workflows.organization.authority import HEADS, Authority
+from workflows.organization.doers import OFFICE, OWN_WORK, UNIT
+from workflows.organization.models import Unit
+from workflows.plans.signing.decision_steps import BodiesDecide
+from workflows.plans.states import Body
+from workflows.service_accounts import statutory
+from workflows.service_accounts.callers import Caller, caller_of, is_service, sees, units_of
+from workflows.service_accounts.statutory import STATUTORY, is_statutory
+
+if TYPE_CHECKING:
+    from engine import CommandTarget
+
+__all__ = ["STATUTORY", "ServiceAuthority", "is_statutory"]
+
+_SCOPE_OF: Final = {
+    "start": "start",
+    "deploy": "deploy",
+    **dict.fromkeys(("fetch_jobs", "finish_job", "fail_job", "throw_error"), "jobs"),
+    **dict.fromkeys(("correlate", "broadcast"), "messages"),
+    **dict.fromkeys(("assign", "release", "complete"), "tasks"),
+    **dict.fromkeys(("cancel", "set_variables", "retry_incident"), "operate"),
+}
+_DECIDING_ROLES: Final = frozenset({*HEADS, "deputy_governor", *map(str, Body)})
+_RESERVED: Final = BodiesDecide(lawful_steps)
 
 
-def is_statutory(process_id: str) -> bool:
-    """Tell whether a process ships with the product."""
-    return process_id in STATUTORY
+class ServiceAuthority(Authority):
+    """Adds the rules for service accounts to those for people. An account holds no position."""
+
+    @override
+    def check(self, session: Session, act: str, actor: Actor, at: dt.datetime, instance: Instance | None) -> None:
+        if not is_service(actor.id):
+            super().check(session, act, actor, at, instance)
+        elif act not in _SCOPE_OF or (_SCOPE_OF[act] == "operate" and instance is None):
+            raise NotAuthorized(f"No service account may do this ({act}). A person must do it on the pages.", act=act)
+        else:
+            caller_of(session, actor, at).require(_SCOPE_OF[act])
+
+    @override
+    def check_task(
+        self, session: Session, act: str, task: Task, actor: Actor, at: dt.datetime, *, assignee: str | None = None
+    ) -> None:
+        if not is_service(actor.id):
+            super().check_task(session, act, task, actor, at, assignee=assignee)
+            return
+        self.check(session, act, actor, at, None)
+        if any(group.partition("@")[0] in _DECIDING_ROLES for group in task.candidate_groups):
+            raise DecidedByOthers("This task belongs to a head or a committee, so a person must do it.")
+        if act == "assign" and not (assignee and self.may_do(session, task, assignee, at)):
+            raise NotAuthorized(f"{assignee!r} may not do this task. Assign it to one of its candidates.", act=act)
+
+    def restricts(self, actor: Actor) -> bool:
+        """Tell the engine to describe the targets of service accounts' commands (engine.TargetPolicy)."""
+        return is_service(actor.id)
+
+    def check_target(self, session: Session, act: str, actor: Actor, at: dt.datetime, target: CommandTarget) -> None:
+        """Keep an account within its units and lists, and away from statutory work (engine.TargetPolicy)."""
+        caller, scope = caller_of(session, actor, at), _SCOPE_OF[act]
+        if scope == "deploy":
+            _check_deployment(caller, target)
+            return
+        is_new = scope in {"start", "messages"}
+        if is_new and not all(target.tenants or [None]):
+            raise NotAuthorized("A service account must name the unit for which it acts.")
+        _check_units(session, caller, target)
+        _check_listed(caller.processes, [one.id for one in target.processes[: None if is_new else 1]], "process")
+        if scope == "jobs":
+            _check_job(caller, act, target)
+            return
+        if scope == "messages":
+            if target.name in statutory.shipped_events():
+                raise DecidedByOthers(f"Only the statutory processes may send {target.name!r}.")
+            _check_listed(caller.messages, [target.name], "message or signal")
+        _check_processes(target.processes, target, statutory.shipped_events())
+        if scope == "tasks" and target.element_id in _reserved_steps(target.processes[0]):
+            raise DecidedByOthers("The law requires this step, so a person must do it.")
+
+
+def _check_units(session: Session, caller: Caller, target: CommandTarget) -> None:
+    if caller.is_national:
+        return
+    others = {None} if target.tenants is None else set(target.tenants) - {caller.unit}
+    if others and others.difference(units_of(session, caller) or ()):
+        raise NotFound("The account's unit and the units below it have no such record.")
+    for name, code in _unit_variables(target.variables):
+        if not sees(session, caller, code) and session.get(Unit, code) and not caller.unit.startswith(f"{code}-"):
+            raise NotAuthorized(f"The variable {name!r} names {code!r}, which is outside the account's unit.")
+
+
+def _unit_variables(variables: Mapping[str, object]) -> list[tuple[str, str]]:
+    return [(name, code) for name in (UNIT, OFFICE) if isinstance(code := variables.get(name), str)]
+
+
+def _check_job(caller: Caller, act: str, target: CommandTarget) -> None:
+    """Allow external jobs. In statutory work, only the diagram's output mappings decide what a result changes."""
+    if not target.name.startswith(OWN_WORK):
+        raise NotAuthorized(f"Service accounts work only on job types that begin with {OWN_WORK!r}.")
+    _check_listed(caller.job_types, [target.name], "job type")
+    if not target.processes:
+        _check_listed(caller.processes, ["*"] if target.process_ids is None else target.process_ids, "process")
+        return
+    if target.element_id in _reserved_steps(target.processes[0]):
+        raise DecidedByOthers("The law requires this step, so a service account cannot do it.")
+    element = target.processes[0].elements.get(target.element_id)
+    is_mapped = act == "finish_job" and element is not None and element.outputs and not element.brings_all
+    if target.variables and not is_mapped and _find_link(target.processes, target, statutory.shipped_events()):
+        raise DecidedByOthers("A job in statutory work returns variables only through its task's output mappings.")
+
+
+def _check_deployment(caller: Caller, target: CommandTarget) -> None:
+    if not caller.is_national:
+        raise NotAuthorized("All units share the deployed processes, so only an account of the unit TH may deploy.")
+    ids = {process.id for process in target.processes}
+    _check_listed(caller.processes, ids, "process")
+    in_use = list(statutory.with_called(target.versions(STATUTORY), target.versions))
+    events = statutory.names_in(name for process in in_use for name in statutory.events_of(process))
+    _check_processes([*target.processes, *target.versions(ids)], target, events | statutory.shipped_events())
+    called = statutory.names_in(call for process in in_use for call in statutory.calls_of(process))
+    elements = (one for process in in_use for one in process.elements.values())
+    tables = statutory.names_in(one.decision.decision_id for one in elements if one.decision)
+    decisions = {one for one in target.decisions if one in tables or one.startswith(statutory.DECISION_PREFIX)}
+    if taken := ids & called | decisions:
+        raise NotAuthorized(f"A statutory process uses {min(taken)!r}, so only administrators may deploy it.")
+    if lawful := next((one.id for one in target.versions(ids) if _reserved_steps(one)), ""):
+        raise NotAuthorized(f"{lawful!r} has legally required steps, so only administrators may replace it.")
+
+
+def _check_processes(processes: Iterable[Process], target: CommandTarget, events: Collection[str]) -> None:
+    if link := _find_link(processes, target, events):
+        raise NotAuthorized(f"A service account may not do this, because {link}.")
+
+
+def _find_link(processes: Iterable[Process], target: CommandTarget, events: Collection[str]) -> str:
+    for process in statutory.with_called(processes, target.versions):
+        if link := statutory.statutory_link(process, events):
+            return f"the process {process.id!r} {link}"
+    return ""
+
+
+def _reserved_steps(process: Process) -> set[str]:
+    return {*_RESERVED.steps(process), *_RESERVED.required(process)}
+
+
+def _check_listed(allowed: frozenset[str], names: Iterable[str], kind: str) -> None:
+    if allowed and (others := set(names) - allowed):
+        raise NotAuthorized(f"The {kind} {min(others)!r} is not in the account's list: {', '.join(sorted(allowed))}.")

@@ -194,6 +194,7 @@ READERS: dict[str, Callable[[str], object]] = {
     "data_dir": Path,
     "demo": _flag,
     "api": _flag,
+    "api_rate_limit": _some,
     "port": _port,
     "workers": _some,
     "threads": _some,

@@ -1,0 +1,78 @@
+"""Describes what a command acts on, for a policy that restricts some actors more closely than by operation."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Callable, Collection, Mapping, Sequence
+from dataclasses import dataclass, field
+from functools import partial
+from typing import TYPE_CHECKING, Any, Final, Protocol, cast
+
+from sqlalchemy import bindparam, select
+
+from engine.store import DefinitionRow, InstanceRow, SubscriptionRow
+
+if TYPE_CHECKING:
+    from sqlalchemy.orm import Session
+
+    from engine.bpmn.model import Process
+    from engine.execution.transaction import Transaction
+    from engine.ports import Actor
+
+_D: Final = DefinitionRow.__table__.c
+_I: Final = InstanceRow.__table__.c
+_S: Final = SubscriptionRow.__table__.c
+_INSTANCE: Final = select(_I.definition_id, _I.parent_id, _I.tenant).where(_I.id == bindparam("id"))
+_VERSIONS: Final = select(_D.id).where(_D.key.in_(bindparam("keys", expanding=True)))
+_STARTS: Final = select(_S.definition_id).where(
+    _S.kind == bindparam("kind"), _S.name == bindparam("name"), _S.instance_id.is_(None)
+)
+_EVENTS: Final = {"correlate": "message", "broadcast": "signal"}
+
+
+@dataclass(frozen=True, slots=True)
+class CommandTarget:
+    """What a command acts on. A field that does not apply to the command is empty."""
+
+    versions: Callable[[Collection[str]], Sequence[Process]]  #: Returns all deployed versions of some process IDs.
+    processes: Sequence[Process] = ()  #: What is deployed or started, or an instance's process and then its callers.
+    decisions: Collection[str] = ()  #: The IDs of the decisions that are deployed.
+    tenants: Collection[str | None] | None = None  #: The tenants that the command reaches, or None for all.
+    process_ids: Collection[str] | None = None  #: The processes whose jobs are fetched, or None for all.
+    name: str = ""  #: The name of the message or signal, or the job type.
+    element_id: str = ""  #: The element of the task or job.
+    variables: Mapping[str, object] = field(default_factory=dict)  #: The variables that the command writes.
+
+
+class TargetPolicy(Protocol):
+    """An optional extension of `AuthorityPolicy` that also checks what a command acts on."""
+
+    def restricts(self, actor: Actor) -> bool:
+        """Return whether to call `check_target` for this actor. Other actors' commands read nothing extra."""
+        ...
+
+    def check_target(self, session: Session, act: str, actor: Actor, at: dt.datetime, target: CommandTarget) -> None:
+        """Check the target of an operation that the actor may perform in general."""
+        ...
+
+
+def check_target(tx: Transaction, act: str, *, instance_id: int | str | None = None, **facts: Any) -> None:
+    """Ask a `TargetPolicy` about a command. `facts` are fields of `CommandTarget`."""
+    policy = cast("TargetPolicy", tx.ports.authority)
+    if not hasattr(policy, "restricts") or not policy.restricts(tx.actor):
+        return
+    definitions: list[int] = []
+    if act in _EVENTS:
+        definitions += tx.connection.scalars(_STARTS, {"kind": _EVENTS[act], "name": facts["name"]})
+    while instance_id is not None:
+        row = tx.connection.execute(_INSTANCE, {"id": int(instance_id)}).one()
+        facts.setdefault("tenants", [row.tenant])
+        definitions.append(row.definition_id)
+        instance_id = row.parent_id
+    facts.setdefault("processes", [tx.models.get(tx.connection, one).process for one in definitions])
+    policy.check_target(tx.session, act, tx.actor, tx.now, CommandTarget(partial(_versions, tx), **facts))
+
+
+def _versions(tx: Transaction, process_ids: Collection[str]) -> list[Process]:
+    found = tx.connection.scalars(_VERSIONS, {"keys": list(process_ids)}).all()
+    return [tx.models.get(tx.connection, one).process for one in found]
