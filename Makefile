@@ -136,6 +136,7 @@ bench: setup system ## measure speed, storage and memory on SQLite and PostgreSQ
 	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.committees)
 	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.signals)
 	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.partnerships)
+	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.api_jobs)
 
 .PHONY: docs
 docs: $(VENV)/.ready ## build the searchable manual into build/docs/html; a broken internal link fails the build

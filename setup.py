@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ast
 import shutil
 import subprocess
 import sys
@@ -27,6 +28,24 @@ def build_what_git_does_not_know() -> None:
             write_mo(target, read_po(source))
 
 
+def write_type_stubs(target: Path) -> None:
+    """Describe the engine to type checkers as `saanphaen`, without the name `engine`, which a host may have."""
+    shutil.rmtree(target, ignore_errors=True)
+    for source in (HERE / "engine").rglob("*.py"):
+        if source.parent.name == "standalone":
+            continue
+        tree = ast.parse(source.read_bytes())
+        for node in ast.walk(tree):
+            if isinstance(node, ast.ImportFrom) and str(node.module).partition(".")[0] == "engine":
+                node.module = f"saanphaen.{node.module}"
+            elif isinstance(node, ast.FunctionDef) and node.name != "__init__":  # which declares the attributes
+                node.body = node.body[:1] if ast.get_docstring(node) else [ast.Expr(ast.Constant(...))]
+        stub = target / source.relative_to(HERE).with_suffix(".pyi")
+        stub.parent.mkdir(parents=True, exist_ok=True)
+        stub.write_text(ast.unparse(tree), "utf-8")
+    (target / "__init__.pyi").write_text("from saanphaen.engine import *\n", "utf-8")
+
+
 class BuildWhole(build_py):
     """Packs what was built; a folder that is worked in (`pip install -e`) has its own commands for that."""
 
@@ -36,6 +55,8 @@ class BuildWhole(build_py):
             build_what_git_does_not_know()
             shutil.rmtree(Path(self.build_lib) / "migrations", ignore_errors=True)  # left by an earlier version
         super().run()
+        packed = self.get_finalized_command("install").install_lib if self.editable_mode else self.build_lib
+        write_type_stubs(Path(packed) / "saanphaen-stubs")
 
 
 class PackWhole(sdist):
@@ -50,11 +71,13 @@ class PackWhole(sdist):
 setup(
     packages=[
         *find_namespace_packages(
-            include=["engine*", "workflows*", "web*"], exclude=["web.frontend.*", "web.release", "web.static.dist-*"]
+            include=["engine*", "workflows*", "web*"],
+            exclude=["engine.standalone*", "web.frontend.*", "web.release", "web.static.dist-*"],
         ),
+        "saanphaen",
         MIGRATIONS,
         f"{MIGRATIONS}.versions",
     ],
-    package_dir={MIGRATIONS: "migrations"},
+    package_dir={MIGRATIONS: "migrations", "saanphaen": "engine/standalone"},
     cmdclass={"build_py": BuildWhole, "sdist": PackWhole},
 )

@@ -314,6 +314,16 @@ class Reserved(Protocol):
 
 
 @dataclass(frozen=True, slots=True)
+class Tenancy:
+    """Assigns a tenant to instances that are started without one, and protects processes from all tenants."""
+
+    tenant_of: Callable[[Variables, str | None], str | None]
+    """Takes the initial variables and the business key, and returns a tenant, or None to use the parent's."""
+    default: str | None = None  #: The tenant of all other instances.
+    protected: Collection[str] = ()  #: The IDs of processes that a tenant's messages, signals and calls never reach.
+
+
+@dataclass(frozen=True, slots=True)
 class Ports:
     """The extension points that an application passes to `ProcessEngine.open`. All of them are optional."""
 
@@ -344,3 +354,4 @@ class Ports:
     """Each takes the problems so far, a file name, a proposed process and its current version, and revises the list."""
     release_on_migration: bool = False
     """Whether a migration releases a claimed task that its assignee may not do in the new version."""
+    tenancy: Tenancy | None = None

@@ -27,6 +27,7 @@ from engine.ports import SYSTEM, Actor, Ports
 from engine.repair.service import Repairs
 from engine.services.ad_hoc_work import OptionalWork
 from engine.services.anchors import Anchors
+from engine.services.deployed_decisions import Decisions
 from engine.services.deployments import Deployments
 from engine.services.erasure import Erasure
 from engine.services.history import History
@@ -38,6 +39,7 @@ from engine.services.instances import Instances
 from engine.services.jobs import Jobs
 from engine.services.messages import Messages
 from engine.services.outbox import Outbox
+from engine.services.queries import Queries
 from engine.services.task_reopening import Reopenings
 from engine.services.tasks import Tasks
 from engine.services.unclaimed_jobs import UnclaimedJobs
@@ -132,6 +134,8 @@ class UnitOfWork:
     erasure = _Service(lambda tx, *_: Erasure(tx))
     outbox = _Service(lambda tx, *_: Outbox(tx))
     inbox = _Service(lambda tx, *_: Inbox(tx))
+    queries = _Service(lambda tx, *_: Queries(tx))
+    decisions = _Service(lambda tx, *_: Decisions(tx))
 
     def __init__(self, tx: Transaction, idempotency_key: str | None = None, *, is_trial: bool = False) -> None:
         self.is_trial = is_trial  # it is rolled back at its end, whatever happens

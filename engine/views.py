@@ -38,6 +38,7 @@ class DecisionDefinition:
     name: str
     file: str
     deployed_at: dt.datetime
+    deployment_id: int = 0
 
 
 @dataclass(frozen=True, slots=True)
@@ -146,6 +147,7 @@ class Instance:
     end_reason: str | None = None  #: Why the instance ended abnormally, such as the code of an uncaught error.
     has_incident: bool = False
     variables: Mapping[str, object] = field(default_factory=dict)  #: The process-level variables.
+    tenant: str | None = None  #: The organisation that the instance belongs to.
 
 
 @dataclass(frozen=True, slots=True)

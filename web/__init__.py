@@ -135,11 +135,13 @@ def _register_pages(app: Flask, panels: Panels) -> None:
     from web.monitoring.reports import views as progress
     from web.monitoring.signals import views as signals
     from web.monitoring.spending.views import blueprint as spending
+    from web.monitoring.submissions import describe_submissions
     from web.monitoring.visits import views as visits
     from web.monitoring.year_end import views as year_end
     from web.operations import healthz, metrics
     from web.partnerships import panels as partnership_panels
     from web.partnerships.views import blueprint as partnerships
+    from web.service_accounts.views import blueprint as service_accounts
     from web.stakeholders import views as stakeholders
 
     for shared in (
@@ -163,6 +165,7 @@ def _register_pages(app: Flask, panels: Panels) -> None:
         budget_statements,
         monitoring,
         partnerships,
+        service_accounts,
         *DATA_BLUEPRINTS,
     ):
         app.register_blueprint(shared)
@@ -191,6 +194,7 @@ def _register_pages(app: Flask, panels: Panels) -> None:
         room.install_panels(panels)
     partnership_panels.install_panels(panels)
     meeting_tasks.install_panels(panels)
+    describe_submissions()
     for room in (
         tasks, plans, processes, operations, cycles, holidays, deadlines, clocks, ladders, enclosures, staffing,
         substitutes, audit, rights, privacy, first_steps, healthz, metrics, *of_content, projects, analytics,

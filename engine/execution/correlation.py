@@ -19,6 +19,7 @@ from engine import codec
 from engine.events import MessagePublished
 from engine.execution.jobs import insert_immediate
 from engine.execution.rows import AnyRow, Columns
+from engine.execution.tenants import PROTECTED_VERSIONS, protected, receiving_tenant
 from engine.execution.transaction import Transaction
 from engine.states import InstanceState, JobKind
 from engine.store import InstanceRow, MessageRow, SubscriptionRow
@@ -28,16 +29,22 @@ _M: Final = MessageRow.__table__.c
 _S: Final = SubscriptionRow.__table__.c
 _I: Final = InstanceRow.__table__.c
 
+_ANY_TENANT: Final = bindparam("tenant", type_=_M.tenant.type) == ""
+_IN_TENANT: Final = or_(_ANY_TENANT, receiving_tenant(_S.instance_id) == bindparam("tenant"))
 _ONE_KEY: Final = text("SELECT pg_advisory_xact_lock_shared(:name), pg_advisory_xact_lock(:key)")
 _ANY_KEY: Final = text("SELECT pg_advisory_xact_lock(:name)")
 _PUBLISH: Final = insert(MessageRow).returning(_M.id)
 _SAME: Final = select(MessageRow.__table__).where(
-    _M.name == bindparam("name"), _M.correlation_key == bindparam("key"), _M.message_id == bindparam("message_id")
+    _M.name == bindparam("name"),
+    _M.correlation_key == bindparam("key"),
+    _M.message_id == bindparam("message_id"),
+    _M.tenant == bindparam("tenant"),
 )
 _ONE: Final = select(MessageRow.__table__).where(_M.id == bindparam("message"))
 _BUFFER_OF_NAME: Final = (
     select(MessageRow.__table__)
     .where(BUFFERED, _M.name == bindparam("name"), _M.expires_at > bindparam("now"))
+    .where(or_(_M.tenant == "", _M.tenant == receiving_tenant(bindparam("run"))))
     .order_by(_M.id)
     .limit(1)
 )
@@ -51,7 +58,7 @@ _BUFFER_OF_RUN: Final = _BUFFER_OF_NAME.where(
 _WAITING_FOR_NAME: Final = (
     select(SubscriptionRow.__table__)
     .where(_S.kind == "message", _S.name == bindparam("name"))
-    .where(_S.message_id.is_(None), _S.instance_id.is_not(None))
+    .where(_S.message_id.is_(None), _S.instance_id.is_not(None), _IN_TENANT)
     .order_by(_S.id)
     .limit(1)
 )
@@ -70,12 +77,14 @@ _WAITING_FOR_ANY: Final = (  # or by name alone, in a run that bears this key or
 _STARTS: Final = (
     select(SubscriptionRow.__table__)
     .where(_S.kind == bindparam("kind"), _S.name == bindparam("name"), _S.instance_id.is_(None))
+    .where(or_(_ANY_TENANT, _S.definition_id.not_in(PROTECTED_VERSIONS)))
     .order_by(_S.id)
 )
 _RUNNING: Final = (
     select(_I.id)
     .where(_I.message_key == bindparam("key"), _I.message_name == bindparam("name"))
     .where(_I.state.in_([InstanceState.ACTIVE, InstanceState.SUSPENDED]), _I.id != bindparam("besides"))
+    .where(or_(_ANY_TENANT, _I.tenant == bindparam("tenant")))
     .limit(1)
 )
 _TAKE: Final = update(SubscriptionRow).where(_S.id == bindparam("key_id")).values(message_id=bindparam("message"))
@@ -103,7 +112,7 @@ _EXPECTS: Final = select(_S.id).where(
 )
 _LISTENERS: Final = (
     select(_S.instance_id, _S.wait_id, _S.part, _S.element_id, _S.definition_id)
-    .where(_S.kind == "signal", _S.name == bindparam("name"), _S.instance_id.is_not(None))
+    .where(_S.kind == "signal", _S.name == bindparam("name"), _S.instance_id.is_not(None), _IN_TENANT)
     .order_by(_S.instance_id, _S.id)
 )
 
@@ -132,6 +141,7 @@ def publish(
     *,
     time_to_live: dt.timedelta | None = None,
     message_id: str | None = None,
+    tenant: str = "",
 ) -> AnyRow:
     """Publish a message and hand it to its receiver; the same message id again is the same message.
 
@@ -140,7 +150,8 @@ def publish(
     """
     lock_correlation(tx, [(name, key)])
     if message_id is not None:
-        same = tx.connection.execute(_SAME, {"name": name, "key": key, "message_id": message_id}).first()
+        wanted = {"name": name, "key": key, "message_id": message_id, "tenant": tenant}
+        same = tx.connection.execute(_SAME, wanted).first()
         if same is not None:
             return same
     lives = tx.config.message_time_to_live if time_to_live is None else time_to_live
@@ -155,9 +166,10 @@ def publish(
             "published_at": tx.now,
             "expires_at": tx.now + lives,
             "instance_id": None,
+            "tenant": tenant,
         },
     ).scalar_one()
-    receiver = _match(tx, number, name, key)
+    receiver = _match(tx, number, name, key, tenant)
     if receiver is None and lives <= dt.timedelta(0):
         _move(tx, number, "expired", None)
     tx.emit(
@@ -179,7 +191,7 @@ def subscribe(tx: Transaction, rows: list[dict[str, Any]]) -> None:
 
 def hand_over_buffered(tx: Transaction, name: str, key: str | None, subscription: int, wait: Columns) -> None:
     """Give the oldest buffered message to a wait that is free."""
-    wanted = {"name": name, "now": tx.now, "key": key, "run": wait["instance_id"]}
+    wanted = {"name": name, "now": tx.now, "key": key, "run": wait["instance_id"], "protected": protected(tx)}
     buffer = _BUFFER_OF_NAME if key is None else _BUFFER if key else _BUFFER_OF_RUN
     message = tx.connection.execute(buffer, wanted).first()
     if message is not None:
@@ -198,7 +210,7 @@ def return_message(tx: Transaction, message: int) -> None:
     row = tx.connection.execute(_ONE, {"message": message}).one()
     _move(tx, message, "buffered", None)
     lock_correlation(tx, [(row.name, row.correlation_key)])
-    _match(tx, message, row.name, row.correlation_key)
+    _match(tx, message, row.name, row.correlation_key, row.tenant)
 
 
 def release_subscription(tx: Transaction, run_id: int, wait_id: str, message: int) -> None:
@@ -212,26 +224,30 @@ def release_subscription(tx: Transaction, run_id: int, wait_id: str, message: in
 def start_next_by_message(tx: Transaction, name: str, key: str, *, besides: int) -> None:
     """When a run that a message started is over, let the next buffered message of that key start one."""
     lock_correlation(tx, [(name, key)])
-    message = tx.connection.execute(_BUFFER, {"name": name, "key": key, "now": tx.now}).first()
+    wanted = {"name": name, "key": key, "now": tx.now, "run": besides, "protected": protected(tx)}
+    message = tx.connection.execute(_BUFFER, wanted).first()
     if message is not None:
-        _match(tx, message.id, name, key, besides=besides)
+        _match(tx, message.id, name, key, message.tenant, besides=besides)
 
 
-def is_running_for(tx: Transaction, name: str, key: str, *, besides: int = 0) -> bool:
+def is_running_for(tx: Transaction, name: str, key: str, *, besides: int = 0, tenant: str = "") -> bool:
     """Tell whether a run (but `besides`) that was started by this message name and key is still going."""
-    values = {"name": name, "key": key, "besides": besides}
+    values = {"name": name, "key": key, "besides": besides, "tenant": tenant}
     return bool(key) and tx.connection.execute(_RUNNING, values).first() is not None
 
 
-def broadcast(tx: Transaction, name: str, variables: Mapping[str, object], *, besides: int | None = None) -> int:
+def broadcast(
+    tx: Transaction, name: str, variables: Mapping[str, object], *, besides: int | None = None, tenant: str = ""
+) -> int:
     """Send a signal to every instance that listens now (but `besides`) and to the start events of its name.
 
     Returns:
         How many receivers it has.
     """
-    payload = {"signal": name, "variables": dict(variables)}
+    payload = {"signal": name, "variables": dict(variables), **({"tenant": tenant} if tenant else {})}
+    wanted = {"name": name, "tenant": tenant, "protected": protected(tx)}
     waits: dict[int, list[AnyRow]] = {}
-    for row in tx.connection.execute(_LISTENERS, {"name": name}):
+    for row in tx.connection.execute(_LISTENERS, wanted):
         if row.instance_id != besides:
             waits.setdefault(row.instance_id, []).append(row)
     for instance_id, rows in waits.items():
@@ -242,7 +258,7 @@ def broadcast(tx: Transaction, name: str, variables: Mapping[str, object], *, be
             instance_id=instance_id,
             payload={**payload, "waits": [[row.wait_id, row.part, row.element_id] for row in rows]},
         )
-    starts = tx.connection.execute(_STARTS, {"kind": "signal", "name": name}).all()
+    starts = tx.connection.execute(_STARTS, {"kind": "signal", **wanted}).all()
     for row in starts:
         insert_immediate(
             tx, JobKind.SIGNAL, definition_id=row.definition_id, element_id=row.element_id, payload=payload
@@ -250,15 +266,15 @@ def broadcast(tx: Transaction, name: str, variables: Mapping[str, object], *, be
     return len(waits) + len(starts)
 
 
-def _match(tx: Transaction, message: int, name: str, key: str, *, besides: int = 0) -> str | None:
+def _match(tx: Transaction, message: int, name: str, key: str, tenant: str, *, besides: int = 0) -> str | None:
     """Find the receiver of a buffered message: the instance's id, "" for one to be started, None for nobody."""
-    wanted = {"name": name, "key": key}
+    wanted = {"name": name, "key": key, "tenant": tenant, "protected": protected(tx)}
     for waiting in (_WAITING, _WAITING_FOR_ANY):
         while (wait := tx.connection.execute(waiting, wanted).mappings().first()) is not None:
             if _deliver(tx, message, wait["id"], wait):
                 return str(wait["instance_id"])
-    start = tx.connection.execute(_STARTS, {"kind": "message", "name": name}).first()
-    if start is None or is_running_for(tx, name, key, besides=besides):
+    start = tx.connection.execute(_STARTS, {"kind": "message", **wanted}).first()
+    if start is None or is_running_for(tx, name, key, besides=besides, tenant=tenant):
         return None
     _move(tx, message, "delivered", None)
     insert_immediate(

@@ -140,11 +140,18 @@ class Sync:
     def _throw(self, thrown: Sequence[contract.MessageThrown]) -> None:
         for message in thrown:
             correlation.publish(
-                self._tx, message.name, message.correlation_key, message.variables, time_to_live=message.time_to_live
+                self._tx,
+                message.name,
+                message.correlation_key,
+                message.variables,
+                time_to_live=message.time_to_live,
+                tenant=self._run.isolated_in,
             )
         for effect in self._acts:
             if isinstance(effect, contract.SignalThrown):
-                correlation.broadcast(self._tx, effect.name, effect.variables, besides=self._run.id)
+                correlation.broadcast(
+                    self._tx, effect.name, effect.variables, besides=self._run.id, tenant=self._run.isolated_in
+                )
             elif isinstance(effect, contract.ErrorUncaught):
                 self._mark(effect)
 

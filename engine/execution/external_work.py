@@ -8,6 +8,7 @@ from functools import cache
 
 from engine.errors import ConcurrentUpdate
 from engine.execution import stepper
+from engine.execution.jobs import read_payload
 from engine.execution.rows import Columns, job_view
 from engine.execution.transaction import Transaction
 from engine.states import JobKind, JobState
@@ -31,6 +32,9 @@ def as_they_are(tx: Transaction, rows: Sequence[Columns]) -> list[Job]:
             handed = handed_at(row["wait_id"])
         except KeyError as gone:  # a part of its state
             raise ConcurrentUpdate(instance_id=job.instance_id) from gone
-        return replace(job, business_key=business_key, variables=job.variables if handed is None else handed)
+        variables = job.variables if handed is None else handed
+        if row["payload"] and '"local"' in row["payload"]:  # a failed attempt may have left variables
+            variables = {**variables, **read_payload(row["payload"]).get("local", {})}
+        return replace(job, business_key=business_key, variables=variables)
 
     return [shown(row) for row in rows]

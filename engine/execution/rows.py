@@ -66,6 +66,7 @@ def instance_view(
         root_id=str(row["root_id"]),
         end_reason=row["end_reason"],
         has_incident=row["incidents"] > 0,
+        tenant=row["tenant"],
         variables=variables,
     )
 

@@ -104,6 +104,8 @@ def insert_run(tx: Transaction, **values: object) -> Run:
         "history_count": 0,
         "history_head": GENESIS,
         "variables": None,
+        "tenant": None,
+        "isolated": False,
         **values,
     }
     run = adopt(tx, {**row, "id": _INSERT.scalar(tx.connection, row)})

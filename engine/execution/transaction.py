@@ -211,6 +211,7 @@ class Run:
         self.root_id: int | None = row["root_id"]
         self.message_name: str | None = row["message_name"]
         self.message_key: str | None = row["message_key"]
+        self.isolated_in: str = row["tenant"] if row["isolated"] else ""
         self.end_reason: str | None = row["end_reason"]
         self.incidents: int = row["incidents"]
         self.variables: str | None = row["variables"]

@@ -44,10 +44,11 @@ class Vocabulary:
 
     names: frozenset[tuple[Spelling, str]] = frozenset()
     types: Mapping[str, FeelType] = field(default_factory=dict)
+    fields: frozenset[Spelling] = frozenset()  # those of `names` that count only after a dot or in a filter
 
     def with_names(self, names: frozenset[tuple[Spelling, str]]) -> Vocabulary:
         """Return a vocabulary of more names."""
-        return Vocabulary(self.names | names, self.types)
+        return Vocabulary(self.names | names, self.types, self.fields)
 
 
 NOTHING: Final = Vocabulary()
@@ -85,7 +86,7 @@ def parse_type(text: str, types: Mapping[str, FeelType]) -> FeelType:
 
 
 def _parser(text: str, tokens: Sequence[Token], vocabulary: Vocabulary) -> _Parser:
-    parser = _Parser(text, tokens, vocabulary.names)
+    parser = _Parser(text, tokens, vocabulary.names, vocabulary.fields)
     parser.types = vocabulary.types
     return parser
 

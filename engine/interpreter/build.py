@@ -178,12 +178,14 @@ def _find_starts(scope: ScopeSpec, nodes: list[Node], *, triggered_by_event: boo
 
 
 def _find_handlers(scope: ScopeSpec, nodes: list[Node], process: Process) -> None:
-    """Put the start event of each event sub-process beside the scope around it."""
+    """Put the start events of each event sub-process beside the scope around it."""
     for spec in nodes:
         if isinstance(spec, EventSubProcess):
             inside = [process.elements[element_id] for element_id in process.children[spec.element.id]]
-            start = next(element for element in inside if element.kind is ElementKind.START_EVENT)
-            if start.event_kind is EventKind.COMPENSATE:
-                scope.compensation = spec
-            else:
-                scope.handlers.append(ScopeListener(scope, start, spec))
+            starts = [element for element in inside if element.kind is ElementKind.START_EVENT]
+            spec.triggers = tuple(sorted(starts, key=lambda start: start.event_kind is not EventKind.COMPENSATE))
+            for start in starts:
+                if start.event_kind is EventKind.COMPENSATE:
+                    scope.compensation = spec
+                else:
+                    scope.handlers.append(ScopeListener(scope, start, spec))

@@ -67,6 +67,7 @@ class Token(Task):
     wait: WaitKind | None = None  # what it waits for, while it does
     name: str | None = None  # of the signal it waits for; of the variable that will tell its message's key
     held: bool | None = None  # whether the condition it waits for held when it was last looked at
+    started_by: str | None = None  # of an event sub-process with several start events: the one that fired
     closing: bool | None = None  # of an ad-hoc sub-process: it waits only for what still runs
     asks: bool | None = None  # of an ad-hoc sub-process: it goes on until somebody says that it is done
     queued: list[str] | None = None  # of an ad-hoc sub-process: elements that begin next, one after another

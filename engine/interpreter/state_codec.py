@@ -39,6 +39,7 @@ _PLAIN: Final = {
     "f": "flow",
     "t": "taken_in",
     "z": "closing",
+    "sb": "started_by",
     "u": "queued",
     "y": "asks",
     "w": "wait",

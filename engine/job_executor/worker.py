@@ -3,24 +3,29 @@
 from __future__ import annotations
 
 import datetime as dt
+import inspect
 import threading
 import time
-from collections.abc import Callable
-from typing import Final
+from collections.abc import Callable, Mapping
+from typing import Final, Self, TypeVar
 
-from engine.errors import DatabaseUnavailable
+from engine.arguments import expect
+from engine.errors import DatabaseUnavailable, InvalidArgument, StateConflict
 from engine.job_executor.heartbeat import Heartbeat
+from engine.job_executor.subscription import JobFunction, Subscription
 from engine.logs import EventLog
 from engine.process_engine import ProcessEngine
 
 log = EventLog(__name__)
 
+F = TypeVar("F", bound=JobFunction)
 _TIDY_EVERY: Final = dt.timedelta(hours=1)
 
 
 class Worker:
     """A background thread that runs due timers, retries and scheduled jobs. Several workers can share a database.
 
+    It also runs the functions registered with `job`. A `with` block starts and stops the worker.
     `after_beat` is called with the current time after each poll, for example to record that the worker is alive.
     """
 
@@ -31,24 +36,94 @@ class Worker:
         self._heartbeat = Heartbeat(self._beat, longest=engine.config.heartbeat)
         self._tidied: float | None = None  # by the steady clock, which nobody sets
         self.last_beat: dt.datetime | None = None
+        self._subscriptions: dict[str, Subscription] = {}
+        self._threads: list[threading.Thread] | None = None  # None while the worker is not running
+
+    def __enter__(self) -> Self:
+        self.start()
+        return self
+
+    def __exit__(self, *_error: object) -> None:
+        self.stop()
+
+    def job(
+        self,
+        job_type: str,
+        *,
+        lock: dt.timedelta | None = None,
+        errors: Mapping[type[Exception], str] | None = None,
+        threads: int = 1,
+    ) -> Callable[[F], F]:
+        """Register the decorated function for external jobs. It takes a `Job` and returns variables or None.
+
+        Args:
+            job_type: The job type in the diagram.
+            lock: The length of the lease, which is extended while the function runs. The default is
+                `EngineConfig.lock_duration`.
+            errors: BPMN error codes by exception class. Any other exception except `BpmnError` fails the attempt.
+            threads: How many jobs of this type can run at once.
+
+        Raises:
+            InvalidArgument: A setting is invalid, the type already has a function, or the function is `async`.
+            StateConflict: The worker is already running.
+        """
+        lease = self._engine.config.lock_duration if lock is None else lock
+        expect("job_type", job_type, (str,))
+        expect("lock", lease, (dt.timedelta,))
+        expect("threads", threads, (int,))
+        for kind, code in (errors or {}).items():
+            expect("a key of errors", kind, (type,))
+            expect("a value of errors", code, (str,))
+        if not job_type or lease <= dt.timedelta(0) or threads < 1:
+            raise InvalidArgument("Expected a job type, a positive lock and at least one thread.")
+
+        def register(function: F) -> F:
+            if self._threads is not None:
+                raise StateConflict("Expected a stopped worker, but it is running. Register jobs before starting it.")
+            if job_type in self._subscriptions:
+                raise InvalidArgument(f"Expected one function for {job_type!r}, but it already has one.")
+            if inspect.iscoroutinefunction(function):
+                raise InvalidArgument("Expected a plain function, but it is async. Call it through `asyncio.run`.")
+            self._subscriptions[job_type] = Subscription(self._engine, job_type, function, lease, errors or {}, threads)
+            return function
+
+        return register
+
+    def run_jobs(self) -> int:
+        """Run the registered functions in this thread until no job waits, and return the number of attempts."""
+        attempts = 0
+        while ran := sum(one.run_one() for one in self._subscriptions.values()):
+            attempts += ran
+        return attempts
 
     def start(self) -> None:
-        """Start the background thread and return."""
+        """Start the background threads and return."""
         self._stopping.clear()
         self._engine.on_due = self._heartbeat.wake_at
         self._heartbeat.start()
+        if not any(thread.is_alive() for thread in self._threads or ()):
+            self._threads = [
+                threading.Thread(target=one.serve, args=(self._stopping,), name=f"job-{one.job_type}", daemon=True)
+                for one in self._subscriptions.values()
+                for _ in range(one.threads)
+            ]
+            for thread in self._threads:
+                thread.start()
 
     def stop(self) -> None:
-        """Finish the current job, then stop the background thread."""
+        """Finish the current jobs, then stop the background threads."""
         self._stopping.set()
         self._engine.on_due = None
         self._heartbeat.stop()
+        for thread in self._threads or ():
+            if thread is not threading.current_thread():
+                thread.join()
+        self._threads = None
 
     def run_forever(self) -> None:
         """Start the worker and block until `stop` or `request_stop` is called."""
-        self.start()
-        self._stopping.wait()
-        self._heartbeat.stop()
+        with self:
+            self._stopping.wait()
 
     def request_stop(self) -> None:
         """Ask `run_forever` to return. This is safe to call from a signal handler."""

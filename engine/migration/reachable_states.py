@@ -291,11 +291,11 @@ class ReachableStates:
 
 
 def _interrupts(process: Process, element: Element) -> bool:
-    """Tell whether an event takes the place of what it stands at; of an event sub-process its start event says so."""
+    """Tell whether an event takes the place of what it stands at; of an event sub-process its start events say so."""
     if not element.triggered_by_event:
         return element.interrupting
     inside = (process.elements[element_id] for element_id in process.children.get(element.id, ()))
-    return next((start.interrupting for start in inside if start.kind is ElementKind.START_EVENT), True)
+    return all(start.interrupting for start in inside if start.kind is ElementKind.START_EVENT)
 
 
 def _is_default(process: Process, flow: SequenceFlow) -> bool:

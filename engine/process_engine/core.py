@@ -97,6 +97,7 @@ class ProcessEngine(Verbs):
         ports: Ports | None = None,
         config: EngineConfig | None = None,
         migrate: bool = False,
+        engine_only: bool = True,
     ) -> Self:
         """Open an engine on a database, creating the tables if the database is empty.
 
@@ -106,6 +107,7 @@ class ProcessEngine(Verbs):
             ports: The application's handlers, listeners, permission policy and other extensions.
             config: The time zone, limits and other settings.
             migrate: Whether to upgrade an older schema, or add the engine's tables to a database with other tables.
+            engine_only: Whether the engine's tables suffice. False also creates those of the planning application.
 
         Raises:
             DatabaseUnavailable: The database needs `migrate=True`, or its schema is newer than this release.
@@ -119,7 +121,7 @@ class ProcessEngine(Verbs):
             patience=config.patience.total_seconds() if config.patience is not None else None,
         )
         try:
-            _prepare(engine, migrate=migrate)
+            _prepare(engine, migrate=migrate, engine_only=engine_only)
         except BaseException:
             engine.dispose()
             raise
@@ -134,8 +136,14 @@ class ProcessEngine(Verbs):
         )
         return cls(Database(engine, config, ports, models), clock or ports.clock or SystemClock())
 
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_error: object) -> None:
+        self.close()
+
     def close(self) -> None:
-        """Close the engine's database connections."""
+        """Close the engine's database connections. Leaving a `with` block does this too."""
         self._database.connections.close()
         self._database.engine.dispose()
 
@@ -347,7 +355,7 @@ class ProcessEngine(Verbs):
         return False
 
 
-def _prepare(engine: Engine, *, migrate: bool) -> None:
+def _prepare(engine: Engine, *, migrate: bool, engine_only: bool) -> None:
     """Give an empty database its tables, bring an older one up where that is meant, refuse all others."""
     revision = schema.current_revision(engine)
     if revision is None and not migrate and not schema.is_empty(engine):
@@ -358,10 +366,12 @@ def _prepare(engine: Engine, *, migrate: bool) -> None:
         )
     schema.ensure_not_newer(revision)
     if revision is None or (migrate and revision != schema.head_revision()):
-        schema.upgrade(engine)
+        schema.upgrade(engine, engine_only=engine_only)
     elif revision != schema.head_revision():
         raise DatabaseUnavailable(
             f"Expected the database at revision {schema.head_revision()}, but it is at {revision}; upgrade it.",
             reason="outdated",
             revision=revision,
         )
+    elif not engine_only and schema.has_only_engine_tables(engine):
+        schema.upgrade(engine, engine_only=False)

@@ -39,7 +39,7 @@ def define_decisions(
         for element in file.own():
             newest = tx.connection.execute(_NEWEST, {"key": element.id}).first()
             if newest is not None and newest.files == text:
-                found.append((_view(newest), False))
+                found.append((decision_view(newest), False))
                 continue
             row = {
                 "deployment_id": deployment_id,
@@ -52,7 +52,7 @@ def define_decisions(
                 "files": text,
                 "deployed_at": tx.now,
             }
-            found.append((_view(tx.connection.execute(_DEFINE, row).one()), True))
+            found.append((decision_view(tx.connection.execute(_DEFINE, row).one()), True))
     return found
 
 
@@ -72,7 +72,8 @@ def keep_content(tx: Transaction, sha256: str, content: bytes) -> None:
     tx.connection.execute(_KEEP[tx.connection.dialect.name], {"sha256": sha256, "content": content})
 
 
-def _view(row: AnyRow) -> DecisionDefinition:
+def decision_view(row: AnyRow) -> DecisionDefinition:
+    """Convert a row of `bpm_decision`."""
     return DecisionDefinition(
         id=row.id,
         key=row.key,
@@ -81,4 +82,5 @@ def _view(row: AnyRow) -> DecisionDefinition:
         name=row.name,
         file=row.file,
         deployed_at=row.deployed_at,
+        deployment_id=row.deployment_id,
     )

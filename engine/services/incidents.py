@@ -27,6 +27,7 @@ _J: Final = JobRow.__table__.c
 _I: Final = InstanceRow.__table__.c
 _FIND: Final = select(IncidentRow.__table__).where(_N.id == bindparam("key"))
 _WORK_AT: Final = select(_J.wait_id).where(_J.id == bindparam("key"), _J.kind.in_([JobKind.EXTERNAL, JobKind.CONTINUE]))
+_RETRIES_SET: Final = select(_J.retries).where(_J.id == bindparam("key"), _J.state == JobState.FAILED)
 # External work stays on offer while nobody takes it, or since a value was corrected, and is an incident meanwhile.
 _RETRY: Final = (
     update(JobRow)
@@ -81,7 +82,7 @@ class Incidents:
         return self._tx.connection.execute(statement).scalar_one()
 
     def retry(self, incident_id: int) -> Incident:
-        """Resolve an incident and retry its failed job with the original number of attempts.
+        """Resolve an incident and retry its failed job with the original attempts, or those from `set_retries`.
 
         If this engine has a handler for an external job's type, the handler runs it. Without a handler, a `no_worker`
         incident stays open until a worker fetches the job.
@@ -94,6 +95,7 @@ class Incidents:
         run, row = self._lock(incident_id, "retry_incident")
         wait_id = self._tx.connection.execute(_WORK_AT, {"key": row["job_id"]}).scalar()
         attempts = self._tx.config.job_retries if run is None or wait_id is None else attempts_at(run, wait_id)
+        attempts = self._tx.connection.execute(_RETRIES_SET, {"key": row["job_id"]}).scalar() or attempts
         values = {"key": row["job_id"], "at": self._tx.now, "left": attempts}
         job = self._tx.connection.execute(_RETRY, values).first() if row["job_id"] else None
         if job is None:

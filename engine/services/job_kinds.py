@@ -13,9 +13,10 @@ from engine.bpmn.starts import awaited_by
 from engine.execution import correlation, stepper
 from engine.execution.close_waits import close_run
 from engine.execution.reserved import without_decisions
-from engine.execution.rows import Columns
+from engine.execution.rows import AnyRow, Columns
 from engine.execution.start_events import next_start_timer
 from engine.execution.stepper import LoadedProcess, StepFailed
+from engine.execution.tenants import protected
 from engine.execution.transaction import Run, Transaction
 from engine.services.parallel_starts import Arrival, gather, part_of
 from engine.services.starting import find_called, start_run
@@ -23,7 +24,7 @@ from engine.states import InstanceState, JobKind
 from engine.store import InstanceRow
 
 _I: Final = InstanceRow.__table__.c
-_PARENT: Final = select(_I.parent_id, _I.root_id).where(_I.id == bindparam("key"))
+_PARENT: Final = select(_I.parent_id, _I.root_id, _I.tenant, _I.isolated).where(_I.id == bindparam("key"))
 
 Job = Columns
 
@@ -114,7 +115,10 @@ def _cancel_child(tx: Transaction, run: Run, _job: Job, _payload: Mapping[str, A
 
 
 def _start_child(tx: Transaction, job: Job, payload: Mapping[str, Any]) -> None:
-    parent, root = job["instance_id"], _root_of(tx, job)
+    parent, caller = job["instance_id"], _caller_of(tx, job)
+    if caller.isolated and payload["process_id"] in protected(tx):
+        message = f"Expected a process that a tenant may call, but {payload['process_id']!r} is protected."
+        raise StepFailed(job["element_id"], "process_not_found", message)
     definition_id = find_called(tx, job["definition_id"], payload)
     start_run(
         tx,
@@ -126,7 +130,9 @@ def _start_child(tx: Transaction, job: Job, payload: Mapping[str, Any]) -> None:
         parent_wait_id=job["wait_id"],
         parent_part=job["part"],
         parent_element_id=job["element_id"],
-        root_id=root,
+        root_id=caller.root_id,
+        tenant=caller.tenant,
+        isolated_in=caller.tenant if caller.isolated else "",
     )
 
 
@@ -141,7 +147,7 @@ def _start_by_message(tx: Transaction, job: Job, payload: Mapping[str, Any]) -> 
     number = payload["message"]
     message = correlation.read_message(tx, number)
     correlation.lock_correlation(tx, [(message.name, message.correlation_key)])
-    if correlation.is_running_for(tx, message.name, message.correlation_key):
+    if correlation.is_running_for(tx, message.name, message.correlation_key, tenant=message.tenant):
         correlation.put_back(tx, number)
         return
     start = _start_of(tx, job)
@@ -150,7 +156,7 @@ def _start_by_message(tx: Transaction, job: Job, payload: Mapping[str, Any]) -> 
     if message.correlation_key and len(start.keeps) == 1:  # the run belongs to this conversation, whatever was sent
         variables = {start.keeps[0].target: message.correlation_key, **variables}
     cause = {"message": message.name, "key": message.correlation_key}
-    arrival = Arrival(part or 0, variables, cause, number, message.name, message.correlation_key)
+    arrival = Arrival(part or 0, variables, cause, number, message.name, message.correlation_key, message.tenant)
     run = _begin(tx, job, part, arrival, message_name=message.name, message_key=message.correlation_key or None)
     if run is not None:
         correlation.set_receiver(tx, number, run.id)
@@ -158,7 +164,9 @@ def _start_by_message(tx: Transaction, job: Job, payload: Mapping[str, Any]) -> 
 
 def _start_by_signal(tx: Transaction, job: Job, payload: Mapping[str, Any]) -> None:
     part = part_of(_start_of(tx, job), EventKind.SIGNAL, payload["signal"])
-    arrival = Arrival(part or 0, dict(payload["variables"]), {"signal": payload["signal"]})
+    arrival = Arrival(
+        part or 0, dict(payload["variables"]), {"signal": payload["signal"]}, tenant=payload.get("tenant", "")
+    )
     _begin(tx, job, part, arrival)
 
 
@@ -166,7 +174,7 @@ def _begin(tx: Transaction, job: Job, part: int | None, arrival: Arrival, **colu
     """Start a run by one event, or note it where several have to come."""
     if part is not None:
         return gather(tx, job["definition_id"], job["element_id"], len(awaited_by(_start_of(tx, job))), arrival)
-    found = {"start_element_id": job["element_id"], "cause": arrival.cause, **columns}
+    found = {"start_element_id": job["element_id"], "cause": arrival.cause, "isolated_in": arrival.tenant, **columns}
     return start_run(tx, job["definition_id"], arrival.variables, **found)
 
 
@@ -183,14 +191,14 @@ def _lateness(tx: Transaction, job: Job) -> dict[str, object]:
     return {"due_at": job["due_at"], "late": max(dt.timedelta(0), late)}
 
 
-def _root_of(tx: Transaction, job: Job) -> int:
-    """Find the root of the calling tree, and refuse one that is too deep.
+def _caller_of(tx: Transaction, job: Job) -> AnyRow:
+    """Read the calling instance, and refuse a call that is nested too deeply.
 
     Raises:
         StepFailed: Calls are nested deeper than the engine's limit: a process that calls itself.
     """
     depth, current = 1, tx.connection.execute(_PARENT, {"key": job["instance_id"]}).one()
-    root: int = current.root_id
+    caller = current
     while current.parent_id is not None:
         depth += 1
         current = tx.connection.execute(_PARENT, {"key": current.parent_id}).one()
@@ -199,7 +207,7 @@ def _root_of(tx: Transaction, job: Job) -> int:
         raise StepFailed(
             job["element_id"], "call_depth", f"Expected at most {limit} nested calls, but this one is deeper."
         )
-    return root
+    return caller
 
 
 _IN_INSTANCE: Final[Mapping[JobKind, Callable[[Transaction, Run, Job, Mapping[str, Any]], None]]] = {

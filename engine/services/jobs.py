@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+from dataclasses import replace
 from enum import StrEnum
 from typing import Final
 
@@ -11,7 +12,7 @@ from sqlalchemy import and_, bindparam, func, select, update
 from engine.errors import InstanceNotFound
 from engine.execution.external_work import as_they_are
 from engine.execution.jobs import read_payload, take_job
-from engine.execution.rows import Columns
+from engine.execution.rows import Columns, job_view
 from engine.execution.run_locks import lock_run, lock_run_or_skip
 from engine.services.authority import check
 from engine.services.ids import number
@@ -49,13 +50,14 @@ class Jobs(JobLeases):
 
     in_hand: Columns | None = None  #: The database row of the job most recently passed to `run`.
 
-    def get(self, job_id: int) -> Job:
-        """Return the job with this ID.
+    def get(self, job_id: int, *, with_variables: bool = True) -> Job:
+        """Return the job with this ID. Pass `with_variables=False` to skip loading its current variables.
 
         Raises:
             JobNotFound: The job does not exist.
         """
-        return as_they_are(self._tx, [self._row(job_id)])[0]
+        row = self._row(job_id)
+        return as_they_are(self._tx, [row])[0] if with_variables else replace(job_view(row), variables={})
 
     def find(
         self,

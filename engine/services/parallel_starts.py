@@ -40,6 +40,7 @@ class Arrival:
     message: int | None = None
     message_name: str | None = None
     key: str | None = None  # of a message
+    tenant: str = ""
 
 
 def part_of(element: Element, kind: EventKind, name: str | None = None) -> int | None:
@@ -60,10 +61,14 @@ def gather(
         StepFailed: Not even the start of the run can be made.
     """
     correlation.lock_correlation(tx, [(f"start {definition_id}", element_id)])
-    facts = {"definition_id": definition_id, "element_id": element_id, "held": True, "payload": asdict(arrival)}
+    payload = {name: value for name, value in asdict(arrival).items() if name != "tenant" or value}
+    facts = {"definition_id": definition_id, "element_id": element_id, "held": True, "payload": payload}
     insert_jobs(tx, [job_values(tx, JobKind.SIGNAL, tx.now, **facts)])
     rows = tx.connection.execute(_COME, {"definition": definition_id, "element": element_id}).all()
-    found = _complete([(row.id, Arrival(**read_payload(row.payload))) for row in rows], parts)
+    come = [(row.id, Arrival(**read_payload(row.payload))) for row in rows]
+    tenants = dict.fromkeys(one.tenant for _, one in come)
+    groups = ([(job, one) for job, one in come if one.tenant in ("", tenant)] for tenant in tenants)
+    found = next(filter(None, (_complete(group, parts) for group in groups)), None)
     if found is None:
         return None
     tx.connection.execute(_TAKE, {"jobs": [job for job, _ in found]})
@@ -77,6 +82,7 @@ def gather(
         variables,
         start_element_id=element_id,
         cause={"events": [one.cause for _, one in found]},
+        isolated_in=max(one.tenant for _, one in found),
         **columns,
     )
     for _, one in found:

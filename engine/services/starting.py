@@ -14,6 +14,7 @@ from engine.execution import stepper
 from engine.execution.event_fields import run_facts
 from engine.execution.run_locks import insert_run
 from engine.execution.subjects import note_subject
+from engine.execution.tenants import derived_tenant
 from engine.execution.transaction import Run, Transaction
 from engine.search_text import storable
 from engine.store import DefinitionRow
@@ -98,6 +99,7 @@ def start_run(
     *,
     start_element_id: str | None = None,
     cause: Mapping[str, object] | None = None,
+    isolated_in: str = "",
     **columns: Any,
 ) -> Run:
     """Insert a run, start it, and save it at its first wait states.
@@ -111,7 +113,8 @@ def start_run(
         raise InvalidArgument(f"Expected a business key of at most {_LONGEST_KEY} characters.")
     if business_key is not None and not storable(business_key):
         raise InvalidArgument(f"Expected a business key that can be stored, but got {business_key!r}.")
-    run = insert_run(tx, definition_id=definition_id, **columns)
+    columns["tenant"] = isolated_in or derived_tenant(tx, variables, business_key, columns.get("tenant"))
+    run = insert_run(tx, definition_id=definition_id, isolated=bool(isolated_in), **columns)
     starter = run.deployed.process.properties.get(_STARTER)
     if starter:
         variables = {**variables, starter: tx.actor.id}

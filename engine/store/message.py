@@ -25,12 +25,13 @@ class MessageRow(Base):
             postgresql_where=BUFFERED,
         ),
         Index("ix_bpm_message_expires_at", "expires_at", sqlite_where=BUFFERED, postgresql_where=BUFFERED),
-        # The same message id twice for one name and key is one message.
+        # The same message id twice for one name, key and tenant is one message.
         Index(
             "uq_bpm_message_message_id",
             "name",
             "correlation_key",
             "message_id",
+            "tenant",
             unique=True,
             sqlite_where=NAMED,
             postgresql_where=NAMED,
@@ -46,6 +47,7 @@ class MessageRow(Base):
     published_at: Mapped[Moment]
     expires_at: Mapped[Moment]
     instance_id: Mapped[int | None] = mapped_column(BIG)  # the receiver
+    tenant: Mapped[Txt] = mapped_column(server_default="")  # empty if any instance may receive it
 
 
 class SubscriptionRow(Base):

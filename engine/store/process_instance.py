@@ -25,6 +25,7 @@ class InstanceRow(Base):
             postgresql_where=text("parent_id IS NOT NULL"),
         ),
         Index("ix_bpm_process_instance_root_id", "root_id"),
+        Index("ix_bpm_process_instance_tenant", "tenant", "id"),
         Index("ix_bpm_process_instance_unanchored", "id", sqlite_where=UNANCHORED, postgresql_where=UNANCHORED),
         # One running instance per start message and key (see services/messages.py).
         Index(
@@ -57,6 +58,8 @@ class InstanceRow(Base):
     history_head: Mapped[bytes] = mapped_column(LargeBinary)
     anchored: Mapped[bool] = mapped_column(server_default=false())  # whether the last anchor holds this head
     variables: Mapped[Json | None]  # of the process scope at the end; until then they stand in the state
+    tenant: Mapped[Txt | None]
+    isolated: Mapped[bool] = mapped_column(server_default=false())  # its messages, signals and calls stay in the tenant
 
 
 class StatePartRow(Base):

@@ -11,6 +11,7 @@ from sqlalchemy import column, inspect, select, table, text
 
 from engine.errors import DatabaseUnavailable
 from engine.store.database import begin, is_in_memory
+from engine.store.engine_schema import ENGINE_VERSIONS, add_product_tables, is_engine_only, upgrade_engine_tables
 from engine.store.sqlite import sqlite3
 
 if TYPE_CHECKING:
@@ -24,7 +25,7 @@ _OUR_REVISION: Final = re.compile(r"\d{8}_\d{4}")
 _LINKS: Final = re.compile(r"""^(revision|down_revision) = ["'](\w+)["']""", re.MULTILINE)
 _FIRST_TABLE: Final = "bpm_process_instance"
 _INSTALLED: Final = "saanphaen_migrations"  # see setup.py
-_in_memory: Final[list[sqlite3.Connection]] = []  # all tables without a row
+_in_memory: Final[dict[bool, sqlite3.Connection]] = {}  # empty databases, by whether they are engine-only
 
 
 @cache
@@ -78,54 +79,72 @@ def is_empty(engine: Engine) -> bool:
         return not inspect(connection).get_table_names()
 
 
-def upgrade(engine: Engine, revision: str = "head") -> None:
+def has_only_engine_tables(engine: Engine) -> bool:
+    """Return whether the database has the engine's tables but not those of the planning application."""
+    with engine.connect() as connection:
+        return is_engine_only(connection)
+
+
+def upgrade(engine: Engine, revision: str = "head", *, engine_only: bool | None = None) -> None:
     """Upgrade the database schema to `revision` in one transaction. Several processes can call this concurrently.
 
     An interrupted upgrade leaves the database unchanged and can be run again. For speed, only a process's first
     in-memory database is migrated, and later ones are copied from it.
 
+    With `engine_only=True`, a new database gets only the engine's tables. False adds the planning application's tables
+    where they are missing. By default, a new database gets all tables and an engine-only database stays engine-only.
+
     Raises:
         DatabaseUnavailable: A newer release created or upgraded the database.
     """
     copied = revision == "head" and is_in_memory(engine.url) and is_empty(engine)
-    if not (copied and _in_memory):
-        _migrate(engine, revision, up=True)
+    if not (copied and bool(engine_only) in _in_memory):
+        _migrate(engine, revision, up=True, engine_only=engine_only)
     if copied:
-        _copy_tables(engine)
+        _copy_tables(engine, engine_only=bool(engine_only))
 
 
 def downgrade(engine: Engine, revision: str) -> None:
     """Downgrade the database schema to `revision` in one transaction. The revision `base` drops the tables.
 
+    An engine-only database first gets the remaining tables, which earlier releases expect.
+
     Raises:
         DatabaseUnavailable: A newer release created or upgraded the database.
     """
-    _migrate(engine, revision, up=False)
+    _migrate(engine, revision, up=False, engine_only=False)
 
 
-def _copy_tables(engine: Engine) -> None:
+def _copy_tables(engine: Engine, *, engine_only: bool) -> None:
     """Keep the tables of the first database in memory, and give them to those that come after it."""
     pooled = engine.raw_connection()
     try:
         driver: Any = pooled.driver_connection
-        if _in_memory:
-            _in_memory[0].backup(driver)
+        if engine_only in _in_memory:
+            _in_memory[engine_only].backup(driver)
         else:
             kept = sqlite3.connect(":memory:", check_same_thread=False)
             driver.backup(kept)
-            _in_memory.append(kept)
+            _in_memory[engine_only] = kept
     finally:
         pooled.close()
 
 
-def _migrate(engine: Engine, revision: str, *, up: bool) -> None:
+def _migrate(engine: Engine, revision: str, *, up: bool, engine_only: bool | None) -> None:
     from alembic import command
 
     with engine.connect() as connection, begin(connection, writes=True):
         if connection.dialect.name == "postgresql":
             connection.execute(text("SELECT pg_advisory_xact_lock(:key)"), {"key": _ADVISORY_LOCK})
-        ensure_not_newer(_current(connection))
+        current = _current(connection)
+        ensure_not_newer(current)
         config = _config()
+        if engine_only is False and is_engine_only(connection):
+            versions = _VERSIONS_BESIDE if _revision_in(connection, _VERSIONS) else _VERSIONS
+            add_product_tables(connection, config, str(current), versions)
+        elif is_engine_only(connection) or (engine_only and current is None):
+            upgrade_engine_tables(connection, config, revision)
+            return
         config.attributes["connection"] = connection
         config.attributes["version_table"] = _version_table(connection)
         if up:
@@ -141,8 +160,9 @@ def _current(connection: Connection) -> str | None:
 def _version_table(connection: Connection) -> str:
     """Name the table that holds our revision."""
     tables = inspect(connection)
-    if tables.has_table(_VERSIONS_BESIDE):
-        return _VERSIONS_BESIDE
+    for name in (ENGINE_VERSIONS, _VERSIONS_BESIDE):
+        if tables.has_table(name):
+            return name
     found = None if tables.has_table(_FIRST_TABLE) else _revision_in(connection, _VERSIONS)
     return _VERSIONS if found is None or _OUR_REVISION.fullmatch(found) else _VERSIONS_BESIDE
 

@@ -52,7 +52,7 @@ def _check_starts(process: Process, scope: str, elements: Sequence[Element], rep
     alone = [element for element in elements if begins_alone(element)]
     if around is not None and around.triggered_by_event:
         if len(starts) != 1:
-            report(scopes.EVENT_SUB_PROCESS_START, around, count=len(starts))
+            (report.warn if starts else report)(scopes.EVENT_SUB_PROCESS_START, around, count=len(starts))
         plain = []
     elif around is not None and not elements:
         report(c.SUB_PROCESS_EMPTY, around, scope=scope)
@@ -88,7 +88,8 @@ def _check_ad_hoc(around: Element, elements: Sequence[Element], report: Report) 
         elif element.kind in (ElementKind.START_EVENT, ElementKind.END_EVENT):
             report(c.AD_HOC_CONTENT, element, kind=element.kind)
     if not any(begins_alone(element) for element in elements):
-        report(c.AD_HOC_EMPTY, around)
+        skips_steps = any(element.incoming for element in elements)
+        (report if skips_steps else report.warn)(c.AD_HOC_EMPTY, around)
 
 
 def _check_ends(element: Element, report: Report) -> None:

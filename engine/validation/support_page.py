@@ -66,6 +66,12 @@ _GROUPS: Final = (
 )
 """The positions of events; those of one line take the same events."""
 
+_IRREGULAR = """\
+- A compensation boundary event without a handler compensates nothing (`compensation_handler`).
+- An empty ad-hoc sub-process completes immediately (`ad_hoc_empty`).
+- An event sub-process with several start events waits for each of them. It runs from the one that fires, and that
+  start event decides whether it interrupts (`event_sub_process_start`)."""
+
 _PASSED_OVER = """\
 Some BPMN elements and attributes, such as layout information, are accepted but do not affect execution.
 `engine/validation/unknown_elements.py` lists them, in some cases with the only values allowed.
@@ -138,6 +144,8 @@ def _lines() -> Iterator[str]:
     yield _verdicts((marker.name, marker.rule) for marker in MARKERS)
     yield "\n## Data\n\nThe engine maps BPMN data elements to variables. Validation rejects a few, by the rule shown.\n"
     yield from _table(("BPMN construct", "How the engine treats it"), DATA)
+    yield "\n## Irregular diagrams that run with a warning\n"
+    yield _IRREGULAR
     yield "\n## Elements that do not affect execution\n"
     yield _PASSED_OVER
 

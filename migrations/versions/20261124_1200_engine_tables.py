@@ -9,6 +9,7 @@ revision = "20261124_1200"
 down_revision = None
 branch_labels = None
 depends_on = None
+tables = "engine"
 
 BIG = sa.BigInteger().with_variant(sa.Integer(), "sqlite")
 MOMENT = sa.DateTime(timezone=True)

@@ -9,12 +9,17 @@ revision = "20261125_1220"
 down_revision = "20261125_1200"
 branch_labels = None
 depends_on = None
+tables = "both"
 
 MOMENT = sa.DateTime(timezone=True)
 TROUBLED = sa.text("error IS NOT NULL AND state IN ('waiting', 'locked', 'failed')")
 
 
-def upgrade() -> None:
+def upgrade(*, engine: bool = True, product: bool = True) -> None:
+    if engine:
+        op.create_index("ix_bpm_job_troubled", "bpm_job", ["id"], sqlite_where=TROUBLED, postgresql_where=TROUBLED)
+    if not product:
+        return
     op.create_table(
         "web_worker",
         sa.Column("name", sa.String(200), nullable=False),
@@ -22,7 +27,6 @@ def upgrade() -> None:
         sa.Column("seen_at", MOMENT, nullable=False),
         sa.PrimaryKeyConstraint("name", name="pk_web_worker"),
     )
-    op.create_index("ix_bpm_job_troubled", "bpm_job", ["id"], sqlite_where=TROUBLED, postgresql_where=TROUBLED)
 
 
 def downgrade() -> None:

@@ -9,6 +9,7 @@ revision = "20261125_1620"
 down_revision = "20261125_1600"
 branch_labels = None
 depends_on = None
+tables = "both"
 
 BIG = sa.BigInteger().with_variant(sa.Integer(), "sqlite")
 MOMENT = sa.DateTime(timezone=True)
@@ -16,7 +17,12 @@ KEPT = ("instance_id", "seq", "at", "actor", "capacity", "kind", "element_id", "
 LEDGERS = ("plan_file_read", "web_privacy_act")
 
 
-def upgrade() -> None:
+def upgrade(*, engine: bool = True, product: bool = True) -> None:
+    on_sqlite = op.get_bind().dialect.name == "sqlite"
+    if engine:
+        (_guard_on_sqlite if on_sqlite else _guard_on_postgresql)()
+    if not product:
+        return
     op.create_table(
         "plan_file_read",
         sa.Column("id", BIG, nullable=False),
@@ -48,10 +54,7 @@ def upgrade() -> None:
         sa.PrimaryKeyConstraint("id", name="pk_web_privacy_act"),
     )
     op.create_index("ix_web_privacy_act_person_id", "web_privacy_act", ["person_id"])
-    if op.get_bind().dialect.name == "sqlite":
-        _guard_on_sqlite()
-    else:
-        _guard_on_postgresql()
+    (_guard_ledgers_on_sqlite if on_sqlite else _guard_ledgers_on_postgresql)()
 
 
 def downgrade() -> None:
@@ -87,6 +90,9 @@ def _guard_on_sqlite() -> None:
         f"CREATE TRIGGER bpm_history_no_update BEFORE UPDATE ON bpm_history WHEN NOT ({same} AND {attested}) "
         "BEGIN SELECT RAISE(ABORT, 'bpm_history is append-only'); END"
     )
+
+
+def _guard_ledgers_on_sqlite() -> None:
     for table in LEDGERS:
         op.execute(
             f"CREATE TRIGGER {table}_no_update BEFORE UPDATE ON {table} "
@@ -122,6 +128,9 @@ def _guard_on_postgresql() -> None:
         "CREATE TRIGGER bpm_history_erasure_guard BEFORE UPDATE ON bpm_history "
         "FOR EACH ROW EXECUTE FUNCTION bpm_history_only_erasure()"
     )
+
+
+def _guard_ledgers_on_postgresql() -> None:
     op.execute(
         "CREATE FUNCTION privacy_ledger_stays() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN "
         "IF TG_OP = 'DELETE' AND TG_TABLE_NAME = 'plan_file_read' THEN "

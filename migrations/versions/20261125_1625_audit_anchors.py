@@ -9,13 +9,24 @@ revision = "20261125_1625"
 down_revision = "20261125_1620"
 branch_labels = None
 depends_on = None
+tables = "both"
 
 BIG = sa.BigInteger().with_variant(sa.Integer(), "sqlite")
 MOMENT = sa.DateTime(timezone=True)
 UNANCHORED = sa.text("NOT anchored")
 
 
-def upgrade() -> None:
+def upgrade(*, engine: bool = True, product: bool = True) -> None:
+    if product:
+        op.create_table(
+            "web_anchor_delivery",
+            sa.Column("channel", sa.String(20), nullable=False),
+            sa.Column("delivered", BIG, nullable=False),
+            sa.Column("claimed_until", MOMENT, nullable=True),
+            sa.PrimaryKeyConstraint("channel", name="pk_web_anchor_delivery"),
+        )
+    if not engine:
+        return
     op.create_table(
         "bpm_anchor",
         sa.Column("sequence", BIG, nullable=False, autoincrement=False),
@@ -34,13 +45,6 @@ def upgrade() -> None:
         ["id"],
         sqlite_where=UNANCHORED,
         postgresql_where=UNANCHORED,
-    )
-    op.create_table(
-        "web_anchor_delivery",
-        sa.Column("channel", sa.String(20), nullable=False),
-        sa.Column("delivered", BIG, nullable=False),
-        sa.Column("claimed_until", MOMENT, nullable=True),
-        sa.PrimaryKeyConstraint("channel", name="pk_web_anchor_delivery"),
     )
     _guard()
 

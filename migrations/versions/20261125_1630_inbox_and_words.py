@@ -13,6 +13,7 @@ revision = "20261125_1630"
 down_revision = "20261125_1625"
 branch_labels = None
 depends_on = None
+tables = "both"
 
 BIG = sa.BigInteger().with_variant(sa.Integer(), "sqlite")
 MOMENT = sa.DateTime(timezone=True)
@@ -28,7 +29,17 @@ _INVISIBLE = re.compile("[\u00ad\u200b-\u200f\u2060\ufeff\\x00-\\x08\\x0e-\\x1f\
 _TONE_AFTER_NIKHAHIT = re.compile("\u0e4d([\u0e48-\u0e4b])")
 
 
-def upgrade() -> None:
+def upgrade(*, engine: bool = True, product: bool = True) -> None:
+    if product:
+        op.drop_index("ix_plan_step_cycle_id_state", table_name="plan_step")
+        op.create_index(
+            "ix_plan_step_cycle_id_state",
+            "plan_step",
+            ["cycle_id", "state", "document_id", "stage", "due", "working_days_late"],
+            unique=False,
+        )
+    if not engine:
+        return
     _make_candidates()
     op.create_index(
         "ix_bpm_task_done_subject",
@@ -73,16 +84,10 @@ def upgrade() -> None:
         sa.PrimaryKeyConstraint("definition_id", "element_id", name="pk_bpm_task_name"),
         sqlite_with_rowid=False,
     )
-    op.drop_index("ix_plan_step_cycle_id_state", table_name="plan_step")
-    op.create_index(
-        "ix_plan_step_cycle_id_state",
-        "plan_step",
-        ["cycle_id", "state", "document_id", "stage", "due", "working_days_late"],
-        unique=False,
-    )
     _index_words()
     _write_names()
-    _write_subjects()
+    if product:  # no release had engine-only databases before this revision
+        _write_subjects()
 
 
 def downgrade() -> None:

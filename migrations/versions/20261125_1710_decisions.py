@@ -9,6 +9,7 @@ revision = "20261125_1710"
 down_revision = "20261125_1630"
 branch_labels = None
 depends_on = None
+tables = "engine"
 
 BIG = sa.BigInteger().with_variant(sa.Integer(), "sqlite")
 

@@ -9,6 +9,7 @@ revision = "20261218_0015"
 down_revision = "20261218_0010"
 branch_labels = None
 depends_on = None
+tables = "engine"
 
 BIG = sa.BigInteger().with_variant(sa.Integer(), "sqlite")
 MOMENT = sa.DateTime(timezone=True)

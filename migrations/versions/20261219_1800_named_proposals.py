@@ -9,6 +9,7 @@ revision = "20261219_1800"
 down_revision = "20261218_1730"
 branch_labels = None
 depends_on = None
+tables = "engine"
 
 
 def upgrade() -> None:

@@ -9,6 +9,7 @@ revision = "20261219_1830"
 down_revision = "20261219_1815"
 branch_labels = None
 depends_on = None
+tables = "engine"
 
 BIG = sa.BigInteger().with_variant(sa.Integer(), "sqlite")
 

@@ -11,6 +11,7 @@ revision = "20261219_2215"
 down_revision = "20261219_2200"
 branch_labels = None
 depends_on = None
+tables = "engine"
 
 BIG = sa.BigInteger().with_variant(sa.Integer(), "sqlite")
 KEY = ("candidate", "assignee", "due_at", "task_id")

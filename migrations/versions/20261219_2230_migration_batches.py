@@ -9,6 +9,7 @@ revision = "20261219_2230"
 down_revision = "20261223_1250"
 branch_labels = None
 depends_on = None
+tables = "engine"
 
 BIG = sa.BigInteger().with_variant(sa.Integer(), "sqlite")
 MOMENT = sa.DateTime(timezone=True)

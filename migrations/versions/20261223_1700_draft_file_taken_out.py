@@ -9,6 +9,7 @@ revision = "20261223_1700"
 down_revision = "20261223_1340"
 branch_labels = None
 depends_on = None
+tables = "engine"
 
 
 def upgrade() -> None:

@@ -9,6 +9,7 @@ revision = "20261223_2040"
 down_revision = "20261223_1700"
 branch_labels = None
 depends_on = None
+tables = "engine"
 
 NAME = "ix_bpm_task_open_due_at"
 OPEN = sa.text("state IN ('created', 'assigned')")

@@ -5,9 +5,6 @@ from __future__ import annotations
 import sqlalchemy as sa
 from alembic import op
 
-# Not as it was when this was written: what is sorted by these keys is the program that runs after the upgrade.
-from workflows.organization.name_order import name_order
-
 revision = "20261224_1351"
 down_revision = "20261224_1350"
 branch_labels = None
@@ -20,7 +17,7 @@ def upgrade() -> None:
     op.add_column("org_person", sa.Column("name_order", sa.Text(), nullable=False, server_default=""))
     connection = op.get_bind()
     people = connection.execute(sa.text("SELECT id, name FROM org_person")).all()
-    keys = [{"person": row.id, "key": name_order(row.name)} for row in people]
+    keys = [{"person": row.id, "key": _name_order(row.name)} for row in people]
     for start in range(0, len(keys), CHUNK):
         changed = sa.text("UPDATE org_person SET name_order = :key WHERE id = :person")
         connection.execute(changed, keys[start : start + CHUNK])
@@ -30,3 +27,10 @@ def upgrade() -> None:
 def downgrade() -> None:
     op.drop_index("ix_org_person_name_order", table_name="org_person")
     op.drop_column("org_person", "name_order")
+
+
+def _name_order(name: str) -> str:
+    # The keys must match the running release. The import is late because a host may have its own `workflows`.
+    from workflows.organization.name_order import name_order
+
+    return name_order(name)

@@ -9,6 +9,7 @@ revision = "20261224_1622"
 down_revision = "20261224_1438"
 branch_labels = None
 depends_on = None
+tables = "engine"
 
 
 def upgrade() -> None:

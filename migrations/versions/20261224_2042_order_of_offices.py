@@ -5,9 +5,6 @@ from __future__ import annotations
 import sqlalchemy as sa
 from alembic import op
 
-# Not as it was when this was written: what is sorted by these keys is the program that runs after the upgrade.
-from workflows.organization.name_order import name_order
-
 revision = "20261224_2042"
 down_revision = "20261224_2033"
 branch_labels = None
@@ -20,7 +17,7 @@ def upgrade() -> None:
     op.add_column("org_unit", sa.Column("name_order", sa.Text(), nullable=False, server_default=""))
     connection = op.get_bind()
     units = connection.execute(sa.text("SELECT code, name_th FROM org_unit")).all()
-    keys = [{"unit": row.code, "key": name_order(row.name_th)} for row in units]
+    keys = [{"unit": row.code, "key": _name_order(row.name_th)} for row in units]
     for start in range(0, len(keys), CHUNK):
         changed = sa.text("UPDATE org_unit SET name_order = :key WHERE code = :unit")
         connection.execute(changed, keys[start : start + CHUNK])
@@ -28,3 +25,10 @@ def upgrade() -> None:
 
 def downgrade() -> None:
     op.drop_column("org_unit", "name_order")
+
+
+def _name_order(name: str) -> str:
+    # The keys must match the running release. The import is late because a host may have its own `workflows`.
+    from workflows.organization.name_order import name_order
+
+    return name_order(name)

@@ -9,6 +9,7 @@ revision = "20261226_0120"
 down_revision = "20261226_0520"
 branch_labels = None
 depends_on = None
+tables = "both"
 
 BIG = sa.BigInteger().with_variant(sa.Integer(), "sqlite")
 MOMENT = sa.DateTime(timezone=True)
@@ -18,13 +19,24 @@ KEPT = "id, person_id, kind, actor, approved_by, at"
 WORDS = "web_account_act is append-only"
 
 
-def upgrade() -> None:
-    op.create_index(
-        "ix_bpm_history_kind_at", "bpm_history", ["kind", "at"], sqlite_where=NO_ROUTINE, postgresql_where=NO_ROUTINE
-    )
-    op.create_index(
-        "ix_bpm_history_actor_at", "bpm_history", ["actor", "at"], sqlite_where=BY_PEOPLE, postgresql_where=BY_PEOPLE
-    )
+def upgrade(*, engine: bool = True, product: bool = True) -> None:
+    if engine:
+        op.create_index(
+            "ix_bpm_history_kind_at",
+            "bpm_history",
+            ["kind", "at"],
+            sqlite_where=NO_ROUTINE,
+            postgresql_where=NO_ROUTINE,
+        )
+        op.create_index(
+            "ix_bpm_history_actor_at",
+            "bpm_history",
+            ["actor", "at"],
+            sqlite_where=BY_PEOPLE,
+            postgresql_where=BY_PEOPLE,
+        )
+    if not product:
+        return
     op.create_table(
         "web_audit_run",
         sa.Column("id", BIG, nullable=False),

@@ -12,6 +12,7 @@ revision = "20261226_0510"
 down_revision = "20261226_0110"
 branch_labels = None
 depends_on = None
+tables = "engine"
 
 NAMED = sa.text("words IS NOT NULL")
 _DIGITS = str.maketrans("๐๑๒๓๔๕๖๗๘๙", "0123456789")

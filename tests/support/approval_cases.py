@@ -19,6 +19,7 @@ from workflows.organization.acting import ActingKind
 from workflows.organization.models import Holding, Person
 from workflows.organization.substitute_rules import Substitutes
 from workflows.plans.editions.required_files import STEPS, Demand
+from workflows.service_accounts.commands import AddServiceAccount
 from workflows.staffing.appointments import AppointPerson, IssueActingOrder
 from workflows.staffing.people import CorrectPerson
 from workflows.staffing.terms import EndTerm
@@ -56,6 +57,7 @@ CASES = [
     ("texts", lambda _: ChangeMessageText("message", "th", "x", "y", 0, "x")),
     ("forms", lambda _: AddFormVersion("", 2571, None, "arabic", "baht", "Sarabun", "", "", "", "x")),
     ("substitutes", lambda uow: ChangeSubstitutes("governor", Substitutes(), day_of(uow.now), 0, "x")),
+    ("service_account", lambda uow: AddServiceAccount("x", "TH", ("read",), "x", day_of(uow.now))),
     ("lower_rule", lambda _: ChangeApprovalRule((), "x")),
     ("appoint", lambda uow: AppointPerson("nesdc@TH", PLANNER, day_of(uow.now))),
     ("dismiss", lambda uow: EndTerm(holding(uow, "province_strategy@TH-52").id, "x")),

@@ -5,10 +5,12 @@ from __future__ import annotations
 from flask import Flask, Response
 from werkzeug.middleware.proxy_fix import ProxyFix
 
+from web.api import v1
 from web.api.common import oauth
 from web.api.common.authentication import install_authentication
 from web.api.common.limits import install_limits
 from web.api.common.problems import install_problems
+from web.api.v2 import routes as v2
 from web.core.application import Application
 from web.core.composition import EXTENSION, Composition
 from web.core.logs import follow_requests
@@ -26,6 +28,8 @@ def create_api(parts: Composition) -> Flask:
     install_limits(app)
     install_authentication(app)
     app.register_blueprint(oauth.blueprint)
+    v2.register(app)
+    v1.register(app)
     # Register routes above this line: flask-smorest adds an error handler that ours must replace.
     install_problems(app)
     return app

@@ -73,6 +73,8 @@ def confirm(number: int) -> Response | tuple[str, int]:
     except RequestAnswered:
         raise
     except NotAuthorized:
+        if queries.is_from_system(asked):
+            return _page(number, problem=_("The sender's service account has expired or was revoked.")), 409
         return _page(number, problem=_("The person who entered it no longer has the permission to do so.")), 409
     except DomainError as error:
         return _page(number, problem=" ".join(mark_refusal(error, None))), 409
@@ -121,6 +123,7 @@ def _page(number: int, *, problem: str = "") -> str:
             files=queries.files_of(read.session, asked),
             names=directory().names_then(read.session, {asked.asked_by, asked.answered_by or "", *confirmers}),
             confirmers=confirmers,
+            from_system=queries.is_from_system(asked),
             is_own=asked.asked_by == current_user.person_id,
             may_confirm=waits and queries.may_confirm(read.session, asked, current_user.actor, read.now),
             problem=problem,

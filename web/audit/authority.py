@@ -16,6 +16,7 @@ from sqlalchemy.orm import QueryableAttribute
 from engine import SYSTEM
 from web.audit.forms import Asked
 from web.audit.results import Found, Register, moment_at, numbers_in, ticks_of
+from web.audit.service_accounts import account_entries
 from web.audit.terms import capacity_of, causes_of, operators_of
 from web.core.changes import ACTS
 from web.core.composition import Reading, directory
@@ -40,6 +41,7 @@ _KINDS: Final[Mapping[str, LazyString]] = {
     "absence": _l("Out of office"),
     "change": _l("Later change, end or cancellation of a term"),
     "scope": _l("Unit that this installation serves"),
+    "service_account": _l("Service accounts"),
     **{act: ACTS[act] for act in _OTHER_ACTS},
 }
 _HOWS: Final[Mapping[How, LazyString]] = {
@@ -90,6 +92,8 @@ def _find(read: Reading, asked: Asked, before: str, limit: int) -> list[Found]:
     lines = [*_terms(read, terms, history), *_others(read, others), *_absences(read, absences, history), *changes]
     if asked.act in {"", "scope"} and not asked.person:
         lines += map(_scope_change, page(ScopeChange, ScopeChange.at))
+    if asked.act in {"", "service_account"}:
+        lines += account_entries(read, asked, place, limit, first_rank=len(_TABLES))
     return sorted(lines, key=lambda one: numbers_in(one.place, 3) or [], reverse=True)[:limit]
 
 

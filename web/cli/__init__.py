@@ -50,6 +50,7 @@ NOUNS: Final = {
     "scope": "web.cli.scope",
     "secret": "web.cli.secret",
     "serve": "web.cli.serve",
+    "service-accounts": "web.cli.service_accounts",
     "signal": "web.cli.signal",
     "start": "web.cli.start",
     "users": "web.cli.users",

@@ -23,7 +23,7 @@ def command() -> None:
 @click.option("--revision", default="head", show_default=True, help="The schema revision to upgrade to.")
 def upgrade(revision: str) -> None:
     """Upgrade the database schema to this version of Saanphaen. In an empty database, create the tables."""
-    from engine import current_revision, head_revision
+    from engine import current_revision, has_only_engine_tables, head_revision
     from engine import upgrade as bring_up
     from web.cli.context import read_settings
     from web.core.config.databases import make_folder
@@ -31,8 +31,9 @@ def upgrade(revision: str) -> None:
     url = _url()
     make_folder(url)
     with _opened(url) as database:
-        before = current_revision(database)
-        bring_up(database, revision)
+        embedded = has_only_engine_tables(database)
+        before = None if embedded else current_revision(database)
+        bring_up(database, revision, engine_only=False)
         after = current_revision(database)
     if before is not None and after == head_revision():
         from web.cli.sign_in_upgrade import upgrade_sign_in
@@ -41,7 +42,7 @@ def upgrade(revision: str) -> None:
     say(
         f"Nothing to do: the database is at {after}."
         if before == after
-        else f"Upgraded: {before or 'empty'} → {after}."
+        else f"Upgraded: {before or ('engine tables only' if embedded else 'empty')} → {after}."
     )
 
 

@@ -147,6 +147,7 @@ PLACES: Final = (
         _l("Who may be named in acting orders and for absences"),
         PEOPLE,
     ),
+    Place("service_accounts.index", _l("Service accounts"), "key", "", _l("Let other systems use the API"), PEOPLE),
     Place(
         "processes.roles", _l("Role names"), "pencil", "KeyN", _l("Rename roles and see where they are used"), PEOPLE
     ),

@@ -23,13 +23,14 @@ from workflows.calendar import DaysOff, WorkingDaysBetween, day_of, read_calenda
 from workflows.organization import capacities, people_search
 from workflows.organization.acting import signing_kind
 from workflows.organization.capacities import Holder
-from workflows.organization.corrections import called
+from workflows.organization.corrections import Called, called
 from workflows.organization.geography import NATION, areas_or_nation, province_of
 from workflows.organization.models import ActingOrder
 from workflows.organization.people_search import Among, Candidate
 from workflows.organization.roles import split_group
 from workflows.organization.titles import acting_title, position_title, position_titles, unit_name
 from workflows.organization.units import unit_names
+from workflows.service_accounts.names import account_names
 
 
 class OrganizationDirectory(Directory):
@@ -46,11 +47,12 @@ class OrganizationDirectory(Directory):
 
     @override
     def names_of(self, session: Session, person_ids: Collection[str]) -> dict[str, str]:
-        return dict(capacities.names_of(session, person_ids))
+        return dict(capacities.names_of(session, person_ids)) | account_names(session, person_ids)
 
     @override
     def names_then(self, session: Session, person_ids: Collection[str]) -> NamesThen:
-        return NamesThen(called(session, person_ids))
+        accounts = {key: Called(name) for key, name in account_names(session, person_ids).items()}
+        return NamesThen(called(session, person_ids) | accounts)
 
     @override
     def find_people(self, session: Session, text: str, among: Among, at: dt.datetime) -> FoundPeople:

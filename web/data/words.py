@@ -46,6 +46,7 @@ CHANNELS: Final[Mapping[str, object]] = {
     Channel.IMPORT: _l("Imported from a file"),
     Channel.REQUEST: _l("Answer to a data request"),
     Channel.SUBSCRIPTION: _l("Received by subscription"),
+    Channel.API: _l("Sent by another system"),
     Channel.MANUAL: _l("Entered by hand"),
     Channel.CHOICE: _l("Chosen between sources"),
     Channel.UNDO: _l("Import undone"),

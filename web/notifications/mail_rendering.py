@@ -224,7 +224,9 @@ def _why(read: Reading, message: Message) -> str:
         MessageKind.TAKEN_BACK: _("You are receiving this because this task was yours."),
         **dict.fromkeys(IN_ONES_NAME, _("You are receiving this because this lets somebody else act in your name.")),
     }
-    if "confirmation" in message.facts:
+    if "api" in message.facts:
+        by_kind[message.kind] = _("You are receiving this because a planner must confirm data from other systems.")
+    elif "confirmation" in message.facts:
         by_kind[message.kind] = _(
             "You are receiving this because a paper record must be confirmed by a second person in its office."
         )

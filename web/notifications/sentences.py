@@ -234,6 +234,8 @@ def _due_moved(facts: Mapping[str, object], _unit: str) -> str:
 
 
 def _proposal_waits(facts: Mapping[str, object], _unit: str) -> str:
+    if "api" in facts:
+        return str(_("Data from %(system)s is waiting for your confirmation.", system=_text(facts, "name")))
     if "confirmation" in facts:
         return str(_("A paper record is waiting for your confirmation: %(plan)s", plan=_text(facts, "name")))
     if "act" in facts:

@@ -33,6 +33,7 @@ from workflows.partnerships import models as partnerships
 from workflows.plans import models as plans
 from workflows.project_changes import models as project_changes
 from workflows.recounts import models as recounts
+from workflows.service_accounts import models as service_accounts
 from workflows.trials import models as trials
 
 ROOMS: Final = (
@@ -43,6 +44,7 @@ ROOMS: Final = (
     ministries, screening,
     project_changes,
     partnerships,
+    service_accounts,
 )  # fmt: skip
 """The modules whose import registers the tables."""
 

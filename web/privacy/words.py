@@ -54,6 +54,7 @@ TABLE_WORDS: Final[dict[str, LazyString]] = {
     "evaluation": _l("Evaluation"),
     "evaluation_note": _l("Judgements and lessons"),
     "evaluation_answer": _l("Answers to lessons"),
+    "service_account": _l("Service accounts"),
     "partnership": _l("Partnerships"),
     "partnership_commitment": _l("Partners' commitments"),
     "partnership_delivery": _l("Partners' deliveries"),

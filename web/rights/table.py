@@ -63,6 +63,7 @@ from web.references import access as references
 from web.registration import access as registration
 from web.rights import access as rights
 from web.rights.words import HEADINGS
+from web.service_accounts import access as service_accounts
 from web.staffing import access as staffing
 from web.stakeholders import access as stakeholders
 from web.substitutes import access as substitutes
@@ -107,7 +108,7 @@ _ROOMS: Final = (
     ranking,
     proposals,
     enclosures, first_steps, holidays, imports, ladders, notifications, operations, privacy, references, rights,
-    staffing, substitutes, analytics,
+    staffing, substitutes, service_accounts, analytics,
 )  # fmt: skip
 ROUTES: Final = tuple(
     route for heading in HEADINGS for room in _ROOMS for route in room.ROUTES if route.heading == heading

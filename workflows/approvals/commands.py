@@ -62,6 +62,7 @@ class Command(ABC):
 
     kind: ClassVar[str]
     needs_second: ClassVar[bool] = True
+    from_system: ClassVar[bool] = False  # a service account submits it, and only the unit's planners confirm it
 
     @abstractmethod
     def check(self, uow: UnitOfWork) -> Target:

@@ -82,6 +82,10 @@ class Queue(ABC, Generic[R]):
         """Return the people who are asked."""
         return approvers(session, now)
 
+    def requesters(self, request: R, /) -> set[str]:
+        """Return the people who are notified of the answer."""
+        return {request.asked_by}
+
     def may_answer(self, uow: UnitOfWork, request: R, /) -> bool:
         """Tell whether the actor may approve or refuse a request."""
         if request.asked_by == uow.actor.id and not acts_alone(uow.session, uow.actor.id):
@@ -118,7 +122,7 @@ class Queue(ABC, Generic[R]):
             raise RequestAnswered(request_id=number, state=request.state, by=request.answered_by)
         request.answered_by, request.answered_capacity, request.note = actor.id, actor.capacity, note
         self.settle(session, request, state, uow.now)
-        self._notify(uow, request, MessageKind.PROPOSAL_DECIDED, {request.asked_by})
+        self._notify(uow, request, MessageKind.PROPOSAL_DECIDED, self.requesters(request))
         return request
 
     def close(self, uow: UnitOfWork, number: int, state: RequestState, note: str) -> R:

@@ -6,15 +6,17 @@ import datetime as dt
 from collections.abc import Collection, Sequence
 from typing import Final
 
-from sqlalchemy import select
+from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session
 
 from engine import Actor
+from workflows.approvals.commands import REGISTERED
 from workflows.approvals.lifecycle import load
 from workflows.approvals.models import ApprovalFile, ApprovalRequest, RequestState
 from workflows.organization.authority import administers, is_auditor
 from workflows.organization.capacities import Directory, holders_of_any
 from workflows.organization.roles import ADMIN, group, split_group
+from workflows.organization.scope import planner_of
 
 CONFIRMING_ROLES: Final = (
     "province_strategy", "province_committee", "province_office_head", "deputy_governor", "governor",
@@ -47,15 +49,24 @@ def files_of(session: Session, request: ApprovalRequest) -> Sequence[ApprovalFil
     return session.scalars(attached.order_by(ApprovalFile.id)).all()
 
 
+def is_from_system(request: ApprovalRequest) -> bool:
+    """Tell whether a request is a draft that another system submitted."""
+    return request.kind in _system_kinds()
+
+
 def confirmers(session: Session, request: ApprovalRequest, at: dt.datetime) -> set[str]:
     """Return the people who may confirm a request."""
     positions = [ADMIN, *(group(role, request.unit) for role in CONFIRMING_ROLES)]
+    if is_from_system(request):
+        positions = [planner_of(request.unit)]
     return {holder.person for holder in holders_of_any(session, positions, at)} - {request.asked_by}
 
 
 def may_confirm(session: Session, request: ApprovalRequest, actor: Actor, at: dt.datetime) -> bool:
     """Tell whether somebody may confirm or refuse a request in their present capacity."""
     groups = Directory().groups_of(session, actor, at)
+    if is_from_system(request):
+        return planner_of(request.unit) in groups
     return actor.id != request.asked_by and (administers(groups) or request.unit in _units_of(groups))
 
 
@@ -65,10 +76,14 @@ def may_read(groups: Collection[str], unit: str) -> bool:
 
 
 def readable(
-    session: Session, groups: Collection[str], *, waiting: bool = False, before: int | None = None
+    session: Session,
+    groups: Collection[str],
+    *only: ColumnElement[bool],
+    waiting: bool = False,
+    before: int | None = None,
 ) -> Sequence[ApprovalRequest]:
     """Return a page of the requests that these positions may read, newest first."""
-    wanted = select(ApprovalRequest).order_by(ApprovalRequest.id.desc()).limit(PAGE)
+    wanted = select(ApprovalRequest).where(*only).order_by(ApprovalRequest.id.desc()).limit(PAGE)
     if not _reads_all(groups):
         if not (units := _units_of(groups)):
             return []
@@ -84,7 +99,13 @@ def to_confirm(session: Session, actor: Actor) -> list[ApprovalRequest]:
     """Return the requests that wait for somebody, for their inbox."""
     if is_auditor(actor.groups):
         return []
-    return [request for request in readable(session, actor.groups, waiting=True) if request.asked_by != actor.id]
+    planned = [unit for unit in _units_of(actor.groups) if planner_of(unit) in actor.groups]
+    theirs = ApprovalRequest.kind.not_in(_system_kinds()) | ApprovalRequest.unit.in_(planned)
+    return [one for one in readable(session, actor.groups, theirs, waiting=True) if one.asked_by != actor.id]
+
+
+def _system_kinds() -> list[str]:
+    return [kind for kind, command in REGISTERED.items() if getattr(command, "from_system", False)]
 
 
 def _reads_all(groups: Collection[str]) -> bool:

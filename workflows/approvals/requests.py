@@ -13,7 +13,7 @@ from engine import SYSTEM
 from workflows.approvals.commands import Command, Target, command_of, payload_of
 from workflows.approvals.lifecycle import Queue, as_requester
 from workflows.approvals.models import ApprovalFile, ApprovalRequest, RequestState
-from workflows.approvals.queries import confirmers, may_confirm, waiting_for
+from workflows.approvals.queries import confirmers, is_from_system, may_confirm, waiting_for
 from workflows.errors import DomainError
 from workflows.organization.last_administrator import take_turns
 from workflows.organization.second_person import SecondPersonNeeded
@@ -41,7 +41,11 @@ class _Confirmations(Queue[ApprovalRequest]):
 
     @override
     def facts(self, _uow: UnitOfWork, request: ApprovalRequest, /) -> Mapping[str, object]:
-        return {"confirmation": request.id, "name": request.title}
+        return {"confirmation": request.id, "name": request.title} | ({"api": True} if is_from_system(request) else {})
+
+    @override
+    def requesters(self, request: ApprovalRequest, /) -> set[str]:
+        return set() if is_from_system(request) else {request.asked_by}
 
     @override
     def approvers(self, session: Session, request: ApprovalRequest, now: dt.datetime, /) -> set[str]:

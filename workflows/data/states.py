@@ -48,6 +48,7 @@ class Channel(StrEnum):
     IMPORT = "import"
     REQUEST = "request"
     SUBSCRIPTION = "subscription"
+    API = "api"
     MANUAL = "manual"
     CHOICE = "choice"
     UNDO = "undo"

@@ -86,8 +86,9 @@ def worklist(
     days_off_of: DaysOffOf,
     page: int = 1,
     size: int = PAGE,
+    skip: int = 0,
 ) -> WorkPage:
-    """Return a page of the open steps of an extent, the earliest due date first."""
+    """Return a page of the open steps of an extent, the earliest due date first. Page 1 starts after `skip` steps."""
     page = max(1, min(page, MOST_PAGES))
     conditions: list[ColumnElement[bool] | TextClause] = [
         RUNNING,
@@ -97,7 +98,7 @@ def worklist(
     conditions += _pressing(wish.lateness, now, days_off_of)
     if wish.cause is not None:
         conditions.append(CAUSE.in_([wish.cause]))
-    wanted = _rows(*conditions).order_by(_C.due, _C.id).offset((page - 1) * size).limit(size + 1)
+    wanted = _rows(*conditions).order_by(_C.due, _C.id).offset(skip + (page - 1) * size).limit(size + 1)
     found = session.connection().execute(wanted).all()
     reminded = reminded_at(session, [row.id for row in found[:size]])
     items = tuple(_item(row, reminded.get(row.id), now, days_off_of) for row in found[:size])

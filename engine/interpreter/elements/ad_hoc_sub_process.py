@@ -97,6 +97,9 @@ class AdHocSubProcess(SubProcess):
         chosen = self._chosen_by_expression(instance, token)
         inside = instance.create_subprocess(token, self.element.id)
         token.mark(LIVE)
+        if not inside.spec.begins:  # nothing can be chosen, so there is nothing to wait for
+            instance.close_scope(inside)
+            return False
         token.asks = (self.settings.completion_condition is None and self.settings.active_elements is None) or None
         instance.listen(inside)
         self._begin(instance, inside, chosen)

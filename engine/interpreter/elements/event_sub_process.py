@@ -6,7 +6,7 @@ from typing import Any
 
 from typing_extensions import override
 
-from engine.bpmn.model import Element
+from engine.bpmn.model import Element, EventKind
 from engine.interpreter.compensation import interrupt, is_opened_again
 from engine.interpreter.contract import CloseReason
 from engine.interpreter.elements.listening import ListeningNode
@@ -18,15 +18,25 @@ from engine.interpreter.spiffworkflow import ScopeSpec, Token
 class EventSubProcess(SubProcess):
     """An event sub-process that runs: one token for each time that its start event has happened."""
 
-    interrupting = True
     handles_events = True
+    triggers: tuple[Element, ...] = ()  # its start events, a compensation start event first
+
+    def trigger_of(self, token: Token) -> Element:
+        """Return the start event that started this token."""
+        return next((start for start in self.triggers if start.id == token.started_by), self.triggers[0])
+
+    def interrupts(self, token: Token) -> bool:
+        """Return whether this token has replaced the other tokens of its scope."""
+        start = self.trigger_of(token)
+        return start.interrupting or start.event_kind is EventKind.COMPENSATE
 
     @override
     def execute(self, token: Token) -> bool:
         results, token.results = token.results, None
-        super().execute(token)
-        inside = token.workflow.top_workflow.get_subprocess(token)
-        inside.root_tokens()[0].results = results  # the start event hands them on
+        inside, trigger = self.open(token), self.trigger_of(token)
+        start = next(spec for spec in inside.spec.starts if spec.element.id == trigger.id)
+        tokens = token.workflow.top_workflow.begin(inside, [start, *inside.spec.begins])
+        tokens[0].results = results  # the start event hands them on
         return False
 
 
@@ -38,7 +48,6 @@ class ScopeListener(ListeningNode):
     def __init__(self, scope_spec: ScopeSpec, start: Element, handler: EventSubProcess) -> None:
         super().__init__(scope_spec, start)
         self.handler = handler
-        handler.interrupting = start.interrupting
 
     @override
     def arrive(self, token: Token) -> bool:
@@ -72,13 +81,15 @@ class ScopeListener(ListeningNode):
                 workflow.host.closing = True  # the handler is the last that runs in it
         token = instance.new_token(self.handler, workflow)
         token.results = results
+        if len(self.handler.triggers) > 1:
+            token.started_by = self.element.id
         instance.moving.append(token)
 
 
 def is_interrupted(workflow: Any) -> bool:
     """Tell whether an interrupting handler has taken a scope over: no other handler begins there any more."""
     return any(
-        isinstance(token.task_spec, EventSubProcess) and token.task_spec.interrupting
+        isinstance(token.task_spec, EventSubProcess) and token.task_spec.interrupts(token)
         for token in workflow.root_tokens()
     )
 

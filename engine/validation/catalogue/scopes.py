@@ -13,6 +13,7 @@ EVENT_SUB_PROCESS_START = Rule(
     "An event sub-process begins with one start event, but this one has {count}.",
     "Keep one start event; draw an event sub-process for each event.",
     clause="10.3.5",
+    only_warns="where there are several start events",
 )
 EVENT_SUB_PROCESS_PLAIN = Rule(
     "event_sub_process_plain",
@@ -55,6 +56,7 @@ COMPENSATION_HANDLER = Rule(
     "An association leads from a compensation boundary event to a compensation activity, but this one leads to {what}.",
     "Mark an activity of the same scope as compensation and draw an association to it.",
     clause="10.7.1",
+    only_warns="where the event has no handler",
 )
 COMPENSATION_FLOW = Rule(
     "compensation_flow",

@@ -71,6 +71,7 @@ AD_HOC_EMPTY = Rule(
     "Expected something that can be chosen in the ad-hoc sub-process, but there is nothing without a flow into it.",
     "Draw the activities that may be done.",
     clause="10.3.5",
+    only_warns="where the sub-process is empty",
 )
 NO_END = Rule(
     "no_end",

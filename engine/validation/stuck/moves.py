@@ -46,7 +46,10 @@ class Scope:
         steps = self.graph.children(self.id)
         alone = tuple(Token(step.id) for step in steps if begins_alone(step.element))
         starts = [step for step in steps if step.element.kind is ElementKind.START_EVENT or step.element.instantiate]
-        if self.id != self.graph.process.id or not starts:
+        if self.id != self.graph.process.id and len(self.graph.steps[self.id].triggers) > 1:
+            # Only one start event fires, and the search does not track which.
+            yield from (Move(State((*alone, Token(one.id)), data.uncertain()), ()) for one in starts)
+        elif self.id != self.graph.process.id or not starts:
             yield Move(State((*alone, *(Token(start.id) for start in starts)), data), ())
         else:
             # Several start messages can belong to one instance.

@@ -58,9 +58,11 @@ def test_the_whole_program_passes_its_own_tests(tmp_path):
     page = (ROOT / "docs/embedding.md").read_text("utf-8")
     for name, content in re.findall(r"^## `(.+?)`\n.*?^```\w+\n(.*?)^```", page, re.MULTILINE | re.DOTALL):
         (tmp_path / name).write_text(content, "utf-8")
-    (tmp_path / "migrations.py").write_text("raise SystemExit('these are of the host')")
+    for name in ("engine", "workflows", "web", "migrations"):
+        (tmp_path / f"{name}.py").write_text("raise SystemExit('these are of the host')")
     pytest_ = [sys.executable, "-m", "pytest", "-q", "--disable-plugin-autoload", "-p", "no:cacheprovider"]
 
     said = subprocess.run(pytest_, cwd=tmp_path, capture_output=True, text=True, check=False).stdout
 
-    assert re.search(r"^4 passed", said, re.MULTILINE), said
+    assert re.search(r"^5 passed", said, re.MULTILINE), said
+    assert "ORDER-1" in subprocess.check_output([sys.executable, "shop.py"], cwd=tmp_path, text=True)

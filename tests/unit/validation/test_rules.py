@@ -32,8 +32,13 @@ def test_the_gate_names_rule_and_element(rule: str, element_id: str | None, data
 
     found = [problem for problem in result.problems if problem.rule == rule]
     assert [problem.element_id for problem in found] == [element_id], result.problems
-    nothing_undoes = found[0].facts.get("what") == "has no compensation boundary event"
-    assert found[0].severity is (Severity.WARNING if nothing_undoes else GATE_RULES[rule].severity)
+    case = rule, str(found[0].facts.get("what", found[0].facts.get("count")))
+    only_warns = case in {
+        ("compensation_target", "has no compensation boundary event"),
+        ("compensation_handler", "nothing"),
+        ("event_sub_process_start", "2"),
+    }
+    assert found[0].severity is (Severity.WARNING if only_warns else GATE_RULES[rule].severity)
     assert found[0].file == "a.bpmn"
     assert result.deployable == (not any(p.severity is Severity.ERROR for p in result.problems))
 

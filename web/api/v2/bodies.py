@@ -66,11 +66,11 @@ class Body:
             raise self._wrong(name, "must be true or false")
         return value
 
-    def array(self, name: str) -> list[Any]:
+    def array(self, name: str, most: int = MAX_ITEMS) -> list[Any]:
         """Return an array, which is empty if it is absent."""
         value = self.fields.get(name, [])
-        if not isinstance(value, list) or len(value) > MAX_ITEMS:
-            raise self._wrong(name, f"must be an array of at most {MAX_ITEMS} items")
+        if not isinstance(value, list) or len(value) > most:
+            raise self._wrong(name, f"must be an array of at most {most} items")
         return value
 
     def texts(self, name: str) -> list[str]:

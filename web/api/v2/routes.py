@@ -5,10 +5,20 @@ from __future__ import annotations
 from importlib import import_module
 
 from flask import Flask
+from flask_babel import Babel
 
 from web.api.v2.blueprint import blueprint
 
 _MODULES = (
+    "decisions",
+    "deployments",
+    "incidents",
+    "instances",
+    "jobs",
+    "messages",
+    "topology",
+    "user_tasks",
+    "variables",
 )
 
 
@@ -16,4 +26,5 @@ def register(app: Flask) -> None:
     """Add `/v2` to the API application."""
     for name in _MODULES:
         import_module(f"web.api.v2.{name}")
+    Babel(app, default_locale="en", configure_jinja=False)  # the checks of task forms need it for their messages
     app.register_blueprint(blueprint)

@@ -26,6 +26,7 @@ from waitress.task import WSGITask
 from web.cli.serve.reading import LONGEST_HEAD, Reader, Refusal
 from web.cli.serve.turns import Turns
 from web.core.config.settings import MOST_DISCARDED
+from web.core.cpu_slots import ABANDONED
 from web.core.http.request_limits import most_taken
 
 BACKLOG: Final = 2048  # callers that the system keeps at the door
@@ -127,6 +128,12 @@ class Answer(WSGITask):  # type: ignore[misc]  # waitress has no types
     """An answer that is the last of its line when the server stops, or when the one before has not been taken."""
 
     @override
+    def get_environment(self) -> Any:
+        environ = super().get_environment()
+        environ[ABANDONED] = self.channel.is_abandoned
+        return environ
+
+    @override
     def build_response_header(self) -> Any:
         if self.channel.owner.closed_at < math.inf or self.channel.total_outbufs_len:
             self.request.headers["CONNECTION"] = "close"
@@ -159,6 +166,14 @@ class Line(HTTPChannel):  # type: ignore[misc]  # waitress has no types
         else:
             until = min(self.last_activity + _KEPT_ALIVE, self.owner.closed_at + _LAST_CALL)
         return bool(until < now)
+
+    def is_abandoned(self) -> bool:
+        """Tell whether the server is stopping or the client has disconnected. waitress reads nothing meanwhile."""
+        connection = self.socket
+        try:
+            return self.owner.closed_at < math.inf or connection is None or not connection.recv(1, socket.MSG_PEEK)
+        except OSError as error:
+            return not isinstance(error, BlockingIOError)
 
     def is_slow_upload(self, now: float) -> bool:
         """Tell whether a large request has been on its way for long; it takes memory or disk meanwhile."""

@@ -15,7 +15,7 @@ from contextlib import contextmanager
 from typing import Final
 from wsgiref.types import StartResponse, WSGIApplication, WSGIEnvironment
 
-from web.core.cpu_slots import COMPUTING
+from web.core.cpu_slots import COMPUTING, WAITING
 
 _PATIENCE: Final = 0.05  # seconds after which a request is no longer waited for
 _MOST_COMPUTING: Final = 64  # requests that compute for long, or wait for it, beside those at work
@@ -43,11 +43,13 @@ class Turns:
         self._lock = threading.Lock()
         self._begun: dict[int, float] = {}  # when the requests at work began, by their threads
         self._computing: list[threading.Event] = []  # in the order of coming; set for those that have a core
+        self._waiting: set[int] = set()  # the threads of long polls, whose number the API limits
         self.threads = 1 if in_turn else threads
 
     def __call__(self, environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
         """Answer a request."""
         environ[COMPUTING] = self._aside
+        environ[WAITING] = self._wait
         if environ.get("HTTP_X_FORWARDED_PROTO") == "https" and environ["REMOTE_ADDR"] in {"127.0.0.1", "::1"}:
             environ["wsgi.url_scheme"] = "https"  # a proxy of this machine, counted or not: the cookie stays secure
         return self._app(environ, start_response)
@@ -60,7 +62,7 @@ class Turns:
             answer()
         finally:
             del self._begun[thread]
-            if self._patience and self.threads > 1:
+            if self._patience and self.threads > 1 + len(self._waiting):
                 self._count_threads()
 
     def make_way(self) -> float | None:
@@ -83,6 +85,20 @@ class Turns:
             self._begun[thread] = time.monotonic()
             self._change(self._computing.remove, called)
 
+    @contextmanager
+    def _wait(self) -> Iterator[None]:
+        """Let a request be idle without using a working thread or a core."""
+        thread = threading.get_ident()
+        del self._begun[thread]
+        self._waiting.add(thread)
+        try:
+            self._count_threads()
+            yield
+        finally:
+            self._begun[thread] = time.monotonic()
+            self._waiting.remove(thread)
+            self._count_threads()
+
     def _change(self, change: Callable[[threading.Event], None], whose: threading.Event) -> None:
         with self._lock:
             change(whose)
@@ -95,7 +111,7 @@ class Turns:
             long_ago = time.monotonic() - self._patience
             slow = sum(begun <= long_ago for begun in self._begun.copy().values())
             working = min(1 + slow, self._most) if self._patience else self._most
-            wanted = working + min(len(self._computing), _MOST_COMPUTING)
+            wanted = working + min(len(self._computing), _MOST_COMPUTING) + len(self._waiting)
             if wanted != self.threads:
                 self.threads = wanted
                 self._set_threads(wanted)

@@ -44,6 +44,7 @@ KINDS: Final[dict[str, LazyString]] = {
     "signal_received": _l("Announcement arrived"),
     "job_failed": _l("An attempt failed"),
     "job_finished": _l("External task result received"),
+    "job_retries_set": _l("Another system changed the number of retries"),
     "job_threw_error": _l("Another system reported an error"),
     "child_completed": _l("Sub-plan finished"),
     "child_failed": _l("Sub-plan ended with an error"),

@@ -172,6 +172,7 @@ DOMAIN_STATUS = {
     "evaluation_concluded": 409,
     "data_changed": 409,
     "request_answered": 409,
+    **dict.fromkeys(("submission_key_reused", "too_many_submissions"), 409),
     "request_outdated": 409,
     "requester_not_authorized": 409,
     "differences_not_seen": 409,

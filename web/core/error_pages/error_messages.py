@@ -12,6 +12,7 @@ from web.core.error_pages.invitation_messages import INVITATION_RULES
 from web.core.error_pages.meeting_messages import MEETING_RULES
 from web.core.error_pages.stakeholder_messages import STAKEHOLDER_RULES
 from web.core.error_pages.partnership_messages import PARTNERSHIP_RULES
+from web.core.error_pages.submission_messages import SUBMISSION_RULES
 from web.core.error_pages.survey_messages import SURVEY_RULES
 
 RULES: Final[Mapping[str, LazyString]] = {
@@ -19,6 +20,7 @@ RULES: Final[Mapping[str, LazyString]] = {
     **PARTNERSHIP_RULES,
     **MEETING_RULES,
     **STAKEHOLDER_RULES,
+    **SUBMISSION_RULES,
     **SURVEY_RULES,
     "action_plan_not_submitted": _l("This needs the plan's latest submitted edition. Check the plan's status."),
     "agency_objection_open": _l("An objection to this plan awaits a reply. Wait for it, or record its withdrawal."),

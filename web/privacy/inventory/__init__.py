@@ -22,6 +22,7 @@ from web.privacy.inventory import (
     partnerships,
     plans,
     screening,
+    service_accounts,
     stakeholders,
     surveys,
     web,
@@ -45,6 +46,7 @@ INVENTORY: Final = tuple(
         committees,
         ledger,
         partnerships,
+        service_accounts,
         changes,
         engine,
     )

@@ -29,7 +29,7 @@ TABLES: Final = (
         "bpm_process_instance",
         Way.REPLACED,
         "plain:business_key,state,parent_wait_id,parent_part,parent_element_id,message_name,message_key,history_head "
-        "person:started_by text:end_reason data:variables",
+        "plain:tenant person:started_by text:end_reason data:variables",
         ENGINE_STATE,
     ),
     table("bpm_state_part", Way.REPLACED, "plain:part data:data", ENGINE_STATE),
@@ -55,7 +55,9 @@ TABLES: Final = (
         ENGINE_STATE,
     ),
     table("bpm_incident", Way.REPLACED, "plain:element_id,code,state text:message person:resolved_by", ENGINE_STATE),
-    table("bpm_message", Way.REPLACED, "plain:name,correlation_key,message_id,state data:variables", ENGINE_STATE),
+    table(
+        "bpm_message", Way.REPLACED, "plain:name,correlation_key,message_id,state,tenant data:variables", ENGINE_STATE
+    ),
     table("bpm_subscription", Way.NONE, "plain:kind,name,correlation_key,element_id,wait_id,part", NOTHING),
     table(
         "bpm_outbox", Way.REPLACED, "plain:topic data:payload", ("facts to be sent on", OFFICE, NOBODY, "until sent")

@@ -74,7 +74,7 @@ def read_reply(rows: Sequence[ProjectProgress], answers: object, today: dt.date,
         if values["answer"] == CHANGED:
             report = _changed(key, values, today)
             reply.reports.append(report)
-            reply.problems |= {(key, name): code for name, code in _problems(report, row.status).items() if code}
+            reply.problems |= {(key, name): code for name, code in problems_of(report, row.status).items() if code}
         elif values["answer"] == SAME and can_repeat(row.status, today):
             reply.reports.append(NewReport(key, today, source=Source.UNCHANGED))
         elif values["answer"] or (complete and row.waiting):
@@ -102,13 +102,14 @@ def _changed(project_id: int, values: Mapping[str, str], today: dt.date) -> NewR
     )
 
 
-def _problems(report: NewReport, last: Status | None) -> dict[str, str]:
+def problems_of(report: NewReport, last: Status | None) -> dict[str, str]:
+    """Return a problem code by field. An empty code means that the field is valid."""
     found = {"milestone": "" if report.milestone in _ORDER else "no_milestone", "expected_end": _end_problem(report)}
     if not report.note and not found["milestone"] and _needs_reason(report.milestone or "", last):
         found["note"] = "no_reason"
     if not report.note and not found["expected_end"] and last and _ends_too_early(report, last):
         found["expected_end"] = "early_end"
-    return found | {name: "too_long" for name in TEXTS if len(getattr(report, name)) > MAX_LENGTH}
+    return found | {name: "too_long" for name in TEXTS if len(getattr(report, name) or "") > MAX_LENGTH}
 
 
 def _ends_too_early(report: NewReport, last: Status) -> bool:

@@ -9,7 +9,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session, undefer
 
 from workflows.budget.models import YearActivity, YearProject
-from workflows.budget.positions import Position, position_of
+from workflows.budget.positions import Position, YearPosition, position_of
 from workflows.monitoring.reports.models import ReportRequest, ReportSchedule
 from workflows.monitoring.reports.status import Status, is_followed, statuses_of
 
@@ -35,14 +35,20 @@ def open_period(session: Session, year_id: int) -> dt.date | None:
     return session.scalar(select(ReportSchedule.period_end).filter_by(year_id=year_id))
 
 
-def progress_of(session: Session, year_id: int, today: dt.date, *, briefs: bool = False) -> list[ProjectProgress]:
-    """Return a year's funded projects by rank. The report form needs their `briefs` too."""
-    position, statuses = position_of(session, year_id), statuses_of(session, [year_id], today)
-    period_end, rows = open_period(session, year_id), []
+def spending_dates(session: Session, year_id: int, position: YearPosition) -> dict[int, dt.date]:
+    """Return the date of each project's oldest spending figure."""
     days, paid_on = position.activity_dates(), dict[int, dt.date]()
     for key, parent in session.execute(select(YearActivity.id, YearActivity.project_id).filter_by(year_id=year_id)):
         if day := days.get(key):
             paid_on[parent] = min(day, paid_on.get(parent, day))
+    return paid_on
+
+
+def progress_of(session: Session, year_id: int, today: dt.date, *, briefs: bool = False) -> list[ProjectProgress]:
+    """Return a year's funded projects by rank. The report form needs their `briefs` too."""
+    position, statuses = position_of(session, year_id), statuses_of(session, [year_id], today)
+    period_end, rows = open_period(session, year_id), []
+    paid_on = spending_dates(session, year_id, position)
     projects = select(YearProject).filter_by(year_id=year_id).order_by(YearProject.rank.nulls_last(), YearProject.id)
     for project in session.scalars(projects.options(undefer(YearProject.brief)) if briefs else projects):
         money, status = position.projects.get(project.id, Position()), statuses.get(project.id)

@@ -24,4 +24,5 @@ class Source(StrEnum):
     FORM = "form"
     UNCHANGED = "unchanged"
     SHEET = "sheet"
+    API = "api"
     WITHDRAWAL = "withdrawal"

@@ -28,7 +28,7 @@ class Status:
     report_id: int
     as_of: dt.date
     milestone: str | None = None
-    percent: int | None = None  # only sheets state one
+    percent: int | None = None  # only sheets and other systems state one
     expected_end: dt.date | None = None
     outputs: str = ""
     obstacles: str = ""

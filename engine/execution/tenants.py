@@ -1,0 +1,54 @@
+"""Assigns instances to tenants, and limits what a tenant's messages, signals and calls can reach."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Final
+
+from sqlalchemy import ColumnElement, ScalarSelect, bindparam, select
+
+from engine.errors import InvalidArgument
+from engine.execution.transaction import Transaction
+from engine.search_text import storable
+from engine.store import DefinitionRow, InstanceRow
+
+_D: Final = DefinitionRow.__table__.c
+_OWN: Final = InstanceRow.__table__.alias("receiver")
+_ROOT: Final = InstanceRow.__table__.alias("receiver_root")
+_MAX_LENGTH: Final = 255
+
+PROTECTED_VERSIONS: Final = select(_D.id).where(_D.key.in_(bindparam("protected", expanding=True)))
+
+
+def protected(tx: Transaction) -> list[str]:
+    """Return the IDs of the processes that no tenant can reach."""
+    return list(tx.ports.tenancy.protected) if tx.ports.tenancy else []
+
+
+def receiving_tenant(instance_id: ColumnElement[int]) -> ScalarSelect[str]:
+    """Select an instance's tenant, or NULL if the instance or its root belongs to a protected process."""
+    return (
+        select(_OWN.c.tenant)
+        .where(_OWN.c.id == instance_id, _OWN.c.definition_id.not_in(PROTECTED_VERSIONS))
+        .where(~select(1).where(_ROOT.c.id == _OWN.c.root_id, _ROOT.c.definition_id.in_(PROTECTED_VERSIONS)).exists())
+        .scalar_subquery()
+    )
+
+
+def checked_tenant(tenant: str | None) -> str:
+    """Return the tenant that a caller named, or an empty string for None.
+
+    Raises:
+        InvalidArgument: The name is empty, too long, or cannot be stored.
+    """
+    if tenant is not None and not (0 < len(tenant) <= _MAX_LENGTH and storable(tenant)):
+        raise InvalidArgument(f"Expected a tenant of 1 to {_MAX_LENGTH} characters that can be stored.")
+    return tenant or ""
+
+
+def derived_tenant(
+    tx: Transaction, variables: Mapping[str, object], business_key: str | None, inherited: str | None
+) -> str | None:
+    """Return the tenant of a new instance that is not isolated."""
+    tenancy = tx.ports.tenancy
+    return inherited if tenancy is None else tenancy.tenant_of(variables, business_key) or inherited or tenancy.default

@@ -1,0 +1,133 @@
+"""Searches over instances, user tasks and incidents, with sorting and totals."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from functools import partial
+from typing import Any, Final, Generic, TypeVar
+
+from sqlalchemy import ColumnElement, FromClause, RowMapping, Select, case, func, select
+
+from engine import codec
+from engine.execution.rows import incident_view, instance_view, task_view
+from engine.execution.transaction import Transaction
+from engine.services.query_pages import MAX_TOTAL, Column, Fields, Query, read_page
+from engine.states import TaskState
+from engine.store import DefinitionRow, IncidentRow, InstanceRow, JobRow, MessageRow, TaskRow
+from engine.views import Incident, Instance, ProcessDefinition, Task
+
+T = TypeVar("T")
+_I: Final = InstanceRow.__table__
+_D: Final = DefinitionRow.__table__
+_T: Final = TaskRow.__table__
+_N: Final = IncidentRow.__table__
+_J: Final = JobRow.__table__
+_SHARED: Final = {
+    "instance_id": _I.c.id,
+    "tenant": _I.c.tenant,
+    "business_key": _I.c.business_key,
+    "definition_id": _I.c.definition_id,
+    "process_id": _D.c.key,
+    "process_name": _D.c.name,
+    "version": _D.c.version,
+    "version_tag": _D.c.version_tag,
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Hit(Generic[T]):
+    """A record that a `Query` found, with facts about its process instance."""
+
+    record: T
+    definition: ProcessDefinition
+    tenant: str | None
+    root_id: str
+    root_process_id: str
+    token: str | None  #: The token of the task or incident. For an instance, it is the calling token of its parent.
+    position: tuple[object, ...]  #: The value of `Query.after` that continues after this record.
+
+
+@dataclass(frozen=True, slots=True)
+class QueryResult(Generic[T]):
+    """One page of hits, and the number of matches on all pages."""
+
+    hits: list[Hit[T]]
+    total: int  #: Counting stops at 10,000.
+    exceeds_total: bool
+
+
+class Queries:
+    """Search with conditions, sorting and totals. Searches check no permission and return no variables.
+
+    Every search has the fields `id`, `state`, `instance_id`, `tenant`, `business_key`, `definition_id`, `process_id`,
+    `process_name`, `version` and `version_tag`. Record IDs are integers. An unknown field raises `InvalidArgument`.
+    """
+
+    def __init__(self, tx: Transaction) -> None:
+        self._tx = tx
+
+    def instances(self, query: Query) -> QueryResult[Instance]:
+        """Search instances, also by `started_at`, `ended_at`, `parent_id` and `has_incident`."""
+        fields = _fields(_I, "started_at", "ended_at", "parent_id")
+        fields["has_incident"] = case((_I.c.incidents > 0, 1), else_=0)
+        columns = [column for column in _I.c if column.name != "variables"]
+        source = select(*columns, _I.c.parent_wait_id.label("wait_id")).select_from(_I)
+        return self._search(source, fields, query, partial(instance_view, variables={}))
+
+    def tasks(self, query: Query) -> QueryResult[Task]:
+        """Search open and ended user tasks.
+
+        Further fields are `element_id`, `name`, `assignee`, `priority`, `created_at`, `completed_at`, `due_at` and
+        `follow_up_at`. `candidate_group` and `candidate_user` support only the operator `in`.
+        """
+        fields: Fields = {
+            **_fields(_T, "element_id", "name", "assignee", "priority", "created_at", "due_at", "follow_up_at"),
+            "completed_at": case((_T.c.state == str(TaskState.COMPLETED), _T.c.ended_at)),
+            "candidate_group": partial(_contains, _T.c.candidate_groups),
+            "candidate_user": partial(_contains, _T.c.candidate_users),
+        }
+        source = select(_T, _I.c.tenant, _I.c.root_id).join_from(_T, _I, _I.c.id == _T.c.instance_id)
+        return self._search(source, fields, query, task_view)
+
+    def incidents(self, query: Query) -> QueryResult[Incident]:
+        """Search the incidents of instances, also by `element_id`, `code`, `job_id` and `created_at`."""
+        source = (
+            select(_N, _I.c.tenant, _I.c.root_id, _I.c.definition_id, _J.c.wait_id)
+            .join_from(_N, _I, _I.c.id == _N.c.instance_id)
+            .outerjoin(_J, _J.c.id == _N.c.job_id)
+        )
+        fields = _fields(_N, "element_id", "code", "job_id", "created_at")
+        return self._search(source, fields, query, lambda row, _: incident_view(row))
+
+    def receiver_of(self, message: int) -> str | None:
+        """Return the ID of the instance that received a message or was started by it, if there is one yet."""
+        found = self._tx.connection.scalar(select(MessageRow.instance_id).where(MessageRow.id == message))
+        return None if found is None else str(found)
+
+    def _search(
+        self, source: Select[Any], fields: Fields, query: Query, view: Callable[[RowMapping, ProcessDefinition], T]
+    ) -> QueryResult[T]:
+        tx, root, version = self._tx, _I.alias(), _D.alias()
+        root_process = select(version.c.key).where(root.c.id == _I.c.root_id, version.c.id == root.c.definition_id)
+        source = source.join(_D, _D.c.id == _I.c.definition_id).add_columns(root_process.label("root_process"))
+        rows, total = read_page(tx, source, fields, query)
+        hits = []
+        for row, position in rows:
+            definition = tx.models.get(tx.connection, row["definition_id"]).definition
+            token = (row["wait_id"] or "").partition(":")[0] or None
+            record = view(row, definition)
+            hits.append(
+                Hit(record, definition, row["tenant"], str(row["root_id"]), row["root_process"], token, position)
+            )
+        return QueryResult(hits, min(total, MAX_TOTAL), total > MAX_TOTAL)
+
+
+def _fields(table: FromClause, *names: str) -> dict[str, Column]:
+    return {**_SHARED, **{name: table.c[name] for name in ("id", "state", *names)}}
+
+
+def _contains(names: Column, name: str) -> ColumnElement[bool]:
+    """Test whether a JSON array has a text. `LIKE` would ignore case on SQLite only."""
+    item = codec.dumps(name).decode()
+    return func.replace(func.replace(names, f"[{item}", ""), f",{item}", "") != names

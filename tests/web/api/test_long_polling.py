@@ -1,0 +1,77 @@
+"""Long polls on the real server, which has one working thread here."""
+
+import json
+import select
+from http.client import HTTPResponse
+
+import pytest
+from sqlalchemy import update
+
+from tests.support.api import api as api  # noqa: PLC0414
+from tests.unit.web.test_turns import house as house  # noqa: PLC0414
+from tests.web.api.test_jobs import ACTIVATION, ASK, activate, start
+from web.api.v2.waiting import EXTENSION, Watcher
+from workflows.service_accounts.models import ServiceAccount
+
+
+@pytest.fixture
+def waiters(api, house):
+    house.app = api.product.app
+    watcher = house.app.extensions["saanphaen_api"].extensions[EXTENSION] = Watcher(api.engine)
+    house.open()
+    yield lambda count: house.until(lambda: sum(bool(one.wanted) for one in watcher.waiters) == count)
+    house.server.closed_at = 0
+    house.until(lambda: not any(line.requests for line in house.server.lines()))
+
+
+def poll(house, token, wait=60_000):
+    body = json.dumps(ASK | {"requestTimeout": wait})
+    head = f"Host: localhost\r\nAuthorization: Bearer {token}\r\nContent-Type: application/json"
+    return house.call(f"POST {ACTIVATION} HTTP/1.1\r\n{head}\r\nContent-Length: {len(body)}\r\n\r\n{body}".encode())
+
+
+def answer(house, connection):
+    house.until(lambda: select.select([connection], [], [], 0)[0])
+    connection.settimeout(30)
+    with HTTPResponse(connection) as response:
+        response.begin()
+        return response.status, json.load(response)
+
+
+def test_pages_answer_with_60_polls_open_and_a_shutdown_answers_them_all(api, house, waiters):
+    tokens = [api.token(unit) for unit in ("TH-50", "TH-51", "TH-52", "TH-53")]
+    polls = [poll(house, token) for token in tokens for _ in range(15)]
+    waiters(60)
+    house.answered(house.get("/sign-in"))
+    waiters(60)
+    start(api)
+    waiters(59)
+    house.server.close_door()
+    counts = [len(answer(house, one)[1]["jobs"]) for one in polls]
+    assert sum(counts) == sum(counts[30:45]) == 1
+    assert house.server.turns.threads == 1
+
+
+def test_polls_beyond_the_limits_are_refused(api, house, waiters):
+    for account in range(4):
+        token = api.token()
+        for _ in range(16):
+            poll(house, token)
+        waiters(16 * (account + 1))
+        assert answer(house, poll(house, token))[0] == 503
+    assert answer(house, poll(house, api.token()))[1]["title"] == "RESOURCE_EXHAUSTED"
+
+
+def test_expired_abandoned_and_revoked_polls_take_no_job(api, house, waiters):
+    assert answer(house, poll(house, api.token(), wait=1)) == (200, {"jobs": []})
+    revoked = poll(house, api.token())
+    waiters(1)
+    with api.engine.unit_of_work() as uow:
+        uow.session.execute(update(ServiceAccount).values(revoked_at=uow.now))
+    abandoned = poll(house, api.token())
+    waiters(2)
+    abandoned.close()
+    start(api)
+    assert answer(house, revoked)[0] == 401
+    house.until(lambda: not any(line.requests for line in house.server.lines()))
+    assert len(activate(api.client())) == 1

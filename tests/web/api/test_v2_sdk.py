@@ -1,0 +1,143 @@
+"""Camunda's Python SDK works unchanged against a loopback server."""
+
+from __future__ import annotations
+
+import asyncio
+import json
+import os
+import threading
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import pytest
+from werkzeug.serving import make_server
+
+from tests.support.api import Api, api, credentials
+from tests.support.api_models import DESK, FORM, OWN, files
+
+__all__ = ["api"]
+
+
+@pytest.fixture
+def configuration(api: Api, monkeypatch: pytest.MonkeyPatch) -> Iterator[dict[str, str]]:
+    """Serve the API. Both addresses are explicit, because the SDK's defaults point to other servers."""
+    for name in list(os.environ):
+        if name.startswith(("CAMUNDA_", "ZEEBE_")) or name.lower().endswith("_proxy"):
+            monkeypatch.delenv(name)
+    server = make_server("127.0.0.1", 0, api.product.app, threaded=True)
+    server.daemon_threads = False  # type: ignore[attr-defined]  # closing the server then waits for open polls
+    thread = threading.Thread(target=server.serve_forever, args=(0.05,))
+    thread.start()
+    name, secret = credentials(api.token())
+    yield {
+        "CAMUNDA_REST_ADDRESS": f"http://127.0.0.1:{server.port}/v2",
+        "CAMUNDA_OAUTH_URL": f"http://127.0.0.1:{server.port}/oauth/token",
+        "CAMUNDA_BASIC_AUTH_USERNAME": name,
+        "CAMUNDA_BASIC_AUTH_PASSWORD": secret,
+        "CAMUNDA_CLIENT_ID": name,
+        "CAMUNDA_CLIENT_SECRET": secret,
+        "CAMUNDA_TOKEN_DISK_CACHE_DISABLE": "true",
+    }
+    server.shutdown()
+    thread.join()
+
+
+@pytest.fixture
+def sdk() -> Any:
+    """Import the SDK only when a test needs it, because that takes seconds."""
+    import camunda_orchestration_sdk
+
+    return camunda_orchestration_sdk
+
+
+@pytest.fixture
+def client(sdk: Any, configuration: dict[str, str]) -> Iterator[Any]:
+    with sdk.CamundaClient(configuration={**configuration, "CAMUNDA_AUTH_STRATEGY": "BASIC"}) as opened:
+        yield opened
+
+
+def _start(sdk: Any, client: Any, process_id: str, **options: object) -> Any:
+    body = {"processDefinitionId": process_id, "variables": {"unit": OWN, "order": "A1"}, **options}
+    return client.create_process_instance(data=sdk.ProcessCreationById.from_dict(body))
+
+
+def test_deploys_starts_and_decides(sdk: Any, client: Any, tmp_path: Path) -> None:
+    assert client.get_topology().brokers[0].host == "127.0.0.1"
+    for name, content in files().items():
+        (tmp_path / name).write_bytes(content)
+    deployed = client.deploy_resources_from_files([tmp_path / name for name in files()])
+    assert [form.form_id for form in deployed.forms] == ["review-form"]
+    thai = next(one for one in deployed.processes if one.resource_name == "double.bpmn")
+    options = {"variables": {"amount": 0.1}, "awaitCompletion": True, "fetchVariables": ["twice"]}
+    assert _start(sdk, client, thai.process_definition_id, **options).variables.to_dict() == {"twice": 0.2}
+    by_key = sdk.ProcessCreationByKey.from_dict({"processDefinitionKey": thai.process_definition_key, **options})
+    assert client.create_process_instance(data=by_key).process_definition_id == thai.process_definition_id
+
+    request = {"decisionDefinitionKey": deployed.decisions[0].decision_definition_key, "variables": {"amount": 500}}
+    decided = client.evaluate_decision(data=sdk.DecisionEvaluationByKey.from_dict(request))
+    assert (decided.output, decided.evaluated_decisions[0].matched_rules[0].rule_id) == ('"large"', "large")
+    request = {"decisionDefinitionId": "size", "variables": {"amount": 100}}  # two rules match
+    failed = client.evaluate_decision(data=sdk.DecisionEvaluationByID.from_dict(request))
+    assert (failed.failed_decision_definition_id, failed.output) == ("size", "null")
+
+    parent = _start(sdk, client, "parent").process_instance_key
+    client.cancel_process_instance(parent)
+    query = sdk.ProcessInstanceSearchQuery.from_dict({"filter": {"parentProcessInstanceKey": parent}})
+    (child,) = client.search_process_instances(data=query).items
+    assert (child.state, child.root_process_instance_key) == ("TERMINATED", parent)
+    with pytest.raises(sdk.errors.NotFoundError):
+        client.get_process_instance(thai.process_definition_key)
+
+
+def test_works_on_tasks_variables_and_messages(api: Api, sdk: Any, client: Any) -> None:
+    api.engine.deploy(files())
+    key = _start(sdk, client, "review").process_instance_key
+    (task,) = client.search_user_tasks().items
+    assert json.loads(client.get_user_task_form(task.user_task_key).schema) == FORM
+    person = api.product.holder(DESK).actor.id
+    client.assign_user_task(task.user_task_key, data=sdk.UserTaskAssignmentRequest(assignee=person))
+    assigned = client.get_user_task(task.user_task_key)
+    assert (assigned.assignee, assigned.state) == (person, "CREATED")
+    update = sdk.SetVariableRequest.from_dict({"variables": {"order": "ก2"}})
+    client.create_element_instance_variables(task.element_instance_key, data=update)
+    answers = sdk.UserTaskCompletionRequest.from_dict({"variables": {"amount": 12.5}})
+    client.complete_user_task(task.user_task_key, data=answers)
+    query = {"filter": {"processInstanceKey": key, "name": {"$in": ["order", "amount"]}}}
+    variables = client.search_variables(data=sdk.VariableSearchQuery.from_dict(query)).items
+    assert [one.value for one in variables] == ["12.5", '"ก2"']
+
+    client.publish_message(data=sdk.MessagePublicationRequest(name="paid", correlation_key="A1", time_to_live=60_000))
+    buffered, waiting = (_start(sdk, client, "payment").process_instance_key for _ in range(2))
+    paid = client.correlate_message(data=sdk.MessageCorrelationRequest(name="paid", correlation_key="A1"))
+    assert paid.process_instance_key == waiting
+    client.broadcast_signal(data=sdk.SignalBroadcastRequest(signal_name="closed"))
+    assert {client.get_process_instance(one).state.value for one in (key, buffered, waiting)} == {"COMPLETED"}
+    new = client.correlate_message(data=sdk.MessageCorrelationRequest(name="arrived")).process_instance_key
+    assert client.get_process_instance(new).process_definition_id == "intake"
+
+
+def test_resolves_an_incident_and_runs_a_worker_with_oauth(
+    api: Api, sdk: Any, client: Any, configuration: dict[str, str]
+) -> None:
+    api.engine.deploy(files())
+    key = _start(sdk, client, "archive").process_instance_key
+    activation = sdk.JobActivationRequest.from_dict({"type": "external.store", "timeout": 9000, "maxJobsToActivate": 1})
+    (job,) = client.activate_jobs(data=activation).jobs
+    client.fail_job(job.job_key, data=sdk.JobFailRequest(error_message="disk full"))
+    (incident,) = client.search_incidents().items
+    assert (incident.error_type, incident.element_instance_key) == ("JOB_NO_RETRIES", job.element_instance_key)
+    client.update_job(incident.job_key, data=sdk.JobUpdateRequest.from_dict({"changeset": {"retries": 2}}))
+    client.resolve_incident(incident.incident_key)
+
+    async def store(job: Any) -> dict[str, str]:
+        return {"stored": job.variables["order"]}
+
+    async def work() -> Any:
+        async with sdk.CamundaAsyncClient(configuration={**configuration, "CAMUNDA_AUTH_STRATEGY": "OAUTH"}) as other:
+            config = sdk.WorkerConfig("external.store", 9000, request_timeout_milliseconds=500, max_concurrent_jobs=1)
+            other.create_job_worker(config, store)
+            return await _start(sdk, other, "archive", awaitCompletion=True, requestTimeout=60_000)
+
+    assert asyncio.run(work()).variables["stored"] == "A1"
+    assert client.get_process_instance(key).state == "COMPLETED"

@@ -1,0 +1,73 @@
+"""What a service account reads through /api/v1."""
+
+from tests.support.budget import MILLION
+from tests.support.spending import register_indicators
+from workflows.plans.models import FileRead
+
+
+def test_an_edition_opens_to_each_unit_at_the_same_stage_as_on_the_pages(office):
+    editions = f"plans/{office.document_id}/editions"
+
+    def readers():
+        units = ("TH-55", "NU2", "NORTH", "TH", "TH-52", "TH-55-A1")
+        found = [unit for unit in units if office.get(f"{editions}/1/projects", unit).status_code == 200]
+        assert found == [unit for unit in units if office.items(f"projects?cycle={office.cycle}", unit)]
+        assert found == [unit for unit in units if office.get(editions, unit).json.get("items")]
+        return found
+
+    office.play_to("committee_resolution")
+    assert readers() == []
+    office.play_to("sign_submission")
+    assert readers() == ["TH-55"]
+    office.play_to("record_letter")
+    assert readers() == ["TH-55", "NU2", "NORTH", "TH"]
+    assert len(office.rows(FileRead)) == 5
+    assert "records-NORTH (API)" in office.browser("planner").get(f"/plans/{office.key}/files/readers").text
+    (project,) = office.items(f"{editions}/1/projects")
+    assert project["requestedSatang"] == 5 * MILLION
+    assert project["activities"][0]["years"] == [{"year": 2028, "yearBe": 2571, "satang": 5 * MILLION}]
+
+
+def test_indicators_keep_exact_numbers_and_every_list_pages(office):
+    register_indicators(office)
+    office.play_to("propose")
+    (plan,) = (one for one in office.items("plans") if one["kind"] != "action_plan")
+    indicators = f"plans/{plan['id']}/editions/1/indicators"
+    income = office.items(indicators)[-1]
+    assert income["baseline"] == {"year": 2022, "yearBe": 2565, "value": "100", "provisional": False}
+    assert [one["target"] for one in income["years"]] == ["110", "120", "130", "140", "150"]
+    assert office.get(f"plans/{plan['id']}/progress").status_code == 200
+    for path in (indicators, "plans", "measures", "deadlines", f"budget-years/{office.year.id}/projects"):
+        pages = [office.get(f"{path}?limit=1").json]
+        while after := pages[-1]["next"]:
+            pages.append(office.get(f"{path}?limit=1&after={after}").json)
+        assert len(pages) > 1, path
+        assert [page["items"][0] for page in pages] == office.items(path)
+    assert {one["unit"] for one in office.items("deadlines", "TH-55-A1")} == {"TH-55-A1"}
+    assert office.items("deadlines?unit=TH-55", "TH-55-A1") == []
+
+
+def test_an_office_reads_only_what_it_owns(office):
+    year = f"budget-years/{office.year.id}"
+    assert office.get(year).json["satang"]["act"] == 12 * MILLION
+    assert office.get(year, "TH-55-A1").status_code == 404
+    assert [one["fiscalYearBe"] for one in office.items("budget-years?fiscalYear=2027", "TH-55-A1")] == [2570]
+    (road,) = office.items(f"{year}/projects", "TH-55-A1")
+    assert (road["satang"]["budget"], road["satang"]["paid"], road["progress"]) == (8 * MILLION, None, None)
+    assert [one["name"] for one in office.items("measures", "TH-55-A1")] == ["ข้าว"]
+    assert office.get(f"measures/{office.coffee}/values", "TH-55-A1").status_code == 404
+
+
+def test_an_etag_holds_until_the_answer_changes(office):
+    known = {"If-None-Match": office.get("plans").headers["ETag"]}
+    unchanged = office.get("plans", headers=known)
+    assert (unchanged.status_code, unchanged.data) == (304, b"")
+    office.open_action_plan(2572)
+    assert office.get("plans", headers=known).status_code == 200
+
+
+def test_a_bad_parameter_is_named(office):
+    for query in ("colour=red", "limit=0", "limit=1&limit=2", "after=x", f"after={2**70}", "state=lost", "unit=%00"):
+        response = office.get(f"plans?{query}")
+        assert (response.status_code, response.mimetype) == (400, "application/problem+json")
+        assert query.partition("=")[0] in response.json["detail"] or "NUL" in response.json["detail"]

@@ -1,0 +1,100 @@
+"""Other systems submit drafts, and only a planner's confirmation records them."""
+
+import pytest
+
+from engine import NotAuthorized
+from workflows.data.models import Batch
+from workflows.exchange.submissions import MAX_WAITING
+from workflows.service_accounts.commands import revoke
+from workflows.service_accounts.models import ServiceAccount
+
+
+@pytest.fixture
+def agency(office):
+    return office.api.client("TH-55-A1", ["submit"])
+
+
+def send(client, body, key="first"):
+    kind = "values" if "source" in body else "progress"
+    return client.post(f"/api/v1/submissions/{kind}", json=body, headers={"Idempotency-Key": key})
+
+
+def numbers(office):
+    return [one["number"] for one in office.items(f"measures/{office.rice}/values")]
+
+
+def test_values_count_once_a_planner_confirms_them(office, agency):
+    sent = send(agency, office.values())
+    assert (sent.status_code, sent.json["state"]) == (202, "waiting")
+    assert numbers(office) == ["10.5"]
+    page, planner = f"/confirmations/{sent.json['id']}", office.browser("planner")
+    for person in ("admin", "governor", "agency"):
+        with pytest.raises(NotAuthorized):
+            office.confirm(int(sent.json["id"]), by=person)
+    assert page not in office.browser("governor").get("/tasks").text
+    assert page in planner.get("/tasks").text
+    assert "มีข้อมูลจาก records-TH-55-A1" in planner.get("/notifications").text
+    shown = planner.get(page).text
+    assert "1,200.25" in shown
+    assert "ต่างจาก 10.5 เกินสิบเท่า" in shown
+    assert planner.get(planner.post(f"{page}/confirm").location).status_code == 200
+    assert send(agency, office.values()).json["state"] == "approved"
+    assert numbers(office) == ["10.5", "1200.25"]
+    assert len(office.items(f"measures/{office.rice}/series")) == 1
+    assert [one.recorded_by for one in office.rows(Batch, Batch.channel == "api")] == ["planner"]
+
+
+def test_progress_is_returned_corrected_and_confirmed(office, agency):
+    planner, projects = office.browser("planner"), f"budget-years/{office.year.id}/projects"
+    first = send(agency, office.progress(obstacles="<b>ฝนตก")).json["id"]
+    assert "&lt;b&gt;ฝนตก" in planner.get(f"/confirmations/{first}").text
+    planner.post(f"/confirmations/{first}/refuse", {"note": "ระบุร้อยละ"})
+    assert [one["note"] for one in agency.get("/api/v1/submissions?state=refused").json["items"]] == ["ระบุร้อยละ"]
+    second = send(agency, office.progress(percent=55), "second").json["id"]
+    assert office.items(projects)[0]["progress"] is None
+    assert planner.get(planner.post(f"/confirmations/{second}/confirm").location).status_code == 200
+    assert office.items(projects)[0]["progress"].items() >= {"percent": 55, "asOf": "2026-11-20"}.items()
+    assert "went back" in send(agency, office.progress(milestone="started"), "third").json["detail"]
+
+
+def test_a_key_names_one_submission_of_one_account_and_few_may_wait(office, agency):
+    first = send(agency, office.values()).json
+    assert send(agency, office.values(), "").json["code"] == "idempotency_key_required"
+    for other in (office.values(number="3"), office.progress()):
+        assert send(agency, other).json.items() >= {"status": 409, "code": "submission_key_reused"}.items()
+    assert send(office.api.client("TH-55"), office.values()).json["id"] != first["id"]
+    answers = [send(agency, office.values(), str(key)).status_code for key in range(MAX_WAITING)]
+    assert answers == [202] * (MAX_WAITING - 1) + [409]
+    assert send(agency, office.values()).json == first
+    assert agency.post(f"/api/v1/submissions/{first['id']}/withdrawal").json["state"] == "withdrawn"
+    assert send(agency, office.values(), "last").status_code == 202
+
+
+def test_an_invalid_draft_is_refused_with_its_cause(office, agency):
+    two_numbers = office.values()["entries"] + office.values(number="2")["entries"]
+    for body, status, cause in (
+        (office.values(period="2568"), 400, "Common Era"),
+        (office.values(period="2025-03"), 400, "entries.0.period"),
+        (office.values(number="1,200"), 400, "entries.0.number"),
+        (office.values() | {"entries": two_numbers}, 400, "another number"),
+        (office.values() | {"entries": [{}] * 201}, 400, "at most 200"),
+        (office.values(measureId=str(office.coffee)), 404, "no measure"),
+        (office.values(seriesId="9" * 18), 404, "no series"),
+        (office.progress(projectId=str(office.year.projects["water"])), 404, "project"),
+        (office.progress(expectedEnd="2570-06-30"), 400, "Common Era"),
+        (office.progress(percent=100), 400, "100 percent"),
+        (office.progress() | {"asOf": "2026-11-25"}, 400, "asOf"),
+        (office.progress() | {"entries": office.progress()["entries"] * 2}, 400, "twice"),
+    ):
+        problem = send(agency, body).json
+        assert problem["status"] == status, body
+        assert cause in problem["detail"]
+    assert agency.get("/api/v1/submissions").json["items"] == []
+
+
+def test_the_draft_of_a_revoked_account_cannot_be_confirmed(office, agency):
+    number, (account,) = send(agency, office.values()).json["id"], office.rows(ServiceAccount)
+    with office.engine.unit_of_work(office.actor("admin")) as uow:
+        revoke(uow, account.id)
+    assert office.browser("planner").post(f"/confirmations/{number}/confirm").status_code == 409
+    assert numbers(office) == ["10.5"]

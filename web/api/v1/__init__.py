@@ -1,0 +1,7 @@
+"""The planning data API under /api/v1."""
+
+from __future__ import annotations
+
+from web.api.v1.openapi import register
+
+__all__ = ["register"]

@@ -1,0 +1,154 @@
+"""Budget years, and their projects with money and progress."""
+
+from __future__ import annotations
+
+from marshmallow import validate
+from marshmallow.fields import Boolean, Date, Integer
+from sqlalchemy import select
+
+from web.api.common.authentication import caller
+from web.api.v1.fields import (
+    Extended,
+    Id,
+    Json,
+    Paging,
+    Schema,
+    by_id,
+    choice,
+    field,
+    nullable,
+    optional_text,
+    page_of,
+    text,
+)
+from web.api.v1.routing import operation
+from web.core.composition import reading
+from workflows.budget import models
+from workflows.budget.permissions import readable_year
+from workflows.budget.positions import Position, position_of
+from workflows.budget.states import State
+from workflows.calendar import day_of
+from workflows.exchange.reading import (
+    budget_access,
+)
+from workflows.monitoring.reports.queries import spending_dates
+from workflows.monitoring.reports.states import Milestone
+from workflows.monitoring.reports.status import is_followed, statuses_of
+from workflows.thai import BUDDHIST_ERA
+
+
+class Amounts(Schema):
+    """Money in satang. Null means that no statement gives the amount."""
+
+    requested = nullable(Integer)
+    supported = nullable(Integer, "By the screening (Y1).")
+    standby = nullable(Integer, "On the screening's reserve list (Y2).")
+    bill = nullable(Integer)
+    act = nullable(Integer)
+    allotted = nullable(Integer)
+    budget = nullable(Integer, "In force, after transfers.")
+    committed = nullable(Integer, "Under contract and not yet paid.")
+    paid = nullable(Integer)
+    carried = field(Integer)
+    lapsed = field(Integer)
+    returned = field(Integer)
+
+
+class BudgetYear(Schema):
+    """A unit's fiscal year."""
+
+    id = field(Id)
+    unit = text()
+    fiscal_year = field(Integer)
+    fiscal_year_be = field(Integer)
+    plan_id = nullable(Id, "The action plan. Null for a year that was registered from a list.", attribute="document_id")
+
+
+class BudgetTotals(BudgetYear):
+    """A year with its totals."""
+
+    satang = field(Amounts, "Includes money that is not assigned to a project.")
+    spending_as_of = nullable(Date, "The date of the oldest spending figure in the totals.")
+
+
+class Progress(Schema):
+    """What the recorded reports say about a project."""
+
+    as_of = field(Date)
+    milestone = choice(Milestone, allow_none=True)
+    percent = nullable(Integer)
+    expected_end = nullable(Date)
+    finished_on = nullable(Date)
+    days_late = field(Integer)
+
+
+class BudgetProject(Schema):
+    """A project in the ledger."""
+
+    id = field(Id)
+    uid = text("As in the plan's editions.")
+    code = text()
+    name = text()
+    issue_name = text()
+    owner = text("The responsible office's code. Empty if only its name is known.")
+    owner_name = text()
+    rank = nullable(Integer)
+    state = choice(State)
+    satang = field(Amounts)
+    spending_as_of = nullable(Date)
+    accepts_progress = field(Boolean)
+    progress = nullable(Progress)
+
+
+class _Filter(Paging):
+    unit = optional_text("A province or cluster.")
+    fiscal_year = field(Integer, "In the Common Era.", required=False, validate=validate.Range(1900, 2199))
+
+
+@operation("GET /budget-years", page_of(BudgetYear), query=_Filter)
+def list_budget_years(query: Json) -> Json:
+    """List budget years. An office gets those in which it owns a project."""
+    wanted = select(models.BudgetYear).where(budget_access(caller()).years())
+    if "unit" in query:
+        wanted = wanted.filter_by(unit=query["unit"])
+    if "fiscal_year" in query:
+        wanted = wanted.filter_by(fiscal_year=query["fiscal_year"] + BUDDHIST_ERA)
+    with reading() as read:
+        page = by_id(read.session, wanted, models.BudgetYear.id, query)
+        return page | {"items": [_year(one) for one in page["items"]]}
+
+
+@operation("GET /budget-years/<id:year_id>", BudgetTotals)
+def get_budget_year(_query: Json, year_id: int) -> object:
+    """Get a year's totals. An office cannot read them."""
+    with reading() as read:
+        year = readable_year(read.session, year_id, budget_access(caller()))
+        position = position_of(read.session, year_id)
+        return Extended(_year(year), satang=position.total, spending_as_of=min(position.spending_days, default=None))
+
+
+@operation("GET /budget-years/<id:year_id>/projects", page_of(BudgetProject), query=Paging)
+def list_budget_projects(query: Json, year_id: int) -> Json:
+    """List a year's projects with their money and progress. An office gets its own."""
+    access = budget_access(caller())
+    with reading() as read:
+        session = read.session
+        year = readable_year(session, year_id, access, whole=False)
+        page = by_id(session, select(models.YearProject).where(access.projects(year)), models.YearProject.id, query)
+        position, statuses = position_of(session, year_id), statuses_of(session, [year_id], day_of(read.now))
+        paid_on = spending_dates(session, year_id, position)
+        items = [
+            Extended(
+                one,
+                satang=position.projects.get(one.id, Position()),
+                spending_as_of=paid_on.get(one.id),
+                accepts_progress=is_followed(one, position.projects.get(one.id)),
+                progress=statuses.get(one.id),
+            )
+            for one in page["items"]
+        ]
+    return page | {"items": items}
+
+
+def _year(year: models.BudgetYear) -> Extended:
+    return Extended(year, fiscal_year=year.fiscal_year - BUDDHIST_ERA, fiscal_year_be=year.fiscal_year)

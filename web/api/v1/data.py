@@ -1,0 +1,122 @@
+"""The data catalogue: measures, their series and their current values."""
+
+from __future__ import annotations
+
+from marshmallow.fields import Boolean, Date, Dict, Integer, String
+from sqlalchemy import select
+
+from web.api.common.authentication import caller
+from web.api.v1.fields import (
+    Extended,
+    Id,
+    Json,
+    Moment,
+    Number,
+    Paging,
+    Schema,
+    by_id,
+    by_position,
+    choice,
+    field,
+    nullable,
+    offset,
+    optional_text,
+    page_of,
+    text,
+)
+from web.api.v1.routing import operation
+from web.core.composition import reading
+from workflows.data import models
+from workflows.data.periods import PeriodKind
+from workflows.data.states import Direction, Level, Status
+from workflows.exchange.reading import (
+    measure_of,
+    measures_of,
+)
+
+
+class Measure(Schema):
+    """Something that is counted or measured."""
+
+    id = field(Id)
+    unit = text("The province or cluster whose catalogue has it.", attribute="catalogue")
+    name = text()
+    unit_of_measure = text(attribute="unit")
+    meaning = text()
+    direction = choice(Direction, "Which way is better.")
+    owner = text("The office that supplies it.")
+    period_kind = choice(PeriodKind)
+    latest_period = nullable()
+    next_period = nullable()
+    expires_on = nullable(Date, "The last day on which the latest value is current.")
+    invented = field(Boolean, "True for demonstration data.")
+    updated_at = field(Moment)
+
+
+class Series(Schema):
+    """A measure in one area, with one set of dimensions."""
+
+    id = field(Id)
+    area = text("Empty for a place without a code.")
+    level = choice(Level)
+    place = text()
+    dimensions = field(Dict, "Such as the crop or age group.", values=String())
+    period_kind = choice(PeriodKind)
+    is_total = field(Boolean)
+
+
+class Value(Schema):
+    """The current version of a value."""
+
+    series_id = field(Id)
+    period = text("Such as `2026`, `2026-Q1`, `2026-03` or `2026-03-31`.")
+    number = nullable(Number)
+    missing = nullable(String, "Why there is no number.")
+    status = choice(Status)
+    version = field(Integer)
+    source = text()
+
+
+class _Measures(Paging):
+    unit = optional_text("A province or cluster.")
+
+
+class _Values(Paging):
+    series_id = field(Id, required=False)
+
+
+@operation("GET /measures", page_of(Measure), query=_Measures)
+def list_measures(query: Json) -> Json:
+    """List the measures that are not archived."""
+    wanted = select(models.Measure).where(measures_of(caller()))
+    if "unit" in query:
+        wanted = wanted.filter_by(catalogue=query["unit"])
+    with reading() as read:
+        return by_id(read.session, wanted, models.Measure.id, query)
+
+
+@operation("GET /measures/<id:measure_id>/series", page_of(Series), query=Paging)
+def list_series(query: Json, measure_id: int) -> Json:
+    """List a measure's series."""
+    wanted = select(models.Series).filter_by(measure_id=measure_id).where(models.is_in_use())
+    with reading() as read:
+        measure_of(read.session, caller(), measure_id)
+        return by_id(read.session, wanted, models.Series.id, query)
+
+
+@operation("GET /measures/<id:measure_id>/values", page_of(Value), query=_Values)
+def list_values(query: Json, measure_id: int) -> Json:
+    """List a measure's current values by series and period."""
+    series = select(models.Series.id).filter_by(measure_id=measure_id)
+    if "series_id" in query:
+        series = series.filter_by(id=query["series_id"])
+    wanted = (
+        select(models.Value, models.Batch.source)
+        .join(models.Batch, models.Batch.id == models.Value.batch_id)
+        .where(models.Value.series_id.in_(series), models.is_current())
+        .order_by(models.Value.series_id, models.Value.period)
+    )
+    with reading() as read:
+        measure_of(read.session, caller(), measure_id)
+        rows = read.session.execute(wanted.offset(offset(query)).limit(query["limit"] + 1))
+        return by_position([Extended(value, source=source) for value, source in rows], query)

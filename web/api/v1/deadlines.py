@@ -1,0 +1,60 @@
+"""The deadlines of open tasks, without the people who hold them."""
+
+from __future__ import annotations
+
+from marshmallow.fields import Boolean, Integer
+
+from web.api.common.authentication import caller
+from web.api.v1.fields import (
+    Id,
+    Json,
+    Moment,
+    Paging,
+    Schema,
+    by_position,
+    choice,
+    field,
+    offset,
+    optional_text,
+    page_of,
+    text,
+)
+from web.api.v1.routing import operation
+from web.core.composition import reading
+from web.deadlines.filters import days_off_of
+from workflows.deadlines.board import Lateness
+from workflows.deadlines.worklist import Wish, worklist
+from workflows.exchange.reading import (
+    deadlines_of,
+)
+
+
+class Deadline(Schema):
+    """An open task's due date."""
+
+    id = field(Id, attribute="clock_id")
+    name = text()
+    unit = text("The unit or office that has the task.")
+    business_key = text("For a step of a plan, the plan's `key`.")
+    process_id = text()
+    element_id = text()
+    started_at = field(Moment)
+    due = field(Moment)
+    lateness = choice(Lateness)
+    working_days = field(Integer, "Working days overdue if it is late, and otherwise working days left.")
+
+
+class _Filter(Paging):
+    unit = optional_text("Only the tasks of this unit or office.")
+    late = field(Boolean, "True lists only overdue tasks.", required=False, truthy={"true"}, falsy={"false"})
+
+
+@operation("GET /deadlines", page_of(Deadline), query=_Filter)
+def list_deadlines(query: Json) -> Json:
+    """List the deadlines of open tasks, earliest first."""
+    wish = Wish(lateness=Lateness.LATE if query.get("late") else None)
+    with reading() as read:
+        extent = deadlines_of(read.session, caller(), read.now, query.get("unit", ""))
+        days_off, size = days_off_of(read.session), query["limit"] + 1
+        found = worklist(read.session, extent, wish, now=read.now, days_off_of=days_off, size=size, skip=offset(query))
+    return by_position(found.items, query)

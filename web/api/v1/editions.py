@@ -1,0 +1,243 @@
+"""Sealed editions with their projects and indicators, and the project search."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from marshmallow.fields import Boolean, Integer, String
+
+from web.api.common.authentication import caller, command
+from web.api.v1.fields import (
+    Extended,
+    Id,
+    Json,
+    Moment,
+    Number,
+    Paging,
+    Schema,
+    by_position,
+    choice,
+    field,
+    nullable,
+    offset,
+    optional_text,
+    page_of,
+    text,
+)
+from web.api.v1.routing import operation
+from web.core.composition import reading
+from workflows.content import kinds
+from workflows.content.projects.budget_totals import unread_in_file
+from workflows.content.projects.project_search import Search, Wish
+from workflows.content.rows import from_file
+from workflows.content.sealing import bytes_of
+from workflows.content.tree import Content, Item
+from workflows.content.values import Baseline as StoredBaseline
+from workflows.content.values import Part, YearValue
+from workflows.exchange.reading import (
+    editions_of,
+    plan_of,
+    searchable,
+)
+from workflows.plans import models
+from workflows.plans.access.read_log import ReadingWay, keep_reading
+from workflows.plans.errors import PlanNotFound
+from workflows.plans.states import EditionState
+from workflows.thai import BUDDHIST_ERA
+
+_EDITION: Final = "GET /plans/<id:plan_id>/editions/<id:number>"
+_UNREAD: Final = "How many amounts are text instead of numbers, and so are missing from the total."
+
+
+class Edition(Schema):
+    """A sealed edition."""
+
+    number = field(Integer)
+    state = choice([EditionState.SUBMITTED, EditionState.DECIDED])
+    hash = text("Identifies the edition's files.")
+    sealed_at = nullable(Moment)
+    has_content = field(Boolean, "False if it has only uploaded files, and so no projects or indicators to read.")
+
+
+class YearAmount(Schema):
+    """The request for one fiscal year."""
+
+    year = field(Integer)
+    year_be = field(Integer)
+    satang = field(Integer)
+
+
+class Office(Schema):
+    """An office that leads a project or takes part in it."""
+
+    name = text()
+    unit = nullable()
+    part = choice(Part)
+
+
+class Place(Schema):
+    """Where work is done."""
+
+    name = text(attribute="text")
+    area = nullable(String, "Such as `TH-52`, or the digits of a district or tambon.")
+    latitude = nullable(Number)
+    longitude = nullable(Number)
+
+
+class Activity(Schema):
+    """A part of a project."""
+
+    uid = text("Stays the same across editions.")
+    name = text()
+    offices = field(Office, many=True, attribute="parties")
+    places = field(Place, many=True)
+    requested_satang = field(Integer)
+    years = field(YearAmount, many=True)
+
+
+class Project(Activity):
+    """A project as an edition states it."""
+
+    unread_amounts = field(Integer, _UNREAD)
+    objectives = text()
+    output = text()
+    outcome = text()
+    activities = field(Activity, many=True)
+
+
+class Baseline(Schema):
+    """An indicator's starting value."""
+
+    year = nullable(Integer)
+    year_be = nullable(Integer)
+    value = field(Number)
+    provisional = field(Boolean)
+
+
+class IndicatorYear(Schema):
+    """An indicator's values in one year."""
+
+    year = field(Integer)
+    year_be = field(Integer)
+    target = nullable(Number)
+    actual = nullable(Number, "As sealed. Later values are in the linked measure.")
+    provisional = field(Boolean)
+
+
+class Indicator(Schema):
+    """An indicator as an edition states it."""
+
+    uid = text()
+    name = text(attribute="called")
+    unit_of_measure = text(attribute="unit")
+    direction = nullable(String, "`up` or `down`, whichever is better.")
+    measure_id = nullable(Id)
+    baseline = nullable(Baseline)
+    years = field(IndicatorYear, many=True)
+
+
+class FoundProject(Schema):
+    """A search result."""
+
+    plan_id = field(Id, attribute="source.document.id")
+    unit = text(attribute="source.document.unit")
+    edition = field(Integer, attribute="source.edition")
+    uid = text()
+    name = text()
+    lead_offices = text(attribute="leads")
+    places = text()
+    requested_satang = field(Integer, attribute="satang")
+    unread_amounts = field(Integer, _UNREAD)
+
+
+class _Filter(Paging):
+    q = optional_text("Words to search for.")
+    unit = optional_text("The province or cluster whose plan is searched.")
+    area = optional_text("The digits of a province, district or tambon.")
+    cycle = optional_text("Without it, each unit's newest development plan is searched.")
+
+
+@operation("GET /plans/<id:plan_id>/editions", page_of(Edition), query=Paging)
+def list_editions(query: Json, plan_id: int) -> Json:
+    """List the sealed editions that the account may read."""
+    found = [Extended(one, has_content=file is not None) for one, file in _editions(plan_id).values()]
+    return by_position(found[offset(query) :], query)
+
+
+@operation(_EDITION, Edition)
+def get_edition(_query: Json, plan_id: int, number: int) -> object:
+    """Get one sealed edition."""
+    edition, file = _edition(plan_id, number)
+    return Extended(edition, has_content=file is not None)
+
+
+@operation(f"{_EDITION}/projects", page_of(Project), query=Paging)
+def list_edition_projects(query: Json, plan_id: int, number: int) -> Json:
+    """List an edition's projects. The plan's read log records the request."""
+    sealed = _read_content(plan_id, number, query)
+    content, unread = from_file(sealed), unread_in_file(sealed)
+    page = by_position(content.every(kinds.Project)[offset(query) :], query)
+    items = []
+    for one in page["items"]:
+        activities = [_with_money(content, part) for part in content.parts(one.uid, kinds.Activity)]
+        items.append(Extended(_with_money(content, one), activities=activities, unread_amounts=unread[one.uid]))
+    return page | {"items": items}
+
+
+@operation(f"{_EDITION}/indicators", page_of(Indicator), query=Paging)
+def list_edition_indicators(query: Json, plan_id: int, number: int) -> Json:
+    """List an edition's indicators. The plan's read log records the request."""
+    found = [
+        Extended(
+            one.body,
+            uid=one.uid,
+            measure_id=one.body.measure.id if one.body.measure else None,
+            baseline=_in_both_eras(one.body.baseline) if one.body.baseline else None,
+            years=[_in_both_eras(value) for value in one.body.values],
+        )
+        for one in from_file(_read_content(plan_id, number, query)).every(kinds.Indicator)[offset(query) :]
+    ]
+    return by_position(found, query)
+
+
+@operation("GET /projects", page_of(FoundProject), query=_Filter)
+def search_projects(query: Json) -> Json:
+    """Search the newest readable edition of each unit. The largest request comes first."""
+    with reading() as read:
+        sources = searchable(read.session, caller(), query.get("cycle", ""))
+        sources = {key: one for key, one in sources.items() if query.get("unit") in {None, one.document.unit}}
+        search = Search(read.session, sources, Wish(text=query.get("q", ""), area=query.get("area", "")))
+        rows = search.page(skip=offset(query), limit=query["limit"] + 1)
+        found = [Extended(one, source=sources[one.sha256], unread_amounts=search.unread(one)) for one in rows]
+    return by_position(found, query)
+
+
+def _editions(plan_id: int) -> dict[int, tuple[models.Edition, models.PlanFile | None]]:
+    with reading() as read:
+        return editions_of(read.session, caller(), plan_of(read.session, caller(), plan_id))
+
+
+def _edition(plan_id: int, number: int) -> tuple[models.Edition, models.PlanFile | None]:
+    if (found := _editions(plan_id).get(number)) is None:
+        raise PlanNotFound(f"This account can read no edition {number} of this plan.")
+    return found
+
+
+def _read_content(plan_id: int, number: int, query: Json) -> bytes:
+    if (file := _edition(plan_id, number)[1]) is None:
+        raise PlanNotFound(f"Edition {number} has only uploaded files, which the API does not serve.")
+    with reading() as read:
+        sealed = bytes_of(read.session, file)
+    way, goes_on = ReadingWay.SHOWN, "after" in query
+    command(lambda uow: keep_reading(uow.session, file, way=way, goes_on=goes_on, actor=uow.actor, now=uow.now))
+    return sealed
+
+
+def _with_money(content: Content, item: Item[kinds.Body]) -> Extended:
+    money = content.money(item.uid)
+    years = [{"year": year, "year_be": year + BUDDHIST_ERA, "satang": money[year]} for year in sorted(money)]
+    return Extended(item.body, uid=item.uid, requested_satang=sum(money.values()), years=years)
+
+
+def _in_both_eras(value: StoredBaseline | YearValue) -> Extended:
+    return Extended(value, year_be=value.year and value.year + BUDDHIST_ERA)

@@ -1,0 +1,114 @@
+"""Plans and their stages."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from marshmallow.fields import Date, Integer, String
+from sqlalchemy.orm import Session
+
+from web.api.common.authentication import caller
+from web.api.v1.fields import (
+    Extended,
+    Id,
+    Json,
+    Moment,
+    Paging,
+    Schema,
+    by_id,
+    choice,
+    field,
+    nullable,
+    optional_text,
+    page_of,
+    text,
+)
+from web.api.v1.routing import operation
+from web.core.composition import directory, reading
+from workflows.exchange.reading import (
+    plan_of,
+    plans_of,
+)
+from workflows.plans.models import Cycle, Document
+from workflows.plans.queries.path import StageState
+from workflows.plans.queries.plan import plan_page
+from workflows.plans.states import CycleKind, DocumentState, Level
+from workflows.plans.tracking.plan_status import standings_of
+from workflows.thai import BUDDHIST_ERA
+
+
+class Plan(Schema):
+    """A unit's plan in one cycle."""
+
+    id = field(Id)
+    key = text("Such as `FY2571-NEW/TH-52`.", attribute="plan_key")
+    title = text()
+    unit = text()
+    level = choice(Level)
+    cycle = text(attribute="cycle.code")
+    kind = choice(CycleKind, attribute="cycle.kind")
+    fiscal_year = field(Integer)
+    fiscal_year_be = field(Integer, attribute="cycle.fiscal_year")
+    state = choice(DocumentState)
+    detailed_state = text("Differs from `state` if a review was deferred, refused, concluded or skipped.")
+    announced_on = nullable(Date)
+    url = nullable(String, "Where the plan is published.")
+
+
+class Stage(Schema):
+    """A stage of the statutory process."""
+
+    code = text()
+    name = text()
+    state = choice(StageState)
+    original_due = nullable(Moment)
+    due = nullable(Moment)
+    started_at = nullable(Moment)
+    finished_at = nullable(Moment)
+    working_days_late = field(Integer)
+
+
+class PlanProgress(Schema):
+    """A plan's stages in order."""
+
+    stages = field(Stage, many=True)
+
+
+class _Filter(Paging):
+    unit = optional_text("A province or cluster, such as `TH-52`.")
+    cycle = optional_text("Such as `FY2571-NEW`.")
+    state = choice(DocumentState, required=False)
+
+
+@operation("GET /plans", page_of(Plan), query=_Filter)
+def list_plans(query: Json) -> Json:
+    """List development plans and annual action plans, oldest first."""
+    columns = {"unit": Document.unit, "cycle": Cycle.code, "state": Document.state}
+    wanted = plans_of(caller()).where(*(column == query[name] for name, column in columns.items() if name in query))
+    with reading() as read:
+        page = by_id(read.session, wanted, Document.id, query)
+        return page | {"items": _described(read.session, page["items"])}
+
+
+@operation("GET /plans/<id:plan_id>", Plan)
+def get_plan(_query: Json, plan_id: int) -> object:
+    """Get one plan."""
+    with reading() as read:
+        return _described(read.session, [plan_of(read.session, caller(), plan_id)])[0]
+
+
+@operation("GET /plans/<id:plan_id>/progress", PlanProgress)
+def get_plan_progress(_query: Json, plan_id: int) -> object:
+    """Get a plan's stages with their planned and actual dates."""
+    with reading() as read:
+        key = plan_of(read.session, caller(), plan_id).plan_key
+        return plan_page(read.session, key, now=read.now, working_days=directory().working_days)
+
+
+def _described(session: Session, documents: Sequence[Document]) -> list[Extended]:
+    states = standings_of(session, documents)
+    cycles = [session.get_one(Cycle, one.cycle_id) for one in documents]
+    return [
+        Extended(one, cycle=cycle, fiscal_year=cycle.fiscal_year - BUDDHIST_ERA, detailed_state=states[one.id])
+        for one, cycle in zip(documents, cycles, strict=True)
+    ]

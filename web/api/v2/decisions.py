@@ -1,0 +1,86 @@
+"""Evaluate deployed decisions."""
+
+from __future__ import annotations
+
+from flask import Response
+
+from engine import DecisionDefinition, TableRecord
+from web.api.common.authentication import requires
+from web.api.v2.aliases import alias_of, original_of
+from web.api.v2.blueprint import blueprint
+from web.api.v2.bodies import read_body
+from web.api.v2.keys import Kind, derived_key, id_of, key_of, random_key
+from web.api.v2.responses import json_response, json_text
+from web.api.v2.visibility import checked_tenant
+from web.core.composition import reading
+
+
+@blueprint.post("/decision-definitions/evaluation")
+@requires("read", "start")
+def evaluate_decision() -> Response:
+    """Evaluate a decision. A decision that fails answers with status 200 and a `failureMessage`."""
+    body = read_body("decisionDefinitionId", "decisionDefinitionKey", "variables", "tenantId")
+    by = body.one_of("decisionDefinitionId", "decisionDefinitionKey")
+    is_key = by == "decisionDefinitionKey"
+    wanted = id_of(Kind.DECISION, body.fields[by]) if is_key else original_of(body.required_text(by, None))
+    with reading() as read:
+        tenant = checked_tenant(read, body.text("tenantId"))
+        result = read.decisions.evaluate(wanted, body.variables())
+    key, decision, failures = random_key(Kind.EVALUATION), result.definition, result.outcome.failures
+    tables = [
+        {
+            **_identity(result.deployed_with.get(table.name, decision), tenant),
+            **_trace(table),
+            "decisionEvaluationInstanceKey": f"{key}-{index}",
+        }
+        for index, table in enumerate(result.outcome.tables, 1)
+    ]
+    return json_response(
+        {
+            **_identity(decision, tenant),
+            **requirements_fields(decision),
+            "decisionEvaluationKey": key,
+            "decisionInstanceKey": key,
+            "output": json_text(None if failures else result.outcome.value),
+            "evaluatedDecisions": tables,
+            "failedDecisionDefinitionId": alias_of(decision.key) if failures else None,
+            "failureMessage": f"{failures[0].element_id}: {failures[0].message}" if failures else None,
+        }
+    )
+
+
+def requirements_fields(decision: DecisionDefinition) -> dict[str, object]:
+    """Return the fields that identify a decision's DMN file."""
+    return {
+        "decisionRequirementsId": decision.file,
+        "decisionRequirementsKey": derived_key(Kind.DECISION_FILE, decision.deployment_id, decision.file),
+    }
+
+
+def _identity(decision: DecisionDefinition, tenant: str) -> dict[str, object]:
+    return {
+        "decisionDefinitionId": alias_of(decision.key),
+        "decisionDefinitionKey": key_of(Kind.DECISION, decision.id),
+        "decisionDefinitionName": decision.name,
+        "decisionDefinitionVersion": decision.version,
+        "tenantId": tenant,
+    }
+
+
+def _trace(table: TableRecord) -> dict[str, object]:
+    rules = []
+    for rule in table.matched:
+        place = {"ruleId": rule.id or str(rule.rule), "ruleIndex": rule.rule}
+        outputs = [
+            {"outputId": name, "outputName": name, "outputValue": json_text(value), **place}
+            for name, value in rule.outputs.items()
+        ]
+        rules.append({**place, "evaluatedOutputs": outputs})
+    return {
+        "decisionDefinitionType": "DECISION_TABLE",
+        "output": json_text(table.result),
+        "matchedRules": rules,
+        "evaluatedInputs": [
+            {"inputId": label, "inputName": label, "inputValue": json_text(value)} for label, value in table.inputs
+        ],
+    }

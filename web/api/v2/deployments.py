@@ -1,0 +1,92 @@
+"""Deploy diagrams, decisions and forms."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from pathlib import PureWindowsPath
+from typing import Final
+
+from flask import Response, request
+
+from engine import DecisionDefinition, Deployment, ProcessDefinition, UnitOfWork
+from web.api.common.authentication import command, requires
+from web.api.v2.aliases import alias_of
+from web.api.v2.blueprint import blueprint
+from web.api.v2.bodies import MAX_NAME, Body, invalid
+from web.api.v2.decisions import requirements_fields
+from web.api.v2.keys import Kind, derived_key, key_of
+from web.api.v2.responses import json_response
+from web.api.v2.search import definition_fields
+from web.api.v2.visibility import checked_tenant
+
+_MAX_FILES: Final = 100
+_SLOTS: Final = ("processDefinition", "decisionDefinition", "decisionRequirements", "form", "resource")
+
+
+@blueprint.post("/deployments")
+@requires("deploy")
+def deploy() -> Response:
+    """Deploy the files of a multipart request. All units share the definitions."""
+    files, options = _files(), Body(request.form.to_dict(), ("tenantId",))
+
+    def run(uow: UnitOfWork) -> dict[str, object]:
+        tenant = checked_tenant(uow, options.text("tenantId"))
+        deployment = uow.deployments.deploy(files)
+        entries = [*_processes(uow, deployment), *_decisions(deployment)]
+        stored = {fields.get("resourceName") for _, fields in entries}
+        if unused := [name for name in files if not entries or (name.endswith(".form") and name not in stored)]:
+            raise invalid(f"No executable process uses {', '.join(unused)}. Send each form together with its diagram.")
+        return {
+            "deploymentKey": key_of(Kind.DEPLOYMENT, deployment.id),
+            "tenantId": tenant,
+            "deployments": [
+                {**dict.fromkeys(_SLOTS), slot: {**fields, "tenantId": tenant}} for slot, fields in entries
+            ],
+            "warnings": list(_warnings(deployment)),
+        }
+
+    return json_response(command(run))
+
+
+def _files() -> dict[str, bytes]:
+    uploads = request.files.getlist("resources")
+    if set(request.files) != {"resources"} or len(uploads) > _MAX_FILES:
+        raise invalid(f"Send 1 to {_MAX_FILES} files as multipart/form-data, each in a part named `resources`.")
+    files: dict[str, bytes] = {}
+    for upload in uploads:
+        name = PureWindowsPath(upload.filename or "").name
+        if not name or len(name) > MAX_NAME or "\0" in name or name in files:
+            raise invalid(f"Each resource needs its own file name of at most {MAX_NAME} characters.")
+        files[name] = upload.read()
+    return files
+
+
+def _processes(uow: UnitOfWork, deployment: Deployment) -> Iterator[tuple[str, dict[str, object]]]:
+    for definition in deployment.definitions:
+        yield "processDefinition", {**definition_fields(definition), "resourceName": definition.file}
+        for name, file in uow.deployments.bundle(definition.id).files.items():
+            if file.form_id:
+                form = {"formId": file.form_id, "formKey": derived_key(Kind.FORM, definition.id, file.form_id)}
+                yield "form", {**form, "version": definition.version, "resourceName": name}
+
+
+def _decisions(deployment: Deployment) -> Iterator[tuple[str, dict[str, object]]]:
+    files: dict[str, dict[str, object]] = {}
+    for one in deployment.decisions:
+        shared = {**requirements_fields(one), "version": one.version}
+        identity = {"decisionDefinitionId": alias_of(one.key), "decisionDefinitionKey": key_of(Kind.DECISION, one.id)}
+        yield "decisionDefinition", {**shared, **identity, "name": one.name}
+        files.setdefault(one.file, {**shared, "decisionRequirementsName": one.file, "resourceName": one.file})
+    for fields in files.values():
+        yield "decisionRequirements", fields
+
+
+def _warnings(deployment: Deployment) -> Iterator[dict[str, object]]:
+    for problem in deployment.warnings:
+        detail = f"{problem.message} {problem.remedy}"
+        yield {"code": problem.rule, "resourceName": problem.file, "elementId": problem.element_id, "detail": detail}
+    deployed: list[ProcessDefinition | DecisionDefinition] = [*deployment.definitions, *deployment.decisions]
+    for one in deployed:
+        if (alias := alias_of(one.key)) != one.key:
+            detail = f"The SDKs reject the ID {one.key}, so the API calls it {alias}. Use an ASCII ID to avoid this."
+            yield {"code": "id_aliased", "resourceName": one.file, "elementId": one.key, "detail": detail}

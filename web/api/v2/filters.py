@@ -1,0 +1,124 @@
+"""Converts the `filter` of a search to the engine's conditions."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Final, TypeVar
+
+from engine import Condition
+from web.api.v2.aliases import original_of
+from web.api.v2.bodies import Body, invalid
+from web.api.v2.keys import Kind, find_id
+from web.api.v2.visibility import unit_code
+
+T = TypeVar("T")
+_MAX_VALUES: Final = 200
+_OPERATORS: Final = {
+    "$eq": "in",
+    "$in": "in",
+    "$neq": "not in",
+    "$notIn": "not in",
+    "$gt": ">",
+    "$gte": ">=",
+    "$lt": "<",
+    "$lte": "<=",
+}
+EQUALITY: Final = ("$eq", "$in")
+_MEMBERSHIP: Final = (*EQUALITY, "$neq", "$notIn", "$exists")
+_RANGES: Final = (*_OPERATORS, "$exists")
+
+
+@dataclass(frozen=True, slots=True)
+class Field:
+    """A searchable field. `stored` returns the engine's values for a client's value, or raises `ValueError`."""
+
+    name: str
+    stored: Callable[[object], Sequence[object]]
+    operators: tuple[str, ...] = _MEMBERSHIP
+    sortable: bool = True
+
+
+def text(name: str, convert: Callable[[str], str] = str) -> Field:
+    """Describe a string."""
+    return Field(name, lambda value: [convert(_typed(value, str, "a string"))])
+
+
+def member(name: str) -> Field:
+    """Describe a list of strings, which matches if it contains the value."""
+    return Field(name, text(name).stored, EQUALITY, sortable=False)
+
+
+def number(name: str) -> Field:
+    """Describe a whole number."""
+    return Field(name, lambda value: [_typed(value, int, "a whole number")], _RANGES)
+
+
+def flag(name: str) -> Field:
+    """Describe a boolean."""
+    return Field(name, lambda value: [_typed(value, bool, "true or false")], EQUALITY)
+
+
+def time(name: str) -> Field:
+    """Describe a date with a time."""
+    return Field(name, _time, _RANGES)
+
+
+def key(name: str, kind: Kind) -> Field:
+    """Describe a key. A key of another kind matches nothing."""
+    return Field(name, lambda value: [find_id(kind, value) or 0])
+
+
+def choice(name: str, labels: Mapping[str, str], unused: Sequence[str] = ()) -> Field:
+    """Describe an enumeration. `labels` maps stored values to the clients' words; `unused` words match nothing."""
+
+    def stored(value: object) -> list[str]:
+        if value not in (*labels.values(), *unused):
+            raise ValueError(f"one of {', '.join(dict.fromkeys(labels.values()))}")
+        return [own for own, label in labels.items() if label == value]
+
+    return Field(name, stored)
+
+
+PROCESS_FIELDS: Final = {
+    "processInstanceKey": key("instance_id", Kind.INSTANCE),
+    "processDefinitionKey": key("definition_id", Kind.DEFINITION),
+    "processDefinitionId": text("process_id", original_of),
+    "businessId": text("business_key"),
+    "tenantId": text("tenant", unit_code),
+}
+
+
+def read_filter(body: Body, fields: Mapping[str, Field]) -> Iterator[Condition]:
+    """Yield the conditions of a search request."""
+    for name, sent in body.part("filter", *fields).fields.items():
+        field = fields[name]
+        tests = Body(sent if isinstance(sent, dict) else {"$eq": sent}, field.operators, f"filter.{name}")
+        for operator, operand in tests.fields.items():
+            if operator == "$exists":
+                yield Condition(field.name, [None], "not in" if tests.flag(operator) else "in")
+                continue
+            values = tests.array(operator, _MAX_VALUES) if operator in ("$in", "$notIn") else [operand]
+            try:
+                stored = [one for value in values for one in field.stored(value)]
+            except ValueError as error:
+                raise invalid(f"`filter.{name}` must be {error}.") from error
+            yield Condition(field.name, stored, _OPERATORS[operator])
+
+
+def _typed(value: object, kind: type[T], expected: str) -> T:
+    if type(value) is not kind:
+        raise ValueError(expected)
+    return value
+
+
+def _time(value: object) -> list[dt.datetime]:
+    expected = "a time with a zone, such as 2027-01-31T09:00:00Z"
+    try:
+        moment = dt.datetime.fromisoformat(_typed(value, str, expected))
+    except ValueError as error:
+        raise ValueError(expected) from error
+    if moment.tzinfo is None:
+        raise ValueError(expected)
+    return [moment]

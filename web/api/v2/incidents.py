@@ -1,0 +1,86 @@
+"""Search and resolve incidents."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask import Response
+
+from engine import Hit, Incident, IncidentState, UnitOfWork
+from web.api.common.authentication import command, requires
+from web.api.v2 import filters
+from web.api.v2.blueprint import blueprint
+from web.api.v2.bodies import read_body
+from web.api.v2.keys import Kind, element_key, id_of, key_of
+from web.api.v2.responses import no_content
+from web.api.v2.search import definition_fields, instance_fields, search_response
+from web.api.v2.visibility import find, hides_data
+from web.core.composition import reading
+
+_STATES: Final[dict[str, str]] = {IncidentState.OPEN: "ACTIVE", IncidentState.RESOLVED: "RESOLVED"}
+_TYPES: Final = {
+    "job_failed": "JOB_NO_RETRIES",
+    "lease_lapsed": "JOB_NO_RETRIES",
+    "no_flow": "CONDITION_ERROR",
+    "mapping_error": "IO_MAPPING_ERROR",
+    "expression_error": "EXTRACT_VALUE_ERROR",
+    "timer_error": "EXTRACT_VALUE_ERROR",
+    "due_date_error": "EXTRACT_VALUE_ERROR",
+    "process_not_found": "CALLED_ELEMENT_ERROR",
+    "decision_not_found": "CALLED_DECISION_ERROR",
+    "decision_error": "DECISION_EVALUATION_ERROR",
+    "unhandled_error": "UNHANDLED_ERROR_EVENT",
+    "error_uncaught": "UNHANDLED_ERROR_EVENT",
+}
+_FIELDS: Final = {
+    **filters.PROCESS_FIELDS,
+    "incidentKey": filters.key("id", Kind.INCIDENT),
+    "jobKey": filters.key("job_id", Kind.JOB),
+    "elementId": filters.text("element_id"),
+    "state": filters.choice("state", _STATES, ("MIGRATED", "PENDING", "UNKNOWN")),
+    "errorType": filters.choice("code", _TYPES),
+    "creationTime": filters.time("created_at"),
+}
+
+
+@blueprint.post("/incidents/search")
+@requires("read", "operate")
+def search_incidents() -> Response:
+    """Search open and resolved incidents."""
+    with reading() as read:
+        return search_response(read, read.queries.incidents, _FIELDS, _describe)
+
+
+@blueprint.post("/incidents/<key>/resolution")
+@requires("operate")
+def resolve_incident(key: str) -> Response:
+    """Retry the step that failed. Only closing the incident would leave its job stranded."""
+    read_body()
+
+    def resolve(uow: UnitOfWork) -> Incident:
+        incident = find(uow, uow.queries.incidents, Kind.INCIDENT, id_of(Kind.INCIDENT, key)).record
+        return uow.incidents.retry(incident.id)
+
+    command(resolve)
+    return no_content()
+
+
+def _describe(hit: Hit[Incident]) -> dict[str, object]:
+    incident = hit.record
+    instance_id = incident.instance_id or hit.root_id
+    error_type = _TYPES.get(incident.code, "UNKNOWN")
+    # Clients update the retries of any job that an incident names, so the engine's internal jobs are left out.
+    job_id = incident.job_id if error_type == "JOB_NO_RETRIES" else None
+    return {
+        **definition_fields(hit.definition),
+        **instance_fields(hit, instance_id),
+        "incidentKey": key_of(Kind.INCIDENT, incident.id),
+        "elementId": incident.element_id or hit.definition.key,
+        "elementInstanceKey": element_key(instance_id, hit.token),
+        "jobKey": job_id and key_of(Kind.JOB, job_id),
+        "state": _STATES[incident.state],
+        "creationTime": incident.created_at,
+        "errorType": error_type,
+        "errorMessage": incident.code if hides_data(hit) else incident.message,  # a message can quote variables
+        "code": incident.code,
+    }

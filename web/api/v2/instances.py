@@ -1,0 +1,162 @@
+"""Start, read, search and cancel process instances."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from contextlib import suppress
+from functools import partial
+from http import HTTPStatus
+from typing import Final
+
+from flask import Response
+
+from engine import DatabaseUnavailable, Hit, Instance, InstanceState, StateConflict, UnitOfWork
+from web.api.common.authentication import caller, command, reauthenticate, requires
+from web.api.common.problems import ApiProblem
+from web.api.v2 import filters
+from web.api.v2.aliases import alias_of, original_of
+from web.api.v2.blueprint import blueprint
+from web.api.v2.bodies import MAX_MILLISECONDS, MAX_NAME, Body, invalid, read_body
+from web.api.v2.keys import Kind, element_key, id_of, key_of
+from web.api.v2.responses import json_response, no_content
+from web.api.v2.search import definition_fields, instance_fields, search_response
+from web.api.v2.visibility import checked_tenant, find
+from web.api.v2.waiting import wait_for_end, waiting_place
+from web.core.composition import reading
+
+_LATEST: Final = -1
+_STATES: Final[dict[str, str]] = {
+    InstanceState.ACTIVE: "ACTIVE",
+    InstanceState.SUSPENDED: "SUSPENDED",
+    InstanceState.COMPLETED: "COMPLETED",
+    InstanceState.CANCELLED: "TERMINATED",
+}
+_FIELDS: Final = {
+    **filters.PROCESS_FIELDS,
+    "processDefinitionName": filters.text("process_name"),
+    "processDefinitionVersion": filters.number("version"),
+    "processDefinitionVersionTag": filters.text("version_tag"),
+    "parentProcessInstanceKey": filters.key("parent_id", Kind.INSTANCE),
+    "state": filters.choice("state", _STATES),
+    "hasIncident": filters.flag("has_incident"),
+    "startDate": filters.time("started_at"),
+    "endDate": filters.time("ended_at"),
+}
+
+
+@blueprint.post("/process-instances")
+@requires("start")
+def start_instance() -> Response:
+    """Start an instance, and with `awaitCompletion` wait for its result."""
+    body = read_body(
+        *("processDefinitionId", "processDefinitionKey", "processDefinitionVersion", "processDefinitionVersionTag"),
+        *("variables", "businessId", "tenantId", "awaitCompletion", "fetchVariables", "requestTimeout"),
+    )
+    names, timeout = body.texts("fetchVariables"), body.integer("requestTimeout", 0, 0, MAX_MILLISECONDS)
+    variables: Mapping[str, object] = {}
+    if body.flag("awaitCompletion"):
+        instance = _run_to_end(body, timeout)
+        variables = {name: value for name, value in instance.variables.items() if not names or name in names}
+    else:
+        instance = command(partial(_start, body))
+    return json_response(
+        {
+            "processDefinitionId": alias_of(instance.process_id),
+            "processDefinitionKey": key_of(Kind.DEFINITION, instance.definition_id),
+            "processDefinitionVersion": instance.version,
+            "processInstanceKey": key_of(Kind.INSTANCE, instance.id),
+            "businessId": instance.business_key,
+            "tenantId": instance.tenant,
+            "variables": variables,
+            "tags": [],
+        }
+    )
+
+
+@blueprint.post("/process-instances/search")
+@requires("read")
+def search_instances() -> Response:
+    """Search instances."""
+    with reading() as read:
+        return search_response(read, read.queries.instances, _FIELDS, _describe)
+
+
+@blueprint.get("/process-instances/<key>")
+@requires("read")
+def get_instance(key: str) -> Response:
+    """Return one instance."""
+    with reading() as read:
+        return json_response(_describe(_find(read, key)))
+
+
+@blueprint.post("/process-instances/<key>/cancellation")
+@requires("operate")
+def cancel_instance(key: str) -> Response:
+    """Cancel an instance and the instances that it called."""
+    reason = read_body("reason").text("reason", MAX_NAME) or f"API: {caller().name}"
+    command(lambda uow: uow.instances.cancel(_find(uow, key).record.id, reason=reason))
+    return no_content()
+
+
+def _find(uow: UnitOfWork, key: str) -> Hit[Instance]:
+    return find(uow, uow.queries.instances, Kind.INSTANCE, id_of(Kind.INSTANCE, key))
+
+
+def _start(body: Body, uow: UnitOfWork) -> Instance:
+    tenant = checked_tenant(uow, body.text("tenantId"))
+    version = body.integer("processDefinitionVersion", _LATEST, _LATEST)
+    tag = body.text("processDefinitionVersionTag") or None
+    if body.one_of("processDefinitionId", "processDefinitionKey") == "processDefinitionId":
+        process_id = original_of(body.required_text("processDefinitionId", None))
+    else:
+        definition = uow.deployments.get(id_of(Kind.DEFINITION, body.fields["processDefinitionKey"]))
+        if version not in (_LATEST, definition.version):
+            raise invalid("`processDefinitionKey` identifies another version. Leave out `processDefinitionVersion`.")
+        process_id, version = definition.key, definition.version
+    if tag and version != _LATEST:
+        raise invalid("Choose the version by its key, its number or its tag, not by several of them.")
+    return uow.instances.start(
+        process_id,
+        body.variables(),
+        body.text("businessId", MAX_NAME) or None,
+        version=None if version == _LATEST else version,
+        version_tag=tag,
+        tenant=tenant,
+    )
+
+
+def _run_to_end(body: Body, timeout: int) -> Instance:
+    with waiting_place() as place:
+        instance = command(partial(_start, body))
+        # Clients repeat a request after status 503, which would start a second instance.
+        with suppress(DatabaseUnavailable):
+            if instance.ended_at is None and wait_for_end(place, instance.id, timeout):
+                reauthenticate()
+                with reading() as read:
+                    instance = read.instances.get(instance.id)
+    key = key_of(Kind.INSTANCE, instance.id)
+    if instance.ended_at is None:
+        detail = f"Process instance {key} has started and continues. Read its state later; do not start it again."
+        raise ApiProblem(HTTPStatus.GATEWAY_TIMEOUT, "instance_still_running", detail, title="DEADLINE_EXCEEDED")
+    if instance.state is not InstanceState.COMPLETED:
+        raise StateConflict(f"Process instance {key} was terminated before it completed.")
+    return instance
+
+
+def _describe(hit: Hit[Instance]) -> dict[str, object]:
+    instance, parent = hit.record, hit.record.parent_id
+    return {
+        **definition_fields(hit.definition),
+        **instance_fields(hit, instance.id),
+        "processDefinitionName": hit.definition.name,
+        "processDefinitionVersionTag": hit.definition.version_tag,
+        "parentProcessInstanceKey": parent and key_of(Kind.INSTANCE, parent),
+        "parentElementInstanceKey": parent and element_key(parent, hit.token),
+        "businessId": instance.business_key or None,
+        "state": _STATES[instance.state],
+        "hasIncident": instance.has_incident,
+        "startDate": instance.started_at,
+        "endDate": instance.ended_at,
+        "suspendedDate": None,
+        "tags": [],
+    }

@@ -1,0 +1,208 @@
+"""Activates external jobs and takes their results. Clients send no worker name, so the account owns the lease."""
+
+from __future__ import annotations
+
+import datetime as dt
+import hashlib
+import secrets
+from collections.abc import Callable, Collection
+from typing import Final
+
+from flask import Response
+
+from engine import Instance, Job, JobKind, JobNotFound, JobNotLocked, JobState, NotAuthorized, UnitOfWork
+from web.api.common.authentication import caller, command, reauthenticate, requires
+from web.api.v2.aliases import alias_of
+from web.api.v2.blueprint import blueprint
+from web.api.v2.bodies import MAX_MILLISECONDS, MAX_NAME, Body, invalid, read_body
+from web.api.v2.keys import Kind, element_key, id_of, key_of, missing
+from web.api.v2.responses import json_response, milliseconds, no_content
+from web.api.v2.waiting import WantedJobs, deadline_after, waiting_place
+from web.core.composition import composition, reading
+from workflows.service_accounts.callers import sees, units_of
+from workflows.service_accounts.policy import is_statutory
+
+MAX_JOBS: Final = 100
+_MAX_RETRIES: Final = 1_000_000
+_MAX_MESSAGE: Final = 10_000
+_DEFAULT_TENANT: Final = "<default>"
+_TOKEN: Final = "jobLeaseToken"  # noqa: S105 - the name of a field
+
+
+@blueprint.post("/jobs/activation")
+@requires("jobs")
+def activate_jobs() -> Response:
+    """Lease jobs of one type, and wait for some if there are none."""
+    body = read_body(
+        "type", "worker", "timeout", "maxJobsToActivate", "fetchVariable", "requestTimeout",
+        "tenantIds", "tenantFilter", "withLease",
+    )  # fmt: skip
+    wait = body.integer("requestTimeout", 0, -MAX_MILLISECONDS, MAX_MILLISECONDS)
+    activation, deadline = _Activation(body), deadline_after(wait)
+    jobs = activation.attempt()
+    if not jobs and wait >= 0:
+        with waiting_place() as place:
+            while not jobs and place.wait(activation.wanted, deadline):
+                reauthenticate()
+                jobs = activation.attempt()
+    return json_response({"jobs": jobs})
+
+
+@blueprint.post("/jobs/<key>/completion")
+@requires("jobs")
+def complete_job(key: str) -> Response:
+    """Complete a job with its result variables."""
+    body = read_body("variables", _TOKEN)
+    variables, owner = body.variables(), _owner(body.text(_TOKEN))
+    return _on_job(key, lambda uow, job: uow.jobs.finish(job.id, variables, worker=owner))
+
+
+@blueprint.post("/jobs/<key>/failure")
+@requires("jobs")
+def fail_job(key: str) -> Response:
+    """Report a failed attempt. Without retries, it becomes an incident."""
+    body = read_body("retries", "errorMessage", "retryBackOff", "variables", _TOKEN)
+    variables, owner = body.variables(), _owner(body.text(_TOKEN))
+    retries = max(0, body.integer("retries", 0, -_MAX_RETRIES, _MAX_RETRIES))  # workers subtract one, even from zero
+    delay = dt.timedelta(milliseconds=body.integer("retryBackOff", 0, maximum=MAX_MILLISECONDS))
+    message = body.text("errorMessage") or "The worker gave no reason."
+    return _on_job(
+        key,
+        lambda uow, job: uow.jobs.fail(
+            job.id, message, retries=retries, back_off=delay, variables=variables, worker=owner
+        ),
+    )
+
+
+@blueprint.post("/jobs/<key>/error")
+@requires("jobs")
+def throw_job_error(key: str) -> Response:
+    """End a job with a BPMN error."""
+    body = read_body("errorCode", "errorMessage", "variables", _TOKEN)
+    variables, owner = body.variables(), _owner(body.text(_TOKEN))
+    code, message = body.required_text("errorCode"), (body.text("errorMessage") or "")[:_MAX_MESSAGE]
+    return _on_job(key, lambda uow, job: uow.jobs.throw_error(job.id, code, message, variables, worker=owner))
+
+
+@blueprint.patch("/jobs/<key>")
+@requires("jobs")
+def update_job(key: str) -> Response:
+    """Set the retries of a job, the time left on its lease, or both."""
+    body = read_body("changeset", _TOKEN)
+    changes, owner = body.part("changeset", "retries", "timeout"), _owner(body.text(_TOKEN))
+    if not changes.fields:
+        raise invalid("`changeset` must contain `retries` or `timeout`.")
+    retries = changes.integer("retries", 1, 1, _MAX_RETRIES)
+    lease = dt.timedelta(milliseconds=changes.integer("timeout", 0, maximum=MAX_MILLISECONDS))
+
+    def update(uow: UnitOfWork, job: Job) -> None:
+        if "retries" in changes:
+            uow.jobs.set_retries(job.id, retries)
+        if "timeout" in changes:
+            uow.jobs.extend(job.id, worker=owner, lock=lease)
+
+    return _on_job(key, update)
+
+
+class _Activation:
+    """A validated request for jobs."""
+
+    def __init__(self, body: Body) -> None:
+        limit = min(body.integer("maxJobsToActivate", minimum=1), MAX_JOBS)
+        self.wanted = WantedJobs(body.required_text("type"), limit, _tenants(body), caller().processes or None)
+        self._lease = dt.timedelta(milliseconds=body.integer("timeout", minimum=1, maximum=MAX_MILLISECONDS))
+        self._worker = body.text("worker", MAX_NAME) or ""
+        self._names = frozenset(body.texts("fetchVariable"))
+        self._token = secrets.token_hex(16) if body.flag("withLease") else None
+
+    def attempt(self) -> list[dict[str, object]]:
+        """Lease what is available. An idle worker only reads."""
+        wanted = self.wanted
+        with composition().engine.reading(caller().actor) as read:
+            available = read.jobs.is_available(wanted.type, tenants=wanted.tenants, process_ids=wanted.process_ids)
+        return command(self._fetch) if available else []
+
+    def _fetch(self, uow: UnitOfWork) -> list[dict[str, object]]:
+        wanted = self.wanted
+        jobs = uow.jobs.fetch(
+            wanted.type,
+            worker=_owner(self._token),
+            limit=wanted.limit,
+            lock=self._lease,
+            tenants=wanted.tenants,
+            process_ids=wanted.process_ids,
+        )
+        instances = uow.instances.get_many({str(job.instance_id) for job in jobs})
+        if roots := {one.root_id for one in instances.values()} - instances.keys():
+            instances |= uow.instances.get_many(roots)
+        return [self._as_json(uow, job, instances) for job in jobs]
+
+    def _as_json(self, uow: UnitOfWork, job: Job, instances: dict[str, Instance]) -> dict[str, object]:
+        instance, variables = instances[str(job.instance_id)], job.variables
+        is_restricted = is_statutory(instance.process_id) or is_statutory(instances[instance.root_id].process_id)
+        if is_restricted and not uow.deployments.process(instance.definition_id).elements[str(job.element_id)].inputs:
+            variables = {}  # Without input mappings, the job would expose every variable of the plan.
+        return {
+            "jobKey": key_of(Kind.JOB, job.id),
+            _TOKEN: self._token,
+            "type": job.type,
+            "worker": self._worker,
+            "retries": job.retries,
+            "deadline": milliseconds(uow.now + self._lease),
+            "variables": {name: value for name, value in variables.items() if not self._names or name in self._names},
+            "customHeaders": job.headers,
+            "elementId": job.element_id,
+            "elementInstanceKey": element_key(instance.id, job.token),
+            "processInstanceKey": key_of(Kind.INSTANCE, instance.id),
+            "rootProcessInstanceKey": key_of(Kind.INSTANCE, instance.root_id),
+            "businessId": instance.business_key or None,
+            "processDefinitionId": alias_of(instance.process_id),
+            "processDefinitionKey": key_of(Kind.DEFINITION, instance.definition_id),
+            "processDefinitionVersion": instance.version,
+            "tenantId": instance.tenant or _DEFAULT_TENANT,
+            "physicalTenantId": "default",
+            "kind": "BPMN_ELEMENT",
+            "listenerEventType": "UNSPECIFIED",
+            "userTask": None,
+            "priority": 0,
+            "tags": [],
+        }
+
+
+def _tenants(body: Body) -> Collection[str] | None:
+    """Return the named units, or else all units that the account sees."""
+    named, choice = set(body.texts("tenantIds")), body.text("tenantFilter")
+    if choice not in (None, "PROVIDED", "ASSIGNED"):
+        raise invalid("`tenantFilter` must be PROVIDED or ASSIGNED.")
+    with reading() as read:
+        visible = units_of(read.session, caller())
+    if visible is not None and not named - {_DEFAULT_TENANT} <= visible:
+        raise NotAuthorized("`tenantIds` may name only the account's unit and the units below it.")
+    return visible if choice == "ASSIGNED" or not named or _DEFAULT_TENANT in named else named
+
+
+def _owner(lease_token: str | None) -> str:
+    """Name the owner of a lease. Errors and the history show this name, so it holds only a hash of the token."""
+    account = caller().actor.id
+    return f"{account}/{hashlib.sha256(lease_token.encode()).hexdigest()[:24]}" if lease_token else account
+
+
+def _on_job(key: str, change: Callable[[UnitOfWork, Job], object]) -> Response:
+    """Change a job in one transaction. A finished job, an internal one and another unit's job are all not found."""
+    job_id = id_of(Kind.JOB, key)
+
+    def act(uow: UnitOfWork) -> None:
+        job = uow.jobs.get(job_id, with_variables=False)
+        if job.kind is not JobKind.EXTERNAL or job.instance_id is None:
+            raise missing(Kind.JOB)
+        if not sees(uow.session, caller(), uow.instances.get_many([job.instance_id])[job.instance_id].tenant):
+            raise missing(Kind.JOB)
+        change(uow, job)
+
+    try:
+        command(act)
+    except (JobNotFound, JobNotLocked) as error:
+        if isinstance(error, JobNotFound) or error.facts["state"] in (JobState.DONE, JobState.CANCELLED):
+            raise missing(Kind.JOB) from error
+        raise
+    return no_content()

@@ -1,0 +1,84 @@
+"""Publish and correlate messages, and broadcast signals."""
+
+from __future__ import annotations
+
+import datetime as dt
+from contextlib import suppress
+from functools import partial
+from http import HTTPStatus
+from typing import Final
+
+from flask import Response
+
+from engine import DatabaseUnavailable, Message, NotFound, UnitOfWork
+from web.api.common.authentication import command, requires
+from web.api.common.problems import ApiProblem
+from web.api.v2.blueprint import blueprint
+from web.api.v2.bodies import MAX_MILLISECONDS, MAX_NAME, Body, read_body
+from web.api.v2.keys import Kind, key_of, random_key
+from web.api.v2.responses import json_response
+from web.api.v2.visibility import checked_tenant
+from web.core.composition import reading
+
+_FIELDS: Final = ("name", "correlationKey", "variables", "tenantId")
+
+
+@blueprint.post("/messages/publication")
+@requires("messages")
+def publish_message() -> Response:
+    """Deliver a message to one receiver, or buffer it for `timeToLive`."""
+    message, tenant = command(partial(_publish, read_body(*_FIELDS, "timeToLive", "messageId")))
+    return json_response({"messageKey": key_of(Kind.MESSAGE, message.id), "tenantId": tenant})
+
+
+@blueprint.post("/messages/correlation")
+@requires("messages")
+def correlate_message() -> Response:
+    """Deliver a message now, and return the instance that received it or was started by it."""
+    message, tenant = command(partial(_correlate, read_body(*_FIELDS)))
+    receiver = message.instance_id
+    if receiver is None:
+        # The instance starts after the commit. Status 503 would make the client send the message again.
+        with suppress(DatabaseUnavailable), reading() as read:
+            receiver = read.queries.receiver_of(message.id)
+    if receiver is None:
+        detail = "The message was accepted, but has not started an instance. Search the instances before resending it."
+        raise ApiProblem(HTTPStatus.CONFLICT, "instance_not_started", detail)
+    keys = {"messageKey": key_of(Kind.MESSAGE, message.id), "processInstanceKey": key_of(Kind.INSTANCE, receiver)}
+    return json_response({**keys, "tenantId": tenant})
+
+
+@blueprint.post("/signals/broadcast")
+@requires("messages")
+def broadcast_signal() -> Response:
+    """Send a signal to all its receivers in one unit."""
+    body = read_body("signalName", "variables", "tenantId")
+
+    def broadcast(uow: UnitOfWork) -> str:
+        tenant = checked_tenant(uow, body.text("tenantId"))
+        uow.messages.broadcast(body.required_text("signalName"), body.variables(), tenant=tenant)
+        return tenant
+
+    return json_response({"tenantId": command(broadcast), "signalKey": random_key(Kind.SIGNAL)})
+
+
+def _publish(body: Body, uow: UnitOfWork) -> tuple[Message, str]:
+    tenant = checked_tenant(uow, body.text("tenantId"))
+    message = uow.messages.correlate(
+        body.required_text("name"),
+        body.text("correlationKey", MAX_NAME) or "",
+        body.variables(),
+        time_to_live=dt.timedelta(milliseconds=body.integer("timeToLive", 0, 0, MAX_MILLISECONDS)),
+        message_id=body.text("messageId", MAX_NAME) or None,
+        tenant=tenant,
+    )
+    return message, tenant
+
+
+def _correlate(body: Body, uow: UnitOfWork) -> tuple[Message, str]:
+    message, tenant = _publish(body, uow)
+    if message.state != "delivered":
+        raise NotFound(
+            f"Nothing in unit {tenant} waits for this message. To buffer it, publish it with a `timeToLive`."
+        )
+    return message, tenant

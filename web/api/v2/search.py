@@ -1,0 +1,106 @@
+"""What all searches share: the request's sorting and paging, and the shape of the response."""
+
+from __future__ import annotations
+
+import base64
+import datetime as dt
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
+from typing import Any, Final, TypeVar
+
+import orjson
+from flask import Response
+
+from engine import Hit, ProcessDefinition, Query, QueryResult, UnitOfWork
+from web.api.v2.aliases import alias_of
+from web.api.v2.bodies import Body, invalid, read_body
+from web.api.v2.filters import Field, read_filter
+from web.api.v2.keys import Kind, key_of
+from web.api.v2.responses import json_response
+from web.api.v2.visibility import DEFAULT_TENANT, visible
+
+T = TypeVar("T")
+_MAX_PAGE: Final = 1_000
+_MAX_SORT_FIELDS: Final = 5
+
+
+def read_query(fields: Mapping[str, Field]) -> Query:
+    """Read a search request."""
+    body = read_body("filter", "sort", "page")
+    page = body.part("page", "limit", "after", "from")
+    order = [_sort_term(term, fields) for term in body.array("sort", _MAX_SORT_FIELDS)]
+    cursor, offset = page.text("after"), page.integer("from", 0)
+    if cursor and offset:
+        raise invalid("Send either `page.after` or `page.from`.")
+    limit = page.integer("limit", 100, 1, _MAX_PAGE)
+    return Query(list(read_filter(body, fields)), order, limit, offset, _position(cursor, order) if cursor else None)
+
+
+def search_response(
+    uow: UnitOfWork,
+    search: Callable[[Query], QueryResult[T]],
+    fields: Mapping[str, Field],
+    describe: Callable[[Hit[T]], object],
+) -> Response:
+    """Answer a search request with the records that the account can see."""
+    query = read_query(fields)
+    found = search(replace(query, conditions=[*query.conditions, *visible(uow)]))
+    items = [(describe(hit), hit.position) for hit in found.hits]
+    return page_response(query, items, found.total, exceeds_total=found.exceeds_total)
+
+
+def page_response(
+    query: Query, items: Sequence[tuple[object, Sequence[object]]], total: int, *, exceeds_total: bool = False
+) -> Response:
+    """Answer with one page. Each item comes with its position in the sort order."""
+    page = {
+        "totalItems": total,
+        "hasMoreTotalItems": exceeds_total,
+        "startCursor": _cursor(items[0][1], query.order) if items else None,
+        "endCursor": _cursor(items[-1][1], query.order) if items else None,
+    }
+    return json_response({"items": [item for item, _ in items], "page": page})
+
+
+def definition_fields(definition: ProcessDefinition) -> dict[str, object]:
+    """Return the fields that identify a process version."""
+    return {
+        "processDefinitionId": alias_of(definition.key),
+        "processDefinitionKey": key_of(Kind.DEFINITION, definition.id),
+        "processDefinitionVersion": definition.version,
+    }
+
+
+def instance_fields(hit: Hit[Any], instance_id: str) -> dict[str, object]:
+    """Return the fields that identify a record's instance."""
+    return {
+        "processInstanceKey": key_of(Kind.INSTANCE, instance_id),
+        "rootProcessInstanceKey": key_of(Kind.INSTANCE, hit.root_id),
+        "tenantId": hit.tenant or DEFAULT_TENANT,
+    }
+
+
+def _sort_term(sent: object, fields: Mapping[str, Field]) -> str:
+    term = Body(sent, ("field", "order"), "sort[]")
+    name, direction = term.required_text("field"), (term.text("order") or "ASC").upper()
+    sortable = [known for known, field in fields.items() if field.sortable]
+    if name not in sortable or direction not in ("ASC", "DESC"):
+        raise invalid(f"`sort` takes the order ASC or DESC, and the fields {', '.join(sortable)}.")
+    return ("-" if direction == "DESC" else "") + fields[name].name
+
+
+def _cursor(position: Sequence[object], order: Sequence[str]) -> str:
+    values = [{"time": value} if isinstance(value, dt.datetime) else value for value in position]
+    return base64.b64encode(orjson.dumps([order, values])).decode()
+
+
+def _position(cursor: str, order: list[str]) -> list[object]:
+    problem = invalid("`page.after` must be the `endCursor` of a search with the same `sort`.")
+    try:
+        sorted_by, values = orjson.loads(base64.b64decode(cursor, validate=True))
+        position = [dt.datetime.fromisoformat(one["time"]) if isinstance(one, dict) else one for one in values]
+    except (ValueError, TypeError, KeyError) as error:
+        raise problem from error
+    if sorted_by != order or not position:
+        raise problem
+    return position

@@ -1,0 +1,50 @@
+"""Describes the server to clients, and answers the paths that are not implemented."""
+
+from __future__ import annotations
+
+from http import HTTPStatus
+from typing import Final
+from urllib.parse import urlsplit
+
+from flask import Response, request
+
+from web.api.common.authentication import requires
+from web.api.common.problems import ApiProblem
+from web.api.v2.blueprint import blueprint
+from web.api.v2.responses import json_response
+
+_API_VERSION: Final = "8.10.0"
+
+
+@blueprint.get("/topology")
+@requires()
+def topology() -> Response:
+    """Describe the installation as one broker with one partition. Clients use this to test their connection."""
+    address = urlsplit(request.host_url)
+    broker = {
+        "nodeId": 0,
+        "brokerId": "0",
+        "host": address.hostname or "",
+        "port": address.port or (443 if request.is_secure else 80),
+        "version": _API_VERSION,
+        "partitions": [{"partitionId": 1, "role": "leader", "health": "healthy", "state": "active"}],
+    }
+    return json_response(
+        {
+            "brokers": [broker],
+            "clusterId": None,
+            "clusterSize": 1,
+            "partitionsCount": 1,
+            "replicationFactor": 1,
+            "gatewayVersion": _API_VERSION,
+            "lastCompletedChangeId": "0",
+        }
+    )
+
+
+@blueprint.route("/<path:_path>", methods=["GET", "POST", "PUT", "PATCH", "DELETE"])
+@requires()
+def not_implemented(_path: str) -> Response:
+    """Refuse an operation outside the supported subset."""
+    detail = "Saanphaen does not implement this method and path. The manual lists the operations of /v2."
+    raise ApiProblem(HTTPStatus.NOT_IMPLEMENTED, "not_implemented", detail)

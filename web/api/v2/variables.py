@@ -1,0 +1,103 @@
+"""Read and set the process-level variables of an instance."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import Any, Final
+
+from flask import Response, request
+
+from engine import Condition, NotAuthorized, Query, UnitOfWork
+from web.api.common.authentication import caller, command, requires
+from web.api.v2 import filters
+from web.api.v2.blueprint import blueprint
+from web.api.v2.bodies import invalid, read_body
+from web.api.v2.keys import Kind, derived_key, element_key, find_id, instance_of_element, key_of, missing
+from web.api.v2.responses import json_text, no_content
+from web.api.v2.search import instance_fields, page_response, read_query
+from web.api.v2.visibility import find, hides_data, visible
+from web.core.composition import reading
+
+_TRUNCATED_LENGTH: Final = 8_191
+_FIELDS: Final = {
+    "name": filters.text("name"),
+    "value": replace(filters.text("value"), sortable=False),
+    "variableKey": replace(filters.text("variableKey"), sortable=False),
+    "processInstanceKey": replace(filters.key("instance_id", Kind.INSTANCE), sortable=False),
+    "scopeKey": replace(filters.key("id", Kind.INSTANCE), sortable=False),
+    "tenantId": replace(filters.PROCESS_FIELDS["tenantId"], sortable=False),
+}
+_OF_INSTANCE: Final = frozenset({"instance_id", "id", "tenant"})
+
+
+@blueprint.post("/variables/search")
+@requires("read")
+def search_variables() -> Response:
+    """Search one instance's variables. They are stored as one value, so they are filtered here and not in SQL."""
+    query = read_query(_FIELDS)
+    truncates = request.args.get("truncateValues", "true").lower()
+    if truncates not in ("true", "false"):
+        raise invalid("`truncateValues` must be true or false.")
+    tests = [test for test in query.conditions if test.field not in _OF_INSTANCE]
+    items = [
+        item
+        for item in _variables([test for test in query.conditions if test.field in _OF_INSTANCE])
+        if all((item[test.field] in test.values) == (test.operator == "in") for test in tests)
+    ]
+    total, descends = len(items), "-name" in query.order[:1]
+    items.sort(key=lambda item: item["name"], reverse=descends)
+    if query.after:
+        last = str(query.after[0])
+        items = [item for item in items if (item["name"] < last if descends else item["name"] > last)]
+    items = items[query.offset :][: query.limit]
+    for item in items:
+        if truncates == "true" and len(item["value"]) > _TRUNCATED_LENGTH:
+            item.update(value=item["value"][:_TRUNCATED_LENGTH], isTruncated=True)
+    return page_response(query, [(item, [item["name"]]) for item in items], total)
+
+
+@blueprint.put("/element-instances/<key>/variables")
+@requires("operate")
+def set_variables(key: str) -> Response:
+    """Set variables, given the key of an instance or of one of its active elements."""
+    body = read_body("variables", "local")
+    variables, is_element = body.variables(), find_id(Kind.INSTANCE, key) is None
+    if not variables:
+        raise invalid("`variables` must contain at least one variable.")
+    if body.flag("local") and is_element:
+        raise invalid("`local` is not supported for an element. Set the variables of its process instance.")
+
+    def update(uow: UnitOfWork) -> None:
+        instance = find(uow, uow.queries.instances, Kind.ELEMENT, instance_of_element(key)).record
+        if is_element and all(key != element_key(instance.id, one.id) for one in uow.instances.tokens(instance.id)):
+            raise missing(Kind.ELEMENT)
+        uow.instances.set_variables(instance.id, variables, reason=f"API: {caller().name}")
+
+    command(update)
+    return no_content()
+
+
+def _variables(conditions: list[Condition]) -> list[dict[str, Any]]:
+    if not any((test.field, test.operator, len(test.values)) == ("instance_id", "in", 1) for test in conditions):
+        raise invalid("`filter.processInstanceKey` is required and must be one key.")
+    if any(test.field == "id" and 0 in test.values for test in conditions):
+        raise invalid("`filter.scopeKey` must be a process instance key. Local variables cannot be searched.")
+    with reading() as read:
+        hits = read.queries.instances(Query([*conditions, *visible(read)])).hits
+        if not hits:
+            return []
+        (hit,) = hits
+        if hides_data(hit):
+            raise NotAuthorized("The variables of a statutory process are not available. Read plans through /api/v1.")
+        variables = read.instances.variables(hit.record.id)
+    return [
+        {
+            **instance_fields(hit, hit.record.id),
+            "scopeKey": key_of(Kind.INSTANCE, hit.record.id),
+            "variableKey": derived_key(Kind.VARIABLE, hit.record.id, name),
+            "name": name,
+            "value": json_text(value),
+            "isTruncated": False,
+        }
+        for name, value in variables.items()
+    ]

@@ -1,0 +1,160 @@
+"""Long polling. Waiting requests hold no database connection; one watcher thread reads for all and wakes them."""
+
+from __future__ import annotations
+
+import threading
+import time
+from collections.abc import Callable, Collection, Iterator
+from contextlib import contextmanager, nullcontext
+from dataclasses import dataclass, field
+from http import HTTPStatus
+from typing import Final
+
+import structlog
+from flask import current_app, request
+
+from engine import ProcessEngine
+from web.api.common.authentication import caller
+from web.api.common.problems import ApiProblem
+from web.core.composition import composition
+from web.core.cpu_slots import ABANDONED, WAITING
+
+DEFAULT_WAIT_MS: Final = 10_000
+MAX_WAIT_MS: Final = 60_000
+MAX_WAITERS: Final = 64
+MAX_PER_ACCOUNT: Final = 16
+INTERVAL: Final = 0.25
+EXTENSION: Final = "saanphaen_watcher"
+
+log = structlog.get_logger(__name__)
+
+
+@dataclass(frozen=True, slots=True)
+class WantedJobs:
+    """The jobs that a poll asks for. None means that there is no restriction."""
+
+    type: str
+    limit: int
+    tenants: Collection[str] | None
+    process_ids: Collection[str] | None
+
+    def take(self, available: dict[tuple[str, str | None, str], int]) -> bool:
+        """Subtract this poll's share from the counts, so that one job wakes one poll. Tell whether it has a share."""
+        left = self.limit
+        for (work, tenant, process_id), count in available.items():
+            if (
+                work == self.type
+                and (self.tenants is None or tenant in self.tenants)
+                and (self.process_ids is None or process_id in self.process_ids)
+            ):
+                available[work, tenant, process_id] = max(0, count - left)
+                left = max(0, left - count)
+        return left < self.limit
+
+
+@dataclass(eq=False, slots=True)
+class Waiter:
+    """A request that waits for jobs, or for the end of the instance with an ID."""
+
+    account: int
+    is_abandoned: Callable[[], bool]
+    wanted: WantedJobs | str | None = None
+    woken: threading.Event = field(default_factory=threading.Event)
+
+    def wait(self, wanted: WantedJobs | str, deadline: float) -> bool:
+        """Block until it is worth reading again. Return False after a timeout, a disconnect or a shutdown."""
+        if (seconds := deadline - time.monotonic()) <= 0:
+            return False
+        self.woken.clear()
+        self.wanted = wanted
+        with request.environ.get(WAITING, nullcontext)():
+            woken = self.woken.wait(seconds)
+        self.wanted = None
+        return woken and not self.is_abandoned()
+
+
+class Watcher:
+    """Keeps the waiters of one process, oldest first. Its thread runs only while there are any."""
+
+    def __init__(self, engine: ProcessEngine) -> None:
+        self.waiters: list[Waiter] = []
+        self._engine = engine
+        self._lock = threading.Lock()
+        self._running = False
+
+    @contextmanager
+    def watching(self, waiter: Waiter) -> Iterator[None]:
+        """Register a waiter for the block, or answer 503 if there are too many."""
+        with self._lock:
+            own = sum(one.account == waiter.account for one in self.waiters)
+            if len(self.waiters) >= MAX_WAITERS or own >= MAX_PER_ACCOUNT:
+                raise ApiProblem(
+                    HTTPStatus.SERVICE_UNAVAILABLE,
+                    "too_many_waiting",
+                    f"At most {MAX_PER_ACCOUNT} requests per account and {MAX_WAITERS} in all can wait. Retry later.",
+                    title="RESOURCE_EXHAUSTED",
+                    headers={"Retry-After": "1"},
+                )
+            if not self._running:
+                threading.Thread(target=self._run, name="api-watcher", daemon=True).start()
+                self._running = True
+            self.waiters.append(waiter)
+        try:
+            yield
+        finally:
+            with self._lock:
+                self.waiters.remove(waiter)
+
+    def _run(self) -> None:
+        while True:
+            time.sleep(INTERVAL)
+            with self._lock:
+                if not (waiters := list(self.waiters)):
+                    self._running = False
+                    return
+            try:
+                ready = self._ready(waiters)
+            except Exception as error:  # noqa: BLE001 - each request then reads for itself and reports the error
+                log.warning("api_watcher_failed", error=type(error).__name__)
+                ready = waiters
+            for waiter in ready:
+                waiter.woken.set()
+
+    def _ready(self, waiters: list[Waiter]) -> list[Waiter]:
+        ready = [one for one in waiters if one.is_abandoned()]
+        wishes = {one: one.wanted for one in waiters if one not in ready}
+        polls = {one: wanted for one, wanted in wishes.items() if isinstance(wanted, WantedJobs)}
+        ends = {one: wanted for one, wanted in wishes.items() if isinstance(wanted, str)}
+        with self._engine.reading() as read:
+            available = read.jobs.count_available({wanted.type for wanted in polls.values()}) if polls else {}
+            instances = read.instances.get_many(ends.values()) if ends else {}
+        ready += [one for one, wanted in polls.items() if wanted.take(available)]
+        return ready + [one for one, key in ends.items() if instances[key].ended_at is not None]
+
+
+@contextmanager
+def waiting_place() -> Iterator[Waiter]:
+    """Reserve a place to wait. Enter this before changing anything, because clients repeat a request after a 503."""
+    watcher: Watcher = current_app.extensions.setdefault(EXTENSION, Watcher(composition().engine))
+    waiter = Waiter(caller().id, request.environ.get(ABANDONED, lambda: False))
+    with watcher.watching(waiter):
+        yield waiter
+
+
+def deadline_after(request_timeout: int) -> float:
+    """Return the monotonic time at which a wait ends. The timeout is in milliseconds, and 0 selects the default."""
+    return time.monotonic() + min(request_timeout or DEFAULT_WAIT_MS, MAX_WAIT_MS) / 1000
+
+
+def wait_for_end(place: Waiter, instance_id: str, request_timeout: int) -> bool:
+    """Wait for an instance to complete or be cancelled, and tell whether it has."""
+
+    def has_ended() -> bool:
+        with composition().engine.reading() as read:
+            return read.instances.get_many([instance_id])[instance_id].ended_at is not None
+
+    deadline = deadline_after(request_timeout)
+    while not has_ended():
+        if not place.wait(instance_id, deadline):
+            return has_ended()
+    return True

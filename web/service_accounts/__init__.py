@@ -1,0 +1,1 @@
+"""The pages on which administrators create and revoke service accounts."""

@@ -1,0 +1,98 @@
+"""Lists, requests and revokes service accounts, and shows each token once."""
+
+from __future__ import annotations
+
+import datetime as dt
+from typing import Final
+
+from flask import Blueprint, flash, redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
+from flask_babel import gettext as _
+
+from engine import StateConflict
+from web.core.changes import presents, submit_change, value_kind
+from web.core.composition import composition, reading, transact
+from web.core.forms.page_forms import add_error
+from web.core.pagination import cursor_page, int_cursor
+from web.core.route_guards import oversees, requires_role
+from web.service_accounts import words
+from web.service_accounts.forms import account_form, command_of, refusal_of
+from workflows.approvals.commands import InvalidChange
+from workflows.calendar import day_of
+from workflows.organization.roles import ADMINISTRATOR
+from workflows.service_accounts import commands, queries
+
+PAGE_SIZE: Final = 25
+blueprint = Blueprint("service_accounts", __name__, url_prefix="/service-accounts")
+
+presents(commands.AddServiceAccount, subject=lambda _read, command: command.name)
+value_kind("service_field", lambda _read, field: words.FIELDS[field])
+value_kind("service_scope", lambda _read, scope: words.scope_label(scope))
+value_kind("service_unit", words.unit_label)
+
+
+@blueprint.get("")
+@oversees
+def index() -> str:
+    """List the accounts, newest first."""
+    settings = composition().settings
+    with reading() as read:
+        found = queries.list_accounts(read.session, limit=PAGE_SIZE + 1, before=int_cursor("before"))
+        accounts, page = cursor_page("before", found, PAGE_SIZE, lambda account: account.id)
+        rows = [
+            (one, words.unit_label(read, one.unit), queries.state_of(one, read.now), queries.last_day_of(one))
+            for one in accounts
+        ]
+        is_served = settings.api or settings.demo
+        return render_template("service_accounts/index.html", rows=rows, page=page, words=words, is_served=is_served)
+
+
+@blueprint.get("/new")
+@requires_role(ADMINISTRATOR)
+def new() -> str:
+    """Show the form for a new account."""
+    with reading() as read:
+        last_day = day_of(read.now) + dt.timedelta(days=commands.DEFAULT_DAYS)
+        form = account_form(read).open({"last_day": last_day.isoformat()})
+        return render_template("service_accounts/new.html", form=form)
+
+
+@blueprint.post("/new")
+@requires_role(ADMINISTRATOR)
+def add() -> ResponseReturnValue:
+    """Ask a second administrator to approve a new account."""
+    with reading() as read:
+        form = account_form(read).submit({}, request.form.to_dict(flat=False))
+    if not form.errors:
+        try:
+            submit_change(command_of(form.values))
+        except InvalidChange as error:
+            field = str(error.facts["field"])
+            add_error(form, field, refusal_of(field))
+        else:
+            return _back(_("The service account is ready. Now create its token."), "done")
+    return render_template("service_accounts/new.html", form=form), 422
+
+
+@blueprint.post("/<int:service_id>/token")
+@requires_role(ADMINISTRATOR)
+def token(service_id: int) -> ResponseReturnValue:
+    """Create an approved account's token and show it."""
+    try:
+        issued = transact(lambda uow: commands.issue_token(uow, service_id))
+    except StateConflict:
+        return _back(_("A token is shown only once. If it is lost, revoke the account and add a new one."), "due")
+    return render_template("service_accounts/token.html", token=issued), {"Cache-Control": "no-store"}
+
+
+@blueprint.post("/<int:service_id>/revoke")
+@requires_role(ADMINISTRATOR)
+def revoke(service_id: int) -> ResponseReturnValue:
+    """End an account at once."""
+    transact(lambda uow: commands.revoke(uow, service_id))
+    return _back(_("The service account is revoked. Its token no longer works."), "done")
+
+
+def _back(message: str, tone: str) -> ResponseReturnValue:
+    flash(message, tone)
+    return redirect(url_for("service_accounts.index"), code=303)

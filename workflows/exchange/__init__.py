@@ -1,0 +1,1 @@
+"""The planning data that service accounts read, and the drafts that they submit."""

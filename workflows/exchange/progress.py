@@ -1,0 +1,86 @@
+"""Progress reports that another system submits. They follow the rules of the report form."""
+
+from __future__ import annotations
+
+import datetime as dt
+from dataclasses import asdict, dataclass
+from typing import Final
+
+from typing_extensions import override
+
+from engine import UnitOfWork
+from workflows.approvals.models import ApprovalRequest
+from workflows.budget.follow_up import first_day
+from workflows.budget.permissions import readable_project, readable_year
+from workflows.calendar import day_of
+from workflows.exchange.reading import budget_access
+from workflows.exchange.submissions import InvalidSubmission, Submission
+from workflows.monitoring.reports.answers import problems_of
+from workflows.monitoring.reports.queries import progress_of
+from workflows.monitoring.reports.recording import NewReport, record_reports
+from workflows.monitoring.reports.states import Milestone, Source
+from workflows.monitoring.reports.status import COMPLETE, Status
+from workflows.service_accounts.callers import Caller
+
+_REMEDIES: Final = {
+    "no_milestone": "State the milestone reached.",
+    "no_reason": "Say in the note why the work went back or stopped.",
+    "too_long": "Use at most 1,000 characters in each text.",
+    "no_date": "State an expected end within five years, in the Common Era.",
+    "future_end": "Finished work cannot end after the day of the report.",
+    "early_end": "Another report says that the work was unfinished after this end. Correct it, or add a note.",
+    "past_end": "The expected end has passed. State a new one, or report the work as finished.",
+}
+
+
+@dataclass(frozen=True, slots=True)
+class ProgressEntry:
+    """The report on one project. None leaves the earlier value in force."""
+
+    project_id: int
+    milestone: str
+    expected_end: dt.date | None = None
+    percent: int | None = None
+    outputs: str | None = None
+    obstacles: str | None = None
+    risks: str | None = None
+    note: str | None = None
+
+
+@dataclass(frozen=True)
+class SubmitProgress(Submission):
+    """The state of some projects of one budget year on one day."""
+
+    kind = "submitted_progress"
+    key: str
+    year_id: int
+    as_of: dt.date
+    entries: tuple[ProgressEntry, ...]
+
+    @override
+    def validate(self, uow: UnitOfWork, caller: Caller) -> str:
+        access = budget_access(caller)
+        year = readable_year(uow.session, self.year_id, access, whole=False)
+        if not first_day(year) <= self.as_of <= day_of(uow.now):
+            raise InvalidSubmission("asOf: State a day between the start of the fiscal year and today.")
+        unreported = {one.project.id: one.status for one in progress_of(uow.session, year.id, self.as_of)}
+        for index, report in enumerate(self._reports()):
+            readable_project(uow.session, year, report.project_id, access)
+            if report.project_id not in unreported:
+                raise InvalidSubmission(f"entries.{index}: The project has no budget in force, or is listed twice.")
+            if remedy := _remedy(report, unreported.pop(report.project_id)):
+                raise InvalidSubmission(f"entries.{index}: {remedy}")
+        return year.unit
+
+    @override
+    def record(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
+        record_reports(uow, self.year_id, self._reports())
+
+    def _reports(self) -> list[NewReport]:
+        return [NewReport(as_of=self.as_of, source=Source.API, **asdict(one)) for one in self.entries]
+
+
+def _remedy(report: NewReport, last: Status | None) -> str:
+    if report.percent is not None and (report.percent == COMPLETE) != (report.milestone == Milestone.FINISHED):
+        return "Report 100 percent for finished work, and less for other work."
+    return " ".join(_REMEDIES[code] for code in problems_of(report, last).values() if code)

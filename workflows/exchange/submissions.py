@@ -1,0 +1,102 @@
+"""Stores a service account's drafts as approval requests, once for each idempotency key."""
+
+from __future__ import annotations
+
+import hashlib
+from abc import abstractmethod
+from collections.abc import Sequence
+from typing import Final
+
+from sqlalchemy import func, select
+from sqlalchemy.orm import Session
+from typing_extensions import override
+
+from engine import Actor, UnitOfWork
+from workflows.approvals import requests
+from workflows.approvals.commands import Attachment, Command, Target, command_of
+from workflows.approvals.lifecycle import RequestNotFound
+from workflows.approvals.models import ApprovalRequest, RequestState
+from workflows.approvals.queries import latest_about
+from workflows.errors import DomainError
+from workflows.organization.last_administrator import take_turns
+from workflows.service_accounts.callers import Caller, caller_of
+
+MAX_ENTRIES: Final = 200
+MAX_WAITING: Final = 20
+
+
+class InvalidSubmission(DomainError):
+    """Expected entries that can be recorded. The message names the one to correct."""
+
+    code = "invalid_submission"
+
+
+class SubmissionKeyReused(DomainError):
+    """Expected a new idempotency key, but this one was used for different content."""
+
+    code = "submission_key_reused"
+
+
+class TooManySubmissions(DomainError):
+    """Expected fewer than 20 waiting submissions. Withdraw one, or ask the planning office to answer them."""
+
+    code = "too_many_submissions"
+
+
+class Submission(Command):
+    """A draft from another system. It is recorded in the name and with the rights of the planner who confirms it."""
+
+    from_system = True
+    key: str
+    entries: Sequence[object]
+
+    @abstractmethod
+    def validate(self, uow: UnitOfWork, caller: Caller) -> str:
+        """Check the entries, and return the unit whose planners confirm them."""
+
+    @abstractmethod
+    def record(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
+        """Record the entries."""
+
+    def subject(self, actor: Actor) -> str:
+        """Return what identifies the submission among all requests."""
+        return f"{actor.id}:{hashlib.sha256(self.key.encode()).hexdigest()}"
+
+    @override
+    def check(self, uow: UnitOfWork) -> Target:
+        caller = caller_of(uow.session, uow.actor, uow.now)
+        caller.require("submit")
+        if not 0 < len(self.entries) <= MAX_ENTRIES:
+            raise InvalidSubmission(f"Send between 1 and {MAX_ENTRIES} entries.")
+        return Target(self.validate(uow, caller), self.subject(uow.actor), caller.name)
+
+    @override
+    def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
+        assert request.answered_by is not None
+        with uow.acting_as(Actor(request.answered_by, request.answered_capacity)):
+            self.record(uow, request)
+
+    @override
+    def attachments(self) -> Sequence[Attachment]:
+        return ()
+
+
+def submit(uow: UnitOfWork, submission: Submission) -> ApprovalRequest:
+    """Store a draft. A repetition returns the first request in its present state."""
+    take_turns(uow.session)
+    if (earlier := latest_about(uow.session, submission.subject(uow.actor))) is not None:
+        if command_of(earlier) != submission:
+            raise SubmissionKeyReused
+        return earlier
+    waiting = (ApprovalRequest.state == RequestState.WAITING, ApprovalRequest.asked_by == uow.actor.id)
+    if uow.session.execute(select(func.count()).where(*waiting)).scalar_one() >= MAX_WAITING:
+        raise TooManySubmissions
+    return requests.submit(uow, submission)
+
+
+def submission_of(session: Session, caller: Caller, number: int) -> ApprovalRequest:
+    """Return one of the account's own submissions, or raise `RequestNotFound`."""
+    request = session.get(ApprovalRequest, number)
+    if request is None or request.asked_by != caller.actor.id:
+        raise RequestNotFound(request_id=number)
+    return request
