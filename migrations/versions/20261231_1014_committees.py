@@ -25,6 +25,7 @@ def upgrade() -> None:
         sa.Column("id", BIG),
         sa.Column("day", sa.Date(), nullable=False),
         sa.Column("starts", sa.Time(), nullable=False),
+        sa.Column("ends", sa.Time(), nullable=True),
         sa.Column("called_on", sa.Date()),
         sa.Column("postponed_from", sa.Date()),
         sa.Column("chair", sa.Integer(), nullable=False),
@@ -45,7 +46,7 @@ def upgrade() -> None:
         "source title summary shown discussion dissent recusals outcome result",
         meeting,
         *(sa.Column(name, BIG, nullable=False) for name in ("id", "meeting_id")),
-        *(sa.Column(name, sa.Integer(), nullable=False) for name in ("position", "chair")),
+        *(sa.Column(name, sa.Integer(), nullable=False) for name in ("section", "position", "chair")),
         sa.Column("revised", sa.Boolean(), nullable=False),
     )
     _create(

@@ -139,7 +139,7 @@ def test_refusals_change_nothing(office):
         ("amount_invalid", lambda uow: deliver(uow, made, -1)),
         ("proof_missing", lambda uow: deliveries.deliver(uow, *ids, replace(paper, reference=" "))),
         ("future", lambda uow: deliveries.deliver(uow, *ids, replace(paper, day=dt.date.max))),
-        ("changed", lambda uow: deliveries.deliver(uow, *ids, paper, 100, seen=1)),
+        ("changed", lambda uow: deliveries.deliver(uow, *ids, paper, 100, seen="earlier")),
         ("has_deliveries", lambda uow: commands.withdraw(uow, made.id, "ผิด")),
         ("has_deliveries", lambda uow: commands.correct(uow, made.id, terms(uow), paper, "ผิด")),
         ("entry_invalid", lambda uow: recorded(uow, UNIT, pledge(uow, about="unknown"))),

@@ -8,16 +8,22 @@ import pytest
 from lxml import html
 from pypdf import PdfReader
 
+from engine import SYSTEM
 from tests.support.committees import Sitting, make_packs, office_with_matters, text_of
 from tests.support.letters import said_in
 from tests.support.paper_records import ADOPTED, LoneOffice
 from tests.support.pdf_text import bare
 from tests.support.rich_chapter import paragraph
-from workflows.committees import meetings
-from workflows.committees.models import Seat
+from workflows.committees import agenda, meetings
+from workflows.committees.models import AgendaSection, Seat
 from workflows.committees.resolutions import Attendance, record_attendance
+from workflows.committees.rules import Votes
 from workflows.content import commands, kinds
+from workflows.evaluation.commands import save_judgement
+from workflows.evaluation.figures import OVERALL
+from workflows.evaluation.scopes import Scope
 from workflows.jobs.queue import Progress
+from workflows.organization.appointments import appoint
 from workflows.papers.letterheads import TEXTS, change_letterhead
 from workflows.papers.meetings.pack import Enclosure, Section, join
 from workflows.papers.reports.model import Report
@@ -60,6 +66,8 @@ def test_a_file_that_cannot_be_joined_is_named():
     body, omitted = join(print_report(cover, "pdf"), [Section("item", cover, files)], Progress())
     assert omitted == ["word", "cut"]
     assert ["enclosed" in page.extract_text() for page in PdfReader(io.BytesIO(body)).pages] == [False, False, True]
+    for number, page in enumerate(PdfReader(io.BytesIO(body)).pages, 1):
+        assert page.extract_text().endswith(f"{number} / 3")
 
 
 def test_a_refused_vote_keeps_its_input_and_the_minutes_record_the_corrected_one(office):
@@ -142,3 +150,59 @@ def test_the_notice_is_a_letter_on_the_letterhead(office):
         assert expected in notice
     sitting.do(meetings.cancel, "เนื่องจากน้ำท่วม")
     assert "ขอยกเลิกการประชุมดังกล่าว เนื่องจากน้ำท่วม" in said_in(browser.get(url).data)
+
+
+def test_returned_minutes_are_corrected_while_the_resolution_holds(office):
+    sitting, browser = Sitting(office), office.browser("secretary")
+    meeting = f"/meetings/{sitting.id}"
+    url = f"{meeting}/items/{sitting.item('คำขอ').id}"
+    assert "เป็น 5,000,000 บาท" in browser.get(url).text
+    sitting.resolve("คำขอ", votes=Votes(3, 1))
+    sitting.do(record_attendance, Attendance([1, 2, 5, 6], {}))
+    for ends, status in (("8:00", 422), ("25:00", 422), ("๑๒.๓๐ น.", 303)):
+        assert browser.post(meeting, {"act": "close", "ends": ends}).status_code == status
+    sitting.sign("return", comment="คะแนนผิด")
+    assert "รายงานส่งกลับให้แก้ไข" in browser.get(meeting).text
+    form = fields(browser.get(url))
+    for wrong in ({"in_favour": "1", "against": "3"}, {"recused": ["2", "3", "4"]}, {"recused": "4"}):
+        assert browser.post(url, form | wrong).status_code in {409, 422}
+    assert browser.post(url, form | {"recused": "2", "in_favour": "2"}).status_code == 303
+    assert browser.post(url, form).status_code == 409
+    assert browser.post(url, fields(browser.get(url)) | {"recused": "4"}).status_code == 303
+    assert sitting.item("คำขอ").resolution.quorum.voters == (1, 2, 3)
+    text = bare(said_in(browser.get(f"{meeting}/minutes?format=docx").data))
+    for expected in ("2 ต่อ 1", "เลิกประชุมเวลา 12.30", "4 เรื่องเพื่อพิจารณา", "เป็น 5,000,000 บาท", "ตามที่เสนอ"):
+        assert bare(expected) in text
+
+
+def test_a_planner_who_is_also_the_secretary_switches_to_resolve_and_to_sign(office):
+    made, _task = propose(office.engine, office.unit, office.actor("planner"))
+    with office.engine.unit_of_work() as uow:
+        appoint(uow.session, "planner", office.positions["secretary"], start=uow.now, actor=SYSTEM, now=uow.now)
+    sitting, browser = Sitting(office), office.browser("planner")
+    browser.post("/capacity", {"capacity": office.positions["planner"]})
+
+    def switch(url):
+        page = browser.get(url)
+        (position,) = html.fromstring(page.text).xpath("//*[@data-switch]//button/@value")
+        return browser.get(browser.post("/capacity", fields(page) | {"capacity": position}).location)
+
+    url, sign = f"/meetings/{sitting.id}/items/{sitting.item('ร่วมกับ').id}", f"/partnerships/{made}/signature"
+    browser.post(url, fields(switch(url)) | {"v:outcome": "approve", "v:comment": "ห้ามโฆษณา"})
+    assert html.fromstring(browser.get(sign).text).xpath("//main//button[@name='capacity']")
+    assert sign in switch(f"/partnerships/{made}").text
+    assert "ห้ามโฆษณา" in browser.get(sign).text
+
+
+def test_the_defaults_follow_what_an_item_is_ready_for(office):
+    browser, url = office.browser("secretary"), "/participation/TH-55/meetings/new"
+    ticked = "//input[@checked][starts-with(@value, 'evaluation:')]"
+    assert not html.fromstring(browser.get(url).text).xpath(ticked)
+    with office.engine.unit_of_work(office.actor("planner")) as uow:
+        save_judgement(uow, Scope(office.unit, 2568, 2568), OVERALL, "ดีขึ้น")
+    assert html.fromstring(browser.get(url).text).xpath(ticked)
+    sitting = Sitting(office)
+    sitting.do(agenda.add_free_item, "ปฏิทิน", "", AgendaSection.INFORMATION)
+    page = browser.get(f"/meetings/{sitting.id}/items/{sitting.item('ปฏิทิน').id}").text
+    assert "3.1 ปฏิทิน" in page
+    assert html.fromstring(page).xpath("//main//button[contains(@class, 'btn-primary')]/@value") == ["note"]

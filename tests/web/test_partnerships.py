@@ -7,6 +7,7 @@ import pytest
 from lxml import html
 
 from tests.acceptance.story import A_PDF
+from tests.support.budget import funded_year
 from tests.support.partnerships import PARTNER, deliver, pledge, proposed, recorded
 from tests.support.project_changes import ChangeOffice
 from tests.support.proposals import register_plan
@@ -57,6 +58,8 @@ def test_an_offer_becomes_a_signed_agreement_without_retyping(office):
     (offer,) = office.rows(Offer)
     review = planner.get(f"/tasks/{office.task_of(offer).id}")
     assert OFFER["contact"] in review.text
+    assert offer.reference in review.text
+    assert f"{offer.reference}</strong>" in visitor.post(PUBLIC, data=form, follow_redirects=True).text
     assert OFFER["text"] not in review.text
     url = planner.post(f"{LIST}/new", fields(planner.get(link(review, "accept-offer")), **dated("due_on"))).location
     assert (office.task_of(offer), office.rows(Offer)[0].state) == (None, "accepted")
@@ -133,3 +136,27 @@ def test_an_owner_records_help_in_kind_and_a_double_click_counts_once(office):
     page = agency.get(agency.post(url, fields(agency.get(url), extent="all", reference="ใบส่งของ 2")).location).text
     assert page.count("data-delivery") == 2
     assert 'data-commitment="kept"' in page
+
+
+def test_a_delivery_form_survives_a_delivery_on_another_commitment(office):
+    with office.engine.unit_of_work() as uow:
+        made = recorded(uow, "TH-55", pledge(uow), pledge(uow, description="ต้นกล้า"))
+        deliver(uow, made, 200_000_00)
+    planner, url = office.browser("planner"), f"/partnerships/{made.id}/commitments/{made.commitments[0].id}"
+    refused = planner.post(url, fields(planner.get(url), amount="3,000,000", reference="ใบเสร็จ 2"))
+    assert refused.status_code == 422
+    with office.engine.unit_of_work() as uow:
+        deliver(uow, made, row=1)
+    assert planner.post(url, fields(refused, amount="300,000")).status_code == 303
+    assert office.rows(Commitment)[0].delivered == 500_000_00
+
+
+def test_a_year_shows_later_support_for_its_projects_unless_they_continue_then(office):
+    with office.engine.unit_of_work() as uow:
+        recorded(uow, "TH-55", pledge(uow, 320, about="water"), pledge(uow, 320, amount=700))
+    governor = office.browser("governor")
+    assert governor.get(f"{LIST}/commitments?year=2570").text.count("0 จาก 500,000") == 2
+    assert "0 จาก 500,007" in governor.get(f"{LIST}/commitments?year=2571").text
+    with office.engine.unit_of_work() as uow:
+        funded_year(uow, "TH-55", 2571)
+    assert PARTNER not in governor.get(f"{LIST}/commitments?year=2570").text

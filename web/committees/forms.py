@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import datetime as dt
+import re
 from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
 
 from flask import request
 from flask_babel import gettext as _
@@ -15,7 +17,7 @@ from web.task_forms import BoundForm, TaskForm
 from web.task_forms.bound import Control
 from web.task_forms.schema import FieldType
 from web.tasks.page import read_form
-from workflows.committees.errors import InvalidEntry
+from workflows.committees.errors import InvalidClosingTime, InvalidEntry
 from workflows.committees.matters import Matter
 from workflows.committees.meetings import Schedule
 from workflows.committees.models import Meeting
@@ -47,6 +49,16 @@ def votes() -> Votes | None:
         return None
     in_favour, against, abstained = map(number, names)
     return Votes(in_favour, against, abstained, bool(number("casting")))
+
+
+def closing_time() -> dt.time | None:
+    """Return the closing time, typed as 12:30 or ๑๒.๓๐ น., or None if it is empty."""
+    if not (typed := request.form.get("ends", "").strip()):
+        return None
+    if found := re.fullmatch(r"(\d{1,2})[:.]?(\d\d) ?(น\.?)?", typed):
+        with suppress(ValueError):
+            return dt.time(int(found[1]), int(found[2]))
+    raise InvalidClosingTime(field="ends")
 
 
 def schedule_form(read: Reading, *, is_new: bool) -> TaskForm:

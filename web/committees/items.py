@@ -15,6 +15,7 @@ from web.evaluation.page import scope_url
 from web.stakeholders.layout import current_access, writable_frame
 from web.tasks.drafts import drop_draft
 from web.tasks.newer_drafts import ensure_told, newer_beside
+from web.tasks.other_positions import position_for
 from web.text.names import translated
 from workflows.claiming import can_work_on
 from workflows.committees.agenda import present_current
@@ -22,7 +23,7 @@ from workflows.committees.errors import NotWaiting
 from workflows.committees.matters import Matter, matters_of, version_of
 from workflows.committees.models import OPEN, Item, Meeting
 from workflows.committees.permissions import item_of, readable_meeting
-from workflows.committees.resolutions import Notes, resolve, save_notes
+from workflows.committees.resolutions import Notes, correct_vote, resolve, save_notes
 from workflows.plans.handover.shown_content import read_shown
 
 
@@ -43,12 +44,18 @@ def item(meeting_id: int, item_id: int) -> str | tuple[str, int] | Response:
                 raise NotWaiting
             if (answers := form.submit()) is None:
                 return _page(read, meeting, found, matter, form), 422
-        shown = read_shown(found.shown)
+    return _save(meeting_id, found, matter, answers)
+
+
+def _save(meeting_id: int, found: Item, matter: Matter | None, answers: dict[str, object] | None) -> Response:
+    sent, item_id, shown = request.form, found.id, read_shown(found.shown)
     with unit_of_work() as uow:
         save_notes(uow, meeting_id, item_id, _sent_notes(), seen=sent.get("seen", ""))
         meeting = uow.session.get_one(Meeting, meeting_id)
         if "refresh" in sent:
             present_current(uow, meeting_id, item_id)
+        elif "correct" in sent:
+            correct_vote(uow, meeting_id, item_id, _sent_notes(), forms.votes())
         elif answers is not None and not meeting.quorum(item_of(meeting, item_id)).is_met:
             return _stay(meeting_id, item_id, _("The recusals are saved. Without a quorum, nothing is resolved."))
         elif answers is not None:
@@ -92,6 +99,7 @@ def _page(
         version=version_of(read, matter) if matter else None,
         newer=newer_beside(read, task, shown) if task else None,
         recorder=recorder,
+        switch_to=position_for(read, present_user(), task) if recorder else None,
         url=_url(matter) if matter else "",
         outcomes={
             code: translated(label) if matter.fields else OUTCOMES[code] for code, label in matter.outcomes.items()

@@ -16,11 +16,12 @@ from web.core.composition import present_user, reading, unit_of_work
 from web.core.pagination import int_cursor, offset_page
 from web.core.route_guards import signed_in
 from web.stakeholders.layout import add_tab, current_access, unit_frame, writable_frame
-from workflows.calendar import day_of
+from web.tasks.other_positions import position_for
+from workflows.calendar import BANGKOK, day_of
 from workflows.claiming import can_work_on
 from workflows.committees import agenda, meetings
 from workflows.committees.matters import matters_of, version_of, waiting
-from workflows.committees.models import OPEN, Committee, Meeting
+from workflows.committees.models import OPEN, AgendaSection, Committee, Meeting
 from workflows.committees.permissions import readable_meeting, writable_meeting
 from workflows.committees.resolutions import Attendance, record_attendance
 from workflows.plans.values import text
@@ -88,8 +89,16 @@ def show(meeting_id: int) -> str:
             versions={key: version_of(read, one) for key, one in matters.items()},
             waiting=[one for one in waiting(read, meeting.unit) if one.key not in listed] if is_open else [],
             task=task if task and can_work_on(read, task, present_user().actor) else None,
+            switch_to=None if is_open else position_for(read, present_user(), task),
+            ends=meeting.ends or _time_in_session(meeting, read.now),
             **documents.pack_state(read, meeting),
         )
+
+
+def _time_in_session(meeting: Meeting, now: dt.datetime) -> dt.time | None:
+    """Suggest the present time as the closing time, but only on the meeting's day."""
+    time = now.astimezone(BANGKOK).time().replace(second=0, microsecond=0)
+    return time if meeting.day == day_of(now) and time > meeting.starts else None
 
 
 @blueprint.post(_MEETING)
@@ -104,7 +113,8 @@ def change(meeting_id: int) -> Response:
             case "add":
                 agenda.add_waiting(uow, meeting_id, form.getlist("matter"))
                 if form.get("title") or form.get("summary") or "matter" not in form:
-                    agenda.add_free_item(uow, meeting_id, form.get("title", ""), form.get("summary", ""))
+                    section = forms.number("section") or AgendaSection.DECISION
+                    agenda.add_free_item(uow, meeting_id, form.get("title", ""), form.get("summary", ""), section)
             case "up":
                 agenda.move_up(uow, meeting_id, item_id)
             case "remove":
@@ -114,7 +124,7 @@ def change(meeting_id: int) -> Response:
             case "call":
                 meetings.call(uow, meeting_id)
             case "close":
-                meetings.close(uow, meeting_id)
+                meetings.close(uow, meeting_id, forms.closing_time())
             case "cancel":
                 meetings.cancel(uow, meeting_id, form.get("reason", ""))
             case _:

@@ -6,7 +6,7 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from workflows.committees.models import Stage
+from workflows.committees.models import AgendaSection, Stage
 from workflows.committees.rules import Share
 
 STAGES: Final = {
@@ -15,6 +15,14 @@ STAGES: Final = {
     Stage.SIGNING: (_l("Minutes await signature"), "chip-due"),
     Stage.SIGNED: (_l("Minutes signed"), "chip-done"),
     Stage.CANCELLED: (_l("Meeting cancelled"), ""),
+}
+RETURNED: Final = (_l("Minutes returned for correction"), "chip-late")
+SECTIONS: Final = {
+    AgendaSection.ANNOUNCEMENTS: _l("The chair's announcements"),
+    AgendaSection.LAST_MINUTES: _l("Approval of earlier minutes"),
+    AgendaSection.INFORMATION: _l("Items for information"),
+    AgendaSection.DECISION: _l("Items for decision"),
+    AgendaSection.OTHER: _l("Other business"),
 }
 SHARES: Final = {
     Share.HALF: _l("At least half of the members"),

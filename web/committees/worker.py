@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
+from dataclasses import replace
 from functools import partial
 
 from flask import Flask
@@ -55,8 +56,8 @@ class PackMaker(PackJob):
 
     def _sections(self, read: Reading, meeting: Meeting) -> Iterator[Section]:
         today, matters = day_of(read.now), matters_of(read, meeting)
-        for number, item in enumerate(meeting.items, 1):
-            matter, title = matters.get(item.id), f"ระเบียบวาระที่ {number}"
+        for item in meeting.items:
+            matter, title = matters.get(item.id), f"ระเบียบวาระที่ {meeting.number_of(item)}"
             blocks = [*introduction(item)] if matter else ["เรื่องนี้มีมติหรือถูกถอนแล้ว"]
             cover = Report(title=title, subtitle=item.title, day=today, blocks=blocks)
             yield Section(f"{title} {item.title}", cover, self._documents(read, item, matter) if matter else ())
@@ -71,4 +72,4 @@ class PackMaker(PackJob):
         else:
             store, site = file_store(self._settings), self._settings.site_on_paper
             return [*edition_documents(read.session, item, store, site=site, now=read.now)]
-        return [Enclosure(report.title, partial(print_report, report, "pdf"))]
+        return [Enclosure(report.title, partial(print_report, replace(report, numbered=False), "pdf"))]

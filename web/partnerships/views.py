@@ -23,6 +23,7 @@ from web.core.route_guards import signed_in
 from web.partnerships import forms, words
 from web.plans.files import not_as_hashed, open_stored, send_bytes
 from web.stakeholders.layout import add_tab, unit_frame
+from web.tasks.other_positions import position_for
 from workflows.calendar import day_of
 from workflows.partnerships import commands, deliveries, offers, queries
 from workflows.partnerships.models import Commitment, Offer, Partnership, PartnershipEvent, ProofFile
@@ -68,7 +69,7 @@ def commitments(unit: str) -> str:
     with reading() as read:
         wanted, today = queries.signed(unit, request.args.getlist("about")[:1] or None), day_of(read.now)
         if year:
-            wanted &= queries.due_in(year)
+            wanted &= queries.in_year(unit, year)
         if request.args.get("late"):
             wanted &= queries.is_late(today)
         rows, page = _page(read, Commitment, queries.commitments(wanted))
@@ -111,10 +112,13 @@ def show(partnership_id: int) -> str:
         events, page = _page(read, PartnershipEvent, select(PartnershipEvent).filter_by(partnership_id=partnership_id))
         files = select(ProofFile).filter_by(partnership_id=partnership_id, is_agreement=True).order_by(ProofFile.id)
         tasks = open_tasks(read, partnership.instance_id)
+        owed = (one for one in partnership.commitments if one.is_open and not queries.may_deliver(one, access))
+        next_tasks = tasks or open_tasks(read, next((one.instance_id for one in owed), ""))
         return render_template(
             "partnerships/show.html", partnership=partnership, access=access, today=day_of(read.now), events=events,
             page=page, names=directory().names_of(session, {one.recorded_by for one in events}),
-            files=session.scalars(files).all(),
+            files=session.scalars(files).all(), approval=queries.approval_of(session, partnership),
+            switch_to=position_for(read, present_user(), next(iter(next_tasks), None)),
             tasks=[one for one in tasks if one.is_offered_to(present_user().actor.id, access.groups)],
         )  # fmt: skip
 
@@ -145,11 +149,12 @@ def sign(partnership_id: int) -> ResponseReturnValue:
     """Record the signature of an approved agreement."""
     with reading() as read:
         partnership, form = _writable(read, partnership_id), forms.signature_form(read)
+        approval = queries.approval_of(read.session, partnership)
 
     def record(uow: UnitOfWork) -> None:
         commands.sign(uow, partnership_id, forms.proof_in(form))
 
-    return _handle(partnership, form, record, heading=_("Record the signatures"))
+    return _handle(partnership, form, record, heading=_("Record the signatures"), approval=approval)
 
 
 @blueprint.route(f"{_ONE}/commitments/<int:commitment_id>", methods=["GET", "POST"])
@@ -160,12 +165,14 @@ def deliver(partnership_id: int, commitment_id: int) -> ResponseReturnValue:
     with reading() as read:
         partnership = queries.readable_partnership(read.session, partnership_id, current_access())
         commitment = deliveries.owned_commitment(partnership, commitment_id, current_access())
-        form = forms.delivery_form(read, commitment)
+        form, seen = forms.delivery_form(read, commitment), commitment.mark
+    if request.method == "POST":
+        seen = request.form.get("seen", "")
 
     def record(uow: UnitOfWork) -> None:
-        deliveries.deliver(uow, partnership_id, commitment_id, forms.proof_in(form), forms.part_in(form), seen=_seen())
+        deliveries.deliver(uow, partnership_id, commitment_id, forms.proof_in(form), forms.part_in(form), seen=seen)
 
-    return _handle(partnership, form, record, heading=_("Record a delivery"), commitment=commitment)
+    return _handle(partnership, form, record, seen=seen, heading=_("Record a delivery"), commitment=commitment)
 
 
 @blueprint.post(f"{_ONE}/deliveries/<int:entry_id>/withdraw")
@@ -240,12 +247,18 @@ def _seen() -> int:
 
 
 def _handle(
-    partnership: Partnership, form: CommandForm, act: Callable[[UnitOfWork], None], **context: object
+    partnership: Partnership,
+    form: CommandForm,
+    act: Callable[[UnitOfWork], None],
+    *,
+    seen: str | None = None,
+    **context: object,
 ) -> ResponseReturnValue:
     """Run a form's command, or show the form. An outdated form stays outdated, so that it overwrites nothing."""
     if forms.submit(form, act):
         return _saved(partnership.id)
-    seen = _seen() if request.method == "POST" else partnership.revision
+    if seen is None:
+        seen = str(_seen() if request.method == "POST" else partnership.revision)
     back = url_for(".show", partnership_id=partnership.id), partnership.title
     page = render_template("partnerships/form.html", form=form, back=back, hidden={"seen": seen}, **context)
     return page, 422 if form.errors else 200

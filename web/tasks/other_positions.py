@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
+from engine import Task
 from web.core.composition import Reading
 from web.core.users.identity import Capacity, SignedIn
 from web.core.visibility import count_work
+from workflows.claiming import can_work_on
 
 
 @dataclass(frozen=True, slots=True)
@@ -28,3 +30,11 @@ def work_elsewhere(read: Reading, user: SignedIn) -> Sequence[Elsewhere]:
         if count:
             found.append(Elsewhere(capacity, count))
     return found
+
+
+def position_for(read: Reading, user: SignedIn, task: Task | None) -> Capacity | None:
+    """Return the position to which a person must switch to do a task, if they need and have one."""
+    others = [one for one in user.capacities if one != user.capacity]
+    if task is None or not others or can_work_on(read, task, user.actor):
+        return None
+    return next((one for one in others if can_work_on(read, task, replace(user, capacity=one).actor)), None)

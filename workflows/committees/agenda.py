@@ -11,7 +11,7 @@ from typing import Final
 from engine import UnitOfWork
 from workflows.committees.errors import InvalidAgenda, InvalidEntry, NotWaiting, WrongStage
 from workflows.committees.matters import FREE, Matter, matters_of, version_of, waiting
-from workflows.committees.models import OPEN, Item, Meeting, Stage, digest
+from workflows.committees.models import OPEN, AgendaSection, Item, Meeting, Stage, digest
 from workflows.committees.permissions import item_of, writable_meeting
 from workflows.committees.seats import MAX_LINE
 from workflows.jobs.queue import QueueRunner
@@ -55,12 +55,16 @@ def add_waiting(uow: UnitOfWork, meeting_id: int, keys: Collection[str]) -> None
             _add(uow, meeting, matters[key])
 
 
-def add_free_item(uow: UnitOfWork, meeting_id: int, title: str, summary: str = "") -> None:
+def add_free_item(
+    uow: UnitOfWork, meeting_id: int, title: str, summary: str = "", section: int = AgendaSection.DECISION
+) -> None:
     """Add an item that has no task. Adding the same item twice has no effect."""
     meeting = writable_meeting(uow, meeting_id, *OPEN)
     texts = checked(title, "title", MAX_LINE, required=True), checked(summary, "summary")
+    if section not in tuple(AgendaSection):
+        raise InvalidEntry(field="section")
     if texts not in {(one.title, one.summary) for one in meeting.items}:
-        _add(uow, meeting, Matter(FREE + digest(meeting.id, texts), *texts))
+        _add(uow, meeting, Matter(FREE + digest(meeting.id, texts), *texts, section=int(section)))
 
 
 def remove_item(uow: UnitOfWork, meeting_id: int, item_id: int) -> None:
@@ -72,10 +76,11 @@ def remove_item(uow: UnitOfWork, meeting_id: int, item_id: int) -> None:
 
 
 def move_up(uow: UnitOfWork, meeting_id: int, item_id: int) -> None:
-    """Swap an item with the one before it."""
+    """Swap an item with the one before it under the same heading."""
     meeting = writable_meeting(uow, meeting_id, *OPEN)
     item = item_of(meeting, item_id)
-    before = meeting.items[max(meeting.items.index(item) - 1, 0)]
+    items = meeting.items_in(item.section)
+    before = items[max(items.index(item) - 1, 0)]
     item.position, before.position = before.position, item.position
 
 
@@ -100,6 +105,7 @@ def _add(uow: UnitOfWork, meeting: Meeting, matter: Matter) -> None:
     if len(meeting.items) >= MAX_ITEMS:
         raise InvalidAgenda
     item = Item(source=matter.key, title=matter.title, summary=matter.summary, shown=version_of(uow, matter))
+    item.section = matter.section
     item.position = max((one.position for one in meeting.items), default=0) + 1
     meeting.items.append(item)
     uow.session.flush()

@@ -83,6 +83,18 @@ class DissentWithoutVote(DomainError):
     code = "meeting_dissent_without_vote"
 
 
+class OutcomeWouldChange(DomainError):
+    """With this correction, the resolution would lose its quorum or its majority."""
+
+    code = "meeting_outcome_would_change"
+
+
+class InvalidClosingTime(DomainError):
+    """The closing time is not a time after the start."""
+
+    code = "meeting_closing_time_invalid"
+
+
 class NotWaiting(DomainError):
     """This matter was decided, withdrawn or put on an agenda in the meantime."""
 

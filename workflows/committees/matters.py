@@ -12,8 +12,9 @@ from sqlalchemy import select
 from engine import Task, TaskFilter, UnitOfWork
 from workflows.budget.models import BudgetYear
 from workflows.calendar import day_of
-from workflows.committees.models import OPEN, Item, Meeting, digest
+from workflows.committees.models import OPEN, AgendaSection, Item, Meeting, digest
 from workflows.committees.permissions import secretary_of
+from workflows.committees.summaries import change_lines
 from workflows.evaluation.commands import STEP
 from workflows.evaluation.models import Evaluation
 from workflows.evaluation.queries import figures_of, notes_of
@@ -46,6 +47,8 @@ class Matter:
     fields: Mapping[str, Component] = field(default_factory=dict)  # of the task's decision form, by key
     change: ProjectChange | None = None
     scope: Scope | None = None
+    section: int = AgendaSection.DECISION.value
+    is_ready: bool = True  # false for an evaluation in which nobody has written yet
 
     @property
     def outcomes(self) -> Mapping[str, str]:
@@ -90,7 +93,9 @@ def version_of(read: UnitOfWork, matter: Matter) -> str:
 
 
 def _free(items: Sequence[Item]) -> Iterator[Matter]:
-    return (Matter(one.source, one.title, one.summary) for one in items if one.source.startswith(FREE))
+    return (
+        Matter(one.source, one.title, one.summary, section=one.section) for one in items if one.source.startswith(FREE)
+    )
 
 
 def _tasks(read: UnitOfWork, unit: str) -> Iterator[Matter]:
@@ -118,9 +123,10 @@ def _describe(read: UnitOfWork, task: Task, change: ProjectChange | None) -> tup
     if change:
         year = read.session.get_one(BudgetYear, change.year_id).fiscal_year
         names = ", ".join(one.after.brief.name for one in change.proposal.projects)
-        return f"คำขอเปลี่ยนแปลงโครงการ ที่ {change.number}/{year}: {names}", change.proposal.reason
+        return f"คำขอเปลี่ยนแปลงโครงการ ที่ {change.number}/{year}: {names}", "\n".join(change_lines(read.session, change))
     if partnership := partnership_of_instance(read.session, task.instance_id):
-        return f"ความร่วมมือ: {partnership.title}", "\n".join(terms_of(partnership))
+        partners = ", ".join(dict.fromkeys(one.partner.name_th for one in partnership.commitments))
+        return f"ความร่วมมือ: {partnership.title} ร่วมกับ {partners}", "\n".join(terms_of(partnership))
     document = find_document(read.session, task.business_key or "")
     subject = document.title if document else task.business_key or ""
     if document and task.element_id in {"committee_resolution", "decide_review"}:
@@ -142,4 +148,6 @@ def _evaluations(read: UnitOfWork, unit: str) -> Iterator[Matter]:
     for scope, (open_task, is_interim) in found.items():
         period = f"ปีงบประมาณ พ.ศ. {scope.first}" if scope.is_year else f"แผน พ.ศ. {scope.first}–{scope.last}"
         title = f"รายงานการประเมินผล{period}{' (ระหว่างดำเนินการ)' * is_interim}"
-        yield Matter(f"{'interim' if is_interim else 'evaluation'}:{scope.key}", title, task=open_task, scope=scope)
+        key = f"{'interim' if is_interim else 'evaluation'}:{scope.key}"
+        is_ready = open_task is None or any(one.text for one in notes_of(read.session, scope))
+        yield Matter(key, title, task=open_task, scope=scope, is_ready=is_ready)

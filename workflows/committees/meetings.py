@@ -14,7 +14,15 @@ import engine
 from engine import Task, TaskFilter, UnitOfWork
 from workflows.calendar import day_of, read_calendar
 from workflows.committees.agenda import checked, order_pack
-from workflows.committees.errors import InvalidAgenda, InvalidNumber, InvalidSeats, NotHeld, ShortNotice, WrongStage
+from workflows.committees.errors import (
+    InvalidAgenda,
+    InvalidClosingTime,
+    InvalidNumber,
+    InvalidSeats,
+    NotHeld,
+    ShortNotice,
+    WrongStage,
+)
 from workflows.committees.models import OPEN, Committee, Meeting, Stage, digest
 from workflows.committees.permissions import lock, secretary_of, signer_of, writable_meeting
 from workflows.committees.rules import Presence
@@ -118,8 +126,13 @@ def call(uow: UnitOfWork, meeting_id: int) -> None:
     _complete(uow, meeting_id, CALL)
 
 
-def close(uow: UnitOfWork, meeting_id: int) -> None:
-    """Send the minutes for signature. Undecided items wait again."""
+def close(uow: UnitOfWork, meeting_id: int, ends: dt.time | None = None) -> None:
+    """Send the minutes for signature, with the closing time if given. Undecided items wait again."""
+    if ends is not None:
+        meeting = writable_meeting(uow, meeting_id, Stage.CALLED)
+        if ends <= meeting.starts:
+            raise InvalidClosingTime(field="ends")
+        meeting.ends = ends
     _complete(uow, meeting_id, HOLD)
 
 
@@ -167,7 +180,7 @@ def _completed(session: Session, meeting: Meeting, event: engine.events.TaskComp
     elif event.element_id == SIGN:
         items = [(meeting.item_mark(one), one.result) for one in meeting.items]
         meeting.stage, meeting.signed_by, meeting.signed_at = Stage.SIGNED, event.actor, now
-        meeting.sha256 = digest(meeting.agenda_mark, meeting.attendance_mark, items)
+        meeting.sha256 = digest(meeting.agenda_mark, meeting.attendance_mark, meeting.ends, items)
         engine.attest(
             session, "minutes_signed", {"sha256": meeting.sha256}, by=engine.Actor(event.actor, event.capacity)
         )

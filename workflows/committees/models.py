@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import hashlib
 from dataclasses import dataclass
-from enum import StrEnum
+from enum import IntEnum, StrEnum
 
 from sqlalchemy import ForeignKey, LargeBinary
 from sqlalchemy.orm import Mapped, mapped_column, relationship
@@ -29,6 +29,16 @@ class Stage(StrEnum):
 OPEN = (Stage.DRAFT, Stage.CALLED)
 
 
+class AgendaSection(IntEnum):
+    """The customary headings of an agenda, by their numbers."""
+
+    ANNOUNCEMENTS = 1
+    LAST_MINUTES = 2
+    INFORMATION = 3
+    DECISION = 4
+    OTHER = 5
+
+
 @dataclass(frozen=True, slots=True)
 class Resolution:
     """What was resolved, and by whom. Without `votes`, nobody objected."""
@@ -36,6 +46,7 @@ class Resolution:
     wording: str
     quorum: Quorum
     votes: Votes | None
+    attending: tuple[int, ...] = ()  # the seats that counted as present before any recusal
 
 
 def digest(*values: object) -> str:
@@ -100,6 +111,7 @@ class Item(Base):
 
     id: Mapped[Key]
     meeting_id: Mapped[Ref] = mapped_column(ForeignKey("committee_meeting.id"), index=True)
+    section: Mapped[int] = mapped_column(default=AgendaSection.DECISION.value)
     position: Mapped[int]
     source: Mapped[Txt] = mapped_column(index=True)  # the key of its `Matter`
     title: Mapped[Txt]
@@ -112,6 +124,11 @@ class Item(Base):
     chair: Mapped[int] = mapped_column(default=0)  # a seat number, or 0 for the meeting's chair
     outcome: Mapped[Txt] = mapped_column(default="")
     result: Mapped[Txt] = mapped_column(default="")
+
+    @property
+    def is_for_information(self) -> bool:
+        """Whether the committee is asked only to take note."""
+        return self.section in {AgendaSection.ANNOUNCEMENTS, AgendaSection.INFORMATION}
 
     @property
     def recused(self) -> list[int]:
@@ -134,6 +151,7 @@ class Meeting(Base):
     number: Mapped[Txt]
     day: Mapped[Day]
     starts: Mapped[Time]
+    ends: Mapped[Time | None]
     place: Mapped[Txt]
     reason: Mapped[Txt]  # for short notice, postponement or cancellation
     stage: Mapped[Txt]
@@ -150,7 +168,7 @@ class Meeting(Base):
     sha256: Mapped[Txt] = mapped_column(default="")  # of the signed record; the audit trail has a copy
 
     members: Mapped[list[Member]] = relationship(order_by=Member.seat, cascade="all, delete-orphan")
-    items: Mapped[list[Item]] = relationship(order_by=Item.position, cascade="all, delete-orphan")
+    items: Mapped[list[Item]] = relationship(order_by=(Item.section, Item.position), cascade="all, delete-orphan")
 
     @property
     def rules(self) -> Rules:
@@ -165,7 +183,7 @@ class Meeting(Base):
     @property
     def agenda_mark(self) -> str:
         """The hash of what a pack contains."""
-        items = [(one.title, one.summary, one.shown) for one in self.items]
+        items = [(one.section, one.title, one.summary, one.shown) for one in self.items]
         return digest(self.number, self.day, self.starts, self.place, self.reason, self.called_on, items)
 
     @property
@@ -176,7 +194,16 @@ class Meeting(Base):
 
     def item_mark(self, item: Item) -> str:
         """Return the hash of what a resolution on an item rests on."""
-        return digest(self.attendance_mark, item.shown, item.recusals, item.chair, item.discussion, item.dissent)
+        notes = item.recusals, item.chair, item.discussion, item.dissent
+        return digest(self.attendance_mark, item.shown, *notes, item.result)
+
+    def items_in(self, section: int) -> list[Item]:
+        """Return the items under one heading."""
+        return [one for one in self.items if one.section == section]
+
+    def number_of(self, item: Item) -> str:
+        """Return an item's number on the agenda, such as 4.1."""
+        return f"{item.section}.{self.items_in(item.section).index(item) + 1}"
 
     def quorum(self, item: Item | None = None) -> Quorum:
         """Return the quorum of the meeting or of an item. A resolved item keeps the quorum that it had."""

@@ -3,16 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
-from engine import Task, TaskNotActive, UnitOfWork
+from engine import Task, TaskNotActive, UnitOfWork, attest
 from workflows.calendar import day_of
 from workflows.committees import errors
 from workflows.committees.agenda import checked
 from workflows.committees.matters import DEFER, Matter, matters_of, version_of
 from workflows.committees.models import Item, Meeting, Resolution, Stage
 from workflows.committees.permissions import item_of, secretary_of, writable_meeting
-from workflows.committees.rules import Presence, Votes, check_votes
+from workflows.committees.rules import Presence, Votes, check_votes, count_quorum
 from workflows.committees.seats import MAX_LINE
 from workflows.payloads import dump_payload
 from workflows.plans.editions.integrity import ensure_arrival_intact
@@ -41,13 +41,13 @@ class Notes:
 
 
 def record_attendance(uow: UnitOfWork, meeting_id: int, attendance: Attendance, *, seen: str | None = None) -> None:
-    """Record who is in the room now. Someone who took part in a resolution and is gone has left early."""
+    """Record who is in the room now. Someone who was there for a resolution and is gone has left early."""
     meeting = writable_meeting(uow, meeting_id, Stage.CALLED)
     if seen not in {None, meeting.attendance_mark}:
         raise errors.PageOutdated
     if meeting.day > day_of(uow.now):
         raise errors.NotHeld
-    voted = {seat for item in meeting.items if item.outcome for seat in meeting.quorum(item).voters}
+    voted = {seat for item in meeting.items if (made := item.resolution) for seat in made.attending}
     attending = set()
     for member in meeting.members:
         name = checked(attendance.representatives.get(member.seat, ""), f"representative_{member.seat}", MAX_LINE)
@@ -68,9 +68,39 @@ def save_notes(uow: UnitOfWork, meeting_id: int, item_id: int, notes: Notes, *, 
     meeting, item = _writable_item(uow, meeting_id, item_id, seen)
     item.discussion, item.dissent = checked(notes.discussion, "discussion"), checked(notes.dissent, "dissent")
     if not item.outcome:
-        if not {*notes.recused, notes.chair or 1} <= {one.seat for one in meeting.members}:
-            raise errors.InvalidEntry(field="recused")
-        item.recusals, item.chair = " ".join(map(str, sorted(set(notes.recused)))), notes.chair
+        _write_recusals(meeting, item, notes)
+
+
+def correct_vote(uow: UnitOfWork, meeting_id: int, item_id: int, notes: Notes, votes: Votes | None) -> None:
+    """Correct a resolution's totals, recusals and chair. It must still hold among those who attended at the time."""
+    meeting, item = _writable_item(uow, meeting_id, item_id, None)
+    if (resolution := item.resolution) is None:
+        raise errors.WrongStage
+    before = _vote_record(item)
+    _write_recusals(meeting, item, notes)
+    seats = {
+        one.seat: Presence.PRESENT if one.seat in resolution.attending else Presence.ABSENT for one in meeting.members
+    }
+    corrected = replace(resolution, quorum=count_quorum(meeting.rules, seats, item.recused), votes=votes)
+    item.result, item.chair = dump_payload(corrected), item.chair or meeting.chair
+    try:
+        _check_procedure(meeting, item, votes)
+    except (errors.NoQuorum, errors.NotCarried) as error:
+        raise errors.OutcomeWouldChange(field="in_favour") from error
+    if (after := _vote_record(item)) != before:
+        attest(uow.session, "vote_corrected", {"item": item.id, "before": before, "after": after}, by=uow.actor)
+
+
+def _vote_record(item: Item) -> str:
+    return dump_payload(
+        {"recused": item.recused, "chair": item.chair, "votes": item.resolution and item.resolution.votes}
+    )
+
+
+def _write_recusals(meeting: Meeting, item: Item, notes: Notes) -> None:
+    if not {*notes.recused, notes.chair or 1} <= {one.seat for one in meeting.members}:
+        raise errors.InvalidEntry(field="recused")
+    item.recusals, item.chair = " ".join(map(str, sorted(set(notes.recused)))), notes.chair
 
 
 def supplied_answers(meeting: Meeting) -> dict[str, object]:
@@ -96,7 +126,8 @@ def resolve(
         raise errors.InvalidEntry(field="outcome")
     label = matter.outcomes[outcome]
     comment, observations = (checked(text(answers, key), key) for key in ("comment", "observations"))
-    resolution = Resolution("\n".join(filter(None, (label, comment, observations))), meeting.quorum(item), votes)
+    wording = "\n".join(filter(None, (label, comment, observations)))
+    resolution = Resolution(wording, meeting.quorum(item), votes, meeting.quorum().voters)
     item.outcome, item.result, item.chair = outcome, dump_payload(resolution), item.chair or meeting.chair
     if task and matter.fields:
         ensure_shown(uow.session, task, read_shown(item.shown), capacity=uow.actor.capacity)

@@ -2,6 +2,7 @@
 #{
   let (title, subtitle, wide, scale, passages) = forms.report
   set page(flipped: true, margin: (x: 12mm, top: 18mm, bottom: 26mm)) if wide
+  set page(header: none) if not forms.report.at("numbered", default: true)
   show heading: it => block(sticky: true, above: 13pt * scale, below: 5pt, text(size * 1.125 * scale, fill: accent, it.body))
   block(width: 100%, below: 4mm, align(center, {
     par(text(size * 1.25, strong(kept(title))))

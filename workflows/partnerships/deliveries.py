@@ -40,12 +40,12 @@ def deliver(
     proof: Proof,
     part: int | None = None,
     *,
-    seen: int | None = None,
+    seen: str | None = None,
 ) -> PartnerDelivery:
-    """Record a delivery of `part` satang, or else of all that remains."""
-    partnership = locked(uow, partnership_id, seen)
+    """Record a delivery of `part` satang, or else of all that remains. `seen` is the commitment's mark."""
+    partnership = locked(uow, partnership_id)
     commitment = owned_commitment(partnership, commitment_id, access_of(uow))
-    if not commitment.is_open:
+    if not commitment.is_open or seen not in {None, commitment.mark}:
         raise PartnershipChanged
     amount = commitment.amount - commitment.delivered if part is None else part
     check_value(amount, in_kind=commitment.in_kind)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+import hashlib
 
 from sqlalchemy import ForeignKey, Index
 from sqlalchemy.orm import Mapped, mapped_column, relationship
@@ -72,6 +73,13 @@ class Commitment(Base):
     def is_open(self) -> bool:
         """Whether the partner still owes something."""
         return self.partnership.state == State.ACTIVE and not (self.kept_on or self.removed)
+
+    @property
+    def mark(self) -> str:
+        """The hash of what a delivery rests on: this commitment's terms and its earlier deliveries."""
+        entries = [bool(one.withdrawn) for one in self.deliveries]
+        facts = self.partner_code, self.description, self.in_kind, self.amount, entries
+        return hashlib.sha256(repr(facts).encode()).hexdigest()
 
     def status(self, today: dt.date) -> str:
         """Return unsigned, waiting, late, kept, kept_late or unmet."""
@@ -147,3 +155,8 @@ class Offer(Base):
     decided_at: Mapped[Moment | None]
     instance_id: Mapped[Txt] = mapped_column(index=True, default="")
     partnership_id: Mapped[Ref | None] = mapped_column(ForeignKey(Partnership.id), index=True)
+
+    @property
+    def reference(self) -> str:
+        """The number that the sender quotes to the planners. It opens nothing."""
+        return self.key[:8].upper()

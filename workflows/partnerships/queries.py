@@ -4,17 +4,20 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Collection
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
-from sqlalchemy import ColumnElement, Select, func, select
+from sqlalchemy import ColumnElement, Select, case, extract, func, select
 from sqlalchemy.orm import Session, contains_eager
 
+from workflows.budget.models import BudgetYear, YearProject
 from workflows.budget.permissions import Access
 from workflows.calendar.moments import buddhist_year
 from workflows.partnerships.errors import PartnershipNotFound
-from workflows.partnerships.models import Commitment, Partnership, ProofFile
+from workflows.partnerships.models import Commitment, Partnership, PartnershipEvent, ProofFile
 from workflows.partnerships.states import SIGNED, State
 from workflows.thai import BUDDHIST_ERA
+
+_OCTOBER: Final = 10
 
 
 class Total(NamedTuple):
@@ -63,10 +66,26 @@ def signed(unit: str, about: Collection[str] | None = None, *, public: bool = Fa
     return wanted & Partnership.is_public if public else wanted
 
 
-def due_in(fiscal_year: int) -> ColumnElement[bool]:
-    """Return the condition that a commitment is due in a fiscal year of the Buddhist era."""
-    year = fiscal_year - BUDDHIST_ERA
-    return Commitment.due_on.between(dt.date(year - 1, 10, 1), dt.date(year, 9, 30))
+def in_year(unit: str, fiscal_year: int) -> ColumnElement[bool]:
+    """Return the condition that a commitment is due in a fiscal year, or supports one of that year's projects.
+
+    If the project is also in the budget of the year in which the commitment is due, it counts only there.
+    """
+    carry = case((extract("month", Commitment.due_on) >= _OCTOBER, 1), else_=0)
+    due_year = extract("year", Commitment.due_on) + carry + BUDDHIST_ERA
+    project = (
+        select(YearProject.id).join(BudgetYear).where(BudgetYear.unit == unit, YearProject.uid == Commitment.about)
+    )
+    in_this, in_due = (project.where(BudgetYear.fiscal_year == one).exists() for one in (fiscal_year, due_year))
+    return (due_year == fiscal_year) | (in_this & ~in_due)
+
+
+def approval_of(session: Session, partnership: Partnership) -> str:
+    """Return the number, date and conditions of the resolution by which an agreement awaits its signature."""
+    if partnership.state != State.APPROVED:
+        return ""
+    details = select(PartnershipEvent.detail).filter_by(partnership_id=partnership.id, action=State.APPROVED)
+    return session.scalar(details.order_by(PartnershipEvent.id.desc()).limit(1)) or ""
 
 
 def is_late(today: dt.date) -> ColumnElement[bool]:

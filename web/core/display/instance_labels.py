@@ -31,6 +31,7 @@ KINDS: Final[dict[str, LazyString]] = {
     "kept_files_changed": _l("Files kept with the plan changed after a decision"),
     "answers_published": _l("The answers are published."),
     "comment_period_shortened": _l("Comment period shortened"),
+    "vote_corrected": _l("Vote record corrected"),
     "minutes_signed": _l("Minutes signed"),
     "plan_registered": _l("A plan was registered from its approval letter"),
     "registration_superseded": _l("A registration was superseded"),

@@ -22,6 +22,11 @@ MEETING_RULES: Final = {
         "These votes do not carry this outcome. Record the outcome that won. A casting vote only breaks a tie."
     ),
     "meeting_dissent_without_vote": _l("A resolution with dissent is not without objection. Enter the vote totals."),
+    "meeting_outcome_would_change": _l(
+        "With this correction, the resolution would lose its quorum or its majority. "
+        "Check the entries, or bring the matter to the committee again."
+    ),
+    "meeting_closing_time_invalid": _l("Enter a closing time after the meeting's start, such as 12:30."),
     "meeting_not_waiting": _l(
         "This matter was decided, withdrawn or put on an agenda in the meantime. Check its status."
     ),

@@ -14,10 +14,10 @@ from workflows.partnerships import queries
 
 
 def partner_lines(read: Reading, overview: Overview) -> list[Line]:
-    """Return the totals of the commitments that are due in the year, and the number of late ones of any year."""
+    """Return the totals of the year's commitments, and the number of late ones of any year."""
     unit, lines = overview.unit, []
     url = url_for("partnerships.commitments", unit=unit, year=overview.fiscal_year)
-    for one in queries.totals_of(read.session, queries.signed(unit) & queries.due_in(overview.fiscal_year)):
+    for one in queries.totals_of(read.session, queries.signed(unit) & queries.in_year(unit, overview.fiscal_year)):
         cash = _(
             "%(delivered)s of %(promised)s baht delivered", delivered=baht(one.delivered), promised=baht(one.promised)
         )

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+import re
 from http import HTTPStatus
 from typing import Final
 
@@ -68,8 +69,8 @@ def offer_support(unit: str, about: str) -> Response:
     values = _answers(form) | {"unit": whose.code, "about": about, "about_name": name}
     if not form.errors:
         try:
-            transact(lambda uow: _store(uow, values), actor=SYSTEM)
-            return redirect(url_for("public.support_project", unit=unit, about=about, sent=1), HTTPStatus.SEE_OTHER)
+            sent = transact(lambda uow: _store(uow, values), actor=SYSTEM)
+            return redirect(url_for("public.support_project", unit=unit, about=about, sent=sent), HTTPStatus.SEE_OTHER)
         except TooManyOffers as error:
             form.errors["text"] = str(RULES[error.code])
     return personal(_page(unit, about, form), HTTPStatus.UNPROCESSABLE_ENTITY)
@@ -81,12 +82,14 @@ def _project(session: Session, unit: str, uid: str) -> tuple[Unit, str]:
 
 
 def _page(unit: str, uid: str, form: Form) -> str:
+    sent = request.args.get("sent", "")
     with reading() as read:
         (whose, name), (tickets, shown) = _project(read.session, unit, uid), _ticket(read.now)
         return render_template(
             "public/support/project.html", unit=whose, name=name, errors=form.errors,
             support=support_of(read.session, whose.code, uid), days=composition().settings.keep_contacts.days,
             ticket=shown.ticket or tickets.new(read.now, is_open=True),
+            reference=sent if re.fullmatch("[0-9A-F]{8}", sent) else "",
         )  # fmt: skip
 
 
@@ -109,7 +112,7 @@ def _ticket(now: dt.datetime) -> tuple[Tickets, Shown]:
     return tickets, tickets.check(request.form.get("form_token", ""), "", now)
 
 
-def _store(uow: UnitOfWork, values: dict[str, str | int]) -> None:
+def _store(uow: UnitOfWork, values: dict[str, str | int]) -> str:
     tickets, shown = _ticket(uow.now)
 
     def mark(purpose: str, *facts: str | int) -> str:
@@ -119,4 +122,6 @@ def _store(uow: UnitOfWork, values: dict[str, str | int]) -> None:
     sender = mark("sender", network, request.user_agent.string)
     source = Source(sender, mark("network", network), _OFFERS_A_DAY, _OFFERS_A_DAY)
     offer = Offer(key=mark("once", *values.values()), **values)
-    receive(uow, offer, source, words=mark("words", offer.text), has_ticket=shown.doubt != Doubt.NO_FORM)
+    return receive(
+        uow, offer, source, words=mark("words", offer.text), has_ticket=shown.doubt != Doubt.NO_FORM
+    ).reference

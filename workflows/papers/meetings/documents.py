@@ -9,7 +9,7 @@ from typing import Final
 from sqlalchemy.orm import Session
 
 from workflows.calendar import day_of
-from workflows.committees.models import Item, Meeting, Member
+from workflows.committees.models import AgendaSection, Item, Meeting, Member
 from workflows.committees.rules import Presence, Quorum, Votes
 from workflows.committees.seats import committee_name
 from workflows.organization.capacities import names_of
@@ -19,16 +19,22 @@ from workflows.papers.reports.model import Block, Column, Grid, Heading, Report
 from workflows.papers.style import Digits, Style
 from workflows.plans.handover.shown_content import read_shown
 
+HEADINGS: Final = {
+    AgendaSection.ANNOUNCEMENTS: "เรื่องที่ประธานแจ้งให้ที่ประชุมทราบ",
+    AgendaSection.LAST_MINUTES: "เรื่องรับรองรายงานการประชุม",
+    AgendaSection.INFORMATION: "เรื่องเพื่อทราบ",
+    AgendaSection.DECISION: "เรื่องเพื่อพิจารณา",
+    AgendaSection.OTHER: "เรื่องอื่น ๆ",
+}
 _BLANK: Final = "." * 50
 
 
 def minutes(session: Session, meeting: Meeting, today: dt.date) -> Report:
     """Return the minutes, which are marked as a draft until they are signed."""
-    blocks = [*_attendance(meeting)]
-    for number, item in enumerate(meeting.items, 1):
-        blocks += [Heading(f"ระเบียบวาระที่ {number} {item.title}"), *introduction(item), *_proceedings(meeting, item)]
+    blocks = [*_attendance(meeting), Heading(f"เริ่มประชุมเวลา {meeting.starts:%H.%M} น."), *_agenda(meeting)]
+    ends = f"{meeting.ends:%H.%M}" if meeting.ends else "." * 15
     names = names_of(session, [meeting.recorded_by, meeting.signed_by])
-    blocks += [Heading("การลงนาม"), f"ผู้จดรายงานการประชุม: {names.get(meeting.recorded_by, _BLANK)}"]
+    blocks += [Heading(f"เลิกประชุมเวลา {ends} น."), f"ผู้จดรายงานการประชุม: {names.get(meeting.recorded_by, _BLANK)}"]
     blocks.append(f"ผู้ตรวจรายงานการประชุม: {names.get(meeting.signed_by, _BLANK)}")
     if meeting.signed_at:
         blocks.append(f"ลงนามในระบบเมื่อวันที่ {_day(day_of(meeting.signed_at))} รหัส {meeting.sha256[:CODE]}")
@@ -47,6 +53,16 @@ def introduction(item: Item) -> Iterator[str]:
         yield f"เอกสารที่เสนอ: ฉบับที่ {shown.edition} รหัส {shown.hash[:CODE]}"
     if item.revised:
         yield "เอกสารของวาระนี้ปรับปรุงหลังออกหนังสือนัดประชุม"
+
+
+def _agenda(meeting: Meeting) -> Iterator[Block]:
+    for section, heading in HEADINGS.items():
+        yield Heading(f"ระเบียบวาระที่ {section} {heading}")
+        if not (items := meeting.items_in(section)):
+            yield "ไม่มี"
+        for item in items:
+            yield Heading(f"{meeting.number_of(item)} {item.title}")
+            yield from (*introduction(item), *_proceedings(meeting, item))
 
 
 def _attendance(meeting: Meeting) -> Iterator[Block]:
@@ -76,7 +92,8 @@ def _proceedings(meeting: Meeting, item: Item) -> Iterator[str]:
     if item.chair not in {0, meeting.chair}:
         yield f"ประธานในวาระนี้: {labels[item.chair]}"
     yield _quorum(meeting.quorum(item))
-    yield from filter(None, item.discussion.splitlines())
+    if item.discussion:
+        yield from filter(None, f"สรุปการอภิปราย: {item.discussion}".splitlines())
     if resolution := item.resolution:
         label, *remarks = resolution.wording.splitlines()
         yield from (f"มติที่ประชุม: {label} {_votes(resolution.votes)}", *filter(None, remarks))

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from engine import UnitOfWork
 from workflows.calendar import day_of
 from workflows.calendar.moments import fiscal_year
@@ -14,6 +16,7 @@ from workflows.papers.letter_kinds import LetterKind, Said
 from workflows.papers.letter_layout import Facts
 from workflows.papers.letterheads import unit_letterhead
 from workflows.papers.letters import LetterOrder
+from workflows.papers.meetings.documents import HEADINGS
 from workflows.papers.occasions import BODIES, day_words, time_words, when_words
 from workflows.papers.style import Style
 from workflows.papers.versions import style_in_force
@@ -49,9 +52,15 @@ def notice_of(read: UnitOfWork, meeting: Meeting) -> LetterOrder:
     facts = Facts(
         kind=LetterKind.COMMITTEE_CANCELLATION if is_cancelled else LetterKind.COMMITTEE_NOTICE,
         said=said,
-        rows=[{"ลำดับ": str(number), "เรื่อง": one.title} for number, one in enumerate(meeting.items, 1)],
+        rows=[{"ลำดับ": number, "เรื่อง": title} for number, title in _agenda(meeting)],
         day=dated or day_of(at),
         is_draft=meeting.stage == Stage.DRAFT,
         emblem=head.emblem,
     )
     return LetterOrder(facts, [style_in_force(session, unit, year), Style()], head.id)
+
+
+def _agenda(meeting: Meeting) -> Iterator[tuple[str, str]]:
+    for section, heading in HEADINGS.items():
+        yield str(section), heading
+        yield from ((meeting.number_of(one), one.title) for one in meeting.items_in(section))

@@ -19,6 +19,7 @@ from workflows.files.store import FileStore
 from workflows.jobs.queue import Progress
 from workflows.papers.books import book_manuscript, kept_book
 from workflows.papers.forms import BookFormat, Format
+from workflows.papers.meetings.page_numbers import number_pages
 from workflows.papers.queries import paper_or_manuscript
 from workflows.papers.reports.model import Report
 from workflows.papers.reports.printing import print_report
@@ -82,9 +83,10 @@ def join(notice: bytes, sections: Sequence[Section], progress: Progress) -> tupl
             else:
                 omitted.append(enclosure.name)
                 lines.append(f"เอกสารที่ส่งแยกต่างหาก: {enclosure.name}")
-        cover = print_report(replace(section.cover, blocks=[*section.cover.blocks, *lines]), "pdf")
+        cover = print_report(replace(section.cover, blocks=[*section.cover.blocks, *lines], numbered=False), "pdf")
         writer.merge(start, io.BytesIO(cover), import_outline=False)
         writer.add_outline_item(title=section.bookmark, page_number=start)
+    number_pages(writer)
     writer.page_mode = "/UseOutlines"
     writer.write(output := io.BytesIO())
     return output.getvalue(), omitted

@@ -52,6 +52,7 @@ class Report:
     subtitle: str = ""
     wide: bool = False
     compact: bool = False  # smaller paragraphs, for a summary on one page
+    numbered: bool = True  # false for a PDF that becomes part of a larger one
     draft: bool = False  # adds a watermark
     provisional: bool = False  # the footer says that the layout is not an official form
 

@@ -43,7 +43,9 @@ def print_report(report: Report, suffix: str, style: Style | None = None, forms:
     if suffix == "docx":
         return _as_word(report, passages, forms, style)
     page = {"title": marked(report.title), "subtitle": marked(report.subtitle), "wide": report.wide}
-    return as_pdf_report(page | {"scale": SMALL if report.compact else 1}, passages, forms, style)
+    return as_pdf_report(
+        page | {"scale": SMALL if report.compact else 1, "numbered": report.numbered}, passages, forms, style
+    )
 
 
 def _widened(table: Table, *, wide: bool) -> Table:

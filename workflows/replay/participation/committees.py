@@ -76,7 +76,7 @@ def hold_meeting(
             resolve(uow, meeting_id, item_id, answers[matter.task.id] if matter.task else {"outcome": "note"})
     pause()
     with engine.unit_of_work(secretary) as uow:
-        meetings.close(uow, meeting_id)
+        meetings.close(uow, meeting_id, dt.time(12))
         task = meetings.open_task(uow, uow.session.get_one(Meeting, meeting_id))
     assert task is not None
     pause()
