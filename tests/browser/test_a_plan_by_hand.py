@@ -161,8 +161,8 @@ def _consult(product: Product, desk: Desk) -> None:
     desk.send("เสนอลงนามหนังสือเชิญ")
 
     form = desk.sit_down(GOVERNOR).take("ลงนามหนังสือเชิญประชุม")
-    form.locator(".fields-fold > summary").click()
     form.get_by_label("เลขที่หนังสือเชิญ").fill("ลพ 0017.2/ว 812")
+    form.locator(".fields-fold > summary").click()
     write_date(form, "ลงวันที่", product.day())
     desk.send("ลงนาม")
 

@@ -43,7 +43,7 @@ def run_the_survey(nan, planner, citizen):
     planner.go("/surveys/2")
     survey.add_leading_need(page)
     open_task(nan, planner, "survey")
-    expect(page.locator("[name='v:respondents']")).to_have_value("5")
+    expect(page.locator("[name='v:respondents']")).to_have_value("65")
     planner.finish()
 
 

@@ -16,6 +16,7 @@ from engine import NotAuthorized
 from tests.support.drafting import LAMPANG
 from tests.support.invitations import EMAIL, MEETING, THAI_KEYS, invented_invitees, links_of, open_invitations, planner
 from tests.support.opinions import at_work
+from tests.support.pdf_text import bare, bare_text_of
 from tests.support.post_office import post_office
 from tests.support.senders import post, rows
 from tests.support.writing import WRITERS
@@ -23,6 +24,7 @@ from web.core.composition import EXTENSION
 from web.core.smtp import MailUnavailable
 from web.invitations.worker import InvitationMailer
 from web.privacy.retention import sweep
+from workflows.calendar import day_of
 from workflows.invitations import check_in, replies
 from workflows.invitations.issuing import issue_links
 from workflows.invitations.links import find_link, scanned_code
@@ -92,8 +94,12 @@ def test_a_link_opens_one_invitation_and_stays_out_of_logs_caches_and_the_databa
 
 def test_an_invitee_replies_and_comments_but_cannot_check_in(product, monkeypatch):
     link, sent = links_of(product)[1], {"reply": "represented", "representative": "นางสมมติ", "text": WISH}
+    replied = html.fromstring(post(product, link, sent).text)
+    assert (replied.forms[0].fields["text"], rows(product, Opinion.text)) == (WISH, [])
+    assert replied.xpath("//*[@data-unsent-comment]")
+    assert ("represented",) in rows(product, Participation.reply)
     for _ in range(2):
-        assert post(product, link, sent | {"presence": "attended"}).status_code == 303
+        assert post(product, link, sent | {"presence": "attended", "comment": "1"}).status_code == 303
     assert rows(product, Opinion.way, Opinion.speaker, Opinion.text) == [("invited", NAMES[1], WISH)]
     assert "&lt;b&gt;" in visit(product, link).text
     post(product, DOOR, {"scan_token": link})
@@ -175,6 +181,44 @@ def test_later_arrivals_reach_a_draft_of_the_minutes_and_a_stale_form_is_questio
     assert f"{NAMES[1]}, {NAMES[2]}, ชมรมจักรยาน" in asked.text
 
 
+def test_the_desk_expands_abbreviations_and_warns_before_the_day(product):
+    desk = planner(product)
+    names = {"รพ.ปัว": "โรงพยาบาลสมเด็จพระยุพราชปัว", "สถานีตำรวจ ปัว": "สภ.ปัว", "สสจ": "สำนักงานสาธารณสุขจังหวัดน่าน"}
+    for name in names.values():
+        desk.post(MEETING, {"name": name, "sector": "regional"})
+    for typed, name in names.items():
+        found = html.fromstring(desk.post(DOOR, {"scan_token": typed}).text)
+        assert found.xpath("//*[@data-result]//strong/text()") == [name]
+    assert all("data-early" in desk.get(url).text for url in (DOOR, f"{MEETING}/list"))
+    product.clock.advance(days=10)
+    assert "data-early" not in planner(product).get(DOOR).text
+
+
+def test_the_minutes_name_the_representatives_who_came_even_after_contacts_are_deleted(product):
+    links, parts = links_of(product), product.app.extensions[EXTENSION]
+    for link, name in zip(links, ("นางสมมติ มาแทน", "นายสมมติ ติดธุระ", ""), strict=False):
+        post(product, link, {"reply": "represented", "representative": name})
+    product.clock.advance(days=10)
+    desk, url = planner(product), f"/tasks/{product.task(LAMPANG, 'hold_meeting').id}"
+    desk.post(f"{MEETING}/list", {"numbers": "1, 3, 4"})
+    assert bare("มาแทน") in bare_text_of(desk.get(f"/plans/{LAMPANG}/letters/minutes.pdf").data), "also in the draft"
+    form = dict(html.fromstring(desk.get(url).text).xpath("//form[@data-draft]")[0].form_values())
+    day = day_of(product.clock.now())
+    form |= {
+        "v:held_on:day": day.day,
+        "v:held_on:month": day.month,
+        "v:held_on:year": day.year + 543,
+        "v:summary": "สรุป",
+    }
+    assert desk.post(f"{url}/complete", form).status_code == 303
+    product.clock.advance(days=46)
+    sweep(product.engine, parts.settings, parts.files)
+    pdf = planner(product).get(f"/plans/{LAMPANG}/letters/minutes.pdf").data
+    minutes = bare_text_of(pdf)
+    assert bare("นางสมมติ มาแทน แทน องค์การบริหารส่วนตำบลสมมติ") in minutes
+    assert (bare("(ผู้แทน)") in minutes, bare("ติดธุระ") in minutes) == (True, False)
+
+
 def test_the_minutes_close_the_meeting_and_personal_data_is_deleted_later(product):
     link, parts = links_of(product)[0], product.app.extensions[EXTENSION]
     planner(product).post(f"{MEETING}/walk-ins", {"name": "นายสมมติ"})
@@ -190,7 +234,7 @@ def test_the_minutes_close_the_meeting_and_personal_data_is_deleted_later(produc
 
 def test_next_years_meeting_is_compared_with_this_one_and_refuses_its_codes(product):
     link = links_of(product)[1]
-    post(product, link, {"reply": "coming", "text": WISH})
+    post(product, link, {"reply": "coming", "text": WISH, "comment": "1"})
     record_minutes(product)
     key = f"{product.open_cycle(['TH-52'], fiscal_year=2576)}/TH-52"
     with at_work(product) as (uow, round_):
@@ -227,7 +271,7 @@ def test_links_are_emailed_once_and_again_after_an_outage(database_url, tmp_path
             desk, settings = planner(product), product.app.extensions[EXTENSION].settings
             assert desk.post(f"{MEETING}/2/email", {"email": "ไม่มี"}).status_code == 422
             for number in (2, 3):
-                desk.post(f"{MEETING}/{number}/email", {"email": f"{number}@example.org"})
+                desk.post(f"{MEETING}/{number}/email", {"email": f"{number}@example.org; b@example.org"})
             desk.post(f"{MEETING}/3/revoke")
             mailer = InvitationMailer(product.engine, settings, lambda: product.app)
             with monkeypatch.context() as outage:
@@ -238,5 +282,6 @@ def test_links_are_emailed_once_and_again_after_an_outage(database_url, tmp_path
                 mailer(product.clock.now())
                 mailer.wait(60)
             links = links_of(product)
+        assert not any("...." in one.get_content() for one in office.messages()), "the meeting has no time"
         sent = sorted((one["To"], [link for link in links if link in one.get_content()]) for one in office.messages())
-    assert sent == [("2@example.org", [links[1]]), (EMAIL, [links[0]])]
+    assert sent == [("2@example.org, b@example.org", [links[1]]), (EMAIL, [links[0]])]

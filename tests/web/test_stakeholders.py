@@ -144,8 +144,8 @@ def test_a_list_extends_the_offices_once_and_can_be_undone(office):
         AGRICULTURE: ("regional", "", None),
         "ที่ว่าการอำเภอปัว": ("regional", "", "ปัว"),
         "การไฟฟ้าส่วนภูมิภาคจังหวัดน่าน": ("state", "", "เมืองน่าน"),
-        "องค์การบริหารส่วนตำบลบ่อ อำเภอเมืองน่าน": ("local", "", "เมืองน่าน"),
-        "องค์การบริหารส่วนตำบลบ่อ อำเภอปัว": ("local", "", "ปัว"),
+        "องค์การบริหารส่วนตำบลสถาน อำเภอนาน้อย": ("local", "", "นาน้อย"),
+        "องค์การบริหารส่วนตำบลสถาน อำเภอปัว": ("local", "", "ปัว"),
         "เทศบาลตำบลศิลาแลง": ("local", "", "ปัว"),
         "หอการค้าจังหวัดน่าน": ("business", "trade", None),
         YOUTH: ("civil", "youth", None),
@@ -273,3 +273,18 @@ def test_planning_names_who_is_missing_and_creates_no_work_for_invitees_without_
     office.do("governor", "sign_invitation", "sign")
     with office.engine.reading() as read:
         assert not read.tasks.find(TaskFilter(element_id="give_opinion"))
+
+
+def test_a_name_that_states_its_place_is_one_office_with_all_its_email_addresses(office):
+    names = ["สนง.ประมงจังหวัดน่าน", "หอการค้า จ.น่าน", "สภาเกษตรกรจังหวัดน่าน", "อบต.ดงพญา", "สภ.ปัว", "โรงเรียนบ้านใหม่"]
+    rows = [[name, district, "a@example.org; b@example.org"] for district in ("ปัว", "เวียงสา") for name in names]
+    before = set(entries(office))
+    for listed in (rows, rows[::-1]):
+        imported(office, workbook(["หน่วยงาน", "อำเภอ", "อีเมล"], *listed))
+        added = {name: one for name, one in entries(office).items() if name not in before}
+        assert sorted(name for name in added if "อำเภอ" in name) == [
+            "โรงเรียนบ้านใหม่ อำเภอปัว",
+            "โรงเรียนบ้านใหม่ อำเภอเวียงสา",
+        ]
+    police = added["สถานีตำรวจภูธรปัว"]
+    assert (police.sector, police.email) == ("regional", "a@example.org, b@example.org")

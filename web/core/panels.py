@@ -80,6 +80,7 @@ class Panels:
     _news: dict[tuple[str, str], list[News]] = field(default_factory=dict)
     _inputs: dict[tuple[str, str], Inputs] = field(default_factory=dict)
     _widgets: dict[str, Callable[[Any, Task], Widget | None]] = field(default_factory=dict)
+    _follow_ups: dict[tuple[str, str], Callable[[Task], None]] = field(default_factory=dict)
     _row_notes: list[RowNotes] = field(default_factory=list)
     _fallbacks: dict[str, Callable[[Any, Task], str | None]] = field(default_factory=dict)
 
@@ -138,6 +139,15 @@ class Panels:
         """Return the inputs that stored records add to those that were typed."""
         finder = self._inputs.get((task.process_id, task.element_id))
         return finder(reading, task, typed) if finder else {}
+
+    def add_follow_up(self, process_id: str, element_id: str, action: Callable[[Task], None]) -> None:
+        """Run an action after a step was completed on its page. The action reports its own failures."""
+        self._follow_ups[process_id, element_id] = action
+
+    def follow_up(self, task: Task, *, is_repeated: bool) -> None:
+        """Run the action of a completed task, outside its transaction. A form that was sent again runs nothing."""
+        if not is_repeated and (action := self._follow_ups.get((task.process_id, task.element_id))):
+            action(task)
 
     def add_row_notes(self, finder: RowNotes) -> None:
         """Tell in the rows of a form what each is about."""

@@ -14,6 +14,7 @@ from web.core.http.security_headers import HEADERS
 from web.core.pagination import int_cursor, offset_page
 from web.core.route_guards import signed_in
 from web.invitations.page import MEETING, Meeting, blueprint, open_meeting
+from workflows.calendar import day_of
 from workflows.invitations import check_in, queries
 from workflows.invitations.errors import MeetingClosed
 from workflows.invitations.links import scanned_code
@@ -87,7 +88,7 @@ def tick_list(unit: str, round_id: int) -> str:
     with reading() as read:
         meeting, invitees = _open(read, unit, round_id), queries.invitees(read.session, round_id)
         page = offset_page("page", len(invitees), size=_LIST_PAGE)
-        return meeting.render("list", invitees=page.slice(invitees), page=page)
+        return meeting.render("list", invitees=page.slice(invitees), page=page, today=day_of(read.now))
 
 
 @blueprint.post(f"{MEETING}/list")
@@ -111,6 +112,7 @@ def _open(read: Reading, unit: str, round_id: int) -> Meeting:
 
 def _desk(read: Reading, meeting: Meeting, **context: object) -> Response:
     context["count"] = queries.headcount(read.session, meeting.round.id)
+    context["today"] = day_of(read.now)
     if request.headers.get("X-Fragment"):
         return Response(meeting.render("_result", **context), mimetype="text/html")
     page = meeting.render("door", walk_ins=queries.walk_ins(read.session, meeting.round.id), **context)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass
-from decimal import Decimal
+from decimal import ROUND_HALF_UP, Decimal
 from typing import Any, Final
 
 from flask import Blueprint, render_template, request, url_for
@@ -65,9 +65,13 @@ def chart_of(sectors: Mapping[str, Figures]) -> BarChart:
     """Draw each sector's share of invitees who came or, before anybody has, who replied."""
     has_begun = any(one.came for one in sectors.values())
     bars = tuple(
-        Bar(str(words.SECTORS[sector]), Decimal(round(100 * (one.came if has_begun else one.replied) / one.invited)))
+        Bar(str(words.SECTORS[sector]), _percent(one.came if has_begun else one.replied, one.invited))
         for sector, one in sectors.items()
         if one.invited
     )
     title = _("Share of invitees who came") if has_begun else _("Share of invitees who replied")
     return BarChart(title, bars, "%", _("Sector"))
+
+
+def _percent(part: int, whole: int) -> Decimal:
+    return (Decimal(100 * part) / whole).to_integral_value(ROUND_HALF_UP)

@@ -51,8 +51,12 @@ def _current_invitees(read: Reading, task: Task) -> Mapping[str, object]:
     round_ = _round_of(read, task)
     if round_ is None or not (invited := invitees(read.session, round_.id)):
         return {}
-    news: dict[str, object] = {"invited": [attendance_row(one.invitation) for one in invited]}
     sent = request.form.to_dict(flat=False) if has_request_context() else {}
+    rows = [attendance_row(one.invitation) for one in invited]
+    for index, (row, one) in enumerate(zip(rows, invited, strict=True)):
+        if one.representative and sent.get(_status(index)) in (None, [Presence.REPRESENTED]):
+            row["representative"] = one.representative  # the minutes keep only the names of those who came
+    news: dict[str, object] = {"invited": rows}
     if _status(0) not in sent:
         return news
     differing = [

@@ -23,7 +23,7 @@ from workflows.jobs.backoff import DEFAULT_BACKOFF
 from workflows.jobs.runner import Runner
 from workflows.opinions.public import as_public
 from workflows.opinions.rounds import round_of
-from workflows.papers.occasions import when_words
+from workflows.papers.occasions import weekday_words, when_words
 from workflows.plans.queries.letters import invitation_of
 
 log = structlog.get_logger("web.invitations")
@@ -57,11 +57,12 @@ class InvitationMailer(Runner):
             if invitee is None or invitee.contact is None:
                 return False
             key, attempt = invitee.invitation.id, invitee.contact.attempts
-            message = self._message(uow, invitee, invitee.contact.email)
+            message = self._message(uow, invitee, invitee.contact.email.split(", "))
         reason, final, is_reachable = "", True, True
         try:
             with connected(self._settings.mail_server) as line:
-                line.hand_in(message)
+                for refusal in line.hand_in(message).values():
+                    log.warning("invitee_address_refused", invitation=key, reason=refusal.code)
         except MailUnavailable as error:
             reason, final, is_reachable = error.reason, error.over_letter and attempt >= _MAX_UNCERTAIN, False
         except MailRefused as error:
@@ -73,11 +74,12 @@ class InvitationMailer(Runner):
             settle_email(uow.session, key, lease, sent=None if reason else uow.now, retry=retry)
         return is_reachable
 
-    def _message(self, uow: UnitOfWork, invitee: Invitee, receiver: str) -> EmailMessage:
+    def _message(self, uow: UnitOfWork, invitee: Invitee, receivers: list[str]) -> EmailMessage:
         round_ = as_public(uow.session, round_of(uow.session, invitee.invitation.consultation_id), now=uow.now)
         held = round_.consultation
         subject = _("Invitation to the consultation on the draft of %(plan)s", plan=round_.document.title)
-        when = when_words(held.meeting_date, invitation_of(uow, held).time)
+        time = invitation_of(uow, held).time
+        when = when_words(held.meeting_date, time) if time else weekday_words(held.meeting_date)
         paragraphs = (
             _("To the invitee %(name)s", name=invitee.invitation.name),
             f"{subject}\n{when}\n{held.place}",
@@ -87,6 +89,6 @@ class InvitationMailer(Runner):
             round_.unit.name_th,
         )
         return write(
-            sender=self._settings.mail_from, name=round_.unit.name_th, receivers=[receiver], subject=subject,
+            sender=self._settings.mail_from, name=round_.unit.name_th, receivers=receivers, subject=subject,
             text="\n\n".join(paragraphs), headers={"Auto-Submitted": "auto-generated"},
         )  # fmt: skip

@@ -193,7 +193,7 @@ def _unused(engine: ProcessEngine, store: DirectoryStore) -> Iterator[list[Path]
 def _without_plan(engine: ProcessEngine, paths: Sequence[Path]) -> list[Path]:
     with engine.reading() as read:
         unused = unused_images(read.session, unused_of(read.session, [path.name for path in paths]))
-        unused = unused_by_visits(read.session, unused)
+        unused = frozenset(unused_by_visits(read.session, unused))
         unused = frozenset(unused_by_partnerships(read.session, unused))
     return [path for path in paths if path.name in unused and path.stat().st_mtime < _before()]
 

@@ -152,6 +152,7 @@ def _finish(
     except (DomainError, *UNFIT) as refused:
         log.info("complete_refused", task_id=task_id, code=refused.code)
         return _refused(task_id, bound, version, refused), status_of(refused)
+    composition().panels.follow_up(task, is_repeated=not result.is_new)
     with reading() as read:
         read.tasks.ask_open_in_ahead(task.instance_id, limit=LOOKED_AT)
         ended_at = result.task.ended_at or read.now

@@ -42,7 +42,7 @@ def issue_links(session: Session, round_: Round, now: dt.datetime) -> None:
         emails[key] = "" if key in emails else one.email  # a namesake must not receive the link
     for invitation, link in zip(new, issued, strict=True):
         session.add(Participation(invitation_id=invitation.id, link_id=link.id))
-        for email in find_addresses(emails.get(name_key(invitation.name), ""))[:1]:
+        if email := ", ".join(find_addresses(emails.get(name_key(invitation.name), "").replace(",", ", "))):
             session.add(InviteeContact(invitation_id=invitation.id, email=email, send_at=now))
     session.flush()
 
@@ -69,12 +69,12 @@ def send_link(uow: UnitOfWork, round_: Round, invitation_id: int, email: str) ->
     begin_staff_work(uow, round_)
     invitee = get_invitee(uow.session, round_.id, invitation_id)
     found = find_addresses(email) if len(email) <= MAX_NAME else []
-    if len(found) != 1:
+    if not found:
         raise InvalidEmail(field="email")
     if not invitee.link.is_valid(uow.now):
         reissue_link(uow, round_, invitation_id)
     contact = contact_of(uow.session, invitee)
-    contact.email, contact.attempts, contact.send_at, contact.sent_at = found[0], 0, uow.now, None
+    contact.email, contact.attempts, contact.send_at, contact.sent_at = ", ".join(found), 0, uow.now, None
 
 
 def revoke_link(uow: UnitOfWork, round_: Round, invitation_id: int) -> None:

@@ -12,6 +12,7 @@ from engine import NotFound
 from workflows.invitations.links import find_link
 from workflows.invitations.models import InviteeContact, Participation, PersonalLink, WalkIn
 from workflows.opinions.rounds import Round
+from workflows.organization.abbreviations import in_full
 from workflows.plans.models import Attendance, Consultation, Document, Invitation
 from workflows.plans.states import FINAL_STATES, Presence
 from workflows.thai import canonical
@@ -80,14 +81,18 @@ def is_open(session: Session, round_: Round) -> bool:
 def invitees(session: Session, round_id: int, search: str = "") -> list[Invitee]:
     """Return the invitees in the order of the signed list. Each word of `search` must be in one of their names."""
     found = [Invitee(*row) for row in session.execute(_INVITEES.where(Invitation.consultation_id == round_id))]
-    for word in map(name_key, search.split()):
-        found = [one for one in found if word in name_key(one.invitation.name + one.representative)]
+    for word in search.split():
+        # The parts of รพ.ปัว also find โรงพยาบาลสมเด็จพระยุพราชปัว.
+        short, dot, rest = word.rpartition(".")
+        whole, parts = name_key(word), (name_key(short + dot), name_key(rest))
+        keys = ((one, name_key(f"{one.invitation.name} {one.representative}")) for one in found)
+        found = [one for one, key in keys if word in key or whole in key or all(part in key for part in parts)]
     return found
 
 
 def name_key(name: str) -> str:
     """Return a name without spaces and common abbreviations, for comparing."""
-    name = canonical(name).casefold()
+    name = in_full(canonical(name)).casefold()
     for short, full in _ABBREVIATIONS.items():
         name = name.replace(short, full)
     return name

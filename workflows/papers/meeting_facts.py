@@ -85,8 +85,11 @@ def of_minutes(read: UnitOfWork, it: Occasion) -> Found:
     """Return who came, and what was said and resolved."""
     held, said = _round(read, it)
     invited = {one.id: one.name for one in consultations.invitations_of(read.session, held)}
-    came = [(invited.get(number(row, "id") or 0), text(row, "status")) for row in rows(it.given.get("attendance"))]
-    there: Mapping[str, str] = {Presence.ATTENDED: "", Presence.REPRESENTED: " (ผู้แทน)"}
+    came = [
+        (_attendee(name, row), text(row, "status"))
+        for row in rows(it.given.get("attendance"))
+        if (name := invited.get(number(row, "id") or 0))
+    ]
     written = (one for one in consultations.opinions_of(read.session, held) if one.channel == consultations.BEFORE)
     spoken = (
         (_who(text(row, "speaker"), text(row, "sector")), text(row, "on_what"), text(row, "text"))
@@ -94,8 +97,8 @@ def of_minutes(read: UnitOfWork, it: Occasion) -> Found:
     )
     return {
         **said,
-        "ผู้มาประชุม": tuple(name + there[how] for name, how in came if name and how in there),
-        "ผู้ไม่มาประชุม": tuple(name for name, how in came if name and how == Presence.ABSENT),
+        "ผู้มาประชุม": tuple(name for name, how in came if how in {Presence.ATTENDED, Presence.REPRESENTED}),
+        "ผู้ไม่มาประชุม": tuple(name for name, how in came if how == Presence.ABSENT),
         "ผู้เข้าร่วมประชุม": tuple(filter(None, (text(row, "name") for row in rows(it.given.get("uninvited"))))),
         "ความเห็นก่อนประชุม": tuple(_opinion(_who(one.speaker, one.sector), one.on_what, one.text) for one in written),
         "ความเห็นในที่ประชุม": tuple(_opinion(*one) for one in spoken if one[-1]),
@@ -104,6 +107,13 @@ def of_minutes(read: UnitOfWork, it: Occasion) -> Found:
         "มติ": STAFF.mask(text(it.given, "resolution")) or BLANK * 3,
         "เวลาเลิกประชุม": time_words(time_of_day(it.given, "ended_at")),
     }, ()
+
+
+def _attendee(name: str, row: Mapping[str, object]) -> str:
+    if text(row, "status") != Presence.REPRESENTED:
+        return name
+    representative = STAFF.mask(text(row, "representative"))
+    return f"{representative} แทน {name}" if representative else f"{name} (ผู้แทน)"
 
 
 def _who(speaker: str, sector: str) -> str:

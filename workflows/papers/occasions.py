@@ -107,6 +107,11 @@ def time_words(one: dt.time | None) -> str:
     return BLANK if one is None else f"{one:%H.%M}"
 
 
+def weekday_words(on: dt.date | None) -> str:
+    """Return a date with its day of the week."""
+    return f"วัน{_WEEKDAYS[on.weekday()] if on else ''}ที่ {day_words(on)}"
+
+
 def when_words(on: dt.date | None, hour: dt.time | None) -> str:
-    """Return when a meeting is called for."""
-    return f"วัน{_WEEKDAYS[on.weekday()] if on else ''}ที่ {day_words(on)} เวลา {time_words(hour)} น."
+    """Return when a meeting is called for. A missing time is a blank to fill in by hand."""
+    return f"{weekday_words(on)} เวลา {time_words(hour)} น."

@@ -14,7 +14,7 @@ from workflows.papers.letter_kinds import LetterKind
 from workflows.papers.letter_layout import Block, Letter, letter_of
 from workflows.papers.letters import letters_of_task, order_of
 from workflows.papers.manuscripts import in_first_of
-from workflows.papers.occasions import when_words
+from workflows.papers.occasions import weekday_words, when_words
 from workflows.papers.pdf import as_pdf_copies, letter_blocks, qr_code
 from workflows.papers.sheets import NOTHING, Forms, Imprint
 from workflows.papers.style import Style
@@ -62,7 +62,8 @@ def original_of(read: UnitOfWork, round_: Round, site: str) -> Original:
             order = order_of(read, occasion, site=site)
             return Original(*in_first_of(order.styles, partial(letter_of, order.facts)))
     title, time = "เอกสารแนบหนังสือเชิญประชุมปรึกษาหารือ", invitation_of(read, held).time
-    heading = f"{title}\nร่าง{document.title}\n{when_words(held.meeting_date, time)}\nณ {held.place}"
+    when = when_words(held.meeting_date, time) if time else weekday_words(held.meeting_date)
+    heading = f"{title}\nร่าง{document.title}\n{when}\nณ {held.place}"
     imprint = Imprint(title=title, unit="", edition=0, day=day_of(read.now), code=NOTHING)
     forms = Forms(imprint=imprint, foot=[""], summary=[], briefs=[])
     return Original(Letter(forms, [Block("title", heading), Block("line", "", _TO)], b""), Style())

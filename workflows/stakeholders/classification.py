@@ -7,6 +7,8 @@ from functools import cache
 from typing import Final
 
 from workflows.lists.opinions.vocabulary import SECTORS as SECTOR_WORDS
+from workflows.lists.values.areas import Areas
+from workflows.organization.abbreviations import in_full
 from workflows.organization.districts import districts_of
 from workflows.organization.geography import provinces
 from workflows.organization.office_names import read_office
@@ -33,6 +35,7 @@ KINDS: Final = {
 }
 """Whom an organisation speaks for, with the words that indicate it. A kind never describes a person."""
 PUBLIC_SECTORS: Final = ("central", "regional", "local", "state")
+_TAMBON_DIGITS: Final = 6
 
 
 def kind_in(text: str) -> str:
@@ -57,6 +60,23 @@ def unit_kind(name: str, sector: str, province: str) -> UnitKind:
     if sector in {"local", "business"}:
         return UnitKind(sector)
     return UnitKind.AGENCY if sector in PUBLIC_SECTORS else UnitKind.CIVIL
+
+
+def is_unique(name: str, province: str) -> bool:
+    """Tell whether a name states its own place, so that no other district can have a namesake."""
+    name = in_full(name)
+    if local := re.match("องค์การบริหารส่วน(ตำบล.+)", name):
+        return len(_areas(province).in_text(local[1]).area or "") == _TAMBON_DIGITS
+    if re.search("ตำบล|อำเภอ|สาขา|(?:โรงเรียน|กลุ่ม|ชุมชน).*บ้าน", name):
+        return False
+    return (
+        "จังหวัด" in name or provinces()[province].name_th in name or name.endswith((*district_names(province).values(),))
+    )
+
+
+@cache
+def _areas(province: str) -> Areas:
+    return Areas("", (province,))
 
 
 @cache

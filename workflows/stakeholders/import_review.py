@@ -63,7 +63,11 @@ class Review:
         self._districts: dict[str, dict[str, None]] = defaultdict(dict)
         for _, name, values in named:
             if district := values.get("district") or register.district_of(name):
-                self._districts[key_of(name, self._province)][district] = None
+                known = self._districts[key_of(name, self._province)]
+                if known and classification.is_unique(name, self._province):
+                    values["district"] = next(iter(known))
+                else:
+                    known[district] = None
         self.rows = [self._row(*one) for one in named]
         self.counts = Counter(row.status for row in self.rows)
         self.fingerprint = hashlib.sha256(repr(self.rows).encode()).hexdigest()
@@ -124,7 +128,8 @@ class Review:
             ]
         namesakes = self._register.matches(name)
         if not found and len(self._districts[key]) == 1:  # Only local governments and groups share their names.
-            found = [one for one in namesakes if one.kind not in (UnitKind.LOCAL, UnitKind.CIVIL)]
+            is_unique = bool(namesakes) and classification.is_unique(name, self._province)
+            found = [one for one in namesakes if is_unique or one.kind not in (UnitKind.LOCAL, UnitKind.CIVIL)]
         if len(found) > 1 or (found and found[0].closed_at):
             return ReviewedRow(line.at, name, "closed" if found[0].closed_at else "ambiguous", {})
         if not found and read_office(name, self._province).kind is UnitKind.PROVINCE:

@@ -37,7 +37,7 @@ def validate(values: Mapping[str, str], province: str) -> None:
             len(value) > MAX_LENGTH
             or value not in allowed.get(field, {value})
             or (field == "name" and not any(map(str.isalpha, value)))
-            or (field == "email" and value and not EMAIL.fullmatch(value))
+            or (field == "email" and value and not all(EMAIL.fullmatch(one.strip()) for one in value.split(",")))
         ):
             raise InvalidStakeholder(field=field)
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections import Counter
+from collections.abc import Sequence
 from typing import Final
 
 from sqlalchemy import select
@@ -24,7 +26,7 @@ from workflows.surveys.results import Results, Tally
 from workflows.thai import shortened, tidy
 
 _AUDIENCES: Final = {False: "ผู้ตอบทั่วไป", True: "ผู้ได้รับเชิญ"}
-_SUMMARY_QUESTIONS: Final = 20  # with shortened labels, they fit the task's field
+_SUMMARY_QUESTIONS: Final = 36  # with shortened labels, they fit the task's field
 
 
 def plan_for_needs(session: Session, unit: str) -> Document | None:
@@ -66,20 +68,28 @@ def add_need(
     return plan.plan_key, uid
 
 
-def task_answers(session: Session, survey: Survey) -> dict[str, object]:
-    """Return the answers to the survey task. The number is that of the open replies, or else of the invited ones."""
-    audiences = [one for invited in _AUDIENCES if (one := Results(session, survey, invited=invited)).replies]
-    lines = [survey.title]
-    for results in audiences:
-        lines.append(f"{_AUDIENCES[results.invited]} {results.replies:,} คน")
+def answered_results(session: Session, surveys: Sequence[Survey]) -> list[tuple[str, Results]]:
+    """Return a heading and the results for each survey's open and invited replies, where there are any."""
+    return [
+        (f"{shortened(survey.title, 150)}: {audience} {results.replies:,} คน", results)
+        for survey in surveys
+        for invited, audience in _AUDIENCES.items()
+        if (results := Results(session, survey, invited=invited)).replies
+    ]
+
+
+def task_answers(session: Session, surveys: Sequence[Survey]) -> dict[str, object]:
+    """Return the answers to the survey task. The number is that of all open replies, or else of the invited ones."""
+    sections, lines, replies = answered_results(session, surveys), [], Counter[bool]()
+    for heading, results in sections:
+        replies[results.invited] += results.replies
         tallies = [tally for one in results.questions if one.options and (tally := results.total(one))]
-        lines += [
-            f"- {shortened(one.question.text, 150)}: {_average(one) or _leading(one)}"
-            for one in tallies[:_SUMMARY_QUESTIONS]
-        ]
-        if more := len(tallies[_SUMMARY_QUESTIONS:]):
+        shown = tallies[: _SUMMARY_QUESTIONS // len(sections)]
+        lines.append(heading)
+        lines += [f"- {shortened(one.question.text, 150)}: {_average(one) or _leading(one)}" for one in shown]
+        if more := len(tallies) - len(shown):
             lines.append(f"- และคำถามอื่นอีก {more} ข้อ")
-    return {"respondents": audiences[0].replies if audiences else 0, "summary": "\n".join(lines)}
+    return {"respondents": replies[False] or replies[True], "summary": "\n".join(lines)}
 
 
 def _average(tally: Tally) -> str:

@@ -11,11 +11,14 @@ from sqlalchemy import ColumnElement, Select, func, select
 from sqlalchemy.orm import Session
 
 from workflows.organization.geography import cluster_of, provinces
+from workflows.plans.models import Document, Step
+from workflows.plans.states import StepState
 from workflows.surveys.errors import SurveyNotFound
 from workflows.surveys.models import Reply, Survey, WrittenAnswer
 from workflows.surveys.questions import Question
 
 _MAX_LISTED: Final = 20
+_MAX_CURRENT: Final = 10
 _RECENT: Final = dt.timedelta(days=365)
 
 
@@ -45,10 +48,17 @@ def open_surveys(session: Session, unit: str, now: dt.datetime) -> Sequence[Surv
     return session.scalars(surveys_of(unit).where(Survey.closes_at > now).limit(_MAX_LISTED)).all()
 
 
-def current_survey(session: Session, unit: str, now: dt.datetime) -> Survey | None:
-    """Return the newest survey that has received replies in the past year."""
-    replies = select(Reply.id).where(Reply.survey_id == Survey.id, Reply.held == "", Reply.recorded_at > now - _RECENT)
-    return session.scalar(surveys_of(unit).where(replies.exists()).limit(1))
+def current_surveys(session: Session, plan: Document, now: dt.datetime) -> Sequence[Survey]:
+    """Return the surveys with replies in the past year. Newer ones replace those that an earlier plan has used."""
+
+    def answered_since(start: dt.datetime) -> Sequence[Survey]:
+        replies = select(Reply.id).where(Reply.survey_id == Survey.id, Reply.held == "", Reply.recorded_at > start)
+        return session.scalars(surveys_of(plan.unit).where(replies.exists()).limit(_MAX_CURRENT)).all()
+
+    earlier = select(Document.id).where(Document.unit == plan.unit, Document.id != plan.id)
+    recorded = (Step.document_id.in_(earlier), Step.element_id == "survey", Step.state == StepState.DONE)
+    used = session.scalar(select(func.max(Step.done_at)).where(*recorded, Step.done_at > now - _RECENT))
+    return (answered_since(used) if used else ()) or answered_since(now - _RECENT)
 
 
 def counted(survey: Survey, *, invited: bool) -> ColumnElement[bool]:

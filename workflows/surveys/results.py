@@ -44,7 +44,7 @@ class Tally:
         if self.question.kind is not QuestionKind.RATING or not rated:
             return None
         points = sum(score * self.counts[option] for option, score in enumerate(self.question.scores, 1))
-        return round(Decimal(points) / rated, 2)
+        return (Decimal(points) / rated).quantize(Decimal("0.01"), ROUND_HALF_UP)
 
 
 class Breakdown(NamedTuple):

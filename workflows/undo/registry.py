@@ -16,8 +16,8 @@ from workflows.undo.references import UndoTreeImport
 from workflows.undo.screening import UndoScreeningImport
 from workflows.undo.spending import UndoSpendingImport
 from workflows.undo.staff import UndoStaffImport
-from workflows.undo.surveys import UndoSurveyImport
 from workflows.undo.stakeholders import UndoStakeholderImport
+from workflows.undo.surveys import UndoSurveyImport
 
 UNDO_COMMANDS: Final[tuple[type[UndoImport], ...]] = (
     UndoBudgetImport,

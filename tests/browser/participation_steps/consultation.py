@@ -58,6 +58,7 @@ def check_in_at_the_desk(page: Page, meeting: str, links: list[str]) -> None:
         page.keyboard.press("Enter")
     expect(page.locator("[data-result=repeated]")).to_contain_text("นางสมมติ", timeout=30_000)
     page.keyboard.type("สภาเด็กสมมติ\n")
+    expect(page.locator("[data-result]:not([data-result=search])")).to_have_count(0)
     page.locator("[data-result=search] [value=attended]").click()
     expect(page.locator("[data-door] [data-count]")).to_contain_text(f"{len(links) + 1} จาก")
     look(page, "door")

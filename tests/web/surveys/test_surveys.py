@@ -9,11 +9,17 @@ from openpyxl import load_workbook
 from tests.support.pdf_text import bare, bare_text_of
 from tests.support.stakeholders import fill_register
 from tests.support.surveys import results_of, submit
+from web.core.composition import EXTENSION
 from web.privacy.retention import sweep
 from workflows.content.kinds import Need
 from workflows.content.queries import working_copy
+from workflows.plans.editions.documents import get_document
+from workflows.plans.editions.required_files import missing_at, signing_of
+from workflows.plans.models import PlanFile
 from workflows.replay.participation.surveys import add_survey
 from workflows.surveys.models import Reply, Survey, WrittenAnswer
+from workflows.surveys.questions import Question, QuestionKind
+from workflows.surveys.results import Tally
 
 PUBLIC, ROADS = "/p/survey/1", "ถนนและการเดินทาง"
 
@@ -132,3 +138,27 @@ def test_the_survey_task_is_filled_in_without_adding_the_audiences(office, plann
     assert page.xpath("//input[@name='v:respondents']/@value") == ["80"]
     summary = page.xpath("//textarea[@name='v:summary']")[0].text
     assert all(one in summary for one in ("ผู้ตอบทั่วไป 80 คน", "ผู้ได้รับเชิญ 10 คน", "คะแนนเฉลี่ย"))
+
+
+def test_the_survey_task_counts_every_survey_and_attaches_their_report(office, planner):
+    office.start_after("analysis")
+    for replies in (80, 16):
+        add_survey(office.engine, office.unit, replies)
+    url = f"/tasks/{office.task('survey').id}"
+    form = dict(html.fromstring(planner.get(url).text).xpath("//form[@data-draft]")[0].form_values())
+    assert form["v:respondents"] == "96"
+    assert planner.post(f"{url}/complete", form).status_code == 303
+    (report,) = [one for one in office.rows(PlanFile) if one.role == "survey"]
+    with office.app.extensions[EXTENSION].files.open(report.sha256) as file:
+        printed = bare_text_of(file.read())
+    for heading in ("80 คน", "16 คน"):
+        assert (heading in form["v:summary"], bare(heading) in printed) == (True, True)
+    assert bare("มีผู้ตอบน้อย") in printed, "two invited replies are too few to show"
+    with office.engine.reading() as read:
+        plan = get_document(read.session, office.key)
+        assert "survey" not in missing_at(read.session, signing_of(plan), plan, None)
+
+
+def test_an_average_is_rounded_half_up():
+    rating = Question(key=1, text="พอใจ", kind=QuestionKind.RATING, options=tuple("1234"))
+    assert str(Tally(rating, 40, {0: 0, 1: 0, 2: 0, 3: 39, 4: 1}).average) == "3.03"

@@ -10,8 +10,8 @@ from flask_babel import lazy_gettext as _l
 
 from web.core.error_pages.invitation_messages import INVITATION_RULES
 from web.core.error_pages.meeting_messages import MEETING_RULES
-from web.core.error_pages.stakeholder_messages import STAKEHOLDER_RULES
 from web.core.error_pages.partnership_messages import PARTNERSHIP_RULES
+from web.core.error_pages.stakeholder_messages import STAKEHOLDER_RULES
 from web.core.error_pages.survey_messages import SURVEY_RULES
 
 RULES: Final[Mapping[str, LazyString]] = {

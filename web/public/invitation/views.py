@@ -41,9 +41,9 @@ def invitation(code: str) -> Response:
 @public
 @csrf.exempt  # type: ignore[untyped-decorator]  # the code is the token: no other site knows it
 def answer_invitation(code: str) -> Response:
-    """Store a reply, a comment or both. They share one form, so that neither button discards the other's input."""
+    """Store a reply or a comment. Only its own button sends a comment: otherwise it stays in its field."""
     form, sent = Form(), request.form
-    text = form.text() if "comment" in sent or sent.get("text", "").strip() else ""
+    text = form.text() if "comment" in sent else ""
 
     def act(uow: UnitOfWork) -> bool:
         invitee = replies.open_link(uow.session, code, composition().settings.secret_key, uow.now)
@@ -55,6 +55,8 @@ def answer_invitation(code: str) -> Response:
 
     try:
         if not form.errors and transact(act, actor=SYSTEM):
+            if not text and (sent.get("text", "") + sent.get("subject", "")).strip():
+                return _page(code, form, HTTPStatus.OK, has_unsent=True)
             target = url_for("public.invitation", code=code, done="comment" if text else "reply")
             return redirect(target, HTTPStatus.SEE_OTHER)
     except MeetingClosed:
@@ -64,7 +66,7 @@ def answer_invitation(code: str) -> Response:
     return _page(code, form, HTTPStatus.UNPROCESSABLE_ENTITY)
 
 
-def _page(code: str, form: Form, status: HTTPStatus) -> Response:
+def _page(code: str, form: Form, status: HTTPStatus, *, has_unsent: bool = False) -> Response:
     settings = composition().settings
     with reading() as read:
         invitee = replies.open_link(read.session, code, settings.secret_key, read.now)
@@ -81,6 +83,7 @@ def _page(code: str, form: Form, status: HTTPStatus) -> Response:
             comments=replies.comments_of(read.session, invitee),
             qr=picture_of(address_of(invitee)),
             words=words,
+            has_unsent=has_unsent,
             errors=form.errors,
             days=settings.keep_contacts.days,
         )

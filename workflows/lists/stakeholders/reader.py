@@ -197,6 +197,7 @@ class _TableRows:
             name, kind = name if _LOCAL_TYPE.search(name) or "เทศมนตรี" in name else prefix + name, ""
         return StakeholderLine(
             at=cells.at, name=name, group=group, district=self._text(cells, "district") or district,
-            phone=", ".join(one for value in phone_cells for one in _phones(value)), email=next(iter(addresses), email),
-            kind=kind, **{field: self._text(cells, field) for field in ("sector", "address", "contact")},
+            phone=", ".join(one for value in phone_cells for one in _phones(value)), kind=kind,
+            email=", ".join(addresses) or email,
+            **{field: self._text(cells, field) for field in ("sector", "address", "contact")},
         )  # fmt: skip

@@ -12,7 +12,9 @@ function show(html) {
   const result = answer.querySelector("[data-result]");
   desk.querySelector("[data-count]").replaceWith(answer.querySelector("[data-count]"));
   for (const [index, old] of [...results.children].entries()) {
-    if (index >= SHOWN - 1 || old.dataset.result === "search" || old.dataset.invitee === result.dataset.invitee) old.remove();
+    const isSearch = [old, result].some((one) => one.dataset.result === "search");
+    if (index >= SHOWN - 1 || isSearch || old.dataset.invitee === result.dataset.invitee) old.remove();
+    else old.querySelector("form")?.remove(); // earlier scans stay readable, but only the newest has buttons
   }
   results.prepend(result);
   if (video.srcObject) navigator.vibrate?.(result.dataset.result === "arrived" ? 60 : [150, 80, 150]);
