@@ -53,15 +53,14 @@ def copy_of_what_is_made_once(shared: Path, make: Callable[[Path], None], *, to:
     shutil.copytree(shared, to, dirs_exist_ok=True)
 
 
-def _migrate_once(engine: Engine, revision: str, *, up: bool, engine_only: bool | None) -> None:
+def _migrate_once(engine: Engine, revision: str, *, up: bool) -> None:
     """Migrate the first empty file, and give its tables to the others; not to threads that race, nor where somebody listens."""
     is_alone = threading.current_thread() is threading.main_thread() and not engine.dispatch.before_cursor_execute
-    is_whole = up and revision == "head" and not engine_only
-    if not (is_alone and is_whole and engine.dialect.name == "sqlite" and schema.is_empty(engine)):
-        _migrate(engine, revision, up=up, engine_only=engine_only)
+    if not (is_alone and up and revision == "head" and engine.dialect.name == "sqlite" and schema.is_empty(engine)):
+        _migrate(engine, revision, up=up)
         return
     if not _tables:
-        _migrate(engine, revision, up=up, engine_only=engine_only)
+        _migrate(engine, revision, up=up)
     with closing(engine.raw_connection()) as pooled:
         driver: Any = pooled.driver_connection
         if _tables:
