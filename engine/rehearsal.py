@@ -46,6 +46,8 @@ class Rehearsal:
     Each action runs the process as far as it can go and returns the rehearsal, so calls can be chained.
     """
 
+    _engine_class = ProcessEngine
+
     def __init__(
         self,
         files: str | Path | Iterable[str | Path] | Mapping[str, bytes],
@@ -81,7 +83,7 @@ class Rehearsal:
         config = replace(
             config or EngineConfig(), unserved_after=None, lapsed_leases=None
         )  # who rehearses is the worker
-        self.engine = ProcessEngine.open(url, clock=self._clock, ports=ports, config=config)
+        self.engine = self._engine_class.open(url, clock=self._clock, ports=ports, config=config)
         try:
             for called in beside:
                 self.engine.deploy(called)

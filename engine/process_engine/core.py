@@ -80,6 +80,8 @@ class ProcessEngine(Verbs):
     page: pass the last ID as `after` to get the next.
     """
 
+    _engine_only: bool | None = None  # the default of `open`
+
     def __init__(self, database: Database, clock: Clock) -> None:
         self._database = database
         self._clock = clock
@@ -97,7 +99,7 @@ class ProcessEngine(Verbs):
         ports: Ports | None = None,
         config: EngineConfig | None = None,
         migrate: bool = False,
-        engine_only: bool = True,
+        engine_only: bool | None = None,
     ) -> Self:
         """Open an engine on a database, creating the tables if the database is empty.
 
@@ -107,7 +109,8 @@ class ProcessEngine(Verbs):
             ports: The application's handlers, listeners, permission policy and other extensions.
             config: The time zone, limits and other settings.
             migrate: Whether to upgrade an older schema, or add the engine's tables to a database with other tables.
-            engine_only: Whether the engine's tables suffice. False also creates those of the planning application.
+            engine_only: True creates only the engine's tables, and False requires the planning application's too. By
+                default, `saanphaen.ProcessEngine` creates the engine's tables and `engine.ProcessEngine` creates all.
 
         Raises:
             DatabaseUnavailable: The database needs `migrate=True`, or its schema is newer than this release.
@@ -121,7 +124,7 @@ class ProcessEngine(Verbs):
             patience=config.patience.total_seconds() if config.patience is not None else None,
         )
         try:
-            _prepare(engine, migrate=migrate, engine_only=engine_only)
+            _prepare(engine, migrate=migrate, engine_only=cls._engine_only if engine_only is None else engine_only)
         except BaseException:
             engine.dispose()
             raise
@@ -355,7 +358,7 @@ class ProcessEngine(Verbs):
         return False
 
 
-def _prepare(engine: Engine, *, migrate: bool, engine_only: bool) -> None:
+def _prepare(engine: Engine, *, migrate: bool, engine_only: bool | None) -> None:
     """Give an empty database its tables, bring an older one up where that is meant, refuse all others."""
     revision = schema.current_revision(engine)
     if revision is None and not migrate and not schema.is_empty(engine):
@@ -365,7 +368,8 @@ def _prepare(engine: Engine, *, migrate: bool, engine_only: bool) -> None:
             reason="foreign",
         )
     schema.ensure_not_newer(revision)
-    if revision is None or (migrate and revision != schema.head_revision()):
+    incomplete = engine_only is False and schema.has_only_engine_tables(engine)
+    if revision is None or (migrate and (incomplete or revision != schema.head_revision())):
         schema.upgrade(engine, engine_only=engine_only)
     elif revision != schema.head_revision():
         raise DatabaseUnavailable(
@@ -373,5 +377,9 @@ def _prepare(engine: Engine, *, migrate: bool, engine_only: bool) -> None:
             reason="outdated",
             revision=revision,
         )
-    elif not engine_only and schema.has_only_engine_tables(engine):
-        schema.upgrade(engine, engine_only=False)
+    elif incomplete:
+        raise DatabaseUnavailable(
+            "Expected the planning application's tables, but the database has only the engine's; upgrade it.",
+            reason="outdated",
+            revision=revision,
+        )

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
+from contextlib import contextmanager
 from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
@@ -98,10 +100,12 @@ def upgrade(engine: Engine, revision: str = "head", *, engine_only: bool | None 
         DatabaseUnavailable: A newer release created or upgraded the database.
     """
     copied = revision == "head" and is_in_memory(engine.url) and is_empty(engine)
-    if not (copied and bool(engine_only) in _in_memory):
-        _migrate(engine, revision, up=True, engine_only=engine_only)
+    if engine_only is None:
+        engine_only = has_only_engine_tables(engine)
+    if not (copied and engine_only in _in_memory) and not (engine_only and _upgrade_engine_only(engine, revision)):
+        _migrate(engine, revision, up=True)
     if copied:
-        _copy_tables(engine, engine_only=bool(engine_only))
+        _copy_tables(engine, engine_only=engine_only)
 
 
 def downgrade(engine: Engine, revision: str) -> None:
@@ -112,7 +116,7 @@ def downgrade(engine: Engine, revision: str) -> None:
     Raises:
         DatabaseUnavailable: A newer release created or upgraded the database.
     """
-    _migrate(engine, revision, up=False, engine_only=False)
+    _migrate(engine, revision, up=False)
 
 
 def _copy_tables(engine: Engine, *, engine_only: bool) -> None:
@@ -130,21 +134,33 @@ def _copy_tables(engine: Engine, *, engine_only: bool) -> None:
         pooled.close()
 
 
-def _migrate(engine: Engine, revision: str, *, up: bool, engine_only: bool | None) -> None:
-    from alembic import command
-
+@contextmanager
+def _changing_schema(engine: Engine) -> Iterator[Connection]:
+    """Open a transaction that excludes other upgrades."""
     with engine.connect() as connection, begin(connection, writes=True):
         if connection.dialect.name == "postgresql":
             connection.execute(text("SELECT pg_advisory_xact_lock(:key)"), {"key": _ADVISORY_LOCK})
-        current = _current(connection)
-        ensure_not_newer(current)
+        ensure_not_newer(_current(connection))
+        yield connection
+
+
+def _upgrade_engine_only(engine: Engine, revision: str) -> bool:
+    """Create or upgrade an engine-only database. Return False, without a change, if the database is a full one."""
+    with _changing_schema(engine) as connection:
+        if _current(connection) is not None and not is_engine_only(connection):
+            return False
+        upgrade_engine_tables(connection, _config(), revision)
+        return True
+
+
+def _migrate(engine: Engine, revision: str, *, up: bool) -> None:
+    from alembic import command
+
+    with _changing_schema(engine) as connection:
         config = _config()
-        if engine_only is False and is_engine_only(connection):
-            versions = _VERSIONS_BESIDE if _revision_in(connection, _VERSIONS) else _VERSIONS
-            add_product_tables(connection, config, str(current), versions)
-        elif is_engine_only(connection) or (engine_only and current is None):
-            upgrade_engine_tables(connection, config, revision)
-            return
+        if is_engine_only(connection):
+            shared = inspect(connection).has_table(_VERSIONS) or inspect(connection).has_table(_VERSIONS_BESIDE)
+            add_product_tables(connection, config, str(_current(connection)), _VERSIONS_BESIDE if shared else _VERSIONS)
         config.attributes["connection"] = connection
         config.attributes["version_table"] = _version_table(connection)
         if up:

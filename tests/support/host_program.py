@@ -11,8 +11,11 @@ import pickle, sys
 from saanphaen import *
 ProcessEngine.open().close()
 {after}
-for engine_only in (True, False):
-    with ProcessEngine.open("sqlite:///host.db", engine_only=engine_only) as opened:
+for engine_only in (None, False):
+    with ProcessEngine.open("sqlite:///host.db", engine_only=engine_only, migrate=True) as opened:
+        database = open_database("sqlite:///host.db")
+        assert has_only_engine_tables(database) is (engine_only is None)
+        database.dispose()
         opened.deploy({{"p.bpmn": {diagram!r}}})
         run = opened.start("p")
         opened.complete(opened.tasks()[0].id)

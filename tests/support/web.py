@@ -193,9 +193,7 @@ class Office:
     def __init__(self, database_url: str, *, demo: bool = False, **settings: Any) -> None:
         self.clock = ManualClock(MORNING)
         self.directory = OfficeDirectory()
-        self.engine = ProcessEngine.open(
-            database_url, clock=self.clock, ports=Ports(duties=(BatchedMigrations(),)), engine_only=False
-        )
+        self.engine = ProcessEngine.open(database_url, clock=self.clock, ports=Ports(duties=(BatchedMigrations(),)))
         settings.setdefault("ckan_hosts", frozenset())  # Generated form input must never reach a real host.
         given = Settings(database_url=database_url, secret_key="k" * 40, demo=demo, **settings)
         self.app: Flask = create_app(given, engine=self.engine, people=self.directory)

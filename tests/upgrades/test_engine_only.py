@@ -53,15 +53,26 @@ def test_an_older_engine_only_database_is_upgraded_and_then_extended(database, d
 
     assert schema(database) == {row for row in full if row[0].startswith("bpm_")}, 'Is `tables = "engine"` missing?'
 
-    with ProcessEngine.open(database_url, engine_only=False) as engine:
+    with pytest.raises(DatabaseUnavailable, match="only the engine's"):
+        ProcessEngine.open(database_url, engine_only=False)
+    with ProcessEngine.open(database_url, engine_only=False, migrate=True) as engine:
         engine.complete(engine.tasks()[0].id)
         assert engine.instance(run.id).state == "completed"
     assert schema(database) == full
 
 
+def test_a_full_database_stays_full_when_a_host_upgrades_it(database, database_url):
+    full = schema(database)
+    downgrade(database, "20261231_1015")
+
+    ProcessEngine.open(database_url, engine_only=True, migrate=True).close()
+
+    assert schema(database) == full
+
+
 def test_a_downgrade_leaves_the_hosts_revision_alone(tmp_path):
     url = f"sqlite:///{tmp_path / 'host.db'}"
-    ProcessEngine.open(url).close()
+    ProcessEngine.open(url, engine_only=True).close()
     database = open_database(url)
     assert {name[:4] for name in inspect(database).get_table_names()} == {"bpm_"}
     with database.begin() as connection:

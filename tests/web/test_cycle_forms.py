@@ -37,7 +37,7 @@ def _language() -> Iterator[None]:
 
 @pytest.fixture(scope="module")
 def engine() -> Iterator[ProcessEngine]:
-    opened = ProcessEngine.open(engine_only=False, clock=ManualClock("2026-11-24T02:30:00"))
+    opened = ProcessEngine.open(clock=ManualClock("2026-11-24T02:30:00"))
     yield opened
     opened.close()
 

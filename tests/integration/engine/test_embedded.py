@@ -144,7 +144,7 @@ def test_a_host_keeps_its_tables_its_revision_and_its_package_of_migrations(
 
     with hosts.connect() as connection:
         assert connection.execute(text("SELECT * FROM alembic_version")).all() == [("ae1027a6acf",)]
-        assert connection.execute(text("SELECT * FROM bpm_engine_version")).all() == [(head_revision(),)]
+        assert connection.execute(text("SELECT * FROM bpm_alembic_version")).all() == [(head_revision(),)]
     hosts.dispose()
 
 

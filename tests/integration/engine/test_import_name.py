@@ -11,8 +11,17 @@ from tests.support.host_program import run_host
 SAME = """
 import engine.store.base
 from engine.errors import NotFound
+from sqlalchemy import inspect
 from workflows.organization import models
-assert all(getattr(saanphaen, name) is getattr(engine, name) for name in engine.__all__)
+own = [name for name in engine.__all__ if getattr(saanphaen, name) is not getattr(engine, name)]
+assert own == ["ProcessEngine", "Rehearsal", "upgrade"] and issubclass(saanphaen.ProcessEngine, engine.ProcessEngine)
+for package in (saanphaen, engine):
+    with package.ProcessEngine.open() as opened, opened.reading() as read:
+        assert inspect(read.session.connection()).has_table("org_unit") is (package is engine)
+    database = package.open_database("sqlite://")
+    package.upgrade(database)
+    assert inspect(database).has_table("org_unit") is (package is engine)
+    database.dispose()
 assert saanphaen.NotFound is NotFound and saanphaen.Base is engine.store.base.Base
 assert "org_unit" in saanphaen.Base.metadata.tables
 """
@@ -36,7 +45,7 @@ def test_a_host_keeps_its_own_modules(tmp_path, order):
 
 
 @pytest.mark.parametrize("names", ["engine, saanphaen", "saanphaen, engine"])
-def test_both_names_give_the_same_objects(tmp_path, names):
+def test_both_names_differ_only_in_the_tables_they_create(tmp_path, names):
     subprocess.run([sys.executable, "-W", "error", "-c", f"import {names}{SAME}"], cwd=tmp_path, check=True)
 
 

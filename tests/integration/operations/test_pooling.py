@@ -34,7 +34,7 @@ def pooled(postgres: Postgres) -> Iterator[str]:
 
 def test_many_threads_share_two_connections(pooled: str, tmp_path: Path) -> None:
     clock = ManualClock()
-    engine = ProcessEngine.open(pooled, clock=clock, engine_only=False)  # migrations too
+    engine = ProcessEngine.open(pooled, clock=clock)  # migrations too
     engine.deploy(process("p").start().user_task("one").catch("wait", timer="PT1H").user_task("two").end().file())
     faults: list[Exception] = []
 
