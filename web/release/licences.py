@@ -57,6 +57,7 @@ READ_IN_THE_TEXT: Final[Mapping[str, str]] = {
         for name in ("applehelp", "devhelp", "htmlhelp", "jsmath", "qthelp", "serializinghtml")
     },
     "bpmn-js": "LicenseRef-bpmn-io",
+    "camunda-orchestration-sdk": "Apache-2.0",  # stated in its README
     "docutils": "BSD-2-Clause AND BSD-3-Clause",  # the rest is public domain; its one GPL file is not in the wheel
     "python-dateutil": "Apache-2.0 AND BSD-3-Clause",
     "pysqlite3": "Zlib",
