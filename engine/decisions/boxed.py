@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from typing import Any, Final, cast
 
 from lxml import etree
 
 from engine.decisions import rules
+from engine.decisions.ambiguous_names import with_paths, with_paths_and_calculations
 from engine.decisions.hit_policies import LISTING
 from engine.decisions.item_types import ItemTypes
-from engine.decisions.local_names import LocalNames
 from engine.decisions.parse_context import ParseContext, identified
 from engine.decisions.tables import read_table
 from engine.decisions.trace import DecisionRun, shown
@@ -29,21 +29,21 @@ _FEEL: Final = "FEEL"
 class Boxed:
     """Reads the expressions of one element; `names` are those in scope that hold signs or keywords."""
 
-    def __init__(self, owner: str, names: LocalNames, types: ItemTypes, parse_context: ParseContext) -> None:
+    def __init__(self, owner: str, names: frozenset[str], types: ItemTypes, parse_context: ParseContext) -> None:
         self.owner = owner
         self.types = types
         self.parse_context = parse_context
         self.texts: list[tuple[str, FeelType]] = []  # names that columns of tables ask for, and their types
-        self._names = names
-        self._vocabulary = vocabulary_of(names.names, types.feel_types())
+        self._vocabulary = vocabulary_of(names, types.feel_types())
 
     def expression(self, text: str, xml: etree._Element, place: str) -> Node:
         """Read a text as FEEL."""
-        return self.parse_context.expression(text, xml, place, self._names.at(xml, self._vocabulary))
+        node = self.parse_context.expression(text, xml, place, self._vocabulary)
+        return with_paths_and_calculations(node, text, self._vocabulary)
 
     def tests(self, text: str, xml: etree._Element, place: str) -> Node:
         """Read a text as unary tests."""
-        return self.parse_context.tests(text, xml, place, self._names.at(xml, self._vocabulary))
+        return with_paths(self.parse_context.tests(text, xml, place, self._vocabulary), text, self._vocabulary)
 
     def within(self, xml: etree._Element | None, place: str) -> Node:
         """Read the one expression inside an element; that there is none is reported."""
@@ -230,3 +230,12 @@ _INSIDE: Final[dict[str, frozenset[str]]] = {
     "some": frozenset({"in", "satisfies"}),
     "filter": frozenset({"in", "match"}),
 }
+
+
+def named_within(xml: etree._Element | Sequence[etree._Element]) -> frozenset[str]:
+    """Return every name that expressions inside give: entries, parameters, iterators, columns."""
+    found = set()
+    for root in xml if isinstance(xml, Sequence) and not isinstance(xml, etree._Element) else [xml]:  # noqa: SLF001
+        for part in root.iter("*"):
+            found |= {name for name in (part.get("name"), part.get("iteratorVariable")) if name}
+    return frozenset(found)

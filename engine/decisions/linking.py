@@ -9,9 +9,8 @@ from typing import Final
 from lxml import etree
 
 from engine.decisions import rules
-from engine.decisions.boxed import Boxed
+from engine.decisions.boxed import Boxed, named_within
 from engine.decisions.item_types import ItemTypes
-from engine.decisions.local_names import LocalNames
 from engine.decisions.model import Decision, DecisionFile, Element, InputData, ItemType, Knowledge, Requirement, Service
 from engine.decisions.parse_context import ParseContext
 from engine.decisions.vocabulary import (
@@ -168,10 +167,10 @@ class Linker:
             if isinstance(requirement.element, Decision)
             for alias in requirement.element.aliases
         }
-        fields = set(place.types.component_names)
+        names |= place.types.component_names | named_within(logic)
         for _, imported in place.file.imports:
-            fields |= {name for part in self._entries if part.place.file is imported for name in _inner(part)}
-        boxed = Boxed(element.name, LocalNames(logic, names, fields), place.types, place.parse_context)
+            names |= {component for part in self._entries if part.place.file is imported for component in _inner(part)}
+        boxed = Boxed(element.name, frozenset(names), place.types, place.parse_context)
         node: Node
         if isinstance(element, Decision):
             node = boxed.read(logic)

@@ -134,8 +134,9 @@ def _column(xml: etree._Element, reader: CellReader) -> _Column:
         return _Column("", Literal(None), FeelType("Any"), None)
     node = reader.expression(text, asked, "an input of the table")
     kind = reader.types.type_of(asked.get("typeRef"), asked)
-    if isinstance(node, Name):
-        reader.texts.append((node.name, kind.feel))
+    match node:
+        case Name(name) | Foreign((Name(name),)):  # the second is a name with dots or operators
+            reader.texts.append((name, kind.feel))
     test = _values(xml, "inputValues", reader)
     return _Column(xml.get("label") or text, node, kind.feel, None if test is None else allowed(compile_tree(test)))
 

@@ -23,19 +23,12 @@ SPOKEN: dict[Spelling, str] = {
 class Cursor:
     """Reads tokens one after the other."""
 
-    def __init__(
-        self,
-        text: str,
-        tokens: Sequence[Token],
-        known: Iterable[tuple[Spelling, str]] = (),
-        fields: frozenset[Spelling] = frozenset(),
-    ) -> None:
+    def __init__(self, text: str, tokens: Sequence[Token], known: Iterable[tuple[Spelling, str]] = ()) -> None:
         self._text = text
         self._tokens = tokens
         self._at = 0
         self._depth = 0
         self._known: dict[Spelling, str] = dict(known)
-        self._fields = fields
 
     @property
     def token(self) -> Token:
@@ -107,11 +100,10 @@ class Cursor:
     @contextmanager
     def knowing(self, names: Mapping[Spelling, str]) -> Iterator[None]:
         """Know more names for a while: those that the expression itself makes."""
-        before, fields = self._known, self._fields
-        self._fields = fields.difference(names)
+        before = self._known
         self._known = {**before, **{spelling: name for spelling, name in names.items() if is_special(spelling)}}
         yield
-        self._known, self._fields = before, fields
+        self._known = before
 
     def spelled_until(self, *ends: str) -> tuple[Spelling, str] | None:
         """Take a name of any words and signs that ends before one of these signs or words; None if there is none."""
@@ -159,16 +151,10 @@ class Cursor:
     def _spells(self, spelling: Spelling, *, needs_call: bool = False) -> bool:
         if any(self.ahead(at).text != part for at, part in enumerate(spelling)):
             return False
-        if spelling in self._fields and not self._at_field():
-            return False
         after = self.ahead(len(spelling))
         if needs_call:
             return after.text == "("
         return after.kind is not Kind.WORD or after.text in KEYWORDS or self._is_instance_of(len(spelling))
-
-    def _at_field(self) -> bool:
-        before = [token.text for token in self._tokens[: self._at]]
-        return before[-1:] == ["."] or before.count("[") > before.count("]")
 
     def _joins(self) -> bool:
         token = self.token

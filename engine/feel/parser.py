@@ -44,11 +44,10 @@ class Vocabulary:
 
     names: frozenset[tuple[Spelling, str]] = frozenset()
     types: Mapping[str, FeelType] = field(default_factory=dict)
-    fields: frozenset[Spelling] = frozenset()  # those of `names` that count only after a dot or in a filter
 
     def with_names(self, names: frozenset[tuple[Spelling, str]]) -> Vocabulary:
         """Return a vocabulary of more names."""
-        return Vocabulary(self.names | names, self.types, self.fields)
+        return Vocabulary(self.names | names, self.types)
 
 
 NOTHING: Final = Vocabulary()
@@ -86,7 +85,7 @@ def parse_type(text: str, types: Mapping[str, FeelType]) -> FeelType:
 
 
 def _parser(text: str, tokens: Sequence[Token], vocabulary: Vocabulary) -> _Parser:
-    parser = _Parser(text, tokens, vocabulary.names, vocabulary.fields)
+    parser = _Parser(text, tokens, vocabulary.names)
     parser.types = vocabulary.types
     return parser
 

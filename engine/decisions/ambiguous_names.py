@@ -1,0 +1,126 @@
+"""Evaluate declared names that could also be a path or a calculation, such as `Person.Age` or `a-b`.
+
+The parser reads such a text as one name throughout a decision, even outside the scope of the parameter or entry that
+declares it. Where nothing has that name at evaluation, the text gets its other meaning.
+"""
+
+from __future__ import annotations
+
+from dataclasses import fields, replace
+from functools import cache, lru_cache, reduce
+from typing import Any, Final
+
+from engine.feel.calls import Build
+from engine.feel.environment import Closure, Scope
+from engine.feel.errors import FeelSyntaxError
+from engine.feel.free_names import FORMS
+from engine.feel.names import SIGNS
+from engine.feel.parser import Vocabulary, parse
+from engine.feel.tokens import tokenize
+from engine.feel.tree import Call, Context, Filter, For, Foreign, FunctionOf, Name, Node, Path, Quantified, parts_of
+from engine.feel.values import Value
+
+_OPERATORS: Final = SIGNS - {"."}
+_DECLARING: Final = (Context, Filter, For, FunctionOf, Quantified)
+_BASE: Final = Name("")
+
+
+def with_paths(node: Node, text: str, vocabulary: Vocabulary) -> Node:
+    """Make each unquoted dotted name in the parsed `text` fall back to a path."""
+    dotted = {name for spelling, name in vocabulary.names if "." in spelling and f"`{name}`" not in text}
+    if not dotted or not any(isinstance(part, Name | Path) and part.name in dotted for part in parts_of(node)):
+        return node
+    try:
+        rewritten: Node = _rewritten(node, dotted)
+    except RecursionError:  # compiling the tree reports that it is too deep
+        return node
+    return rewritten
+
+
+def with_paths_and_calculations(node: Node, text: str, vocabulary: Vocabulary) -> Node:
+    """Do what `with_paths` does, and parse an expression again if a name with operators is missing at evaluation."""
+    first = with_paths(node, text, vocabulary)
+    declared = {name for spelling, name in vocabulary.names if not _OPERATORS.isdisjoint(spelling)}
+    parts = list(parts_of(node)) if declared else []
+    used = declared & {part.name for part in parts if isinstance(part, Name)}
+    if not used or any(isinstance(part, _DECLARING) for part in parts):  # the expression may supply the name itself
+        return first
+
+    def make(build: Build) -> Closure:
+        as_parsed, paths = build(first), {name: build(_name_or_path(name)) for name in used}
+
+        @lru_cache(maxsize=16)
+        def without(missing: frozenset[str]) -> Closure:
+            fewer = replace(vocabulary, names=frozenset(pair for pair in vocabulary.names if pair[1] not in missing))
+            try:
+                return build(with_paths(parse(text, tokenize(text), fewer), text, fewer))
+            except FeelSyntaxError:
+                return as_parsed
+
+        def run(scope: Scope) -> Value:
+            missing = frozenset(name for name in used if not _has(scope, name) and paths[name](scope) is None)
+            return (without(missing) if missing else as_parsed)(scope)
+
+        return run
+
+    return Foreign((node,), make)
+
+
+def _rewritten(part: Any, dotted: set[str]) -> Any:
+    match part:
+        case tuple():
+            return tuple(_rewritten(one, dotted) for one in part)
+        case Name(name) if name in dotted:
+            return _name_or_path(name)
+        case Path(base, name) if name in dotted:
+            return _member_or_path(_rewritten(base, dotted), name)
+        case Call(Name(name), arguments):
+            return part if name in FORMS else replace(part, arguments=_rewritten(arguments, dotted))
+        case Node():
+            return type(part)(*(_rewritten(getattr(part, field.name), dotted) for field in fields(part)))
+    return part
+
+
+def _name_or_path(name: str) -> Node:
+    """Read a path from the longest beginning of `name` that is in scope."""
+    steps = name.split(".")
+
+    def make(build: Build) -> Closure:
+        @cache
+        def reading(length: int) -> Closure:
+            return build(_path(Name(".".join(steps[:length])), steps[length:]))
+
+        def run(scope: Scope) -> Value:
+            known = (length for length in range(len(steps), 1, -1) if _has(scope, ".".join(steps[:length])))
+            return reading(next(known, 1))(scope)
+
+        return run
+
+    return Foreign((Name(name),), make)
+
+
+def _member_or_path(base: Node, name: str) -> Node:
+    def make(build: Build) -> Closure:
+        owner, member, path = build(base), build(Path(_BASE, name)), build(_path(_BASE, name.split(".")))
+
+        def read(value: Value, scope: Scope) -> Value:
+            if isinstance(value, list):
+                scope.run.spend(len(value))
+                return [read(item, scope) for item in value]
+            inner = scope.inner({_BASE.name: value})
+            found = member(inner)
+            return path(inner) if found is None else found
+
+        return lambda scope: read(owner(scope), scope)
+
+    return Foreign((Path(base, name),), make)
+
+
+def _path(base: Node, steps: list[str]) -> Node:
+    return reduce(Path, map(str.strip, steps), base)
+
+
+def _has(scope: Scope | None, name: str) -> bool:
+    while scope is not None and name not in scope.names:
+        scope = scope.outer
+    return scope is not None
