@@ -44,11 +44,14 @@ _AVAILABLE: Final = and_(
     _J.due_at <= bindparam("now"),
     or_(_J.state == str(JobState.WAITING), _J.lock_until <= bindparam("now")),
 )
+# A subquery, because `EXTERNAL` is SQL text whose column names would be ambiguous in a join.
+_OF_TYPES: Final = (
+    select(_J.type, _J.instance_id).where(_AVAILABLE, _J.type.in_(bindparam("types", expanding=True))).subquery()
+)
 _COUNTS: Final = (
-    select(_J.type, _I.tenant, _D.key, func.count().label("jobs"))
-    .where(_AVAILABLE, _J.type.in_(bindparam("types", expanding=True)))
-    .where(_I.id == _J.instance_id, _D.id == _I.definition_id)
-    .group_by(_J.type, _I.tenant, _D.key)
+    select(_OF_TYPES.c.type, _I.tenant, _D.key, func.count().label("jobs"))
+    .where(_I.id == _OF_TYPES.c.instance_id, _D.id == _I.definition_id)
+    .group_by(_OF_TYPES.c.type, _I.tenant, _D.key)
 )
 _FREE: Final = (
     select(JobRow.__table__)

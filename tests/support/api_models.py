@@ -62,10 +62,10 @@ def files() -> dict[str, bytes]:
     return found
 
 
-def upload(client: FlaskClient, resources: Mapping[str, bytes]) -> Any:
+def upload(client: FlaskClient, resources: Mapping[str, bytes], **fields: str) -> Any:
     """Send a deployment, and return the response."""
     return client.post(
-        "/v2/deployments", data={"resources": [(BytesIO(data), name) for name, data in resources.items()]}
+        "/v2/deployments", data={"resources": [(BytesIO(data), name) for name, data in resources.items()], **fields}
     )
 
 

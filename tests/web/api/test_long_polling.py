@@ -8,9 +8,11 @@ import pytest
 from sqlalchemy import update
 
 from tests.support.api import api as api  # noqa: PLC0414
+from tests.support.api_models import files
 from tests.unit.web.test_turns import house as house  # noqa: PLC0414
 from tests.web.api.test_jobs import ACTIVATION, ASK, activate, start
 from web.api.v2.waiting import EXTENSION, Watcher
+from web.core.cpu_slots import ABANDONED
 from workflows.service_accounts.models import ServiceAccount
 
 
@@ -24,10 +26,14 @@ def waiters(api, house):
     house.until(lambda: not any(line.requests for line in house.server.lines()))
 
 
-def poll(house, token, wait=60_000):
-    body = json.dumps(ASK | {"requestTimeout": wait})
+def request(token, path, fields):
+    body = json.dumps(fields)
     head = f"Host: localhost\r\nAuthorization: Bearer {token}\r\nContent-Type: application/json"
-    return house.call(f"POST {ACTIVATION} HTTP/1.1\r\n{head}\r\nContent-Length: {len(body)}\r\n\r\n{body}".encode())
+    return f"POST {path} HTTP/1.1\r\n{head}\r\nContent-Length: {len(body)}\r\n\r\n{body}".encode()
+
+
+def poll(house, token, wait=60_000):
+    return house.call(request(token, ACTIVATION, ASK | {"requestTimeout": wait}))
 
 
 def answer(house, connection):
@@ -35,7 +41,7 @@ def answer(house, connection):
     connection.settimeout(30)
     with HTTPResponse(connection) as response:
         response.begin()
-        return response.status, json.load(response)
+        return response.status, json.loads(response.read() or "null")
 
 
 def test_pages_answer_with_60_polls_open_and_a_shutdown_answers_them_all(api, house, waiters):
@@ -45,11 +51,12 @@ def test_pages_answer_with_60_polls_open_and_a_shutdown_answers_them_all(api, ho
     house.answered(house.get("/sign-in"))
     waiters(60)
     start(api)
+    house.until(lambda: select.select(polls, [], [], 0)[0])
     waiters(59)
     house.server.close_door()
     counts = [len(answer(house, one)[1]["jobs"]) for one in polls]
     assert sum(counts) == sum(counts[30:45]) == 1
-    assert house.server.turns.threads == 1
+    house.until(lambda: house.server.turns.threads == 1)
 
 
 def test_polls_beyond_the_limits_are_refused(api, house, waiters):
@@ -60,6 +67,27 @@ def test_polls_beyond_the_limits_are_refused(api, house, waiters):
         waiters(16 * (account + 1))
         assert answer(house, poll(house, token))[0] == 503
     assert answer(house, poll(house, api.token()))[1]["title"] == "RESOURCE_EXHAUSTED"
+    api.engine.deploy(files())
+    waiting_start = request(token, "/v2/process-instances", {"processDefinitionId": "archive", "awaitCompletion": True})
+    assert answer(house, house.call(waiting_start))[0] == 503
+    assert api.engine.instances(process_id="archive") == []
+
+
+def test_a_worker_keeps_its_connection_after_a_completion(api, house, waiters):
+    token = api.token()
+    connection = poll(house, token)
+    waiters(1)
+    start(api)
+    (job,) = answer(house, connection)[1]["jobs"]
+    for status in (204, 404):
+        connection.sendall(request(token, f"/v2/jobs/{job['jobKey']}/completion", {}))
+        assert answer(house, connection)[0] == status
+
+
+def test_a_poll_that_was_abandoned_in_the_queue_takes_no_job(api):
+    start(api)
+    assert api.client().post(ACTIVATION, json=ASK, environ_overrides={ABANDONED: lambda: True}).json == {"jobs": []}
+    assert len(activate(api.client())) == 1
 
 
 def test_expired_abandoned_and_revoked_polls_take_no_job(api, house, waiters):

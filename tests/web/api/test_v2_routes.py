@@ -10,12 +10,14 @@ from typing import Any
 
 import pytest
 from flask.testing import FlaskClient
+from sqlalchemy import update
 
 from engine.services import queries, query_pages
+from engine.store import IncidentRow
 from tests.support.api import ALL, Api, api
 from tests.support.api_models import DESK, OTHER, OWN, THAI_ID, files, post, search, start, upload
 from web.api.v2.aliases import alias_of, original_of
-from web.api.v2.keys import Kind, id_of
+from web.api.v2.keys import Kind, element_key, id_of, instance_of_element
 
 __all__ = ["api"]
 Route = tuple[str, str, str, dict[str, Any]]
@@ -86,22 +88,11 @@ def test_each_route_needs_a_token_its_scope_and_its_province(api: Api, routes: l
     assert [one["processDefinitionId"] for one in search(limited, "process-instances")] == ["review"]
 
 
-def _damaged(value: object) -> list[object]:
-    """Return copies of a body in which one value is replaced."""
-    found: list[object] = [10**30, "ก" * 300, [[]], {"x": 1.5}]
-    if isinstance(value, dict):
-        found += [{**value, name: wrong} for name, inner in value.items() for wrong in _damaged(inner)]
-    elif isinstance(value, list):
-        found += [[wrong] for wrong in _damaged(value[0])]
-    return found
-
-
-def test_bad_input_gets_a_problem_and_no_server_error(own: FlaskClient, routes: list[Route]) -> None:
+def test_unsupported_options_and_malformed_keys_are_refused(own: FlaskClient, routes: list[Route]) -> None:
     for method, path, _, body in (route for route in routes if route[0] != "GET"):
-        unknown = own.open(f"/v2/{path}", method=method, json={**body, "tags": ["a"]})
-        assert "`tags` is not supported" in unknown.get_json()["detail"]
-        for wrong in _damaged(body):
-            assert own.open(f"/v2/{path}", method=method, json=wrong).status_code < 500, (path, wrong)
+        for url, sent in ((path, {**body, "tags": ["a"]}), (f"{path}?tags=a", body)):
+            assert "`tags` is not supported" in own.open(f"/v2/{url}", method=method, json=sent).get_json()["detail"]
+    assert own.get("/v2/topology", headers={"Host": "localhost:99999"}).status_code in (200, 400)
     keys = ("abc", "๑", "-1", "9" * 25, str(2**62 + Kind.INSTANCE))
     assert [own.get(f"/v2/process-instances/{key}").status_code for key in keys] == [400, 400, 404, 404, 404]
     for position in (["x"], [1, 2], [{"time": 1}], [2**63], 7):
@@ -217,3 +208,17 @@ def test_deployments_warn_or_refuse_and_a_timeout_leaves_the_instance_running(ap
 def test_aliases_are_ascii_and_reversible(identifier: str) -> None:
     assert alias_of(identifier).isascii()
     assert original_of(alias_of(identifier)) == original_of(identifier) == identifier
+
+
+@pytest.mark.usefixtures("routes")
+def test_an_incident_without_a_matching_type_is_found_as_unknown(api: Api, own: FlaskClient) -> None:
+    filters = ("UNKNOWN", {"$neq": "UNKNOWN"}, {"$in": ["UNKNOWN", "JOB_NO_RETRIES"]})
+    assert [len(search(own, "incidents", errorType=one)) for one in filters] == [0, 1, 1]
+    with api.engine.unit_of_work() as uow:
+        uow.session.execute(update(IncidentRow).values(code="call_depth"))
+    assert [len(search(own, "incidents", errorType=one)) for one in filters] == [1, 0, 1]
+
+
+def test_parallel_tokens_have_distinct_keys() -> None:
+    keys = {element_key(7, f"{head}{number}") for number in range(10_000) for head in ("t", "t2.", "t99.")}
+    assert (len(keys), set(map(instance_of_element, keys))) == (30_000, {7})

@@ -1,45 +1,58 @@
-"""Camunda's Python SDK works unchanged against a loopback server."""
+"""Camunda's Python SDK works unchanged against the product's server on a loopback port."""
 
 from __future__ import annotations
 
 import asyncio
 import json
 import os
+import re
+import runpy
 import threading
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
 import pytest
-from werkzeug.serving import make_server
 
 from tests.support.api import Api, api, credentials
 from tests.support.api_models import DESK, FORM, OWN, files
+from tests.unit.web.test_turns import House, house
 
-__all__ = ["api"]
+__all__ = ["api", "house"]
 
 
 @pytest.fixture
-def configuration(api: Api, monkeypatch: pytest.MonkeyPatch) -> Iterator[dict[str, str]]:
+def strategy() -> str:
+    return "BASIC"
+
+
+@pytest.fixture
+def configuration(api: Api, strategy: str, house: House, monkeypatch: pytest.MonkeyPatch) -> Iterator[dict[str, str]]:
     """Serve the API. Both addresses are explicit, because the SDK's defaults point to other servers."""
     for name in list(os.environ):
         if name.startswith(("CAMUNDA_", "ZEEBE_")) or name.lower().endswith("_proxy"):
             monkeypatch.delenv(name)
-    server = make_server("127.0.0.1", 0, api.product.app, threaded=True)
-    server.daemon_threads = False  # type: ignore[attr-defined]  # closing the server then waits for open polls
-    thread = threading.Thread(target=server.serve_forever, args=(0.05,))
+    house.app, port = api.product.app, house.door.getsockname()[1]
+    house.open()
+
+    def serve() -> None:
+        while house.server.closed_at or any(line.requests for line in house.server.lines()):
+            house.server.look_after_lines()
+
+    thread = threading.Thread(target=serve)
     thread.start()
     name, secret = credentials(api.token())
     yield {
-        "CAMUNDA_REST_ADDRESS": f"http://127.0.0.1:{server.port}/v2",
-        "CAMUNDA_OAUTH_URL": f"http://127.0.0.1:{server.port}/oauth/token",
+        "CAMUNDA_AUTH_STRATEGY": strategy,
+        "CAMUNDA_REST_ADDRESS": f"http://127.0.0.1:{port}/v2",
+        "CAMUNDA_OAUTH_URL": f"http://127.0.0.1:{port}/oauth/token",
         "CAMUNDA_BASIC_AUTH_USERNAME": name,
         "CAMUNDA_BASIC_AUTH_PASSWORD": secret,
         "CAMUNDA_CLIENT_ID": name,
         "CAMUNDA_CLIENT_SECRET": secret,
         "CAMUNDA_TOKEN_DISK_CACHE_DISABLE": "true",
     }
-    server.shutdown()
+    house.server.closed_at = 0
     thread.join()
 
 
@@ -53,7 +66,7 @@ def sdk() -> Any:
 
 @pytest.fixture
 def client(sdk: Any, configuration: dict[str, str]) -> Iterator[Any]:
-    with sdk.CamundaClient(configuration={**configuration, "CAMUNDA_AUTH_STRATEGY": "BASIC"}) as opened:
+    with sdk.CamundaClient(configuration=configuration) as opened:
         yield opened
 
 
@@ -82,7 +95,7 @@ def test_deploys_starts_and_decides(sdk: Any, client: Any, tmp_path: Path) -> No
     assert (failed.failed_decision_definition_id, failed.output) == ("size", "null")
 
     parent = _start(sdk, client, "parent").process_instance_key
-    client.cancel_process_instance(parent)
+    client.cancel_process_instance(parent, data=None)  # without `data`, the SDK fails before it sends anything
     query = sdk.ProcessInstanceSearchQuery.from_dict({"filter": {"parentProcessInstanceKey": parent}})
     (child,) = client.search_process_instances(data=query).items
     assert (child.state, child.root_process_instance_key) == ("TERMINATED", parent)
@@ -117,9 +130,8 @@ def test_works_on_tasks_variables_and_messages(api: Api, sdk: Any, client: Any) 
     assert client.get_process_instance(new).process_definition_id == "intake"
 
 
-def test_resolves_an_incident_and_runs_a_worker_with_oauth(
-    api: Api, sdk: Any, client: Any, configuration: dict[str, str]
-) -> None:
+@pytest.mark.parametrize("strategy", ["BASIC", "OAUTH"])
+def test_resolves_an_incident_and_runs_a_worker(api: Api, sdk: Any, client: Any, configuration: dict[str, str]) -> None:
     api.engine.deploy(files())
     key = _start(sdk, client, "archive").process_instance_key
     activation = sdk.JobActivationRequest.from_dict({"type": "external.store", "timeout": 9000, "maxJobsToActivate": 1})
@@ -134,10 +146,23 @@ def test_resolves_an_incident_and_runs_a_worker_with_oauth(
         return {"stored": job.variables["order"]}
 
     async def work() -> Any:
-        async with sdk.CamundaAsyncClient(configuration={**configuration, "CAMUNDA_AUTH_STRATEGY": "OAUTH"}) as other:
-            config = sdk.WorkerConfig("external.store", 9000, request_timeout_milliseconds=500, max_concurrent_jobs=1)
+        async with sdk.CamundaAsyncClient(configuration=configuration) as other:
+            config = sdk.WorkerConfig("external.store", 9000, max_concurrent_jobs=1)
             other.create_job_worker(config, store)
             return await _start(sdk, other, "archive", awaitCompletion=True, requestTimeout=60_000)
 
     assert asyncio.run(work()).variables["stored"] == "A1"
     assert client.get_process_instance(key).state == "COMPLETED"
+
+
+def test_the_example_in_the_manual_runs(
+    configuration: dict[str, str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    manual = (Path(__file__).parents[3] / "docs/api/v2.md").read_text()
+    (tmp_path / "example.py").write_text(re.findall(r"```python\n(.*?)```", manual, re.DOTALL)[0])
+    (tmp_path / "archive.bpmn").write_bytes(files()["archive.bpmn"])
+    for name, value in configuration.items():
+        monkeypatch.setenv(name, value)
+    monkeypatch.chdir(tmp_path)
+    runpy.run_path("example.py")
+    assert "Stored as A1.pdf" in capsys.readouterr().out

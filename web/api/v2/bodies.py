@@ -3,7 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Collection
+from decimal import Decimal
 from typing import Any, Final
+
+from flask import request
 
 from engine import InvalidArgument
 from web.api.common.limits import json_body
@@ -12,6 +15,8 @@ MAX_INTEGER: Final = 2**31 - 1
 MAX_MILLISECONDS: Final = 10 * 365 * 86_400_000
 MAX_NAME: Final = 255
 MAX_ITEMS: Final = 1_000
+_MAX_EXPONENT: Final = 1_000
+_BYTES_PER_CHARACTER: Final = 3  # as in Thai; PostgreSQL limits the size of an index entry
 
 
 def invalid(detail: str) -> InvalidArgument:
@@ -41,8 +46,10 @@ class Body:
         value = self.fields.get(name)
         if value is not None and not isinstance(value, str):
             raise self._wrong(name, "must be a string")
-        if value and longest is not None and len(value) > longest:
-            raise self._wrong(name, f"must have at most {longest} characters")
+        if value and longest is not None and max(len(value), len(value.encode()) / _BYTES_PER_CHARACTER) > longest:
+            raise self._wrong(
+                name, f"must have at most {longest} characters and {longest * _BYTES_PER_CHARACTER} bytes"
+            )
         return value
 
     def required_text(self, name: str, longest: int | None = MAX_NAME) -> str:
@@ -96,12 +103,28 @@ class Body:
         value = self.fields.get("variables", {})
         if not isinstance(value, dict):
             raise self._wrong("variables", "must be an object")
+        if _has_extreme_number(value):
+            raise self._wrong(
+                "variables", f"may hold numbers with at most {_MAX_EXPONENT} digits on each side of the point"
+            )
         return value
 
     def _wrong(self, name: str, problem: str) -> InvalidArgument:
         return invalid(f"`{self._prefix}{name}` {problem}.")
 
 
-def read_body(*allowed: str) -> Body:
-    """Read the request's body, which may be absent and may have the `allowed` fields."""
+def read_body(*allowed: str, parameters: Collection[str] = ()) -> Body:
+    """Read the request's body, which may be absent and may have the `allowed` fields. The URL may have `parameters`."""
+    if unknown := set(request.args).difference(parameters):
+        raise invalid(f"The URL parameter `{min(unknown)}` is not supported. Send options in the JSON body.")
     return Body(json_body(), allowed)
+
+
+def _has_extreme_number(value: object) -> bool:
+    """Find a number such as 1e999999999, which a page would have to write out in full."""
+    if isinstance(value, dict | list):
+        return any(map(_has_extreme_number, value.values() if isinstance(value, dict) else value))
+    if not isinstance(value, int | Decimal):
+        return False
+    number = Decimal(value)
+    return number.adjusted() >= _MAX_EXPONENT or int(number.as_tuple().exponent) < -_MAX_EXPONENT

@@ -38,6 +38,7 @@ class Field:
     stored: Callable[[object], Sequence[object]]
     operators: tuple[str, ...] = _MEMBERSHIP
     sortable: bool = True
+    labelled: Sequence[str] = ()  #: If set, `UNKNOWN` stands for all stored values but these.
 
 
 def text(name: str, convert: Callable[[str], str] = str) -> Field:
@@ -104,7 +105,11 @@ def read_filter(body: Body, fields: Mapping[str, Field]) -> Iterator[Condition]:
                 stored = [one for value in values for one in field.stored(value)]
             except ValueError as error:
                 raise invalid(f"`filter.{name}` must be {error}.") from error
-            yield Condition(field.name, stored, _OPERATORS[operator])
+            test = _OPERATORS[operator]
+            if field.labelled and "UNKNOWN" in values:
+                stored = [one for one in field.labelled if one not in stored]
+                test = "not in" if test == "in" else "in"
+            yield Condition(field.name, stored, test)
 
 
 def _typed(value: object, kind: type[T], expected: str) -> T:

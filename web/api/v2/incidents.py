@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import Final
 
 from flask import Response
@@ -38,7 +39,7 @@ _FIELDS: Final = {
     "jobKey": filters.key("job_id", Kind.JOB),
     "elementId": filters.text("element_id"),
     "state": filters.choice("state", _STATES, ("MIGRATED", "PENDING", "UNKNOWN")),
-    "errorType": filters.choice("code", _TYPES),
+    "errorType": replace(filters.choice("code", _TYPES, ("UNKNOWN",)), labelled=tuple(_TYPES)),
     "creationTime": filters.time("created_at"),
 }
 

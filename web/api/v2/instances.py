@@ -21,7 +21,7 @@ from web.api.v2.keys import Kind, element_key, id_of, key_of
 from web.api.v2.responses import json_response, no_content
 from web.api.v2.search import definition_fields, instance_fields, search_response
 from web.api.v2.visibility import checked_tenant, find
-from web.api.v2.waiting import wait_for_end, waiting_place
+from web.api.v2.waiting import deadline_after, waiting_place
 from web.core.composition import reading
 
 _LATEST: Final = -1
@@ -130,10 +130,10 @@ def _run_to_end(body: Body, timeout: int) -> Instance:
         instance = command(partial(_start, body))
         # Clients repeat a request after status 503, which would start a second instance.
         with suppress(DatabaseUnavailable):
-            if instance.ended_at is None and wait_for_end(place, instance.id, timeout):
-                reauthenticate()
-                with reading() as read:
-                    instance = read.instances.get(instance.id)
+            instance, deadline = _read_again(instance), deadline_after(timeout)
+            if instance.ended_at is None:
+                place.wait(instance.id, deadline)
+                instance = _read_again(instance)
     key = key_of(Kind.INSTANCE, instance.id)
     if instance.ended_at is None:
         detail = f"Process instance {key} has started and continues. Read its state later; do not start it again."
@@ -141,6 +141,14 @@ def _run_to_end(body: Body, timeout: int) -> Instance:
     if instance.state is not InstanceState.COMPLETED:
         raise StateConflict(f"Process instance {key} was terminated before it completed.")
     return instance
+
+
+def _read_again(instance: Instance) -> Instance:
+    if instance.ended_at is not None:
+        return instance
+    reauthenticate()
+    with reading() as read:
+        return read.instances.get(instance.id)
 
 
 def _describe(hit: Hit[Instance]) -> dict[str, object]:

@@ -17,7 +17,8 @@ from web.api.v2.blueprint import blueprint
 from web.api.v2.bodies import MAX_MILLISECONDS, MAX_NAME, Body, invalid, read_body
 from web.api.v2.keys import Kind, element_key, id_of, key_of, missing
 from web.api.v2.responses import json_response, milliseconds, no_content
-from web.api.v2.waiting import WantedJobs, deadline_after, waiting_place
+from web.api.v2.visibility import DEFAULT_TENANT
+from web.api.v2.waiting import WantedJobs, abandonment_check, deadline_after, waiting_place
 from web.core.composition import composition, reading
 from workflows.service_accounts.callers import sees, units_of
 from workflows.service_accounts.policy import is_statutory
@@ -25,7 +26,6 @@ from workflows.service_accounts.policy import is_statutory
 MAX_JOBS: Final = 100
 _MAX_RETRIES: Final = 1_000_000
 _MAX_MESSAGE: Final = 10_000
-_DEFAULT_TENANT: Final = "<default>"
 _TOKEN: Final = "jobLeaseToken"  # noqa: S105 - the name of a field
 
 
@@ -65,7 +65,7 @@ def fail_job(key: str) -> Response:
     variables, owner = body.variables(), _owner(body.text(_TOKEN))
     retries = max(0, body.integer("retries", 0, -_MAX_RETRIES, _MAX_RETRIES))  # workers subtract one, even from zero
     delay = dt.timedelta(milliseconds=body.integer("retryBackOff", 0, maximum=MAX_MILLISECONDS))
-    message = body.text("errorMessage") or "The worker gave no reason."
+    message = (body.text("errorMessage") or "The worker gave no reason.")[:_MAX_MESSAGE]
     return _on_job(
         key,
         lambda uow, job: uow.jobs.fail(
@@ -114,13 +114,14 @@ class _Activation:
         self._worker = body.text("worker", MAX_NAME) or ""
         self._names = frozenset(body.texts("fetchVariable"))
         self._token = secrets.token_hex(16) if body.flag("withLease") else None
+        self._is_abandoned = abandonment_check()  # a client can also give up while its request is queued
 
     def attempt(self) -> list[dict[str, object]]:
         """Lease what is available. An idle worker only reads."""
         wanted = self.wanted
         with composition().engine.reading(caller().actor) as read:
             available = read.jobs.is_available(wanted.type, tenants=wanted.tenants, process_ids=wanted.process_ids)
-        return command(self._fetch) if available else []
+        return command(self._fetch) if available and not self._is_abandoned() else []
 
     def _fetch(self, uow: UnitOfWork) -> list[dict[str, object]]:
         wanted = self.wanted
@@ -159,7 +160,7 @@ class _Activation:
             "processDefinitionId": alias_of(instance.process_id),
             "processDefinitionKey": key_of(Kind.DEFINITION, instance.definition_id),
             "processDefinitionVersion": instance.version,
-            "tenantId": instance.tenant or _DEFAULT_TENANT,
+            "tenantId": instance.tenant or DEFAULT_TENANT,
             "physicalTenantId": "default",
             "kind": "BPMN_ELEMENT",
             "listenerEventType": "UNSPECIFIED",
@@ -176,9 +177,9 @@ def _tenants(body: Body) -> Collection[str] | None:
         raise invalid("`tenantFilter` must be PROVIDED or ASSIGNED.")
     with reading() as read:
         visible = units_of(read.session, caller())
-    if visible is not None and not named - {_DEFAULT_TENANT} <= visible:
+    if visible is not None and not named - {DEFAULT_TENANT} <= visible:
         raise NotAuthorized("`tenantIds` may name only the account's unit and the units below it.")
-    return visible if choice == "ASSIGNED" or not named or _DEFAULT_TENANT in named else named
+    return visible if choice == "ASSIGNED" or not named or DEFAULT_TENANT in named else named
 
 
 def _owner(lease_token: str | None) -> str:

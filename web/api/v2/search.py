@@ -24,9 +24,9 @@ _MAX_PAGE: Final = 1_000
 _MAX_SORT_FIELDS: Final = 5
 
 
-def read_query(fields: Mapping[str, Field]) -> Query:
-    """Read a search request."""
-    body = read_body("filter", "sort", "page")
+def read_query(fields: Mapping[str, Field], *parameters: str) -> Query:
+    """Read a search request, whose URL may have the `parameters`."""
+    body = read_body("filter", "sort", "page", parameters=parameters)
     page = body.part("page", "limit", "after", "from")
     order = [_sort_term(term, fields) for term in body.array("sort", _MAX_SORT_FIELDS)]
     cursor, offset = page.text("after"), page.integer("from", 0)

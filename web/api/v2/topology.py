@@ -11,6 +11,7 @@ from flask import Response, request
 from web.api.common.authentication import requires
 from web.api.common.problems import ApiProblem
 from web.api.v2.blueprint import blueprint
+from web.api.v2.bodies import invalid
 from web.api.v2.responses import json_response
 
 _API_VERSION: Final = "8.10.0"
@@ -20,12 +21,16 @@ _API_VERSION: Final = "8.10.0"
 @requires()
 def topology() -> Response:
     """Describe the installation as one broker with one partition. Clients use this to test their connection."""
-    address = urlsplit(request.host_url)
+    try:
+        address = urlsplit(request.host_url)
+        port = address.port or (443 if request.is_secure else 80)
+    except ValueError as error:
+        raise invalid("The `Host` header must be a host name with an optional port.") from error
     broker = {
         "nodeId": 0,
         "brokerId": "0",
         "host": address.hostname or "",
-        "port": address.port or (443 if request.is_secure else 80),
+        "port": port,
         "version": _API_VERSION,
         "partitions": [{"partitionId": 1, "role": "leader", "health": "healthy", "state": "active"}],
     }

@@ -34,7 +34,7 @@ _OF_INSTANCE: Final = frozenset({"instance_id", "id", "tenant"})
 @requires("read")
 def search_variables() -> Response:
     """Search one instance's variables. They are stored as one value, so they are filtered here and not in SQL."""
-    query = read_query(_FIELDS)
+    query = read_query(_FIELDS, "truncateValues")
     truncates = request.args.get("truncateValues", "true").lower()
     if truncates not in ("true", "false"):
         raise invalid("`truncateValues` must be true or false.")
@@ -78,7 +78,7 @@ def set_variables(key: str) -> Response:
 
 
 def _variables(conditions: list[Condition]) -> list[dict[str, Any]]:
-    if not any((test.field, test.operator, len(test.values)) == ("instance_id", "in", 1) for test in conditions):
+    if not any(test.field != "tenant" and (test.operator, len(test.values)) == ("in", 1) for test in conditions):
         raise invalid("`filter.processInstanceKey` is required and must be one key.")
     if any(test.field == "id" and 0 in test.values for test in conditions):
         raise invalid("`filter.scopeKey` must be a process instance key. Local variables cannot be searched.")

@@ -24,7 +24,7 @@ def unit_code(tenant_id: str | None) -> str:
 def checked_tenant(uow: UnitOfWork, tenant_id: str | None) -> str:
     """Return the unit in which a command acts, if the account may act there."""
     unit = unit_code(tenant_id)
-    if not sees(uow.session, caller(), unit) or uow.session.get(Unit, unit) is None:
+    if not unit.isprintable() or not sees(uow.session, caller(), unit) or uow.session.get(Unit, unit) is None:
         raise NotAuthorized("`tenantId` must be the code of the service account's unit or of a unit below it.")
     return unit
 

@@ -112,23 +112,23 @@ class Watcher:
                 if not (waiters := list(self.waiters)):
                     self._running = False
                     return
+            for waiter in waiters:
+                if waiter.is_abandoned():
+                    waiter.woken.set()
             try:
-                ready = self._ready(waiters)
-            except Exception as error:  # noqa: BLE001 - each request then reads for itself and reports the error
+                for waiter in self._ready(waiters):
+                    waiter.woken.set()
+            except Exception as error:  # noqa: BLE001 - the waiters still time out, and the next round tries again
                 log.warning("api_watcher_failed", error=type(error).__name__)
-                ready = waiters
-            for waiter in ready:
-                waiter.woken.set()
 
     def _ready(self, waiters: list[Waiter]) -> list[Waiter]:
-        ready = [one for one in waiters if one.is_abandoned()]
-        wishes = {one: one.wanted for one in waiters if one not in ready}
+        wishes = {one: one.wanted for one in waiters if not one.woken.is_set()}
         polls = {one: wanted for one, wanted in wishes.items() if isinstance(wanted, WantedJobs)}
         ends = {one: wanted for one, wanted in wishes.items() if isinstance(wanted, str)}
         with self._engine.reading() as read:
             available = read.jobs.count_available({wanted.type for wanted in polls.values()}) if polls else {}
             instances = read.instances.get_many(ends.values()) if ends else {}
-        ready += [one for one, wanted in polls.items() if wanted.take(available)]
+        ready = [one for one, wanted in polls.items() if wanted.take(available)]
         return ready + [one for one, key in ends.items() if instances[key].ended_at is not None]
 
 
@@ -136,25 +136,17 @@ class Watcher:
 def waiting_place() -> Iterator[Waiter]:
     """Reserve a place to wait. Enter this before changing anything, because clients repeat a request after a 503."""
     watcher: Watcher = current_app.extensions.setdefault(EXTENSION, Watcher(composition().engine))
-    waiter = Waiter(caller().id, request.environ.get(ABANDONED, lambda: False))
+    waiter = Waiter(caller().id, abandonment_check())
     with watcher.watching(waiter):
         yield waiter
+
+
+def abandonment_check() -> Callable[[], bool]:
+    """Return a function that tells whether this request's client has disconnected or the server is stopping."""
+    check: Callable[[], bool] = request.environ.get(ABANDONED, lambda: False)
+    return check
 
 
 def deadline_after(request_timeout: int) -> float:
     """Return the monotonic time at which a wait ends. The timeout is in milliseconds, and 0 selects the default."""
     return time.monotonic() + min(request_timeout or DEFAULT_WAIT_MS, MAX_WAIT_MS) / 1000
-
-
-def wait_for_end(place: Waiter, instance_id: str, request_timeout: int) -> bool:
-    """Wait for an instance to complete or be cancelled, and tell whether it has."""
-
-    def has_ended() -> bool:
-        with composition().engine.reading() as read:
-            return read.instances.get_many([instance_id])[instance_id].ended_at is not None
-
-    deadline = deadline_after(request_timeout)
-    while not has_ended():
-        if not place.wait(instance_id, deadline):
-            return has_ended()
-    return True
