@@ -123,6 +123,7 @@ bench: setup system ## measure speed, storage and memory on SQLite and PostgreSQ
 	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.adoption)
 	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.first_visit)
 	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.task_pages)
+	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.plan_tasks)
 	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.shared_rules)
 	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.insight)
 	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.data_pages)
@@ -137,6 +138,7 @@ bench: setup system ## measure speed, storage and memory on SQLite and PostgreSQ
 	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.signals)
 	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.partnerships)
 	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.api_jobs)
+	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.api_planning)
 
 .PHONY: docs
 docs: $(VENV)/.ready ## build the searchable manual into build/docs/html; a broken internal link fails the build

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, replace
 from typing import Final
 
 from typing_extensions import override
@@ -83,4 +83,9 @@ class SubmitProgress(Submission):
 def _remedy(report: NewReport, last: Status | None) -> str:
     if report.percent is not None and (report.percent == COMPLETE) != (report.milestone == Milestone.FINISHED):
         return "Report 100 percent for finished work, and less for other work."
+    if report.percent and report.milestone == Milestone.NOT_STARTED:
+        return "Report 0 percent for work that has not started."
+    if report.expected_end and report.milestone == Milestone.STOPPED:
+        return "Leave out the expected end of work that has stopped."
+    report = replace(report, note=(report.note or "").strip())
     return " ".join(_REMEDIES[code] for code in problems_of(report, last).values() if code)

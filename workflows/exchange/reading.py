@@ -3,19 +3,23 @@
 from __future__ import annotations
 
 import datetime as dt
+from dataclasses import replace
 
 from sqlalchemy import ColumnElement, Select, select, true
 from sqlalchemy.orm import Session
 
+from engine import InvalidArgument
 from workflows.budget.permissions import Access
 from workflows.content.projects.project_search import Source, searched_by
 from workflows.content.sealing import contents_of
 from workflows.data.errors import MeasureNotFound
 from workflows.data.models import Measure
-from workflows.deadlines.extent import Extent, extent_of
+from workflows.deadlines.extent import Extent, extent_of, home_of
+from workflows.deadlines.worklist import WorkItem
 from workflows.organization.geography import province_of, regions
 from workflows.organization.roles import group
-from workflows.plans.access.edition_access import readable, reader_of, reads_file
+from workflows.plans.access.edition_access import KNOWS_SPEAKERS, readable, reader_of, reads_file
+from workflows.plans.editions.required_files import OPINING
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Cycle, CycleUnit, Document, Edition, PlanFile
 from workflows.plans.states import EditionState
@@ -56,11 +60,20 @@ def searchable(session: Session, caller: Caller, cycle: str) -> dict[str, Source
 
 
 def deadlines_of(session: Session, caller: Caller, now: dt.datetime, unit: str = "") -> Extent:
-    """Return the units whose deadlines the account reads, or only `unit` if it is one of them."""
-    units = frozenset({caller.unit}) if _is_office(caller) else extent_of(session, _sight(caller), now).units
-    if unit:
-        units = frozenset({unit}) if units is None else units & {unit}
-    return Extent((), units)
+    """Return the units whose deadlines the account reads, optionally only one of them with its offices."""
+    if home_of(unit) != unit:  # Filtering by office would reveal what `masked_deadline` hides.
+        raise InvalidArgument("unit: Name a province or cluster. Its offices are included.")
+    if _is_office(caller):
+        return Extent((), frozenset({caller.unit} if unit in {"", home_of(caller.unit)} else ()))
+    return extent_of(session, _sight(caller), now).cut(unit=unit)
+
+
+def masked_deadline(caller: Caller, item: WorkItem) -> WorkItem:
+    """Hide from a plan's partner which other office is asked for its opinion, by naming only the province."""
+    if (item.process_id, item.element_id) != OPINING or item.unit == caller.unit:
+        return item
+    reader = reader_of(_position(caller), replace(item, unit=item.business_key.partition("/")[2]))
+    return item if reader in KNOWS_SPEAKERS else replace(item, unit=item.home)
 
 
 def budget_access(caller: Caller) -> Access:

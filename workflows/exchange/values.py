@@ -10,11 +10,12 @@ from typing_extensions import override
 
 from engine import UnitOfWork
 from workflows.approvals.models import ApprovalRequest
+from workflows.calendar import day_of
 from workflows.data import recording
 from workflows.data.errors import InvalidPeriod, MeasureNotFound, PeriodMismatch
 from workflows.data.models import Measure, Series
 from workflows.data.observations import Changes, Observation, Origin, Outcome
-from workflows.data.periods import is_fiscal, require_fit
+from workflows.data.periods import containing, is_fiscal, require_fit
 from workflows.data.states import Channel, Status
 from workflows.exchange.reading import measure_of
 from workflows.exchange.submissions import InvalidSubmission, Submission
@@ -61,6 +62,8 @@ class SubmitValues(Submission):
                 require_fit(one.period, kind)
             except (InvalidPeriod, PeriodMismatch) as error:
                 raise InvalidSubmission(f"entries.{index}.period: {error.message}") from error
+            if one.status != Status.ESTIMATE and one.period > containing(day_of(uow.now), kind):
+                raise InvalidSubmission(f"entries.{index}.period: A future period needs the status `estimate`.")
         for index, change in enumerate(self.preview(uow).items):
             if change.outcome is Outcome.DUPLICATE:
                 raise InvalidSubmission(f"entries.{index}: An earlier entry has another number for this period.")

@@ -28,9 +28,7 @@ from workflows.budget.permissions import readable_year
 from workflows.budget.positions import Position, position_of
 from workflows.budget.states import State
 from workflows.calendar import day_of
-from workflows.exchange.reading import (
-    budget_access,
-)
+from workflows.exchange.reading import budget_access
 from workflows.monitoring.reports.queries import spending_dates
 from workflows.monitoring.reports.states import Milestone
 from workflows.monitoring.reports.status import is_followed, statuses_of

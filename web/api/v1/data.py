@@ -29,10 +29,7 @@ from web.core.composition import reading
 from workflows.data import models
 from workflows.data.periods import PeriodKind
 from workflows.data.states import Direction, Level, Status
-from workflows.exchange.reading import (
-    measure_of,
-    measures_of,
-)
+from workflows.exchange.reading import measure_of, measures_of
 
 
 class Measure(Schema):

@@ -24,9 +24,7 @@ from web.core.composition import reading
 from web.deadlines.filters import days_off_of
 from workflows.deadlines.board import Lateness
 from workflows.deadlines.worklist import Wish, worklist
-from workflows.exchange.reading import (
-    deadlines_of,
-)
+from workflows.exchange.reading import deadlines_of, masked_deadline
 
 
 class Deadline(Schema):
@@ -34,7 +32,7 @@ class Deadline(Schema):
 
     id = field(Id, attribute="clock_id")
     name = text()
-    unit = text("The unit or office that has the task.")
+    unit = text("The unit or office that has the task. For another partner's opinion, only its province.")
     business_key = text("For a step of a plan, the plan's `key`.")
     process_id = text()
     element_id = text()
@@ -45,7 +43,7 @@ class Deadline(Schema):
 
 
 class _Filter(Paging):
-    unit = optional_text("Only the tasks of this unit or office.")
+    unit = optional_text("A province with its offices, or a cluster.")
     late = field(Boolean, "True lists only overdue tasks.", required=False, truthy={"true"}, falsy={"false"})
 
 
@@ -57,4 +55,4 @@ def list_deadlines(query: Json) -> Json:
         extent = deadlines_of(read.session, caller(), read.now, query.get("unit", ""))
         days_off, size = days_off_of(read.session), query["limit"] + 1
         found = worklist(read.session, extent, wish, now=read.now, days_off_of=days_off, size=size, skip=offset(query))
-    return by_position(found.items, query)
+    return by_position([masked_deadline(caller(), one) for one in found.items], query)

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 from typing import Final
 
+from flask import request
 from marshmallow.fields import Boolean, Integer, String
 
 from web.api.common.authentication import caller, command
+from web.api.common.problems import ApiProblem
 from web.api.v1.fields import (
     Extended,
     Id,
@@ -26,7 +28,9 @@ from web.api.v1.fields import (
 )
 from web.api.v1.routing import operation
 from web.core.composition import reading
+from web.plans.broken_seals import alarm
 from workflows.content import kinds
+from workflows.content.errors import SealBroken
 from workflows.content.projects.budget_totals import unread_in_file
 from workflows.content.projects.project_search import Search, Wish
 from workflows.content.rows import from_file
@@ -34,11 +38,7 @@ from workflows.content.sealing import bytes_of
 from workflows.content.tree import Content, Item
 from workflows.content.values import Baseline as StoredBaseline
 from workflows.content.values import Part, YearValue
-from workflows.exchange.reading import (
-    editions_of,
-    plan_of,
-    searchable,
-)
+from workflows.exchange.reading import editions_of, plan_of, searchable
 from workflows.plans import models
 from workflows.plans.access.read_log import ReadingWay, keep_reading
 from workflows.plans.errors import PlanNotFound
@@ -226,10 +226,15 @@ def _edition(plan_id: int, number: int) -> tuple[models.Edition, models.PlanFile
 def _read_content(plan_id: int, number: int, query: Json) -> bytes:
     if (file := _edition(plan_id, number)[1]) is None:
         raise PlanNotFound(f"Edition {number} has only uploaded files, which the API does not serve.")
-    with reading() as read:
-        sealed = bytes_of(read.session, file)
-    way, goes_on = ReadingWay.SHOWN, "after" in query
-    command(lambda uow: keep_reading(uow.session, file, way=way, goes_on=goes_on, actor=uow.actor, now=uow.now))
+    try:
+        with reading() as read:
+            sealed = bytes_of(read.session, file)
+    except SealBroken as error:
+        alarm(file, caller().actor)
+        raise ApiProblem(409, error.code, "This edition is damaged. Ask the operator to restore a backup.") from error
+    if request.method != "HEAD":
+        way, goes_on = ReadingWay.SHOWN, "after" in query
+        command(lambda uow: keep_reading(uow.session, file, way=way, goes_on=goes_on, actor=uow.actor, now=uow.now))
     return sealed
 
 

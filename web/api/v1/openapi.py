@@ -47,14 +47,7 @@ class _IdConverter(BaseConverter):
 
 class _Api(Api):  # type: ignore[misc]
     DEFAULT_ERROR_RESPONSE_NAME = None
-
-    def _register_error_handlers(self) -> None:
-        """Leave errors to the application's own handlers."""
-
-    def _register_responses(self) -> None:
-        content = {"application/problem+json": {"schema": Problem}}
-        for name, about in {"Problem": "The request was refused.", "BAD_REQUEST": "The input is invalid."}.items():
-            self.spec.components.response(name, {"description": about, "content": content})
+    ERROR_SCHEMA = Problem
 
 
 def register(app: Flask) -> Json:
@@ -63,10 +56,15 @@ def register(app: Flask) -> Json:
     about = {"title": "Saanphaen planning API", "version": "1", "openapi_version": "3.1.0"}
     api = _Api(app, spec_kwargs={**about, "info": {"description": _ABOUT}, "security": [{"token": []}]})
     api.spec.components.security_scheme("token", {"type": "http", "scheme": "bearer"})
+    content = {"application/problem+json": {"schema": Problem}}
+    api.spec.components.response("Problem", {"description": "The request was refused.", "content": content})
     api.register_converter(_IdConverter, lambda _converter: {"type": "string", "pattern": f"^{ID}$"})
     api.register_blueprint(blueprint)
     spec: Json = {name: part for name, part in api.spec.to_dict().items() if name != "tags"}
-    for name, schema in spec["components"]["schemas"].items():
+    components = spec["components"]
+    components["responses"]["BAD_REQUEST"] = components["responses"]["Problem"]
+    del components["schemas"]["PaginationMetadata"]  # of the library's own paging, which no operation uses
+    for name, schema in components["schemas"].items():
         if not name.startswith("New"):  # later releases may add fields to responses
             schema.pop("additionalProperties", None)
 

@@ -25,10 +25,7 @@ from web.api.v1.fields import (
 )
 from web.api.v1.routing import operation
 from web.core.composition import directory, reading
-from workflows.exchange.reading import (
-    plan_of,
-    plans_of,
-)
+from workflows.exchange.reading import plan_of, plans_of
 from workflows.plans.models import Cycle, Document
 from workflows.plans.queries.path import StageState
 from workflows.plans.queries.plan import plan_page
@@ -62,7 +59,7 @@ class Stage(Schema):
     name = text()
     state = choice(StageState)
     original_due = nullable(Moment)
-    due = nullable(Moment)
+    due = nullable(Moment, "The stage's date in the cycle's calendar. Its tasks may be due earlier.")
     started_at = nullable(Moment)
     finished_at = nullable(Moment)
     working_days_late = field(Integer)

@@ -90,7 +90,7 @@ class NewReport(Schema):
 
     project_id = field(Id)
     milestone = choice(Milestone)
-    expected_end = field(Date, "The actual end, if finished. Required unless the work has stopped.", required=False)
+    expected_end = field(Date, "The actual end, if finished. Leave it out only for stopped work.", required=False)
     percent = field(Integer, required=False, strict=True, validate=validate.Range(0, 100))
     outputs = optional_text(_KEPT, MAX_LENGTH)
     obstacles = optional_text(_KEPT, MAX_LENGTH)

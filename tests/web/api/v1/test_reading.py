@@ -1,7 +1,15 @@
 """What a service account reads through /api/v1."""
 
+from contextlib import closing
+
+from sqlalchemy import text, update
+
+from tests.support.api import Api
 from tests.support.budget import MILLION
+from tests.support.opinions import open_hearing
 from tests.support.spending import register_indicators
+from tests.web.test_bad_content import alarmed
+from workflows.content.models import ContentFile
 from workflows.plans.models import FileRead
 
 
@@ -21,6 +29,7 @@ def test_an_edition_opens_to_each_unit_at_the_same_stage_as_on_the_pages(office)
     assert readers() == ["TH-55"]
     office.play_to("record_letter")
     assert readers() == ["TH-55", "NU2", "NORTH", "TH"]
+    assert office.api.client().head(f"/api/v1/{editions}/1/projects").status_code == 200
     assert len(office.rows(FileRead)) == 5
     assert "records-NORTH (API)" in office.browser("planner").get(f"/plans/{office.key}/files/readers").text
     (project,) = office.items(f"{editions}/1/projects")
@@ -44,7 +53,7 @@ def test_indicators_keep_exact_numbers_and_every_list_pages(office):
         assert len(pages) > 1, path
         assert [page["items"][0] for page in pages] == office.items(path)
     assert {one["unit"] for one in office.items("deadlines", "TH-55-A1")} == {"TH-55-A1"}
-    assert office.items("deadlines?unit=TH-55", "TH-55-A1") == []
+    assert office.items("deadlines?unit=TH-52", "TH-55-A1") == []
 
 
 def test_an_office_reads_only_what_it_owns(office):
@@ -56,6 +65,35 @@ def test_an_office_reads_only_what_it_owns(office):
     assert (road["satang"]["budget"], road["satang"]["paid"], road["progress"]) == (8 * MILLION, None, None)
     assert [one["name"] for one in office.items("measures", "TH-55-A1")] == ["ข้าว"]
     assert office.get(f"measures/{office.coffee}/values", "TH-55-A1").status_code == 404
+
+
+def test_a_partner_does_not_learn_which_offices_are_consulted(sqlite_url, tmp_path):
+    with closing(open_hearing(sqlite_url, tmp_path)) as product:
+
+        def consulted(unit):
+            items = Api(product).client(unit).get("/api/v1/deadlines?unit=TH-52").json["items"]
+            return {one["unit"] for one in items if one["elementId"] == "give_opinion"}
+
+        invited = max(consulted("TH-52"))
+        assert invited.startswith("TH-52-")
+        assert consulted("TH") == consulted("TH-52")
+        assert consulted(invited) == {invited}
+        assert consulted("NU1") == {"TH-52"}
+        assert Api(product).client("NU1").get(f"/api/v1/deadlines?unit={invited}").status_code == 400
+
+
+def test_a_damaged_edition_is_refused_and_reported(office):
+    office.play_to("sign_submission")
+    with office.engine.unit_of_work() as uow:
+        is_sqlite = uow.session.connection().dialect.name == "sqlite"
+        unprotect = (
+            "DROP TRIGGER content_file_no_update" if is_sqlite else "ALTER TABLE content_file DISABLE TRIGGER USER"
+        )
+        uow.session.execute(text(unprotect))
+        uow.session.execute(update(ContentFile).values(body="{}"))
+    problem = office.get(f"plans/{office.document_id}/editions/1/projects").json
+    assert (problem["status"], problem["code"]) == (409, "seal_broken")
+    assert alarmed(office) == ["admin"]
 
 
 def test_an_etag_holds_until_the_answer_changes(office):

@@ -54,7 +54,7 @@ def test_progress_is_returned_corrected_and_confirmed(office, agency):
     assert office.items(projects)[0]["progress"] is None
     assert planner.get(planner.post(f"/confirmations/{second}/confirm").location).status_code == 200
     assert office.items(projects)[0]["progress"].items() >= {"percent": 55, "asOf": "2026-11-20"}.items()
-    assert "went back" in send(agency, office.progress(milestone="started"), "third").json["detail"]
+    assert "went back" in send(agency, office.progress(milestone="started", note=" "), "third").json["detail"]
 
 
 def test_a_key_names_one_submission_of_one_account_and_few_may_wait(office, agency):
@@ -82,6 +82,9 @@ def test_an_invalid_draft_is_refused_with_its_cause(office, agency):
         (office.values(seriesId="9" * 18), 404, "no series"),
         (office.progress(projectId=str(office.year.projects["water"])), 404, "project"),
         (office.progress(expectedEnd="2570-06-30"), 400, "Common Era"),
+        (office.values(period="2027"), 400, "future period"),
+        (office.progress(milestone="stopped", note="น้ำท่วม"), 400, "Leave out"),
+        (office.progress(milestone="not_started", percent=5), 400, "not started"),
         (office.progress(percent=100), 400, "100 percent"),
         (office.progress() | {"asOf": "2026-11-25"}, 400, "asOf"),
         (office.progress() | {"entries": office.progress()["entries"] * 2}, 400, "twice"),
@@ -90,6 +93,7 @@ def test_an_invalid_draft_is_refused_with_its_cause(office, agency):
         assert problem["status"] == status, body
         assert cause in problem["detail"]
     assert agency.get("/api/v1/submissions").json["items"] == []
+    assert send(agency, office.values(period="2027", status="estimate")).status_code == 202
 
 
 def test_the_draft_of_a_revoked_account_cannot_be_confirmed(office, agency):
