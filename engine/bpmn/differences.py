@@ -12,7 +12,9 @@ from typing import Any, Final
 from engine.bpmn.model import Element, Expression, Mapping_, Process, SequenceFlow
 
 # Where a thing stands in its file, and what follows from flows and keys, which are compared themselves.
-_NO_FACTS: Final = frozenset({"id", "line", "incoming", "outgoing", "boundary", "written", "any_until"})
+_NO_FACTS: Final = frozenset(
+    {"broken_association", "id", "line", "incoming", "outgoing", "boundary", "written", "any_until"}
+)
 
 
 class ChangeKind(StrEnum):

@@ -283,6 +283,7 @@ class Element:
     properties: Mapping[str, str] = field(default_factory=dict)
     """The element's Zeebe extension properties and Saanphaen attributes."""
     line: int | None = None
+    broken_association: bool = False  #: Whether an association leads from the element to an ID that the file lacks.
 
     @property
     def event_kind(self) -> EventKind:

@@ -160,7 +160,7 @@ def _read_process(
     objects = objects_of(children, roots.data)
     elements = {
         element.id: apply_data(element, roots.data, context)
-        for element in _elements(nodes, flows, lanes, joined, context).values()
+        for element in _elements(nodes, flows, lanes, joined, context, xml=xml).values()
     }
     for element_id in elements.keys() & objects.keys():
         elements[element_id] = replace(elements[element_id], data_objects=objects[element_id])
@@ -212,7 +212,13 @@ def _read_inside(
 
 
 def _elements(
-    nodes: Mapping[str, Node], flows: Flows, lanes: list[etree._Element], joined: _Associations, context: ParseContext
+    nodes: Mapping[str, Node],
+    flows: Flows,
+    lanes: list[etree._Element],
+    joined: _Associations,
+    context: ParseContext,
+    *,
+    xml: etree._Element,
 ) -> dict[str, Element]:
     lane_of = read_lanes(lanes, nodes, context)
     boundary: dict[str, list[str]] = {}
@@ -232,6 +238,7 @@ def _elements(
             attached_to=_existing(element, "attachedToRef", element.attached_to, nodes, context),
             boundary=tuple(boundary.get(element_id, ())),
             handlers=_handlers(element, joined, nodes),
+            broken_association=any(other not in context.ids_around(xml) for other in joined.get(element_id, ())),
             lane=lane_of.get(element_id),
         )
     return elements

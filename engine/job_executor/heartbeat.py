@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+import logging
 import threading
 from collections.abc import Callable
 from typing import Final
@@ -15,6 +16,9 @@ from engine.logs import EventLog
 from engine.store.forks import MindsForks, follow_forks
 
 log = EventLog(__name__)
+# Waking the worker during a beat is normal, and `_once` handles it, but APScheduler would warn about a skipped run.
+_scheduler_log = logging.getLogger("apscheduler.scheduler.heartbeat")
+_scheduler_log.addFilter(lambda record: "maximum number of running instances" not in record.getMessage())
 
 _JOB: Final = "heartbeat"
 _SHORTEST: Final = dt.timedelta(milliseconds=20)
@@ -36,7 +40,7 @@ class Heartbeat(MindsForks):
 
     def _rest(self) -> None:
         # Daemon threads, so that a process that dies does not hang on its heartbeat.
-        self._scheduler = BackgroundScheduler(timezone=dt.UTC, daemon=True)
+        self._scheduler = BackgroundScheduler(timezone=dt.UTC, daemon=True, logger=_scheduler_log)
         self._running = False
         self._woken = False
         self._ended = threading.Event()
@@ -44,6 +48,8 @@ class Heartbeat(MindsForks):
 
     def start(self) -> None:
         """Beat at once, then at the latest every `longest`."""
+        if self._ended.is_set():  # a scheduler that was shut down cannot run jobs again
+            self._rest()
         self._running = True
         self._scheduler.add_job(
             self._once,
@@ -55,7 +61,6 @@ class Heartbeat(MindsForks):
             next_run_time=self._machine_now(),
         )
         self._scheduler.start()
-        self._ended.clear()
         self._steady = threading.Thread(target=self._count_steadily, name="heartbeat-steady", daemon=True)
         self._steady.start()
 

@@ -128,7 +128,7 @@ UNDONE = """<bpmn:boundaryEvent id="b" attachedToRef="x"><bpmn:compensateEventDe
     ("data", "element", "rule"),
     [
         (around(READS + PAPER), "x", "data_association"),
-        (around(TASK + UNDONE), "a", "dangling_reference"),
+        (around(TASK + UNDONE), "b", "compensation_handler"),
         (around('<bpmn:receiveTask id="x"/>', POOLS), "m", "dangling_reference"),
         (around(TASK, DRAWING.replace('id="q"', 'id="q" isExecutable="true"')), "loose", "empty_reference"),
         (around(TASK + '<bpmn:textAnnotation id="x"/>'), "x", "duplicate_id"),

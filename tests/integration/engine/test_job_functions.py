@@ -102,6 +102,15 @@ def test_threads_outlive_an_exit_and_a_cancelled_instance(engine):
     assert "job-pay" not in {thread.name for thread in threading.enumerate()}
 
 
+def test_a_stopped_worker_can_be_started_again(engine):
+    polled = threading.Event()
+    worker = Worker(engine, after_beat=lambda _now: polled.set())
+    for _ in range(2):
+        polled.clear()
+        with worker:
+            assert polled.wait(60)
+
+
 def test_mistakes_are_rejected(engine):
     async def later(job): ...
 

@@ -18,6 +18,7 @@ from engine import (
     ProcessEngine,
     UnitOfWork,
     current_revision,
+    has_only_engine_tables,
     head_revision,
     knows_revision,
     open_database,
@@ -79,7 +80,7 @@ def look(settings: Settings) -> Iterator[Finding]:
 def _look(settings: Settings, database: Engine) -> Iterator[Finding]:
     answers = _answers(database)
     yield answers
-    revision, head = current_revision(database), head_revision()
+    revision, head = None if has_only_engine_tables(database) else current_revision(database), head_revision()
     if revision != head:
         told = {"found": revision or "-", "wanted": head}
         words = _l("The database is at %(found)s, this version needs %(wanted)s: run `saanphaen db upgrade`.", **told)
