@@ -321,6 +321,10 @@ class Tenancy:
     """Takes the initial variables and the business key, and returns a tenant, or None to use the parent's."""
     default: str | None = None  #: The tenant of all other instances.
     protected: Collection[str] = ()  #: The IDs of processes that a tenant's messages, signals and calls never reach.
+    restricts_author: Callable[[str], bool] = lambda _author: False
+    """Tells whether the processes that an author's diagrams call are isolated, whoever starts the caller."""
+    call_refusal: Callable[[Process, str | None], str] = lambda _process, _key: ""
+    """Says why an isolated call may not start a process or give it a new business key. An empty string allows it."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -23,7 +23,6 @@ from engine import (
     IdentityProvider,
     Ports,
     TaskHandler,
-    Tenancy,
 )
 from workflows.action_plans.ministries.answers import RecordAnswer
 from workflows.action_plans.ministries.objections import OBJECTION_COMMANDS, follow_objections
@@ -82,7 +81,6 @@ from workflows.organization.lapsing import LapsedTasks
 from workflows.organization.models import Unit
 from workflows.organization.outlasting import cut_what_outlasts
 from workflows.organization.roles import ROLES
-from workflows.organization.tenants import unit_of_instance
 from workflows.organization.units import seed_units
 from workflows.organization.words import keep_words
 from workflows.paper_records import external_decisions
@@ -117,7 +115,8 @@ from workflows.project_changes.paper import RecordChangeDecision
 from workflows.project_changes.queries import is_paper_decision
 from workflows.recounts import Recounting
 from workflows.registration.commands import RegisterPlan
-from workflows.service_accounts.policy import STATUTORY, ServiceAuthority
+from workflows.service_accounts.commands import AddServiceAccount
+from workflows.service_accounts.policy import TENANCY, ServiceAuthority
 from workflows.shipped.commands import deploy_if_missing, upgrade_all
 from workflows.staffing.registry import STAFFING_COMMANDS
 from workflows.undo.registry import UNDO_COMMANDS
@@ -267,7 +266,7 @@ def open_with(
 
     keep_words()
     register(*PAPER_COMMANDS, *STAFFING_COMMANDS, *UNDO_COMMANDS, RecordChangeDecision, RegisterPlan)
-    register(SubmitProgress, SubmitValues, RecordAnswer, *OBJECTION_COMMANDS)
+    register(AddServiceAccount, SubmitProgress, SubmitValues, RecordAnswer, *OBJECTION_COMMANDS)
     register_configuration()
     written_by(FileRole.CONTENT, seal_and_index)
     examined_by(FileRole.CONTENT, objections)
@@ -295,7 +294,7 @@ def open_with(
         refuse_stuck=True,
         release_on_migration=True,
         proposal_rules=(default_outcomes,),
-        tenancy=Tenancy(unit_of_instance, default=NATION, protected=STATUTORY),
+        tenancy=TENANCY,
         mask_history=masked_history,
         messages=messages(),
         listeners=(

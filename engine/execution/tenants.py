@@ -25,6 +25,20 @@ def protected(tx: Transaction) -> list[str]:
     return list(tx.ports.tenancy.protected) if tx.ports.tenancy else []
 
 
+def has_restricted_author(tx: Transaction, definition_id: int) -> bool:
+    """Tell whether a version's calls are isolated even if its instance is not."""
+    tenancy = tx.ports.tenancy
+    return bool(tenancy and tenancy.restricts_author(tx.models.get(tx.connection, definition_id).definition.author))
+
+
+def call_refusal(tx: Transaction, definition_id: int, new_key: str | None) -> str:
+    """Say why an isolated call may not start a version, or return an empty string if it may."""
+    process = tx.models.get(tx.connection, definition_id).process
+    if process.id in protected(tx):
+        return f"Expected a process that a tenant may call, but {process.id!r} is protected."
+    return tx.ports.tenancy.call_refusal(process, new_key) if tx.ports.tenancy else ""
+
+
 def receiving_tenant(instance_id: ColumnElement[int]) -> ScalarSelect[str]:
     """Select an instance's tenant, or NULL if the instance or its root belongs to a protected process."""
     return (

@@ -108,7 +108,9 @@ def check(tx: Transaction, act: str, instance: Instance | None = None, **facts: 
             check_target(tx, act, instance_id=instance.id if instance else None, **facts)
 
 
-def check_start(tx: Transaction, definition_id: int, variables: Variables, tenant: str | None = None) -> None:
+def check_start(
+    tx: Transaction, definition_id: int, variables: Variables, tenant: str | None = None, key: str | None = None
+) -> None:
     """Ask the host's policy about the start of a version."""
     policy: object = tx.ports.authority
     if tx.actor.id == SYSTEM.id or tx.approves or not isinstance(policy, StartPolicy):
@@ -116,7 +118,7 @@ def check_start(tx: Transaction, definition_id: int, variables: Variables, tenan
         return
     process = tx.models.get(tx.connection, definition_id).model.process
     policy.check_start(tx.session, process, variables, tx.actor, tx.now)
-    check_target(tx, "start", processes=[process], tenants=[tenant], variables=variables)
+    check_target(tx, "start", processes=[process], tenants=[tenant], variables=variables, business_key=key)
 
 
 def check_choice(tx: Transaction, instance: Instance, element_id: str) -> None:

@@ -90,7 +90,7 @@ class Instances:
 
         def act() -> Instance:
             definition_id = find_version(self._tx, process_id, version=version, version_tag=version_tag)
-            check_start(self._tx, definition_id, handed, tenant)
+            check_start(self._tx, definition_id, handed, tenant, business_key)
             try:
                 plain = start_event and plain_start(self._tx, definition_id, start_event)
                 run = start_run(

@@ -16,7 +16,7 @@ from engine.execution.reserved import without_decisions
 from engine.execution.rows import AnyRow, Columns
 from engine.execution.start_events import next_start_timer
 from engine.execution.stepper import LoadedProcess, StepFailed
-from engine.execution.tenants import protected
+from engine.execution.tenants import call_refusal, has_restricted_author
 from engine.execution.transaction import Run, Transaction
 from engine.services.parallel_starts import Arrival, gather, part_of
 from engine.services.starting import find_called, start_run
@@ -24,7 +24,9 @@ from engine.states import InstanceState, JobKind
 from engine.store import InstanceRow
 
 _I: Final = InstanceRow.__table__.c
-_PARENT: Final = select(_I.parent_id, _I.root_id, _I.tenant, _I.isolated).where(_I.id == bindparam("key"))
+_PARENT: Final = select(_I.parent_id, _I.root_id, _I.tenant, _I.isolated, _I.business_key).where(
+    _I.id == bindparam("key")
+)
 
 Job = Columns
 
@@ -116,23 +118,23 @@ def _cancel_child(tx: Transaction, run: Run, _job: Job, _payload: Mapping[str, A
 
 def _start_child(tx: Transaction, job: Job, payload: Mapping[str, Any]) -> None:
     parent, caller = job["instance_id"], _caller_of(tx, job)
-    if caller.isolated and payload["process_id"] in protected(tx):
-        message = f"Expected a process that a tenant may call, but {payload['process_id']!r} is protected."
-        raise StepFailed(job["element_id"], "process_not_found", message)
-    definition_id = find_called(tx, job["definition_id"], payload)
+    definition_id, key = find_called(tx, job["definition_id"], payload), payload.get("business_key")
+    isolated = caller.isolated or has_restricted_author(tx, job["definition_id"])
+    if isolated and (refusal := call_refusal(tx, definition_id, None if key == caller.business_key else key)):
+        raise StepFailed(job["element_id"], "process_not_found", refusal)
     start_run(
         tx,
         definition_id,
         dict(payload["variables"]),
         cause={"parent": str(parent), "element": job["element_id"]},
-        business_key=payload.get("business_key"),
+        business_key=key,
         parent_id=parent,
         parent_wait_id=job["wait_id"],
         parent_part=job["part"],
         parent_element_id=job["element_id"],
         root_id=caller.root_id,
         tenant=caller.tenant,
-        isolated_in=caller.tenant if caller.isolated else "",
+        isolated_in=caller.tenant if isolated else "",
     )
 
 

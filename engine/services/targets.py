@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any, Final, Protocol, cast
 
 from sqlalchemy import bindparam, select
 
+from engine.execution.tenants import has_restricted_author
 from engine.store import DefinitionRow, InstanceRow, SubscriptionRow
 
 if TYPE_CHECKING:
@@ -22,7 +23,9 @@ if TYPE_CHECKING:
 _D: Final = DefinitionRow.__table__.c
 _I: Final = InstanceRow.__table__.c
 _S: Final = SubscriptionRow.__table__.c
-_INSTANCE: Final = select(_I.definition_id, _I.parent_id, _I.tenant).where(_I.id == bindparam("id"))
+_INSTANCE: Final = select(_I.definition_id, _I.parent_id, _I.tenant, _I.isolated, _I.business_key).where(
+    _I.id == bindparam("id")
+)
 _VERSIONS: Final = select(_D.id).where(_D.key.in_(bindparam("keys", expanding=True)))
 _STARTS: Final = select(_S.definition_id).where(
     _S.kind == bindparam("kind"), _S.name == bindparam("name"), _S.instance_id.is_(None)
@@ -41,6 +44,8 @@ class CommandTarget:
     process_ids: Collection[str] | None = None  #: The processes whose jobs are fetched, or None for all.
     name: str = ""  #: The name of the message or signal, or the job type.
     element_id: str = ""  #: The element of the task or job.
+    business_key: str | None = None  #: The business key of the new or existing instance.
+    isolated: bool = True  #: False for an instance whose calls `Tenancy` does not restrict.
     variables: Mapping[str, object] = field(default_factory=dict)  #: The variables that the command writes.
 
 
@@ -67,6 +72,8 @@ def check_target(tx: Transaction, act: str, *, instance_id: int | str | None = N
     while instance_id is not None:
         row = tx.connection.execute(_INSTANCE, {"id": int(instance_id)}).one()
         facts.setdefault("tenants", [row.tenant])
+        facts.setdefault("business_key", row.business_key)
+        facts["isolated"] = row.isolated or has_restricted_author(tx, row.definition_id)  # the root decides
         definitions.append(row.definition_id)
         instance_id = row.parent_id
     facts.setdefault("processes", [tx.models.get(tx.connection, one).process for one in definitions])

@@ -213,6 +213,7 @@ def _parts(world: Walls, who: Identity, address: str, thing: str) -> Iterator[tu
     yield "<any(correct, withdraw, tell, forget):act>", "withdraw"
     yield "<code>", CYCLES.get(thing, "")
     yield "<int:subscription_id>", world.subscription if known else UNKNOWN_ID
+    yield "<int:service_id>", world.service_account if known else UNKNOWN_ID
     yield "<int:account_id>", world.account if known else UNKNOWN_ID
     yield "<int:incident_id>", world.case if known else UNKNOWN_ID
     yield "<int:definition_id>", world.definition if known else UNKNOWN_ID
@@ -294,6 +295,13 @@ def form_of(world: Walls, who: Identity, endpoint: str, thing: str) -> Mapping[s
         "opinions.remove": {"revision": "1"},
         "ladders.assign": {"v:ladder": "invited", "v:role": "agency", "v:reason": "x"},
         "ladders.save": A_LADDER,
+        "service_accounts.add": {
+            "v:name": "x",
+            "v:responsible": "x",
+            "v:unit": "TH",
+            "v:scopes": "read",
+            "v:last_day:day": "30", "v:last_day:month": "12", "v:last_day:year": "2570",
+        },
         "substitutes.change": NEW_SUBSTITUTES,
         "staffing.change": AN_ORDER,
         "staffing.change_office": {"act": "districts"},

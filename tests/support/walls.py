@@ -82,6 +82,7 @@ from workflows.plans.handover import file_copies
 from workflows.plans.models import Consultation, DataReturn, Document, Observation, Opinion, OpinionGroup, ReturnFile
 from workflows.plans.states import Body, DocumentState, EditionState, FileRole, ObservationState
 from workflows.repairs import ask_for_repair
+from workflows.service_accounts.commands import AddServiceAccount, add_as_operator
 
 CYCLE: Final = "FY2571-NEW"
 LAMPANG, LAMPHUN, KRABI = f"{CYCLE}/TH-52", f"{CYCLE}/TH-51", f"{CYCLE}/TH-81"
@@ -127,6 +128,7 @@ class Walls:
     case: int = 0
     absence: int = 0  # somebody's
     staff_list: int = 0  # of Lampang
+    service_account: int = 0
     subscription: int = 0  # of Lampang
     run: str = ""
     definition: int = 0
@@ -252,6 +254,8 @@ def build_walls(path: Path, folder: Path) -> Walls:
     _tasks(world)
     _messages(world)
     with product.engine.unit_of_work() as uow:
+        records = AddServiceAccount("records", "TH-52", ("plans",), "IT desk", product.day(365))
+        world.service_account = add_as_operator(uow, records, operator="root")[0].id
         (world.subscription,) = subscribe(uow, "TH-52", "https://data.invalid", {"population": "ประชากร"})
     _absences(world)
     _staff_list(world)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 import threading
 from collections.abc import Iterable
 from typing import TYPE_CHECKING, Final
@@ -10,12 +9,12 @@ from typing import TYPE_CHECKING, Final
 from flask import Flask
 
 from web.core.composition import Composition
+from web.core.http.request_limits import API_PATHS
 
 if TYPE_CHECKING:
     from _typeshed.wsgi import StartResponse, WSGIEnvironment
 
 EXTENSION: Final = "saanphaen_api"
-_PATHS: Final = re.compile(r"/(v2|api/v1|oauth/token)(/|$)")
 
 
 def mount_api(app: Flask, parts: Composition) -> None:
@@ -32,7 +31,7 @@ def mount_api(app: Flask, parts: Composition) -> None:
         return loaded
 
     def dispatch(environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
-        target = api() if _PATHS.match(environ.get("PATH_INFO", "")) else pages
+        target = api() if API_PATHS.match(environ.get("PATH_INFO", "")) else pages
         return target(environ, start_response)
 
     if parts.settings.api:

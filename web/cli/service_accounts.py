@@ -40,7 +40,7 @@ def command() -> None:
 def add(*, name: str, unit: str, responsible: str, days: int, as_json: bool, **lists: str) -> None:
     """Create an account and print its token once."""
     from web.accounts.account_log import operator_name
-    from web.cli.context import opened
+    from web.cli.context import opened, read_settings
     from workflows.calendar import day_of
     from workflows.service_accounts.commands import AddServiceAccount, add_as_operator, split_names
 
@@ -59,6 +59,8 @@ def add(*, name: str, unit: str, responsible: str, days: int, as_json: bool, **l
     else:
         say(f"Created {wanted.name}, valid through {wanted.last_day}. Store its token now; it is not shown again.")
         say(token)
+    if not ((settings := read_settings()).api or settings.demo):
+        click.echo("The server answers API requests only if it runs with SAANPHAEN_API=1.", err=True)
 
 
 @command.command("list")

@@ -115,10 +115,10 @@ def add_as_operator(uow: UnitOfWork, command: AddServiceAccount, *, operator: st
 def issue_token(uow: UnitOfWork, account_id: int) -> str:
     """Give the administrator who requested an account its token. This works once, and only a hash is stored."""
     account = _locked(uow, account_id)
-    if account.created_by != uow.actor.id:
-        raise NotAuthorized("Only the administrator who requested an account gets its token.")
     if state_of(account, uow.now) != "no_token":
         raise StateConflict("This account's token cannot be issued any more. Create another account.")
+    if account.created_by != uow.actor.id:
+        raise NotAuthorized("Only the administrator who requested an account gets its token.")
     token = TOKEN_PREFIX + secrets.token_hex(32)
     account.token_hash = hash_of(token)
     return token

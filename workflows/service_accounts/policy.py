@@ -3,28 +3,40 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
+from dataclasses import replace
 from typing import TYPE_CHECKING, Final
 
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from engine import Actor, DecidedByOthers, Instance, NotAuthorized, NotFound, Process, Task
+from engine import Actor, Base, DecidedByOthers, Instance, NotAuthorized, NotFound, Process, Task, Tenancy
 from workflows.deploy_rules.required_steps import lawful_steps
 from workflows.organization.authority import HEADS, Authority
 from workflows.organization.doers import OFFICE, OWN_WORK, UNIT
+from workflows.organization.geography import NATION
 from workflows.organization.models import Unit
+from workflows.organization.roles import split_group
+from workflows.organization.tenants import unit_of_instance
 from workflows.plans.signing.decision_steps import BodiesDecide
 from workflows.plans.states import Body
 from workflows.service_accounts import statutory
-from workflows.service_accounts.callers import Caller, caller_of, is_service, sees, units_of
+from workflows.service_accounts.callers import ACTOR_PREFIX, Caller, caller_of, is_service, sees, units_of
 from workflows.service_accounts.statutory import STATUTORY, is_statutory
 
 if TYPE_CHECKING:
     from engine import CommandTarget
 
-__all__ = ["STATUTORY", "ServiceAuthority", "is_statutory"]
+__all__ = ["STATUTORY", "TENANCY", "ServiceAuthority", "is_statutory"]
 
+TENANCY: Final = Tenancy(
+    unit_of_instance,
+    default=NATION,
+    protected=STATUTORY,
+    restricts_author=is_service,
+    call_refusal=statutory.call_refusal,
+)
 _SCOPE_OF: Final = {
     "start": "start",
     "deploy": "deploy",
@@ -57,8 +69,15 @@ class ServiceAuthority(Authority):
             super().check_task(session, act, task, actor, at, assignee=assignee)
             return
         self.check(session, act, actor, at, None)
-        if any(group.partition("@")[0] in _DECIDING_ROLES for group in task.candidate_groups):
-            raise DecidedByOthers("This task belongs to a head or a committee, so a person must do it.")
+        positions = set(task.candidate_groups)
+        for person in filter(None, () if positions else (task.assignee, *task.candidate_users)):
+            positions |= self.positions(session, Actor(person), at)
+        roles, units = ({split_group(one)[part] for one in positions} for part in (0, 1))
+        if roles & _DECIDING_ROLES:
+            raise DecidedByOthers("This task belongs to a head or a committee, so a person must do it on the pages.")
+        caller = caller_of(session, actor, at)
+        if units and not any(sees(session, caller, unit) for unit in units):
+            raise NotAuthorized(f"This task belongs to the unit {min(units)}. Use an account of that unit.", act=act)
         if act == "assign" and not (assignee and self.may_do(session, task, assignee, at)):
             raise NotAuthorized(f"{assignee!r} may not do this task. Assign it to one of its candidates.", act=act)
 
@@ -82,8 +101,10 @@ class ServiceAuthority(Authority):
             return
         if scope == "messages":
             if target.name in statutory.shipped_events():
-                raise DecidedByOthers(f"Only the statutory processes may send {target.name!r}.")
+                raise DecidedByOthers(f"Only the statutory processes may send {target.name!r}. Use another name.")
             _check_listed(caller.messages, [target.name], "message or signal")
+            receivers = _approved_receivers(session, target)
+            _check_processes(receivers, replace(target, isolated=False), statutory.shipped_events())
         _check_processes(target.processes, target, statutory.shipped_events())
         if scope == "tasks" and target.element_id in _reserved_steps(target.processes[0]):
             raise DecidedByOthers("The law requires this step, so a person must do it.")
@@ -97,7 +118,7 @@ def _check_units(session: Session, caller: Caller, target: CommandTarget) -> Non
         raise NotFound("The account's unit and the units below it have no such record.")
     for name, code in _unit_variables(target.variables):
         if not sees(session, caller, code) and session.get(Unit, code) and not caller.unit.startswith(f"{code}-"):
-            raise NotAuthorized(f"The variable {name!r} names {code!r}, which is outside the account's unit.")
+            raise NotAuthorized(f"The variable {name!r} names {code!r}, outside the account's unit {caller.unit}.")
 
 
 def _unit_variables(variables: Mapping[str, object]) -> list[tuple[str, str]]:
@@ -107,7 +128,9 @@ def _unit_variables(variables: Mapping[str, object]) -> list[tuple[str, str]]:
 def _check_job(caller: Caller, act: str, target: CommandTarget) -> None:
     """Allow external jobs. In statutory work, only the diagram's output mappings decide what a result changes."""
     if not target.name.startswith(OWN_WORK):
-        raise NotAuthorized(f"Service accounts work only on job types that begin with {OWN_WORK!r}.")
+        raise NotAuthorized(
+            f"Job types must begin with {OWN_WORK!r}. Use `{OWN_WORK}{target.name}`, also in the diagram."
+        )
     _check_listed(caller.job_types, [target.name], "job type")
     if not target.processes:
         _check_listed(caller.processes, ["*"] if target.process_ids is None else target.process_ids, "process")
@@ -116,7 +139,7 @@ def _check_job(caller: Caller, act: str, target: CommandTarget) -> None:
         raise DecidedByOthers("The law requires this step, so a service account cannot do it.")
     element = target.processes[0].elements.get(target.element_id)
     is_mapped = act == "finish_job" and element is not None and element.outputs and not element.brings_all
-    if target.variables and not is_mapped and _find_link(target.processes, target, statutory.shipped_events()):
+    if target.variables and not is_mapped and _refusal(target.processes, target, statutory.shipped_events()):
         raise DecidedByOthers("A job in statutory work returns variables only through its task's output mappings.")
 
 
@@ -133,21 +156,31 @@ def _check_deployment(caller: Caller, target: CommandTarget) -> None:
     tables = statutory.names_in(one.decision.decision_id for one in elements if one.decision)
     decisions = {one for one in target.decisions if one in tables or one.startswith(statutory.DECISION_PREFIX)}
     if taken := ids & called | decisions:
-        raise NotAuthorized(f"A statutory process uses {min(taken)!r}, so only administrators may deploy it.")
+        raise NotAuthorized(f"A statutory process uses {min(taken)!r}. Give yours another ID.")
     if lawful := next((one.id for one in target.versions(ids) if _reserved_steps(one)), ""):
-        raise NotAuthorized(f"{lawful!r} has legally required steps, so only administrators may replace it.")
+        raise NotAuthorized(f"{lawful!r} has legally required steps. Change it on the pages, or use another ID.")
+
+
+def _approved_receivers(session: Session, target: CommandTarget) -> Iterator[Process]:
+    """Yield the administrators' own processes that use a message or signal. People may have started them."""
+    version = Base.metadata.tables["bpm_process_definition"].c
+    own = select(version.key).where(version.key.not_in(STATUTORY), ~version.author.startswith(ACTOR_PREFIX))
+    for process in target.versions(session.scalars(own.distinct()).all()):
+        if target.name in statutory.names_in(statutory.events_of(process)):
+            yield process
 
 
 def _check_processes(processes: Iterable[Process], target: CommandTarget, events: Collection[str]) -> None:
-    if link := _find_link(processes, target, events):
-        raise NotAuthorized(f"A service account may not do this, because {link}.")
+    if refusal := _refusal(processes, target, events):
+        raise NotAuthorized(refusal)
 
 
-def _find_link(processes: Iterable[Process], target: CommandTarget, events: Collection[str]) -> str:
+def _refusal(processes: Iterable[Process], target: CommandTarget, events: Collection[str]) -> str:
     for process in statutory.with_called(processes, target.versions):
-        if link := statutory.statutory_link(process, events):
-            return f"the process {process.id!r} {link}"
-    return ""
+        if refusal := statutory.process_refusal(process, events, isolated=target.isolated):
+            return refusal
+    # A call activity passes the variable `business_key` to the called process as its key.
+    return statutory.key_refusal(target.business_key) or statutory.key_refusal(target.variables.get("business_key"))
 
 
 def _reserved_steps(process: Process) -> set[str]:

@@ -17,6 +17,8 @@ from workflows.organization.doers import OWN_WORK
 _FOLDER: Final = Path(definitions.__file__).parent
 _FILES: Final = (*_FOLDER.glob("*.bpmn"), *_FOLDER.glob("parts/*.bpmn"))
 _QUOTED: Final = re.compile(r'"([^"]+)"')
+_LEADING_TEXT: Final = re.compile(r'\s*"([^"\\]*)"\s*(\+|\Z)')
+_PLAN_KEY: Final = re.compile(r"FY\d+-(NEW|REV|ACT|REG\d+)(/.*)?")
 
 STATUTORY: Final = frozenset(file.stem for file in _FILES)
 DECISION_PREFIX: Final = "saanphaen-"
@@ -46,19 +48,44 @@ def with_called(processes: Iterable[Process], versions: Versions) -> Iterator[Pr
         level = list(versions(called)) if called else []
 
 
-def statutory_link(process: Process, events: Collection[str]) -> str:
-    """Say how a process could itself affect statutory work, or return an empty string if it cannot."""
-    if is_statutory(process.id):
-        return "is statutory"
-    work = [one.work.type for one in process.elements.values() if one.work]
-    calls, names = calls_of(process), list(events_of(process))
-    if computed := next((one for one in (*work, *calls, *names) if one.is_feel), None):
-        return f"computes a job type, called process, message or signal ({computed.text!r}) instead of naming it"
-    if internal := [one.text for one in work if not one.text.startswith(OWN_WORK)]:
-        return f"has the job type {internal[0]!r}, which does not begin with {OWN_WORK!r}"
-    if used := names_in(calls) & STATUTORY or names_in(names).intersection(events):
-        return f"uses {min(used)!r}, which belongs to the statutory processes"
+def key_refusal(key: object) -> str:
+    """Say why a service account may not use a business key: tasks under a plan's key count as steps of that plan."""
+    if isinstance(key, str) and _PLAN_KEY.fullmatch(key):  # The form decides, because the plan may be opened later.
+        return f"The business key {key!r} is reserved for a plan or cycle. Use another one, such as 'archive:{key}'."
     return ""
+
+
+def call_refusal(process: Process, key: str | None) -> str:
+    """Check a call when it happens, because its process and business key may be computed (engine.Tenancy)."""
+    return process_refusal(process, shipped_events()) or key_refusal(key)
+
+
+def process_refusal(process: Process, events: Collection[str], *, isolated: bool = True) -> str:
+    """Say how a process could itself affect statutory work and what to do, or return an empty string."""
+    subject = f"The process {process.id!r}"
+    if is_statutory(process.id):
+        return f"{subject} is statutory, so only people may start, deploy or change it, on the pages."
+    for work in (one.work.type for one in process.elements.values() if one.work):
+        if not _known_part(work)[0].startswith(OWN_WORK):
+            better = f'="{OWN_WORK}" + ({work.text})' if work.is_feel else OWN_WORK + work.text
+            return f"{subject} has the job type {work.text!r}. Job types must begin with {OWN_WORK!r}: use `{better}`."
+    for name in events_of(process):
+        known, is_whole = _known_part(name)
+        if any(one == known if is_whole else one.startswith(known) for one in events):
+            remedy = "Rename it" if is_whole else 'Begin the name with your own text, as in `="order-" + id`'
+            return f"{subject} has the message or signal {name.text!r}, which can match a statutory one. {remedy}."
+    for call in calls_of(process):
+        if names_in([call]) & STATUTORY or not (isolated or _known_part(call)[1]):
+            return f"{subject} can call a statutory process ({call.text!r}). Call one of your own by its ID instead."
+    return ""
+
+
+def _known_part(name: Expression) -> tuple[str, bool]:
+    """Return the text with which a name always begins, and whether that is the whole name."""
+    if not name.is_feel:
+        return name.text.strip(), True
+    found = _LEADING_TEXT.match(name.text)
+    return (found[1].strip(), not found[2]) if found else ("", False)
 
 
 def calls_of(process: Process) -> list[Expression]:

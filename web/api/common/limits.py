@@ -17,6 +17,7 @@ from web.core.http.request_limits import ORDINARY
 
 MAX_BODY: Final = ORDINARY  # the server discards a longer body that comes without a session cookie
 MAX_DEPTH: Final = 64
+MAX_EXPONENT: Final = 308  # that of a double; writing out 1e999999999 would take a gigabyte
 _RATES: Final = "saanphaen_rates"
 _UNSTORABLE: Final = re.compile(r"[\x00\ud800-\udfff]")
 
@@ -79,6 +80,8 @@ def _check_request() -> None:
 def _check_value(value: object, depth: int) -> None:
     if isinstance(value, str) and _UNSTORABLE.search(value):
         _refuse("Text must not contain a NUL character or half of a surrogate pair.")
+    if isinstance(value, Decimal) and abs(value.adjusted()) > MAX_EXPONENT:
+        _refuse(f"A number's exponent must be between -{MAX_EXPONENT} and {MAX_EXPONENT}.")
     if isinstance(value, dict | list):
         if depth > MAX_DEPTH:
             _refuse(f"The body may be nested at most {MAX_DEPTH} levels deep.")

@@ -13,7 +13,7 @@ from flask import Flask, Response, g, request
 from sqlalchemy.exc import IntegrityError, InterfaceError, OperationalError
 from werkzeug.exceptions import HTTPException
 
-from engine import DatabaseUnavailable, EngineError
+from engine import DatabaseUnavailable, DeploymentRejected, EngineError
 from web.core.composition import has_saved
 from web.core.error_pages.error_handlers import RETRY_AFTER, status_of
 from workflows.errors import DomainError
@@ -37,17 +37,20 @@ class ApiProblem(Exception):
 
     def response(self, **extra: str) -> Response:
         """Return the response, with any further members."""
+        return Response(self.body(request.path, **extra), self.status, self.headers, "application/problem+json")
+
+    def body(self, path: str, **extra: str) -> bytes:
+        """Return the JSON document for a request to this path."""
         body = {
             "type": "about:blank",
             "title": self.title,
             "status": self.status,
             "detail": self.detail[:_MAX_DETAIL],
-            "instance": quote(request.path),
+            "instance": quote(path),
             "code": self.code,
             **extra,
         }
-        text = json.dumps(body, ensure_ascii=False).encode(errors="replace")
-        return Response(text, self.status, self.headers, mimetype="application/problem+json")
+        return json.dumps(body, ensure_ascii=False).encode(errors="replace")
 
 
 def install_problems(app: Flask) -> None:
@@ -70,6 +73,10 @@ def _problem_of(error: Exception) -> ApiProblem:
         return _from_http(error)
     if isinstance(error, DatabaseUnavailable | OperationalError | InterfaceError):
         return _from_outage(error)
+    if isinstance(error, DeploymentRejected):
+        errors = [one for one in error.problems if one.severity == "error"] or error.problems
+        lines = (f"{one.file}:{one.element_id or '-'}: {one.rule}: {one.message} {one.remedy}" for one in errors)
+        return ApiProblem(400, error.code, "\n".join([f"Nothing was deployed because of {error.counted}.", *lines]))
     if isinstance(error, EngineError | DomainError):
         status = status_of(error)
         return ApiProblem(status if status in {403, 404, 409, 413} else 400, error.code, error.message)

@@ -18,7 +18,7 @@ from waitress.utilities import Error, RequestHeaderFieldsTooLarge
 from web.core.config.settings import MOST_DISCARDED
 from web.core.error_pages.server_errors import server_error
 from web.core.http.oversized_forms import END, Ends
-from web.core.http.request_limits import MAX_REQUEST_LINE, ORDINARY
+from web.core.http.request_limits import API_PATHS, MAX_REQUEST_LINE, ORDINARY
 from web.core.http.security_headers import SERVER_ERROR_PAGE, headers_of
 from web.core.logs import log
 
@@ -104,8 +104,14 @@ class Refusal(ErrorTask):  # type: ignore[misc]  # waitress has no types
         structlog.contextvars.clear_contextvars()  # of the request before, which the same thread answered
         log.info("request_unreadable", kind=getattr(error, "kind", type(error).__name__), status=error.code)
         self.version, self.status = "1.1", f"{error.code} {HTTPStatus(error.code).phrase}"
-        body = server_error(error.code).html.encode()
-        self.response_headers += [("Content-Type", "text/html; charset=utf-8"), *headers_of(SERVER_ERROR_PAGE)]
+        known, path = server_error(error.code), getattr(self.request, "path", "")
+        body, content_type = known.html.encode(), "text/html; charset=utf-8"
+        if api := API_PATHS.match(path):
+            from web.api.common.problems import ApiProblem
+
+            detail = "The server could not read the request. Send valid HTTP with a body of at most 4 MB."
+            body, content_type = ApiProblem(error.code, known.code, detail).body(api[0]), "application/problem+json"
+        self.response_headers += [("Content-Type", content_type), *headers_of(SERVER_ERROR_PAGE)]
         self.content_length = len(body)
         self.set_close_on_finish()
         self.write(body)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable
 from contextlib import suppress
 from typing import Any, Final, TypeVar, cast
@@ -19,6 +20,7 @@ from web.core.http.cookies import NAME, SECURE_NAME, Cookie
 from web.core.http.form_encoding import FormReader
 from web.core.proxies import present_app, present_request
 
+API_PATHS: Final = re.compile(r"/(v2|api/v1|oauth/token)(/|$)")
 ORDINARY: Final = 4 * 1024 * 1024
 """Bytes of a request that brings no files; what people type into a form is far less."""
 LONG_FORM: Final = 32 * 1024 * 1024
