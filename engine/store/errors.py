@@ -8,7 +8,7 @@ from typing import Final
 from sqlalchemy.exc import DBAPIError, IntegrityError, InterfaceError, OperationalError
 from sqlalchemy.exc import TimeoutError as PoolTimeout
 
-from engine.errors import ConcurrentUpdate, DatabaseUnavailable, EngineError
+from engine.errors import ConcurrentUpdate, DatabaseUnavailable, EngineError, LimitExceeded
 
 _FULL: Final = "Expected room on the database's disk, but it is full; nothing was changed."
 _BUSY: Final = "Expected the database within its time, but another writer holds it; nothing was changed."
@@ -23,6 +23,7 @@ _SAID: Final = (
     ("57014", "busy", _BUSY),  # the server has ended what took too long
 )
 _CONFLICTS: Final = frozenset({"40001", "40P01", "55P03"})  # serialization, deadlock, lock not available
+_PROGRAM_LIMIT: Final = "54000"
 _SQLITE_ERROR: Final = 1  # what is wrong is the statement: its text, a table or a column that it names
 _WRONG_STATEMENT: Final = "42"  # the same, as a class of PostgreSQL's states
 _MISSING: Final = re.compile(
@@ -55,6 +56,8 @@ def _of_a_statement(error: DBAPIError) -> EngineError | None:
 
 
 def _of_the_database(error: DBAPIError, text: str, state: str | None) -> EngineError | None:
+    if state == _PROGRAM_LIMIT and "index row" in text:
+        return LimitExceeded("A value that serves as a key, a group or an assignee is too long to index. Shorten it.")
     for sign, reason, message in _SAID:
         if sign in text or sign == state:
             return DatabaseUnavailable(message, reason=reason)

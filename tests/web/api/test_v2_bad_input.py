@@ -12,7 +12,7 @@ from tests.web.api.test_jobs import ASK, activate
 
 NOISE = "".join(map(chr, random.Random(1).choices(range(0x10000, 0x10FFFF), k=3000)))  # it cannot be compressed
 PLAIN = (None, True, -1, 2**31 - 1, 2**63, 1.5, "", "\0", "9" * 19, NOISE, [None], [[""]], {"": {"$date": 1}})
-VALUES = (*map(json.dumps, PLAIN), "1e999999999", "9e999", '"9999-12-31T23:59:59-23:00"')
+VALUES = (*map(json.dumps, PLAIN), "1e999999999", "9e308", "9" * 4000, '"9999-12-31T23:59:59-23:00"')
 HOLE = "<value>"
 PAID = {"name": "paid", "correlationKey": "A1"}
 VARIABLES = ("", "office", "order", "business_key", *(one.get("key") or one["path"] for one in FORM["components"]))
@@ -95,6 +95,13 @@ def test_the_longest_names_fit_into_an_index(api):
     for length, status in ((191, 200), (255, 400)):
         names = {name: NOISE[index::3][:length] for index, name in enumerate((*PAID, "messageId"))}
         post(api.client(), "messages/publication", status, timeToLive=1000, **names)
+
+
+def test_a_variable_that_is_too_long_to_index_is_not_reported_as_an_outage(api, database_url):
+    api.engine.deploy(files())
+    for process_id, name in (("review", "unit"), ("payment", "order")):
+        body = {"processDefinitionId": process_id, "variables": {name: NOISE}}
+        post(api.client(), "process-instances", 200 if database_url.startswith("sqlite") else 413, **body)
 
 
 def test_damaged_files_are_refused(api):

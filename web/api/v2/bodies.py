@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Collection
-from decimal import Decimal
 from typing import Any, Final
 
 from flask import request
@@ -15,7 +14,6 @@ MAX_INTEGER: Final = 2**31 - 1
 MAX_MILLISECONDS: Final = 10 * 365 * 86_400_000
 MAX_NAME: Final = 255
 MAX_ITEMS: Final = 1_000
-_MAX_EXPONENT: Final = 1_000
 _BYTES_PER_CHARACTER: Final = 3  # as in Thai; PostgreSQL limits the size of an index entry
 
 
@@ -103,10 +101,6 @@ class Body:
         value = self.fields.get("variables", {})
         if not isinstance(value, dict):
             raise self._wrong("variables", "must be an object")
-        if _has_extreme_number(value):
-            raise self._wrong(
-                "variables", f"may hold numbers with at most {_MAX_EXPONENT} digits on each side of the point"
-            )
         return value
 
     def _wrong(self, name: str, problem: str) -> InvalidArgument:
@@ -118,13 +112,3 @@ def read_body(*allowed: str, parameters: Collection[str] = ()) -> Body:
     if unknown := set(request.args).difference(parameters):
         raise invalid(f"The URL parameter `{min(unknown)}` is not supported. Send options in the JSON body.")
     return Body(json_body(), allowed)
-
-
-def _has_extreme_number(value: object) -> bool:
-    """Find a number such as 1e999999999, which a page would have to write out in full."""
-    if isinstance(value, dict | list):
-        return any(map(_has_extreme_number, value.values() if isinstance(value, dict) else value))
-    if not isinstance(value, int | Decimal):
-        return False
-    number = Decimal(value)
-    return number.adjusted() >= _MAX_EXPONENT or int(number.as_tuple().exponent) < -_MAX_EXPONENT
