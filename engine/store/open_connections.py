@@ -31,7 +31,8 @@ class OpenConnections(MindsForks):
     One to a server that has been idle goes back to the pool first, which finds out whether that is still there.
 
     A child of a fork makes its own. None to a SQLite file may be open at that moment: the child would believe that it
-    has the locks of its parent, and what it writes could be lost (sqlite.org/howtocorrupt.html).
+    has the locks of its parent, and what it writes could be lost (sqlite.org/howtocorrupt.html). Idle connections to a
+    server are closed too, so that a parent that only supervises its children holds none.
     """
 
     def __init__(self, engine: Engine) -> None:
@@ -113,7 +114,7 @@ class OpenConnections(MindsForks):
         until = time.monotonic() + _FORK_WAITS
         while (threads := self._threads()) and threading.get_ident() not in threads and time.monotonic() < until:
             time.sleep(_LOOKS_AGAIN)
-        if self._is_sqlite and not self._lent and not is_in_memory(self._engine.url):
+        if not self._lent and not is_in_memory(self._engine.url):
             self._close_free()
             self._engine.dispose()
 

@@ -1,7 +1,8 @@
-"""The application as it is served: every process opens its own engine, so that no connection is shared by a fork."""
+"""The application as it is served: it is built once, and each forked process opens its own database connections."""
 
 from __future__ import annotations
 
+import gc
 import socket
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -38,16 +39,16 @@ def serve(settings: Settings, *, workers: int, threads: int, door: int | None = 
 
     A socket that listens already is used as the `door`, by its number.
     """
-    make_application(settings).extensions["saanphaen"].engine.close()
+    app = make_application(settings)
+    gc.freeze()  # scanning the application would only copy its memory pages into each process
     advice = "Stop what uses it, or set SAANPHAEN_PORT."
     listener = listening(settings.host, settings.port, advice) if door is None else socket.socket(fileno=door)
     log.info("serving", database=shown(settings.database_url), host=settings.host, port=settings.port)
-    opened = partial(_opened, settings)
+    opened = partial(_opened, app)
     run_processes(opened, listener, settings.database_url, workers=workers, threads=threads, owns_door=door is None)
 
 
 @contextmanager
-def _opened(settings: Settings) -> Iterator[Flask]:
-    app = make_application(settings)
+def _opened(app: Flask) -> Iterator[Flask]:
     yield app
     app.extensions["saanphaen"].engine.close()  # SQLite's journal is written back by who goes last

@@ -66,7 +66,7 @@ def run_processes(
     signal.signal(signal.SIGUSR1, signal.SIG_IGN)  # sent by what rotates logs; ours is no file that would be reopened
     with suppress(AttributeError):  # glibc keeps freed memory for each thread, though Python's threads take turns
         ctypes.CDLL(None).mallopt(_M_ARENA_MAX, 1)
-    gc.collect()  # an application that was made on trial leaves its room to the one that serves
+    gc.collect()  # so that the processes inherit no garbage
     watcher = os.getpid()
 
     def work() -> None:
