@@ -228,6 +228,7 @@ def open_unit(
                     config=database.config,
                     ports=database.ports,
                     models=database.models,
+                    read_only=not writes,
                 )
                 try:
                     yield UnitOfWork(tx, idempotency_key, is_trial=not keeps)

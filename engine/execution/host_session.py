@@ -60,17 +60,15 @@ class HostSession(Session):
     place: Place | Event | None = None  # where a handler works, or what a listener hears of
     attested: tuple[_Attested, ...] = ()
 
-    def __init__(self, connection: Connection, now: dt.datetime | None = None) -> None:
+    def __init__(self, connection: Connection, now: dt.datetime | None = None, *, read_only: bool = False) -> None:
         self._joined = connection
-        self._now = now
+        self.info = {"now": now, "read_only": read_only}  # reading this does not make the session
 
     def __getattr__(self, name: str) -> Any:
         """Make the session: something that only a whole one has is asked for."""
         if self.is_made or name.startswith("__"):
             raise AttributeError(f"Expected an attribute of a session, but {name!r} is none.")
-        super().__init__(
-            bind=self._joined, join_transaction_mode="rollback_only", expire_on_commit=False, info={"now": self._now}
-        )
+        super().__init__(bind=self._joined, join_transaction_mode="rollback_only", expire_on_commit=False)
         return getattr(self, name)
 
     @property

@@ -45,8 +45,10 @@ class Transaction:
         config: EngineConfig,
         ports: Ports,
         models: ModelCache,
+        read_only: bool = False,
     ) -> None:
         self.connection = connection
+        self.read_only = read_only
         self.actor = actor
         self.now = now
         self.config = config
@@ -71,7 +73,7 @@ class Transaction:
     def session(self) -> HostSession:
         """A session of the host for its own rows, in this transaction; made when first asked for."""
         if self._session is None:
-            self._session = HostSession(self.connection, self.now)
+            self._session = HostSession(self.connection, self.now, read_only=self.read_only)
         return self._session
 
     @property

@@ -26,13 +26,15 @@ def words(page: Page, path: str = "//main") -> str:
 class Clerks:
     """Everybody of an installation, each in a browser of their own."""
 
-    def __init__(self, product: Product) -> None:
+    def __init__(self, product: Product, *, with_details: bool = True) -> None:
         self.product = product
+        self._with_details = with_details
         self._browsers: dict[str, Browser] = {}
 
     def read(self, office: str, address: str) -> Page:
         """Open a page as whoever holds an office."""
-        answer = self._of(office).get(address, follow_redirects=True)
+        browser = self._of(office)
+        answer = (browser if self._with_details else browser.client).get(address, follow_redirects=True)
         assert answer.status_code == 200, address
         return html.fromstring(answer.text)
 
@@ -96,7 +98,7 @@ def _fill(part: Page, answers: Answers) -> None:
             _fill(row, value)
         elif isinstance(value, dt.date):
             _fill(part, {f"{name}:day": value.day, f"{name}:month": value.month, f"{name}:year": value.year + 543})
-        elif isinstance(value, bool) and (radios := part.xpath(".//*[@type='radio'][@name=$name]", name=f"v:{name}")):
+        elif radios := part.xpath(".//*[@type='radio'][@name=$name]", name=f"v:{name}"):
             for radio in radios:
                 radio.checked = radio.get("value") == str(value).lower()
         else:

@@ -87,15 +87,15 @@ class Product:
         return browser
 
     @driven_once
-    def open_cycle(self, units: Sequence[str], *, fiscal_year: int = 2571) -> str:
+    def open_cycle(self, units: Sequence[str], *, fiscal_year: int = 2571, first_year: int | None = None) -> str:
         """Open a cycle of new plans and bring it to the circular; returns its code."""
         with self.engine.unit_of_work(self.holder(NESDC).actor) as uow:
             chosen = install.units_for_cycle(uow.session, units, uow.now)
             new = NewCycle(
                 fiscal_year=fiscal_year,
                 kind=CycleKind.NEW_PLAN,
-                plan_from=fiscal_year,
-                plan_to=fiscal_year + 4,
+                plan_from=first_year or fiscal_year,
+                plan_to=(first_year or fiscal_year) + 4,
                 units=chosen,
             )
             cycle = commands.open_cycle(uow, new)

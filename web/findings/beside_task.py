@@ -41,7 +41,7 @@ from workflows.content.images import damage_with_images
 from workflows.content.kinds import Project
 from workflows.content.old_books import old_books
 from workflows.content.projects.budget_totals import unread_amounts
-from workflows.content.queries import working_copy
+from workflows.content.queries import unseen_parts
 from workflows.content.sealing import files_of_content
 from workflows.plans.editions.documents import find_document, find_edition, has_content
 from workflows.plans.editions.required_files import OPINING, SENDING_STEPS, SIGNING, STEPS, SendingStep, signing_of
@@ -53,6 +53,7 @@ from workflows.plans.models import Document, Edition, PlanFile
 from workflows.plans.pins import pending
 from workflows.plans.states import EditionState
 from workflows.plans.tracking.waiting_for import REVIEW
+from workflows.read_cache import once_per_reading
 
 
 @dataclass(frozen=True, slots=True)
@@ -106,7 +107,7 @@ def findings_in_the_way(task: Task, number: int | None) -> InTheWay | None:
         if edition is None or stays_in_consultation(read.session, step, document, edition):
             return None
         try:
-            content, findings = examined(read.session, file)
+            content, findings = _examined(read.session, file)
         except SealBroken:
             alarm(file)
             return InTheWay(is_broken=step.element_id != SIGNING)  # who signs has read it above
@@ -115,7 +116,6 @@ def findings_in_the_way(task: Task, number: int | None) -> InTheWay | None:
         blocked = set(now)
         warning = [one for one in _to_weigh(findings) if one not in blocked]
         is_sealed = edition.state != EditionState.DRAFT
-        parts = () if is_sealed else working_copy(read, document.plan_key).beside_projects
         return InTheWay(
             lines=shown(read, content, now, rules),
             later=len(set(blocking(findings, rules_at(read.session, signing_of(document)))) - blocked),
@@ -130,7 +130,7 @@ def findings_in_the_way(task: Task, number: int | None) -> InTheWay | None:
             projects=len(content.every(Project)),
             satang=sum(content.money().values()),
             unread=unread_amounts(content),
-            unseen=sum(one.unseen for one in parts),
+            unseen=0 if is_sealed else unseen_parts(read, document.plan_key),
             is_sealed=is_sealed,
             address=url_for("findings.index", **place_of(document.plan_key)),
             old_books=old_books(read.session, file),
@@ -178,13 +178,16 @@ def content_slots(read: Reading, task: Task) -> Contribution | None:
     return Contribution("findings/slots/content.html", {"plans": plans})
 
 
+_examined = once_per_reading(examined)
+
+
 def _to_weigh(findings: Sequence[Finding]) -> list[Finding]:
     return [one for one in findings if one.answer is None and one.is_reported and one.bears_on_decision]
 
 
 def _found(read: Reading, task: Task, document: Document, file: PlanFile, number: int) -> dict[str, object]:
     try:
-        content, findings = examined(read.session, file)
+        content, findings = _examined(read.session, file)
     except SealBroken:
         alarm(file)
         return {"is_broken": True}

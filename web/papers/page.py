@@ -26,6 +26,7 @@ from workflows.plans.editions.documents import find_document, find_edition, has_
 from workflows.plans.editions.required_files import DECIDING, RESOLVING
 from workflows.plans.handover.seal_on_send import sent_last
 from workflows.plans.states import is_action_key
+from workflows.read_cache import once_per_reading
 
 FORMATS: Final[Mapping[str, str | LazyString]] = {
     Format.PDF: "PDF",
@@ -100,6 +101,7 @@ class Shelf:
         return url_for(f"papers.{page}", cycle=self.cycle, unit=self.unit, file_id=self.file_id, **more)  # type: ignore[arg-type]
 
 
+@once_per_reading
 def shelf_of(session: Session, cycle: str, unit: str, file_id: int) -> Shelf:
     """Return the papers of a file of content."""
     printing = session.get(Printing, file_id)

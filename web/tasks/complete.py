@@ -108,7 +108,7 @@ def _finish(
     task: Task, bound: BoundForm | None, questions: Questions, decides: Sequence[Shown], version: int
 ) -> str | tuple[str, int] | AnyResponse:
     """Finish a task whose form is in order; `version` is that of the draft which its page knows."""
-    task_id, typed = task.id, request.form.to_dict(flat=False)
+    task_id = task.id
     values = dict(bound.values) if bound else {}
     outcome = str(bound.outcome.value) if bound and bound.outcome else None
     sends = chosen_edition(bound)
@@ -145,7 +145,7 @@ def _finish(
         return _refused(task_id, bound, version, denied), 403
     except (StateConflict, TaskNotFound, NotAuthorized) as conflict:
         log.info("complete_lost", task_id=task_id, code=conflict.code)
-        told = _lost(task_id, typed)
+        told = _lost(task_id, request.form.to_dict(flat=False))
         if isinstance(conflict, NotAuthorized):
             log.warning("access_denied", endpoint=request.endpoint, code=conflict.code, task_id=task_id)
         return told

@@ -14,6 +14,7 @@ from sqlalchemy.orm import Session
 
 from engine import Prepared
 from web.tasks.models import TaskDraft
+from workflows.read_cache import once_per_reading
 
 _DROP: Final = Prepared(delete(TaskDraft).where(TaskDraft.task_id == bindparam("task")))
 
@@ -50,6 +51,7 @@ class DraftTooLarge(Exception):
     """Expected a draft of a size that a form can have, but it is larger."""
 
 
+@once_per_reading
 def find_draft(session: Session, task_id: str) -> Draft | None:
     """Return the draft of a task, None when nothing was typed yet."""
     row = session.get(TaskDraft, task_id)

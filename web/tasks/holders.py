@@ -56,7 +56,7 @@ def held_by(read: Reading, tasks: Sequence[Task], *, reader: SignedIn | None) ->
     titles = _titles(read, groups) if groups else {}
     held = {task.id: _holder(task, me, names, told_positions(able.get(task.id, ()), titles)) for task in tasks}
     hidden = {task.id for task in tasks if reader and task.ended_at is None and hides_giver(task)}
-    held |= dict.fromkeys(hidden, an_invited_office()) | skipped_tasks(read, tasks)
+    held |= {task: an_invited_office() for task in hidden} | skipped_tasks(read, tasks)
     return {task: Holder(words, is_hidden=task in hidden) for task, words in held.items()}
 
 

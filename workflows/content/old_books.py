@@ -7,8 +7,10 @@ from sqlalchemy.orm import Session
 
 from workflows.plans.models import Edition, PlanFile
 from workflows.plans.states import FileRole
+from workflows.read_cache import once_per_reading
 
 
+@once_per_reading
 def old_books(session: Session, content: PlanFile) -> list[str]:
     """Return the names of the books beside a file of content, where all of them came with other content or none."""
     number = select(Edition.number).where(Edition.id == content.edition_id).scalar_subquery()

@@ -12,7 +12,7 @@ from engine import Actor, NotAuthorized
 from workflows.content.at_hand import content_of
 from workflows.content.kinds import Body
 from workflows.content.log import does
-from workflows.content.models import ContentChange
+from workflows.content.models import ContentChange, ContentObject
 from workflows.content.ownership.assigned_parts import assigned_parts
 from workflows.content.rows import frame_of, from_file, item_of, rows_of
 from workflows.content.sealing import bytes_of, file_of
@@ -48,6 +48,15 @@ def working_copy(read: UnitOfWork, plan_key: str, *only: ColumnElement[bool]) ->
         NotAuthorized: The actor is not of its unit.
     """
     return copy_of(read.session, _own(read, plan_key), *only)
+
+
+def unseen_parts(read: UnitOfWork, plan_key: str) -> int:
+    """Count the objects outside of projects that came from last year's plan, and that nobody has looked at yet."""
+    session, document = read.session, _own(read, plan_key)
+    any_unseen = select(ContentObject.uid).where(ContentObject.document_id == document.id, ContentObject.unseen)
+    if session.scalar(any_unseen.limit(1)) is None:
+        return 0
+    return sum(one.unseen for one in content_of(session, document).beside_projects)
 
 
 def copy_of(session: Session, document: Document, *only: ColumnElement[bool]) -> Content:
@@ -112,7 +121,7 @@ def last_writer(read: UnitOfWork, plan_key: str, uid: str, *, but: str) -> str |
     return next((person for person in latest if person != but), None)
 
 
-def changed_by(person: str) -> ColumnElement[bool]:
+def changed_by(person: str | ColumnElement[str]) -> ColumnElement[bool]:
     """Return the condition on editions that somebody has written content of theirs, in them or in an earlier one."""
     own = (
         ContentChange.document_id == Edition.document_id,

@@ -94,6 +94,13 @@ def rows_of(session: Session, document: Document, *only: ColumnElement[bool]) ->
     return in_order(session.scalars(wanted.execution_options(populate_existing=True)))
 
 
+def stored_rows(session: Session, document: Document) -> list[ContentObject]:
+    """Return the whole working copy like `rows_of`, but faster, as plain rows that cannot be changed."""
+    session.flush()
+    found = session.connection().execute(STORED, {"plan": document.id}).all()
+    return cast("list[ContentObject]", in_order(map(Stored._make, found)))
+
+
 def in_order(rows: Iterable[P]) -> list[P]:
     """Return rows as a plan has them: each followed by its parts, these by kind and position."""
     return list(walk(by_parent(sorted(rows, key=lambda row: (_ORDER[row.kind], row.position))), None))

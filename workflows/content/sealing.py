@@ -7,19 +7,20 @@ import hashlib
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Final
 
-from sqlalchemy import LargeBinary, cast, select
+from sqlalchemy import LargeBinary, bindparam, cast, select
 from sqlalchemy.orm import Session
 
 from engine import Actor
 from workflows.content.errors import SealBroken
 from workflows.content.models import ContentFile, ContentObject
-from workflows.content.rows import as_file, frame_of, rows_of
+from workflows.content.rows import as_file, frame_of, stored_rows
 from workflows.content.tree import Frame
 from workflows.content.values import Kind
 from workflows.files.intact import Damage
 from workflows.plans.editions.documents import files_changed
 from workflows.plans.models import Document, Edition, PlanFile
 from workflows.plans.states import EditionState, FileRole, is_action_key
+from workflows.read_cache import once_per_reading
 
 NAME: Final = "เนื้อหาแผน.json"
 MEDIA_TYPE: Final = "application/json"
@@ -30,6 +31,13 @@ Resolver = Callable[[Session, Frame, Sequence[ContentObject], dt.datetime | None
 _resolver: Final[list[Resolver]] = []
 Checker = Callable[[Session, Frame, Sequence[ContentObject]], object]
 _checker: Final[list[Checker]] = []
+_CONTENT_FILES: Final = (
+    select(Document.plan_key, Edition.number, PlanFile)
+    .join(Edition, Edition.document_id == Document.id)
+    .join(PlanFile, PlanFile.edition_id == Edition.id)
+    .where(Document.plan_key.in_(bindparam("keys")), PlanFile.role == FileRole.CONTENT)
+    .order_by(Document.plan_key)
+)
 
 
 def checked_by(checker: Checker) -> None:
@@ -53,6 +61,7 @@ def draft_file(session: Session, frame: Frame, rows: Sequence[ContentObject], at
     return as_file(frame, filled, _checker[0](session, frame, rows) if is_action_key(frame.plan) else None)
 
 
+@once_per_reading
 def file_of(session: Session, edition: Edition) -> PlanFile | None:
     """Return the file of an edition that is its content; None where it has none."""
     return session.scalar(select(PlanFile).where(PlanFile.edition_id == edition.id, PlanFile.role == FileRole.CONTENT))
@@ -60,13 +69,7 @@ def file_of(session: Session, edition: Edition) -> PlanFile | None:
 
 def files_of_content(session: Session, editions: Mapping[str, int]) -> dict[str, PlanFile]:
     """Return the same of one edition each of several plans, by their keys; those without content are missing."""
-    found = session.execute(
-        select(Document.plan_key, Edition.number, PlanFile)
-        .join(Edition, Edition.document_id == Document.id)
-        .join(PlanFile, PlanFile.edition_id == Edition.id)
-        .where(Document.plan_key.in_(editions), PlanFile.role == FileRole.CONTENT)
-        .order_by(Document.plan_key)
-    )
+    found = session.execute(_CONTENT_FILES, {"keys": list(editions)})
     return {key: file for key, number, file in found if editions[key] == number}
 
 
@@ -141,4 +144,4 @@ def sealed_bytes(session: Session, sha256: str) -> bytes:
 
 def _working_file(session: Session, file: PlanFile) -> bytes:
     document = session.get_one(Document, file.document_id)
-    return draft_file(session, frame_of(session, document), rows_of(session, document))
+    return draft_file(session, frame_of(session, document), stored_rows(session, document))

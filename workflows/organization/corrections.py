@@ -7,7 +7,7 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from sqlalchemy import select
+from sqlalchemy import bindparam, select
 from sqlalchemy.orm import Session
 
 from engine import Actor
@@ -21,6 +21,12 @@ ERASED: Final = "[บุคคล "
 
 FOR_AUDITORS: Final = "audit:"
 """How `what` begins where it names no column, but a change that auditors read (`term_changes.py`)."""
+_NAMES: Final = (
+    select(Person.id, Person.name, Correction.recorded_at, Correction.before)
+    .outerjoin(Correction, (Correction.person_id == Person.id) & (Correction.what == "name"))
+    .where(Person.id.in_(bindparam("people")))
+    .order_by(Correction.id)
+)
 
 
 def correct(
@@ -94,10 +100,8 @@ def called(session: Session, person_ids: Collection[str]) -> dict[str, Called]:
     """Return the names of people with their earlier ones, by one question; of who was anonymised there are none."""
     if not person_ids:
         return {}
-    renamed = (Correction.person_id == Person.id) & (Correction.what == "name")
-    rows = select(Person.id, Person.name, Correction.recorded_at, Correction.before).outerjoin(Correction, renamed)
     found: dict[str, Called] = {}
-    for person, name, until, before in session.execute(rows.where(Person.id.in_(person_ids)).order_by(Correction.id)):
+    for person, name, until, before in session.execute(_NAMES, {"people": list(person_ids)}):
         earlier = found[person].earlier if person in found else ()
         found[person] = Called(name, (*earlier, (until, before)) if before and not name.startswith(ERASED) else ())
     return found

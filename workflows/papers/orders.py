@@ -6,7 +6,7 @@ import datetime as dt
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Final
 
-from sqlalchemy import select
+from sqlalchemy import bindparam, select
 from sqlalchemy.orm import Session
 
 from workflows.content.projects.budget_totals import totals_of
@@ -27,6 +27,15 @@ CODE: Final = 20
 """Signs of the content's hash by which a paper is checked: too many to guess."""
 SETTLED: Final = frozenset({PrintState.READY, PrintState.WAIVED})
 """The states in which a body may decide."""
+_PRINTED: Final = (Edition.state == EditionState.DRAFT) | (Printing.state != PrintState.WAIVED)
+_CONTENT_FILES: Final = (
+    select(PlanFile.id, PlanFile.sha256, _PRINTED, Document.plan_key)
+    .select_from(PlanFile)
+    .join(Edition, Edition.id == PlanFile.edition_id)
+    .join(Document, Document.id == Edition.document_id)
+    .outerjoin(Printing)
+    .where(PlanFile.id.in_(bindparam("files")))
+)
 
 
 class Orders:
@@ -58,12 +67,7 @@ class Orders:
 
     def stand_for(self, session: Session, files: Sequence[PlanFile]) -> StandIns:
         """Return the book for chapters or an action plan's projects, and the forms for projects that get printed."""
-        printed = (Edition.state == EditionState.DRAFT) | (Printing.state != PrintState.WAIVED)
-        found = select(PlanFile.id, PlanFile.sha256, printed, Document.plan_key).select_from(PlanFile)
-        found = found.join(Edition, Edition.id == PlanFile.edition_id).join(
-            Document, Document.id == Edition.document_id
-        )
-        rows = session.execute(found.outerjoin(Printing).where(PlanFile.id.in_([file.id for file in files]))).all()
+        rows = session.execute(_CONTENT_FILES, {"files": [file.id for file in files]}).all()
         return {
             file_id: [FileRole.PLAN] * bool(totals.projects if is_action_key(key) else totals.chapters)
             + [FileRole.FORMS] * bool(is_printed and totals.projects)

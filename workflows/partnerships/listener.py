@@ -31,6 +31,8 @@ def follow_partnerships(session: Session, event: object, now: dt.datetime) -> No
     events = engine.events
     if not isinstance(event, events.TaskCompleted | events.TaskReopened | events.InstanceEnded):
         return
+    if event.process_id not in {SUPPORT_OFFER, PARTNER_COMMITMENT, PARTNERSHIP}:
+        return
     uow = Acting(session, engine.Actor(event.actor, event.capacity), now)
     if event.process_id == SUPPORT_OFFER and not isinstance(event, events.TaskCompleted):
         _review(uow, event.instance_id, has_ended=isinstance(event, events.InstanceEnded))

@@ -65,10 +65,11 @@ def check_submission(session: Session, event: object, now: dt.datetime) -> None:
     ensure_may_decide(session, event.task_id, (event.process_id, event.element_id), actor, now)
     values = event.variables
     outcome = event.outcome or text(values, "outcome")
-    _ending(session, event, outcome)
-    _ensure_complete(session, event, outcome, {**values, "comment": text(values, "comment") or event.comment})
-    for row in rows(values.get("outcomes")):
-        _ensure_complete(session, event, code(Outcome, row.get("decision")), row)
+    if outcome or "outcomes" in values:
+        _ending(session, event, outcome)
+        _ensure_complete(session, event, outcome, {**values, "comment": text(values, "comment") or event.comment})
+        for row in rows(values.get("outcomes")):
+            _ensure_complete(session, event, code(Outcome, row.get("decision")), row)
     check = _CHECKS.get((event.process_id, event.element_id))
     if check is not None:
         check(session, event, now)

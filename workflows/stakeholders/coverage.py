@@ -16,6 +16,7 @@ from workflows.organization.office_names import key_of, read_office
 from workflows.plans.consultation.consultations import invitations_of
 from workflows.plans.models import Consultation, Cycle, Document, Invitation
 from workflows.plans.states import Sector, uninvited
+from workflows.read_cache import once_per_reading
 from workflows.stakeholders.classification import KINDS, PUBLIC_SECTORS, district_in, district_names, kind_in
 from workflows.stakeholders.queries import Stakeholder, provinces_of, stakeholders
 from workflows.stakeholders.quotas import quotas_of
@@ -118,5 +119,6 @@ def coverage_of(session: Session, names: Names, invited: Mapping[str, str], prev
     )
 
 
+@once_per_reading
 def _year_of(session: Session, consultation: Consultation) -> int:
     return session.get_one(Cycle, session.get_one(Document, consultation.document_id).cycle_id).fiscal_year

@@ -40,9 +40,9 @@ _CALLED: Final = ("ตาล", "ม่วง", "หลวง", "งาม", "ท
 _WORDS: Final = (*_DEEDS, *_THINGS, "จังหวัด", "ประชาชน", "ในพื้นที่", "และ", "ให้", "มี", "ร้อยละ 15 ", "ทุกอำเภอ ", "ต่อเนื่อง ")
 
 
-def objects(projects: int, chapters: int = 60) -> Iterator[Item[Body]]:
+def objects(projects: int, chapters: int = 60, *, seed: int = 2571) -> Iterator[Item[Body]]:
     """Yield a plan, parents first and the same each time; a tenth of its projects lack something."""
-    dice = random.Random(2571)  # noqa: S311 - no secret
+    dice = random.Random(seed)  # noqa: S311 - no secret
     for at in range(chapters):
         blocks = (Block(id=f"p{n}", runs=(Run(text=text(dice, 250)),)) for n in range(15 if at else 25))
         yield Item(uid=uid(Kind.SECTION, at), body=Section(name=text(dice, 30), blocks=tuple(blocks)))

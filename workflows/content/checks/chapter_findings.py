@@ -9,6 +9,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import lru_cache
 from typing import Final
+from weakref import WeakKeyDictionary
 
 from engine import Cache
 from workflows.content.checks.finding_types import Finding, Gap
@@ -24,10 +25,17 @@ from workflows.richtext.walk import cell_text, once_per_row, run_text
 
 _RowTexts = tuple[tuple[str, str, int], ...]  # each cell's column, text and column span
 _mentions: Final = Cache[str, tuple[int, list[Mention]]](4_000_000, weigh=lambda one: one[0] + 1)
+_findings: Final = WeakKeyDictionary[Content, list[Finding]]()
 
 
 def chapter_findings(content: Content) -> list[Finding]:
     """Return the findings in the text of all chapters."""
+    if content not in _findings:
+        _findings[content] = _examine(content)
+    return list(_findings[content])
+
+
+def _examine(content: Content) -> list[Finding]:
     chapters = {one.uid: one.body.blocks for one in content.every(Section)}
     totals = (
         Finding(Gap.TABLE_TOTAL, uid, "blocks", text)

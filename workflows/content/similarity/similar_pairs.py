@@ -49,7 +49,7 @@ def pairs_in(content: Content, among: Collection[str] | None = None) -> Iterator
     for pair in _repeated(content, identities):
         repeated.add(pair.again.uid)
         yield pair
-    places = content.of_projects(_place)
+    places, names = content.of_projects(_place), content.of_projects(_name)
     alike: dict[str, list[tuple[Item[Project], Place]]] = {}
     namesakes: dict[str, Item[Project]] = {}
     for project in projects:
@@ -60,7 +60,7 @@ def pairs_in(content: Content, among: Collection[str] | None = None) -> Iterator
                 Pair(project, one, kind) for one, its in earlier[-_MOST_COMPARED:] if (kind := nearness(place, its))
             ]
             closest = min(found, key=lambda one: one.likely is not Likeness.SERIES, default=None)
-            first = namesakes.setdefault(key_of(project.body.name), project)
+            first = namesakes.setdefault(names[project.uid], project)
             if closest is None and first is not project:  # the very same name, however far away
                 closest = Pair(project, first, Likeness.SERIES)
             if closest is not None and (project.parent is None or project.parent != closest.first.parent):
@@ -71,6 +71,10 @@ def pairs_in(content: Content, among: Collection[str] | None = None) -> Iterator
 def bare_works(name: str) -> str:
     """Return what a project is called beside what tells one stretch of its works from the next."""
     return _PARTICULAR.sub("", works_of(name))
+
+
+def _name(_content: Content, project: Item[Project]) -> str:
+    return key_of(project.body.name)
 
 
 def _works(_content: Content, project: Item[Project]) -> str:

@@ -18,6 +18,7 @@ from workflows.plans.errors import EditionFrozen, PlanClosed, PlanNotFound
 from workflows.plans.models import Document, Edition, PlanFile
 from workflows.plans.states import FINAL_STATES, Body, DocumentState, EditionState, FileRole, Level
 from workflows.plans.values import day, mapping, text
+from workflows.read_cache import once_per_reading
 
 _HAS_CONTENT: Final = (
     select(PlanFile.id).where(PlanFile.document_id == Document.id, PlanFile.role == str(FileRole.CONTENT)).exists()
@@ -32,8 +33,11 @@ _LAST: Final = Prepared(
     .limit(1)
 )
 _WITH_CONTENT: Final = "plans_with_content"
+_EDITION: Final = select(Edition).where(Edition.document_id == bindparam("plan"), Edition.number == bindparam("number"))
+_FILES: Final = select(PlanFile).where(PlanFile.edition_id == bindparam("edition")).order_by(PlanFile.id)
 
 
+@once_per_reading
 def find_document(session: Session, plan_key: str) -> Document | None:
     """Return a plan by its key, None where there is none; asked of every task, also of those that belong to no plan."""
     session.flush()
@@ -109,9 +113,10 @@ def committee_of(document: Document) -> Body:
     return Body.PROVINCE_COMMITTEE if document.level == Level.PROVINCE else Body.CLUSTER_COMMITTEE
 
 
+@once_per_reading
 def find_edition(session: Session, document: Document, number: int) -> Edition | None:
     """Return an edition by its number, None where there is none."""
-    return session.scalar(select(Edition).where(Edition.document_id == document.id, Edition.number == number))
+    return session.scalar(_EDITION, {"plan": document.id, "number": number})
 
 
 def last_edition(session: Session, document: Document) -> Edition | None:
@@ -139,6 +144,7 @@ def get_edition(session: Session, document: Document, number: int) -> Edition:
     return found
 
 
+@once_per_reading
 def newest_draft(session: Session, document: Document) -> int | None:
     """Return the number of the edition at work; None where there is none, or nothing is in it yet."""
     filled = select(PlanFile.id).where(PlanFile.edition_id == Edition.id).exists()
@@ -214,9 +220,10 @@ def files_changed(session: Session, edition: Edition, *, now: dt.datetime) -> No
     session.flush()
 
 
+@once_per_reading
 def files_of(session: Session, edition: Edition) -> Sequence[PlanFile]:
     """Return the files of an edition in the order in which they came."""
-    return session.scalars(select(PlanFile).where(PlanFile.edition_id == edition.id).order_by(PlanFile.id)).all()
+    return session.scalars(_FILES, {"edition": edition.id}).all()
 
 
 def hash_of(files: Sequence[PlanFile]) -> str:

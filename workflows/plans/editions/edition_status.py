@@ -6,11 +6,17 @@ from collections.abc import Iterable
 from enum import StrEnum
 from typing import Final
 
-from sqlalchemy import func, select
+from sqlalchemy import bindparam, func, select
 from sqlalchemy.orm import Session
 
 from workflows.plans.models import STANDS, Decision, Document, Edition
 from workflows.plans.states import NATIONAL, SIGNERS, Body, DocumentState, Outcome
+
+_OUTCOMES: Final = (
+    select(Decision.edition_number, Decision.body, Decision.outcome)
+    .where(Decision.document_id == bindparam("plan"))
+    .order_by(Decision.id)
+)
 
 
 class Verdict(StrEnum):
@@ -39,8 +45,7 @@ _BY_OUTCOME: Final = {
 def verdicts_on(session: Session, document: Document, editions: Iterable[Edition]) -> dict[int, Verdict]:
     """Return the last word on each of some editions of a plan, by number."""
     found = {edition.number: Verdict(edition.state) for edition in editions}
-    said = select(Decision.edition_number, Decision.body, Decision.outcome).where(Decision.document_id == document.id)
-    for number, body, outcome in session.execute(said.order_by(Decision.id)):
+    for number, body, outcome in session.execute(_OUTCOMES, {"plan": document.id}):
         passed_screening = body == Body.CENTRAL_TEAM and outcome not in _BY_OUTCOME  # which is no resolution
         if number in found and not passed_screening:
             found[number] = _BY_OUTCOME.get(Outcome(outcome), Verdict.DECIDED)

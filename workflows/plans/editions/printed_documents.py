@@ -10,6 +10,7 @@ from sqlalchemy.orm import Session
 
 from workflows.plans.models import PlanFile
 from workflows.plans.states import FileRole
+from workflows.read_cache import once_per_reading
 
 StandIns = Mapping[int, Collection[FileRole]]
 """By the id of a file, the kinds of file that nobody has to upload beside it."""
@@ -63,7 +64,12 @@ def printed_from(session: Session, files: Iterable[PlanFile]) -> list[Mapping[st
 def stand_ins(session: Session, files: Iterable[PlanFile]) -> StandIns:
     """Return what files of any editions count as, too."""
     printed = _printed(files)
-    return _PRINTERS[FileRole.CONTENT].stand_for(session, printed) if printed else {}
+    return _stand_ins(session, *printed) if printed else {}
+
+
+@once_per_reading
+def _stand_ins(session: Session, *files: PlanFile) -> StandIns:
+    return _PRINTERS[FileRole.CONTENT].stand_for(session, files)
 
 
 def roles_among(files: Iterable[PlanFile], also: StandIns) -> set[str]:

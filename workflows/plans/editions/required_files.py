@@ -19,6 +19,12 @@ from workflows.organization.second_person import guard
 from workflows.plans.editions.printed_documents import roles_among, stand_ins
 from workflows.plans.models import Document, Edition, EnclosureRule, PlanFile
 from workflows.plans.states import NAMING_PEOPLE, UPLOADED, FileRole, Level
+from workflows.read_cache import once_per_reading
+
+_FILES: Final = select(PlanFile).where(
+    PlanFile.document_id == bindparam("plan"),
+    or_(PlanFile.edition_id.is_(None), PlanFile.edition_id == bindparam("edition")),
+)
 
 
 class Demand(StrEnum):
@@ -117,6 +123,7 @@ _CHANGED: Final = select(EnclosureRule).where(
 )
 
 
+@once_per_reading
 def rules_of(session: Session, step: SendingStep) -> dict[FileRole, Rule]:
     """Return what a step asks for, by kind of file."""
     here = {"process": step.process_id, "element": step.element_id}
@@ -168,12 +175,12 @@ def change_rule(
     return True
 
 
+@once_per_reading
 def missing_at(
     session: Session, step: SendingStep, document: Document, edition: Edition | None
 ) -> dict[FileRole, Demand]:
     """Return what a step asks for and an edition lacks; what is with the plan as a whole counts for each."""
-    place = or_(PlanFile.edition_id.is_(None), PlanFile.edition_id == (edition.id if edition is not None else None))
-    files = session.scalars(select(PlanFile).where(PlanFile.document_id == document.id, place)).all()
+    files = session.scalars(_FILES, {"plan": document.id, "edition": edition.id if edition else None}).all()
     there = roles_among(files, stand_ins(session, files))
     asked = {role: rule.demand for role, rule in rules_of(session, step).items()}
     return {role: demand for role, demand in asked.items() if demand is not Demand.FREE and role not in there}

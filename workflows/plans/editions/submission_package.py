@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
+from typing import Final
 
-from sqlalchemy import select
+from sqlalchemy import bindparam, select
 from sqlalchemy.orm import Session
 
 from workflows.plans.editions.documents import files_of
@@ -27,6 +28,11 @@ _OF_A_CLUSTER = _NAMES | {FileRole.FORMS: "แบบ กจ.1 และแบบ
 SIGNED_LETTER = "หนังสือนำส่งที่ลงนามแล้ว"
 ALSO_OF_THE_PLAN = frozenset({*NAMING_PEOPLE, FileRole.SURVEY})
 """Members that may hang on the plan as a whole instead of on one edition."""
+_OF_WHOLE_PLAN: Final = (
+    select(PlanFile)
+    .where(PlanFile.document_id == bindparam("plan"), PlanFile.edition_id.is_(None))
+    .order_by(PlanFile.id)
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,8 +46,7 @@ class Package:
 
 def kept_with(session: Session, document: Document) -> Sequence[PlanFile]:
     """Return the files of the plan as a whole in the order in which they came."""
-    kept = select(PlanFile).where(PlanFile.document_id == document.id, PlanFile.edition_id.is_(None))
-    return session.scalars(kept.order_by(PlanFile.id)).all()
+    return session.scalars(_OF_WHOLE_PLAN, {"plan": document.id}).all()
 
 
 def asked_in_package(session: Session, document: Document) -> tuple[FileRole, ...]:

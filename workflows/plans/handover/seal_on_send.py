@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Collection, Iterator, Sequence
+from typing import Final
 
-from sqlalchemy import Select, or_, select
+from sqlalchemy import Select, bindparam, or_, select
 from sqlalchemy.orm import Session
 
 import engine
@@ -29,6 +30,19 @@ from workflows.plans.models import STANDS, Decision, Document, Edition, Observat
 from workflows.plans.signing.document_evidence import SENT, papers_of
 from workflows.plans.states import DocumentState, EditionState, FileRole, Outcome, StepState, Subject
 from workflows.plans.values import points_of, text
+from workflows.read_cache import once_per_reading
+
+_NEWER_DRAFT: Final = (
+    select(Edition.number)
+    .where(Edition.document_id == bindparam("plan"), Edition.number > bindparam("number"))
+    .where(Edition.state == EditionState.DRAFT, Edition.hash != bindparam("hash"))
+    .where(select(PlanFile.id).where(PlanFile.edition_id == Edition.id).exists())
+    .order_by(Edition.number.desc())
+    .limit(1)
+)
+_SENT_LAST: Final = (
+    select(Sending.edition_number).where(Sending.document_id == bindparam("plan")).order_by(Sending.id.desc()).limit(1)
+)
 
 
 def send_on(
@@ -89,12 +103,10 @@ def reason_asked(session: Session, document: Document, edition: Edition) -> Reas
     return None
 
 
+@once_per_reading
 def left_behind(session: Session, edition: Edition) -> int | None:
     """Return the number of a newer draft that holds other files than an edition; None where there is none."""
-    filled = select(PlanFile.id).where(PlanFile.edition_id == Edition.id).exists()
-    newer = select(Edition.number).where(Edition.document_id == edition.document_id, Edition.number > edition.number)
-    differs = newer.where(Edition.state == EditionState.DRAFT, Edition.hash != edition.hash, filled)
-    return session.scalar(differs.order_by(Edition.number.desc()).limit(1))
+    return session.scalar(_NEWER_DRAFT, {"plan": edition.document_id, "number": edition.number, "hash": edition.hash})
 
 
 def has_newer_draft(session: Session, document: Document, number: int | None) -> bool:
@@ -157,11 +169,10 @@ def _keep(
     engine.attest(session, SENT, papers_of(session, document, edition), by=engine.Actor(event.actor, event.capacity))
 
 
+@once_per_reading
 def sent_last(session: Session, document: Document) -> int | None:
     """Return the number of the edition that was sent on last: the one on which a body decides now."""
-    sent = session.scalar(
-        select(Sending.edition_number).where(Sending.document_id == document.id).order_by(Sending.id.desc()).limit(1)
-    )
+    sent = session.scalar(_SENT_LAST, {"plan": document.id})
     if sent is not None and not document.is_action_plan:  # there, a return or deferral seals an edition too
         return sent
     sealed = (Edition.document_id == document.id, Edition.state != EditionState.DRAFT)
@@ -183,6 +194,7 @@ def returned(session: Session, document: Document, edition: Edition) -> Decision
     return session.scalar(_returns(document).where(Decision.edition_number == edition.number).limit(1))
 
 
+@once_per_reading
 def standing_return(session: Session, document: Document) -> Decision | None:
     """Return the decision that sent a plan back, until its writers have sent an edition on again."""
     last = session.scalar(_returns(document).limit(1))

@@ -8,7 +8,7 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Final
 
-from sqlalchemy import select
+from sqlalchemy import bindparam, select
 from sqlalchemy.orm import Session
 
 from engine import Task
@@ -19,10 +19,20 @@ from workflows.plans.editions.submission_package import kept_with
 from workflows.plans.editions.task_edition import editions_before
 from workflows.plans.models import Document, Edition, PlanFile
 from workflows.plans.states import EditionState, FileRole
+from workflows.read_cache import once_per_reading
 
 _PARTS: Final = 4
 _SHORT: Final = 16  # of the hash of one file: the page of a national meeting carries those of all plans
 _MOST_EDITIONS: Final = 200
+_OF_PLANS: Final = (
+    select(Document.plan_key, Edition)
+    .join(Edition, Edition.document_id == Document.id)
+    .where(Document.plan_key.in_(bindparam("keys")))
+)
+_FILES: Final = select(PlanFile).where(
+    PlanFile.document_id.in_(bindparam("plans")),
+    PlanFile.edition_id.is_(None) | PlanFile.edition_id.in_(bindparam("editions")),
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,7 +74,12 @@ class ShownChanged(DomainError):
 
 def shown_by(session: Session, task: Task) -> tuple[Shown, ...]:
     """Return the editions on which an open task decides; none where it belongs to those who write the plan."""
-    return _as_shown(session, _editions(session, editions_before(session, task)).items())
+    return _shown(session, *editions_before(session, task).items())
+
+
+@once_per_reading
+def _shown(session: Session, *numbers: tuple[str, int]) -> tuple[Shown, ...]:
+    return _as_shown(session, _editions(session, dict(numbers)).items())
 
 
 def offered_of(session: Session, plan_key: str) -> tuple[Shown, ...]:
@@ -138,8 +153,7 @@ def _editions(session: Session, named: Mapping[str, int]) -> dict[str, Edition]:
     """Return editions by plan, in the order in which they are named; one question for any number of them."""
     if not named:
         return {}
-    wanted = select(Document.plan_key, Edition).join(Edition, Edition.document_id == Document.id)
-    found = session.execute(wanted.where(Document.plan_key.in_(named)))
+    found = session.execute(_OF_PLANS, {"keys": list(named)})
     editions = {key: edition for key, edition in found if edition.number == named[key]}
     return {key: editions[key] for key in named if key in editions}
 
@@ -148,10 +162,9 @@ def _as_shown(session: Session, editions: Collection[tuple[str, Edition]]) -> tu
     """Return editions of plans with their files as they stand; one question for any number of them."""
     if not editions:
         return ()
-    plans = PlanFile.document_id.in_({edition.document_id for _key, edition in editions})
-    places = PlanFile.edition_id.is_(None) | PlanFile.edition_id.in_([edition.id for _key, edition in editions])
+    plans, ids = [one.document_id for _key, one in editions], [one.id for _key, one in editions]
     files: defaultdict[tuple[int, int | None], list[PlanFile]] = defaultdict(list)
-    for file in session.scalars(select(PlanFile).where(plans, places)):
+    for file in session.scalars(_FILES, {"plans": plans, "editions": ids}):
         files[file.document_id, file.edition_id].append(file)
     shown = []
     for key, one in editions:

@@ -7,6 +7,7 @@ from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cache, cached_property
+from typing import Final
 
 from sqlalchemy import BindParameter, Executable, bindparam, case, exists, func, literal, null, or_, select, union_all
 from sqlalchemy.orm import Session, aliased
@@ -26,6 +27,22 @@ from workflows.plans.steps import ANSWERS_REJECTION
 from workflows.plans.tracking.plan_status import WITH_SKIPS, Pending, pending_of, standings_of
 from workflows.plans.tracking.progress import WorkingDays
 from workflows.plans.tracking.skipped_reviews import skipped_decisions
+
+_PLANS: Final = select(Document).where(Document.cycle_id == bindparam("cycle"), Document.unit.in_(bindparam("units")))
+_DUES: Final = select(CycleDue.step, CycleDue.unit, CycleDue.due).where(CycleDue.cycle_id == bindparam("cycle"))
+_ON_REVISING: Final = (Decision.subject == Subject.REVIEW) & (Decision.body != Body.CENTRAL_TEAM)
+_DECISIONS: Final = (
+    select(Decision.document_id, Decision.at, Decision.outcome, Decision.body, Decision.comment)
+    .add_columns(Decision.meeting_date, Decision.paper_id)
+    .where(Decision.document_id.in_(bindparam("plans")))
+    .where(or_(Decision.body == Body.CABINET, _ON_REVISING, Decision.outcome == Outcome.REJECT))
+    .order_by(Decision.id)  # the latest counts
+)
+_CLUSTERS: Final = (
+    select(CycleUnit, Document.inputs_closed_at)
+    .outerjoin(Document, (Document.cycle_id == CycleUnit.cycle_id) & (Document.unit == CycleUnit.unit))
+    .where(CycleUnit.cycle_id == bindparam("cycle"), CycleUnit.level == Level.CLUSTER)
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -95,23 +112,11 @@ def read_facts(
     session: Session, cycle: Cycle, now: dt.datetime, working_days: WorkingDays, units: Sequence[str]
 ) -> Facts:
     """Read what the board says of these units, in the same few questions however many they are."""
-    documents = session.scalars(select(Document).where(Document.cycle_id == cycle.id, Document.unit.in_(units))).all()
+    documents = session.scalars(_PLANS, {"cycle": cycle.id, "units": list(units)}).all()
     ids = [document.id for document in documents]
-    dues = select(CycleDue.step, CycleDue.unit, CycleDue.due).where(CycleDue.cycle_id == cycle.id)
-    whether = (Decision.subject == Subject.REVIEW) & (Decision.body != Body.CENTRAL_TEAM)
-    rejects = Decision.outcome == Outcome.REJECT
-    decided = session.execute(
-        select(Decision.document_id, Decision.at, Decision.outcome, Decision.body, Decision.comment)
-        .add_columns(Decision.meeting_date, Decision.paper_id)
-        .where(Decision.document_id.in_(ids), or_(Decision.body == Body.CABINET, whether, rejects))
-        .order_by(Decision.id)  # the latest counts
-    ).all()
+    decided = session.execute(_DECISIONS, {"plans": ids}).all()
     revising = {one.document_id: one.outcome for one in decided if one.body != Body.CABINET}
-    clusters = session.execute(
-        select(CycleUnit, Document.inputs_closed_at)
-        .outerjoin(Document, (Document.cycle_id == CycleUnit.cycle_id) & (Document.unit == CycleUnit.unit))
-        .where(CycleUnit.cycle_id == cycle.id, CycleUnit.level == Level.CLUSTER)
-    ).all()
+    clusters = session.execute(_CLUSTERS, {"cycle": cycle.id}).all()
     finished, from_paper = _finished(session, cycle, ids)
     papers = provenance_in(session, from_paper)
     if papers:
@@ -125,7 +130,7 @@ def read_facts(
         standings=standings_of(session, documents),
         pending=pending_of(session, documents, now),
         finished=finished,
-        dues={(step, unit): due for step, unit, due in session.execute(dues)},
+        dues={(step, unit): due for step, unit, due in session.execute(_DUES, {"cycle": cycle.id})},
         reviewed={
             one.document_id: (
                 moment_of(one.meeting_date, dt.time()) if one.paper_id else one.at,

@@ -6,8 +6,9 @@ import datetime as dt
 import math
 from collections.abc import Collection
 from dataclasses import dataclass, replace
+from typing import Final
 
-from sqlalchemy import exists, func, select
+from sqlalchemy import bindparam, exists, func, select
 from sqlalchemy.orm import Session
 
 from workflows.plans.models import Cycle, CycleDue, CycleReissue, CycleUnit, Decision, Document, Step
@@ -21,6 +22,13 @@ from workflows.plans.tracking.progress import WorkingDays
 from workflows.plans.visibility import NATION, Sight
 
 MOST_CYCLES = 50
+_DUES: Final = select(CycleDue).where(CycleDue.cycle_id == bindparam("cycle"))
+_REISSUES: Final = (
+    select(CycleReissue)
+    .join(CycleDue, CycleDue.id == CycleReissue.due_id)
+    .where(CycleDue.cycle_id == bindparam("cycle"))
+    .order_by(CycleReissue.id)
+)
 
 
 def any_cycle(session: Session) -> bool:
@@ -204,15 +212,9 @@ def _since(due: DueView, began: dt.datetime | None) -> DueView:
 def _calendar(session: Session, cycle: Cycle) -> tuple[DueView, ...]:
     order = {step.code: place for place, step in enumerate(EVERY_STEP)}
     reissues: dict[int, list[CycleReissue]] = {}
-    kept = (
-        select(CycleReissue)
-        .join(CycleDue, CycleDue.id == CycleReissue.due_id)
-        .where(CycleDue.cycle_id == cycle.id)
-        .order_by(CycleReissue.id)
-    )
-    for row in session.scalars(kept):
+    for row in session.scalars(_REISSUES, {"cycle": cycle.id}):
         reissues.setdefault(row.due_id, []).append(row)
-    dues = session.scalars(select(CycleDue).where(CycleDue.cycle_id == cycle.id)).all()
+    dues = session.scalars(_DUES, {"cycle": cycle.id}).all()
     return tuple(
         DueView(
             step=due.step,

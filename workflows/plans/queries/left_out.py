@@ -13,6 +13,7 @@ from sqlalchemy.orm import Session
 from workflows.plans.models import Consultation, Cycle, Decision, Document, LeftOutStep, Step
 from workflows.plans.paper_source import RECORD_LETTER
 from workflows.plans.states import NATIONAL, Outcome
+from workflows.read_cache import once_per_reading
 
 CONSULTING: Final = "consult"  # the step of a plan that calls its consultation
 CONSULTATION: Final = "consultation"  # its stage
@@ -134,8 +135,7 @@ def instead_of_one(session: Session, decision_id: int) -> LeftOutView | None:
 
 def left_out_of_rounds(session: Session, rounds: Sequence[Consultation]) -> dict[int, RoundLeftOut]:
     """Return what each of some rounds of consultation has gone without, by its id."""
-    plans = select(Document.plan_key).where(Document.id.in_({one.document_id for one in rounds}))
-    found = _read(session, LeftOutStep.business_key.in_(plans)) if rounds else ()
+    found = _of_plans(session, *{one.document_id for one in rounds}) if rounds else ()
     told = {}
     for one in rounds:
         own = tuple(step for step in found if str(step.run) == str(one.process_instance_id))
@@ -144,6 +144,11 @@ def left_out_of_rounds(session: Session, rounds: Sequence[Consultation]) -> dict
         unheld = next((step for step in own if step.element_id == _MEETING and one.held_on is None), None)
         told[one.id] = RoundLeftOut(own, ended_it or unheld)
     return told
+
+
+@once_per_reading
+def _of_plans(session: Session, *ids: int) -> tuple[LeftOutView, ...]:
+    return _read(session, LeftOutStep.business_key.in_(select(Document.plan_key).where(Document.id.in_(ids))))
 
 
 def _read(session: Session, wanted: ColumnElement[bool]) -> tuple[LeftOutView, ...]:

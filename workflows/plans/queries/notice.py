@@ -5,12 +5,23 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Collection
 from dataclasses import dataclass
+from typing import Final
 
-from sqlalchemy import func, select
+from sqlalchemy import bindparam, func, select
 from sqlalchemy.orm import Session
 
 from workflows.calendar import day_of
 from workflows.plans.models import Consultation, Cycle, Document, Invitation
+
+_INVITED_AT: Final = (
+    select(func.min(Invitation.invited_at)).where(Invitation.consultation_id == Consultation.id).scalar_subquery()
+)
+_ROUNDS: Final = (
+    select(Consultation, _INVITED_AT, Cycle.notice_days)
+    .join(Document, Document.id == Consultation.document_id)
+    .join(Cycle, Cycle.id == Document.cycle_id)
+    .where(Consultation.document_id.in_(bindparam("plans")), _INVITED_AT.is_not(None))
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,16 +51,9 @@ class MeetingNotice:
 
 def notices_of(session: Session, document_ids: Collection[int]) -> dict[int, MeetingNotice]:
     """Return by consultation the notice of each round of these plans to which somebody was invited."""
-    left = select(func.min(Invitation.invited_at)).where(Invitation.consultation_id == Consultation.id)
-    rounds = (
-        select(Consultation, left.scalar_subquery(), Cycle.notice_days)
-        .join(Document, Document.id == Consultation.document_id)
-        .join(Cycle, Cycle.id == Document.cycle_id)
-        .where(Consultation.document_id.in_(document_ids), left.scalar_subquery().is_not(None))
-    )
     return {
         one.id: MeetingNotice(day_of(invited_at), one.meeting_date, one.held_on, asked)
-        for one, invited_at, asked in session.execute(rounds)
+        for one, invited_at, asked in session.execute(_ROUNDS, {"plans": list(document_ids)})
         if one.meeting_date is not None
     }
 

@@ -32,6 +32,7 @@ from workflows.plans.models import (
 from workflows.plans.queries.left_out import LeftOutView, instead_of, left_out_of
 from workflows.plans.states import AGAINST, Body, DocumentState, FileRole, InputState, Outcome, Subject
 from workflows.plans.values import points_of
+from workflows.read_cache import once_per_reading
 
 _YEARS_BACK = 10
 
@@ -214,10 +215,11 @@ def editions_of(session: Session, document: Document) -> tuple[EditionView, ...]
 
 def files_of_plan(session: Session, document: Document) -> tuple[FileView, ...]:
     """Return the files that hang on the plan as a whole, the superseded ones last."""
-    until = sealed_until(session, document)
+    files = kept_with(session, document)
+    until = sealed_until(session, document) if files else None
     return tuple(
         replace(_file(file, {}), went_out=until is not None and file.uploaded_at <= until, superseded_by=others)
-        for file, others in with_successors(kept_with(session, document))
+        for file, others in with_successors(files)
     )
 
 
@@ -272,6 +274,7 @@ def returned_to(session: Session, document: Document) -> ReturnView | None:
     )
 
 
+@once_per_reading
 def owed_to(session: Session, document: Document) -> tuple[OwedView, ...]:
     """Return who was asked for data; who has not answered comes first."""
     found = session.scalars(

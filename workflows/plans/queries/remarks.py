@@ -17,6 +17,7 @@ from workflows.plans.families import in_family, remarks_in_family
 from workflows.plans.models import STANDS, Carrying, Cycle, Decision, Document, Observation
 from workflows.plans.states import FINAL_STATES, CarriedBy, CycleKind, CycleState, ObservationState, Outcome
 from workflows.plans.values import points_of
+from workflows.read_cache import once_per_reading
 
 MOST_OF_A_UNIT: Final = 500
 """So many remarks are read for each unit, the open ones first."""
@@ -132,6 +133,11 @@ def observations(
 
 def remarks_in(session: Session, plan_keys: Collection[str]) -> list[RemarksOfPlan]:
     """Return what is due in some plans, was answered or carried on there, or was said of them; each plan that is."""
+    return list(_remarks_in(session, *plan_keys))
+
+
+@once_per_reading
+def _remarks_in(session: Session, *plan_keys: str) -> list[RemarksOfPlan]:
     plans = session.execute(
         select(Document, Cycle.fiscal_year, Cycle.kind)
         .join(Cycle, Cycle.id == Document.cycle_id)

@@ -6,8 +6,9 @@ import datetime as dt
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from typing import Final
 
-from sqlalchemy import func, select
+from sqlalchemy import bindparam, func, select
 from sqlalchemy.orm import Session
 
 from workflows.organization.name_order import name_order
@@ -26,6 +27,16 @@ from workflows.plans.queries.left_out import RoundLeftOut, left_out_of_rounds
 from workflows.plans.queries.notice import MeetingNotice, notices_of
 from workflows.plans.queries.spoken import FROM_TASKS, OpinionView, spoken_in
 from workflows.plans.states import Presence, Sector
+
+_ROUNDS: Final = select(Consultation).where(Consultation.document_id == bindparam("plan")).order_by(Consultation.round)
+_INVITED: Final = select(Invitation).where(Invitation.consultation_id == bindparam("round")).order_by(Invitation.id)
+_ATTENDED: Final = select(Attendance).where(Attendance.consultation_id == bindparam("round")).order_by(Attendance.id)
+_COUNTS: Final = (
+    select(Opinion.disposition, func.count(), func.count().filter(FROM_TASKS, IS_IN))
+    .where(Opinion.consultation_id == bindparam("round"), IS_COUNTED)
+    .group_by(Opinion.disposition)
+    .order_by(Opinion.disposition)
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -81,10 +92,8 @@ class ConsultationView:
 
 def consultations_of(session: Session, document: Document) -> tuple[ConsultationView, ...]:
     """Return the rounds of consultation on a plan with their registers."""
-    notices = notices_of(session, [document.id])
-    found = session.scalars(
-        select(Consultation).where(Consultation.document_id == document.id).order_by(Consultation.round)
-    ).all()
+    found = session.scalars(_ROUNDS, {"plan": document.id}).all()
+    notices = notices_of(session, [document.id]) if found else {}
     left_out = left_out_of_rounds(session, found)
     return tuple(_consultation(session, row, notices.get(row.id), left_out[row.id]) for row in found)
 
@@ -92,21 +101,12 @@ def consultations_of(session: Session, document: Document) -> tuple[Consultation
 def _consultation(
     session: Session, row: Consultation, notice: MeetingNotice | None, left_out: RoundLeftOut
 ) -> ConsultationView:
-    asked = session.scalars(
-        select(Invitation).where(Invitation.consultation_id == row.id).order_by(Invitation.id)
-    ).all()
-    noted = session.scalars(
-        select(Attendance).where(Attendance.consultation_id == row.id).order_by(Attendance.id)
-    ).all()
+    asked = session.scalars(_INVITED, {"round": row.id}).all()
+    noted = session.scalars(_ATTENDED, {"round": row.id}).all()
     invited = Counter(one.sector for one in asked)
     came = Counter(one.sector for one in noted if one.presence != Presence.ABSENT)
     uninvited = Counter(one.sector for one in noted if one.invitation_id is None)
-    counting = select(Opinion.disposition, func.count(), func.count().filter(FROM_TASKS, IS_IN)).group_by(
-        Opinion.disposition
-    )
-    counted = session.execute(
-        counting.where(Opinion.consultation_id == row.id, IS_COUNTED).order_by(Opinion.disposition)
-    ).all()
+    counted = session.execute(_COUNTS, {"round": row.id}).all()
     spoken = sum(one[2] for one in counted)
     offices = offices_among(asked)
     return ConsultationView(

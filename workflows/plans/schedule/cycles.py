@@ -20,6 +20,7 @@ from workflows.plans.schedule.local_calendar import required_steps
 from workflows.plans.states import Body, CycleKind, CycleState, DocumentState, Level, Outcome, ReviewStage
 from workflows.plans.steps import CALENDAR_NAMES, calendar_row, steps_of
 from workflows.plans.values import as_day, day, mapping, rows, text
+from workflows.read_cache import once_per_reading
 
 CABINET_VERBS = (Outcome.APPROVE_WITH_OBSERVATIONS, Outcome.APPROVE, Outcome.NOTE)
 ENDING_BODIES = (Body.CABINET, Body.POLICY_COMMITTEE)
@@ -82,6 +83,7 @@ def unit_of_cycle(session: Session, code: str, at: dt.datetime) -> UnitOfCycle:
     raise CycleRefused(f"Expected provinces and clusters, but {code} is a {unit.kind}.", unit=code)
 
 
+@once_per_reading
 def find_cycle(session: Session, code: str) -> Cycle | None:
     """Return a cycle by its code, None where there is none."""
     return session.scalar(select(Cycle).where(Cycle.code == code))

@@ -4,12 +4,21 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Collection
+from typing import Final
 
-from sqlalchemy import select
+from sqlalchemy import bindparam, select
 from sqlalchemy.orm import Session
 
 from workflows.plans.models import STANDS, Cycle, Decision, Document
 from workflows.plans.states import NATIONAL, DocumentState, Outcome
+
+_RETURN_DATES: Final = (
+    select(Document.plan_key, Decision.fix_by)
+    .join(Document, Document.id == Decision.document_id)
+    .where(Document.plan_key.in_(bindparam("keys")), Document.state != DocumentState.SUBMITTED)
+    .where(Decision.body.in_(sorted(NATIONAL)), STANDS)
+    .order_by(Decision.id)
+)
 
 
 def date_to_be_back(session: Session, plan_key: str) -> dt.date | None:
@@ -19,13 +28,7 @@ def date_to_be_back(session: Session, plan_key: str) -> dt.date | None:
 
 def dates_to_be_back(session: Session, plan_keys: Collection[str]) -> dict[str, dt.date | None]:
     """Return `date_to_be_back` for several plans. The latest decision on each plan counts."""
-    rows = session.execute(
-        select(Document.plan_key, Decision.fix_by)
-        .join(Document, Document.id == Decision.document_id)
-        .where(Document.plan_key.in_(plan_keys), Document.state != DocumentState.SUBMITTED)
-        .where(Decision.body.in_(sorted(NATIONAL)), STANDS)
-        .order_by(Decision.id)
-    )
+    rows = session.execute(_RETURN_DATES, {"keys": list(plan_keys)})
     return {row.plan_key: row.fix_by for row in rows}
 
 

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection
+from functools import cache
 from typing import Final
 
-from sqlalchemy import ColumnElement, SQLColumnExpression, bindparam, func, select
+from sqlalchemy import ColumnElement, Select, SQLColumnExpression, Text, bindparam, func, select
 from sqlalchemy.orm import Session
 
 from engine import Prepared, Task
@@ -14,12 +15,19 @@ from workflows.plans.editions.documents import drafters_of
 from workflows.plans.models import Document, Edition, PlanFile, Sending, Step
 from workflows.plans.states import FINAL_STATES, Body, StepState
 
-ChangedBy = Callable[[str], ColumnElement[bool]]
+ChangedBy = Callable[[ColumnElement[str]], ColumnElement[bool]]
 
 WRITING: Final = ("draft", "consolidate", "consultation", "ranking")
 """The stages in which the office that drafts writes what is signed next."""
 
 _PLAN_OF: Final = Prepared(select(Step.document_id).where(Step.task_id == bindparam("task")))
+_LAST_WRITER: Final = (
+    select(Step.actor)
+    .where(Step.document_id == bindparam("plan"), Step.state == StepState.DONE, Step.stage.in_(WRITING))
+    .where(Step.groups == bindparam("drafters"))
+    .order_by(Step.done_at.desc(), Step.id.desc())
+    .limit(1)
+)
 
 
 def as_author(capacity: SQLColumnExpression[str]) -> ColumnElement[bool]:
@@ -47,17 +55,18 @@ def authors_among(session: Session, unit: str, people: Collection[str], *, chang
 
 
 def _has_written(session: Session, document: Document, person: str, changed_by: ChangedBy) -> bool:
-    last = select(Step.actor).where(
-        Step.document_id == document.id, Step.state == StepState.DONE, Step.stage.in_(WRITING),
-        Step.groups == drafters_of(document),
-    )  # fmt: skip
-    if session.scalar(last.order_by(Step.done_at.desc(), Step.id.desc()).limit(1)) == person:
+    if session.scalar(_LAST_WRITER, {"plan": document.id, "drafters": drafters_of(document)}) == person:
         return True
-    newest = select(func.max(Edition.number)).where(Edition.document_id == document.id)
-    sent = select(Sending.edition_number).where(Sending.document_id == document.id).order_by(Sending.id.desc()).limit(1)
+    return session.scalar(_written_edition(changed_by), {"plan": document.id, "person": person}) is not None
+
+
+@cache
+def _written_edition(changed_by: ChangedBy) -> Select[int]:
+    plan, person = bindparam("plan", type_=Document.id.type), bindparam("person", type_=Text())
+    newest = select(func.max(Edition.number)).where(Edition.document_id == plan)
+    sent = select(Sending.edition_number).where(Sending.document_id == plan).order_by(Sending.id.desc()).limit(1)
     meant = Edition.number.in_([newest.correlate(None).scalar_subquery(), sent.scalar_subquery()])
     added = select(PlanFile.id).where(PlanFile.edition_id == Edition.id, PlanFile.uploaded_by == person)
     began = (Edition.created_by == person) & as_author(Edition.capacity)
     written = began | added.where(as_author(PlanFile.capacity)).exists() | changed_by(person)
-    own = select(Edition.id).where(Edition.document_id == document.id, meant, written)
-    return session.scalar(own.limit(1)) is not None
+    return select(Edition.id).where(Edition.document_id == plan, meant, written).limit(1)

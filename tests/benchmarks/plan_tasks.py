@@ -1,0 +1,127 @@
+"""Times the planner's and governor's tasks on a large plan: `python -m tests.benchmarks.plan_tasks [sqlite] ...`.
+
+Each plan goes from its draft to its submission through the pages' own forms. Every task is opened and completed once,
+so no sample repeats a request. The first plan warms up the process and is reported separately.
+"""
+
+from __future__ import annotations
+
+import io
+import logging
+import math
+import statistics
+import sys
+import tempfile
+import time
+from collections import defaultdict
+from contextlib import closing
+from pathlib import Path
+from unittest.mock import patch
+
+import structlog
+
+from tests.benchmarks.insight import STORES
+from tests.support.by_forms import Clerks
+from tests.support.product import Product
+from web.cli.bench import content_plans
+from web.cli.bench.bulk import settle
+from web.cli.serve.processes import tune_collector
+from web.core.composition import EXTENSION
+from workflows.content.working_copy import writing
+from workflows.papers import manuscripts
+from workflows.papers.press import Press
+from workflows.plans.commands import attach_file
+from workflows.replay.player import sample_pdf
+from workflows.replay.scenes import BESIDE_CONTENT
+
+PROJECTS, PLANS = 150, 20
+TARGETS = {"open": 100, "check": 200, "complete": 200}  # ms, p95; "check" answers with the confirmation page
+
+
+class TimedTasks:
+    """Completes tasks through their pages, and keeps the server's time for each request in `times`."""
+
+    def __init__(self, product):
+        self.product, self.times = product, defaultdict(list)
+        self._clerks, self._requests = Clerks(product, with_details=False), []
+        self._serve, product.app.wsgi_app = product.app.wsgi_app, self._timed
+
+    def _timed(self, environ, start_response):
+        began = time.perf_counter()
+        response = self._serve(environ, start_response)
+        self._requests.append((environ["PATH_INFO"], (time.perf_counter() - began) * 1000))
+        return response
+
+    def do(self, key, element, outcome="", **answers):
+        # The worker prints between tasks. No page waits for that, so a placeholder saves minutes of set-up.
+        with patch.object(manuscripts, "printed", lambda *_given: b"paper"):
+            Press(self.product.engine, site="").print_due()
+        url = f"/tasks/{self._clerks.find(key, element).id}"
+        self._clerks.do(key, element, outcome, **answers)
+        *checks, completion = self._times_of(f"{url}/complete")
+        self.times[element, "open"].append(self._times_of(url)[0])  # the previous task may have led here
+        for check in checks:
+            self.times[element, "check"].append(check)
+        self.times[element, "complete"].append(completion)
+
+    def _times_of(self, url):
+        return [milliseconds for path, milliseconds in self._requests if path == url]
+
+
+def drafted_plan(product, year, projects):
+    """Open a cycle, and return the key of a plan whose draft is ready to be handed in."""
+    key = f"{product.open_cycle([content_plans.UNIT], fiscal_year=year, first_year=2571)}/{content_plans.UNIT}"
+    product.act(key, "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})
+    product.act(key, "close_collection", {"comment": "ปิดรับตามกำหนด"})
+    product.act(key, "analysis", {"summary": "วิเคราะห์"})
+    product.act(key, "survey", {"respondents": 10, "summary": "สำรวจ"})
+    with product.engine.unit_of_work() as uow:
+        with writing(uow, key) as copy:
+            for item in content_plans.objects(projects, seed=year):
+                copy.add(item)
+        for role in BESIDE_CONTENT:
+            stored = product.app.extensions[EXTENSION].files.put(io.BytesIO(sample_pdf(f"{key} {role}")))
+            attach_file(uow, key, stored, name=f"{role}.pdf", role=role)
+    return key
+
+
+def submit(tasks, key):
+    product = tasks.product
+    letter = {"document_number": f"ลป 0017.2/{key[2:6]}", "document_date": product.day()}
+    tasks.do(key, "draft")
+    tasks.do(key, "plan_meeting", meeting_date=product.day(28), place="หอประชุมศาลากลาง", channel="onsite")
+    tasks.do(key, "sign_invitation", "sign", **letter)
+    product.act(key, "hold_meeting", {"held_on": product.day(), "attendance": [], "opinions": [], "summary": "สรุป"})
+    tasks.do(key, "committee_resolution", "approve", meeting_no="1/2569", meeting_date=product.day())
+    tasks.do(key, "sign_submission", "sign", **letter)
+
+
+def measure(database, folder, *, plans=PLANS, projects=PROJECTS):
+    with closing(Product(database, folder)) as product:
+        tasks = TimedTasks(product)
+        tune_collector()
+        for year in range(2571, 2572 + plans):
+            key = drafted_plan(product, year, projects)
+            settle(database)
+            submit(tasks, key)
+    for (element, request), (first, *times) in tasks.times.items():
+        p95, target = sorted(times)[math.ceil(0.95 * len(times)) - 1], TARGETS[request]
+        print(
+            f"plan-tasks/{element}/{request}: first plan {first:.0f} ms, median {statistics.median(times):.0f} ms,"
+            f" p95 {p95:.0f} ms (target {target} ms: {'met' if p95 <= target else 'MISSED'})"
+        )
+
+
+def main(names):
+    if not set(names) <= set(STORES):
+        sys.exit(f"Choose among these databases: {', '.join(STORES)}.")
+    structlog.configure(wrapper_class=structlog.make_filtering_bound_logger(logging.ERROR))
+    for name in names or STORES:
+        with STORES[name]() as store, tempfile.TemporaryDirectory() as folder:
+            print(store.durability if store else "PostgreSQL is not installed, so it was not measured.", flush=True)
+            if store:
+                measure(store.database(), Path(folder))
+
+
+if __name__ == "__main__":
+    main(sys.argv[1:])

@@ -1,0 +1,31 @@
+"""Lets the parts of one page share the result of a query."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import wraps
+from typing import Concatenate, ParamSpec, TypeVar
+
+from sqlalchemy.orm import Session
+
+P = ParamSpec("P")
+T = TypeVar("T")
+
+
+def once_per_reading(query: Callable[Concatenate[Session, P], T]) -> Callable[Concatenate[Session, P], T]:
+    """Cache a query's results for one read-only transaction, in which the data cannot change.
+
+    In any other transaction, the query runs each time. Arguments must be hashable, and callers must not change results.
+    """
+
+    @wraps(query)
+    def cached(session: Session, /, *arguments: P.args, **options: P.kwargs) -> T:
+        if not session.info.get("read_only"):
+            return query(session, *arguments, **options)
+        results: dict[object, T] = session.info.setdefault(query, {})
+        key = (arguments, *options.items())
+        if key not in results:
+            results[key] = query(session, *arguments, **options)
+        return results[key]
+
+    return cached
