@@ -6,7 +6,7 @@ import datetime as dt
 from collections.abc import Collection, Hashable, Iterable, Iterator
 from typing import Any, Final, Protocol
 
-from sqlalchemy import Row, or_, select
+from sqlalchemy import Row, bindparam, or_, select
 
 from engine import Base, Element, InstanceState, Process, StateUnreadable, UnitOfWork
 from workflows.calendar import day_of, read_calendar
@@ -30,6 +30,11 @@ from workflows.scheduling.results import Basis, NotCalculable, PastPace, SafeDat
 _INSTANCE: Final = Base.metadata.tables["bpm_process_instance"].c
 _BATCH: Final = 64  # for a much longer list of IDs, PostgreSQL may scan the whole table
 _RUNNING: Final = (InstanceState.ACTIVE, InstanceState.SUSPENDED)
+_INSTANCES: Final = select(*_INSTANCE["id", "definition_id", "business_key", "parent_id", "parent_element_id"]).where(
+    _INSTANCE.id.in_(bindparam("ids"))
+)
+_PLANS: Final = select(Document).where(Document.plan_key.in_(bindparam("keys")))
+_CYCLES: Final = select(Cycle).where(or_(Cycle.code.in_(bindparam("keys")), Cycle.id.in_(bindparam("ids"))))
 
 
 class OpenTask(Protocol):
@@ -120,21 +125,18 @@ class _RunningPlans:
         self._read, self._library, session = read, Library(read), read.session
         self._today, self._history = day_of(read.now), history
         self._instances: dict[int, Row[Any]] = {}
-        columns = select(*_INSTANCE["id", "definition_id", "business_key", "parent_id", "parent_element_id"])
         pending = set(instance_ids)
         while batch := sorted(pending)[:_BATCH]:
-            rows = session.execute(columns.where(_INSTANCE.id.in_(batch))).all()
+            rows = session.execute(_INSTANCES, {"ids": batch}).all()
             self._instances |= {row.id: row for row in rows}
             pending.difference_update(batch)
             pending |= {row.parent_id for row in rows if row.parent_id} - self._instances.keys()
         versions = {row.definition_id for row in self._instances.values()}
         self._processes = {version: read.deployments.process(version) for version in versions}
         keys = {row.business_key for row in self._instances.values() if row.business_key}
-        self._plans = {
-            one.plan_key: one for one in session.scalars(select(Document).where(Document.plan_key.in_(keys)))
-        }
-        wanted = or_(Cycle.code.in_(keys), Cycle.id.in_({plan.cycle_id for plan in self._plans.values()}))
-        self._cycles = list(session.scalars(select(Cycle).where(wanted)))
+        self._plans = {one.plan_key: one for one in session.scalars(_PLANS, {"keys": list(keys)})}
+        cycle_ids = list({plan.cycle_id for plan in self._plans.values()})
+        self._cycles = list(session.scalars(_CYCLES, {"keys": list(keys), "ids": cycle_ids}))
         self._calendars = CycleCalendars(session, [cycle.id for cycle in self._cycles])
         self._returns = dates_to_be_back(session, list(self._plans))
         self._shared: dict[Hashable, list[SafeDate]] = {}

@@ -18,6 +18,7 @@ from workflows.plans.errors import PlanNotFound
 from workflows.plans.families import in_family
 from workflows.plans.models import Cycle, Document, Edition, PlanFile
 from workflows.plans.states import UPLOADED, CycleKind, DocumentState, EditionState
+from workflows.read_cache import once_per_reading
 
 _OVER_THE_YEARS: Final = frozenset(UPLOADED) - ALSO_OF_THE_PLAN
 """Papers of meetings and surveys, like withheld files, stay in their year; content is carried over by its room."""
@@ -62,6 +63,7 @@ def edition_in_force(session: Session, document: Document) -> Edition | None:
     return announced_last(session, document) if is_revision else None
 
 
+@once_per_reading
 def announced_last(session: Session, document: Document) -> Edition | None:
     """Return the edition of the same family that the unit announced last in another cycle, if any."""
     cycle = session.get_one(Cycle, document.cycle_id)

@@ -5,8 +5,9 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
+from typing import Final
 
-from sqlalchemy import select
+from sqlalchemy import bindparam, select
 from sqlalchemy.orm import Session
 
 from workflows.plans.editions.documents import get_document
@@ -41,6 +42,8 @@ from workflows.plans.states import DocumentState, Level, StepState
 from workflows.plans.steps import stages_of
 from workflows.plans.tracking.plan_status import RESOLVED, SET_BACK, WITH_SKIPS, Pending, standings_of
 from workflows.plans.tracking.progress import WorkingDays
+
+_STEPS: Final = select(Step).where(Step.document_id == bindparam("plan")).order_by(Step.opened_at, Step.id)
 
 
 @dataclass(frozen=True, slots=True)
@@ -149,7 +152,7 @@ def plan_page(session: Session, plan_key: str, *, now: dt.datetime, working_days
     unit = session.get(CycleUnit, (document.cycle_id, document.unit))
     assert cycle is not None
     assert unit is not None
-    found = session.scalars(select(Step).where(Step.document_id == document.id).order_by(Step.opened_at, Step.id)).all()
+    found = session.scalars(_STEPS, {"plan": document.id}).all()
     papers = provenance_in(session, {document.id for step in found if step.paper_id})
     steps = tuple(
         step_view(

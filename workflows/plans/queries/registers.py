@@ -5,8 +5,9 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
+from typing import Final
 
-from sqlalchemy import select
+from sqlalchemy import bindparam, select
 from sqlalchemy.orm import Session
 
 from workflows.organization.name_order import name_order
@@ -35,6 +36,8 @@ from workflows.plans.values import points_of
 from workflows.read_cache import once_per_reading
 
 _YEARS_BACK = 10
+_EDITIONS: Final = select(Edition).where(Edition.document_id == bindparam("plan")).order_by(Edition.number.desc())
+_FILES: Final = select(PlanFile).where(PlanFile.document_id == bindparam("plan")).order_by(PlanFile.id)
 
 
 @dataclass(frozen=True, slots=True)
@@ -187,10 +190,8 @@ def last_word(decisions: Sequence[DecisionView], bodies: Collection[str]) -> Dec
 
 def editions_of(session: Session, document: Document) -> tuple[EditionView, ...]:
     """Return the editions, newest first."""
-    found = session.scalars(
-        select(Edition).where(Edition.document_id == document.id).order_by(Edition.number.desc())
-    ).all()
-    files = session.scalars(select(PlanFile).where(PlanFile.document_id == document.id).order_by(PlanFile.id)).all()
+    found = session.scalars(_EDITIONS, {"plan": document.id}).all()
+    files = session.scalars(_FILES, {"plan": document.id}).all()
     numbers = {edition.id: edition.number for edition in found}
     verdicts, asked = verdicts_on(session, document, found), asked_in_package(session, document)
     also = stand_ins(session, files)
