@@ -294,7 +294,7 @@ class DeploymentRejected(EngineError):
     def __init__(self, problems: Sequence[Problem]) -> None:
         self.problems = tuple(problems)
         refusing = [one for one in problems if one.severity == "error"] or problems
-        told = [f"{one.file}:{one.element_id or '-'}: {one.rule}: {one.message}" for one in refusing[:_LISTED]]
+        told = [one.summary for one in refusing[:_LISTED]]
         if len(refusing) > _LISTED:
             told.append(f"and {len(refusing) - _LISTED} more")
         super().__init__(

@@ -325,6 +325,11 @@ class Tenancy:
     """Tells whether the processes that an author's diagrams call are isolated, whoever starts the caller."""
     call_refusal: Callable[[Process, str | None], str] = lambda _process, _key: ""
     """Says why an isolated call may not start a process or give it a new business key. An empty string allows it."""
+    task_refusal: Callable[..., str] = lambda _session, _now, **_task: ""
+    """Says why a user task may not open under a root instance that is isolated. An empty string allows it.
+
+    It takes the session and the time, and the keywords `tenant`, `starter` (of the root), `groups` and `people`.
+    """
 
 
 @dataclass(frozen=True, slots=True)

@@ -27,6 +27,12 @@ class Problem:
     facts: dict[str, str] = field(default_factory=dict)
     clause: str = ""  #: The relevant clause of the standard, such as `BPMN 2.0.2, 10.5.2`.
 
+    @property
+    def summary(self) -> str:
+        """The file and element, where known, followed by the rule and the message."""
+        place = ":".join(filter(None, (self.file, self.element_id)))
+        return ": ".join(filter(None, (place, self.rule, self.message)))
+
 
 @dataclass(frozen=True, slots=True)
 class PathAnswer:

@@ -9,7 +9,16 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select
 
 from workflows.organization.authority import may_start
-from workflows.organization.doers import OFFICE, PLANNING, UNIT, kinds_of, stands_alone
+from workflows.organization.capacities import Directory
+from workflows.organization.doers import (
+    OFFICE,
+    PLANNING,
+    UNIT,
+    first_positions,
+    kinds_of,
+    roles_at_values,
+    stands_alone,
+)
 from workflows.organization.geography import NATION, clusters, province_of, provinces, regions
 from workflows.organization.models import Unit
 from workflows.organization.roles import UnitKind, group, split_group
@@ -55,6 +64,13 @@ def areas_for(process: Process, groups: Collection[str]) -> list[str]:
     ]
 
 
+def starters_area(process: Process, groups: Collection[str]) -> str:
+    """Return the area of a case whose positions are all fixed: the one where its starter does the first task."""
+    units = (split_group(one)[1] for one in first_positions(process, {}).intersection(groups))
+    areas = {province_of(unit) or (unit if unit in clusters() or unit in regions() else NATION) for unit in units}
+    return areas.pop() if len(areas) == 1 and not any(roles_at_values(process)) else NATION
+
+
 def offices_for(session: Session, process: Process, groups: Collection[str], area: str) -> list[Unit] | None:
     """Return the offices of an area for which they may; None where the process is about no office."""
     kind = kinds_of(process)[OFFICE]
@@ -73,7 +89,11 @@ def start_matter(
     Raises:
         NotAuthorized: The actor may not.
     """
-    area = uow.session.get_one(Unit, matter.unit)
+    unit = matter.unit
+    if unit == NATION:
+        process = uow.deployments.process(uow.deployments.latest(matter.process_id).id)
+        unit = starters_area(process, Directory().groups_of(uow.session, uow.actor, uow.now))
+    area = uow.session.get_one(Unit, unit)
     whose = uow.session.get_one(Unit, matter.office).name_th if matter.office else area.name_th
     subject = " ".join(matter.subject.split())
     variables: dict[str, object] = {**(values or {}), "matter": subject, UNIT: area.code, "unit_name": area.name_th}

@@ -16,6 +16,7 @@ from engine.execution.event_fields import run_facts
 from engine.execution.incidents import open_incident, resolve_settled
 from engine.execution.jobs import insert_immediate
 from engine.execution.open_waits import correlation_pair, open_waits
+from engine.execution.tenants import check_candidates
 from engine.execution.transaction import Run, Transaction
 from engine.interpreter import contract
 from engine.states import InstanceState, JobKind
@@ -42,7 +43,7 @@ class Sync:
         """Sort the effects and work out due dates; writes nothing, so that a failure costs nothing.
 
         Raises:
-            StepFailed: A due date cannot be understood, or a variable of the end cannot be stored exactly.
+            StepFailed: A task's due date or candidates are refused, or a final variable cannot be stored exactly.
         """
         for effect in self._acts:
             if isinstance(effect, contract.WaitOpened):
@@ -55,6 +56,7 @@ class Sync:
         for wait in list(self._opened.values()):
             if wait.kind is not contract.WaitKind.USER_TASK:
                 continue
+            check_candidates(self._run, wait)
             if wait.resumed is not None and wait.resumed.moments is not None:
                 self._run.handed_on.add(wait.resumed.task)
             if not (wait.due_date is None and wait.follow_up_date is None and wait.resumed is None):

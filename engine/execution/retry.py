@@ -22,6 +22,7 @@ HOPELESS: Final = frozenset(
         "step_limit",
         "call_depth",
         "process_not_found",
+        "task_outside_tenant",
         "no_start",
         "decision_error",
         "decision_not_found",

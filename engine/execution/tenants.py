@@ -8,13 +8,15 @@ from typing import Final
 from sqlalchemy import ColumnElement, ScalarSelect, bindparam, select
 
 from engine.errors import InvalidArgument
-from engine.execution.transaction import Transaction
+from engine.execution.transaction import Run, Transaction
+from engine.interpreter.contract import StepFailed, Wait
 from engine.search_text import storable
 from engine.store import DefinitionRow, InstanceRow
 
 _D: Final = DefinitionRow.__table__.c
 _OWN: Final = InstanceRow.__table__.alias("receiver")
 _ROOT: Final = InstanceRow.__table__.alias("receiver_root")
+_ISOLATED_STARTER: Final = select(_ROOT.c.started_by).where(_ROOT.c.id == bindparam("root"), _ROOT.c.isolated)
 _MAX_LENGTH: Final = 255
 
 PROTECTED_VERSIONS: Final = select(_D.id).where(_D.key.in_(bindparam("protected", expanding=True)))
@@ -37,6 +39,21 @@ def call_refusal(tx: Transaction, definition_id: int, new_key: str | None) -> st
     if process.id in protected(tx):
         return f"Expected a process that a tenant may call, but {process.id!r} is protected."
     return tx.ports.tenancy.call_refusal(process, new_key) if tx.ports.tenancy else ""
+
+
+def check_candidates(run: Run, wait: Wait) -> None:
+    """Raise `StepFailed` if an isolated instance may not offer a user task to its candidates."""
+    tx = run.tx
+    if not run.isolated_in or tx.ports.tenancy is None:
+        return
+    starter = tx.connection.scalar(_ISOLATED_STARTER, {"root": run.root_id}) if run.parent_id else run.started_by
+    if starter is None:
+        return
+    people = [one for one in (wait.assignee, *wait.candidate_users) if one]
+    if refusal := tx.ports.tenancy.task_refusal(
+        tx.session, tx.now, tenant=run.isolated_in, starter=starter, groups=wait.candidate_groups, people=people
+    ):
+        raise StepFailed(wait.element_id, "task_outside_tenant", refusal, wait.token)
 
 
 def receiving_tenant(instance_id: ColumnElement[int]) -> ScalarSelect[str]:

@@ -95,6 +95,7 @@ ALLOWED = {
         "web/text/template_texts.py",
         "raw markup",
     ): "messages of our own catalogue; their variables are escaped as they are filled in",
+    ("web/text/form_text.py", "raw markup"): "text in forms: every part goes through as_typed, which escapes",
     ("web/text/typed_text.py", "raw markup"): "shape of typed text: every part goes through escape or Markup.format",
     ("workflows/deadlines/outlook.py", "guessable numbers"): "a forecast, the same whenever it is asked for; no secret",
     ("workflows/deadlines/survival.py", "guessable numbers"): "draws for that forecast",

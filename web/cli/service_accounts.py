@@ -42,6 +42,7 @@ def add(*, name: str, unit: str, responsible: str, days: int, as_json: bool, **l
     from web.accounts.account_log import operator_name
     from web.cli.context import opened, read_settings
     from workflows.calendar import day_of
+    from workflows.organization.geography import NATION
     from workflows.service_accounts.commands import AddServiceAccount, add_as_operator, split_names
 
     with opened() as engine, engine.unit_of_work() as uow:
@@ -59,6 +60,8 @@ def add(*, name: str, unit: str, responsible: str, days: int, as_json: bool, **l
     else:
         say(f"Created {wanted.name}, valid through {wanted.last_day}. Store its token now; it is not shown again.")
         say(token)
+    if "deploy" in wanted.scopes and wanted.unit != NATION:
+        click.echo("This account cannot deploy: all units share the processes, so that needs --unit TH.", err=True)
     if not ((settings := read_settings()).api or settings.demo):
         click.echo("The server answers API requests only if it runs with SAANPHAEN_API=1.", err=True)
 

@@ -22,7 +22,8 @@ from web.processes.blueprint import blueprint
 from web.processes.text.choices import MOST_CHOICES
 from web.task_forms import BoundForm, TaskForm
 from web.text.names import translated
-from workflows.matters import LONGEST_SUBJECT, Matter, areas_for, offices_for, read_key, start_matter
+from workflows.matters import LONGEST_SUBJECT, Matter, areas_for, offices_for, read_key, start_matter, starters_area
+from workflows.organization.geography import NATION
 
 
 @dataclass(frozen=True, slots=True)
@@ -90,7 +91,10 @@ def startable(read: Reading, definition: ProcessDefinition) -> Startable | None:
     """Return for which areas the present person may start a version; None where for none."""
     process = read.deployments.process(definition.id)
     areas = set(areas_for(process, current_user.actor.groups))
-    named = {code: name for code, name in served_choices(clusters_too=True) if code in areas} if areas else {}
+    names = dict(served_choices(clusters_too=True)) if areas else {}
+    named = {code: name for code, name in names.items() if code in areas}
+    if NATION in named:
+        named[NATION] = names.get(starters_area(process, current_user.actor.groups), named[NATION])
     return Startable(definition, process, named) if named else None
 
 

@@ -11,12 +11,12 @@ from web.task_forms.checks import read_checks
 from web.task_forms.date_limits import NOT_PAST, read_limits
 from web.task_forms.patterns import SafePattern, UnsafePattern
 from web.task_forms.schema import WITHOUT_VALUE, Field, FieldType, FormSchema, FormSchemaError, Option
+from workflows.deploy_rules.form_rules import IGNORED_TYPES
 
 MAX_FIELDS = 300
 MAX_DEPTH = 8
 _ALIASES = {"taglist": FieldType.CHECKLIST}
 _OWN = frozenset({FieldType.REFERENCE, FieldType.SEARCH})
-_IGNORED = frozenset({"spacer", "separator", "button"})
 
 
 @lru_cache(maxsize=256)  # a form never changes within its version
@@ -58,7 +58,7 @@ class _Reader:
         for component in components:
             if not isinstance(component, dict):
                 raise FormSchemaError("Expected components to be objects, but found something else.")
-            if component.get("type") in _IGNORED:
+            if component.get("type") in IGNORED_TYPES:
                 continue
             found.append(self._field(component, depth=depth))
         return tuple(found)

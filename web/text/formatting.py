@@ -17,6 +17,7 @@ from flask_babel import gettext as _
 from flask_babel import ngettext
 
 from web.text import labels
+from web.text.form_text import form_text
 from web.text.history_folding import repeats
 from web.text.names import translated
 from web.text.template_texts import install_texts, language
@@ -311,6 +312,7 @@ def install_formatting(app: Flask) -> None:
         clock_time=clock_time,
         number=number,
         as_typed=as_typed,
+        form_text=form_text,
         translated=translated,
         with_whole_places=with_whole_places,
         has_marker=has_marker,

@@ -42,6 +42,7 @@ FIELD_TYPES = frozenset(
         "dynamiclist",
     }
 )
+IGNORED_TYPES: Final = frozenset({"spacer", "separator", "button"})  # Task pages have their own layout and buttons.
 MAX_FORM_DEPTH = 8
 
 
@@ -59,6 +60,8 @@ def form_problems(form: Mapping[str, object]) -> Iterator[tuple[Rule, dict[str, 
                 yield FORM_SHAPE, {}
                 continue
             kind = str(component.get("type"))
+            if kind in IGNORED_TYPES:
+                continue
             if kind not in FIELD_TYPES:
                 yield FORM_FIELD_TYPE, {"field": kind}
                 continue
@@ -67,7 +70,6 @@ def form_problems(form: Mapping[str, object]) -> Iterator[tuple[Rule, dict[str, 
                 yield FORM_FIELD_KEY, {"field": kind}
             if key and not in_list and key in seen:
                 yield FORM_FIELD_TWICE, {"key": key}
-            if not in_list:
-                seen.add(key)
+            seen.update(() if in_list else [key])
             if kind in ("group", "dynamiclist"):
                 waiting.append((component.get("components"), depth + 1, in_list or kind == "dynamiclist"))

@@ -56,7 +56,9 @@ class AddServiceAccount(ChangeCommand[ServiceAccount]):
         _require_administrator(uow)
         for field in ("name", "unit", "responsible"):
             _expect(field, _is_line(getattr(self, field)), f"one line of 1 to {MAX_TEXT} characters")
-        _expect("name", not active_named(uow.session, self.name, uow.now), "a name that no active account has")
+        if active_named(uow.session, self.name, uow.now):
+            message = f"An account named {self.name!r} already exists. Choose another name, or revoke it first."
+            raise InvalidChange(message, field="name")
         unit = uow.session.get(Unit, self.unit)
         _expect("unit", unit and not unit.closed_at, "the code of an open unit, such as TH or TH-52")
         _expect("scopes", self.scopes and set(self.scopes) <= set(SCOPES), f"some of {', '.join(SCOPES)}")

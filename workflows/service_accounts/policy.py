@@ -14,7 +14,7 @@ from typing_extensions import override
 from engine import Actor, Base, DecidedByOthers, Instance, NotAuthorized, NotFound, Process, Task, Tenancy
 from workflows.deploy_rules.required_steps import lawful_steps
 from workflows.organization.authority import HEADS, Authority
-from workflows.organization.doers import OFFICE, OWN_WORK, UNIT
+from workflows.organization.doers import OFFICE, OWN_WORK, UNIT, first_positions
 from workflows.organization.geography import NATION
 from workflows.organization.models import Unit
 from workflows.organization.roles import split_group
@@ -24,6 +24,7 @@ from workflows.plans.states import Body
 from workflows.service_accounts import statutory
 from workflows.service_accounts.callers import ACTOR_PREFIX, Caller, caller_of, is_service, sees, units_of
 from workflows.service_accounts.statutory import STATUTORY, is_statutory
+from workflows.service_accounts.task_units import positions_refusal, task_refusal
 
 if TYPE_CHECKING:
     from engine import CommandTarget
@@ -36,6 +37,7 @@ TENANCY: Final = Tenancy(
     protected=STATUTORY,
     restricts_author=is_service,
     call_refusal=statutory.call_refusal,
+    task_refusal=task_refusal,
 )
 _SCOPE_OF: Final = {
     "start": "start",
@@ -77,7 +79,9 @@ class ServiceAuthority(Authority):
             raise DecidedByOthers("This task belongs to a head or a committee, so a person must do it on the pages.")
         caller = caller_of(session, actor, at)
         if units and not any(sees(session, caller, unit) for unit in units):
-            raise NotAuthorized(f"This task belongs to the unit {min(units)}. Use an account of that unit.", act=act)
+            raise NotAuthorized(
+                f"This task belongs to the unit {min(units)}, whose staff can do it on the pages.", act=act
+            )
         if act == "assign" and not (assignee and self.may_do(session, task, assignee, at)):
             raise NotAuthorized(f"{assignee!r} may not do this task. Assign it to one of its candidates.", act=act)
 
@@ -106,6 +110,8 @@ class ServiceAuthority(Authority):
             receivers = _approved_receivers(session, target)
             _check_processes(receivers, replace(target, isolated=False), statutory.shipped_events())
         _check_processes(target.processes, target, statutory.shipped_events())
+        if scope == "start" and not caller.is_national:
+            _check_first_task(session, target)
         if scope == "tasks" and target.element_id in _reserved_steps(target.processes[0]):
             raise DecidedByOthers("The law requires this step, so a person must do it.")
 
@@ -119,6 +125,13 @@ def _check_units(session: Session, caller: Caller, target: CommandTarget) -> Non
     for name, code in _unit_variables(target.variables):
         if not sees(session, caller, code) and session.get(Unit, code) and not caller.unit.startswith(f"{code}-"):
             raise NotAuthorized(f"The variable {name!r} names {code!r}, outside the account's unit {caller.unit}.")
+
+
+def _check_first_task(session: Session, target: CommandTarget) -> None:
+    positions = first_positions(target.processes[0], target.variables)
+    for tenant in filter(None, target.tenants or ()):
+        if refusal := positions_refusal(session, tenant, positions):
+            raise NotAuthorized(refusal)
 
 
 def _unit_variables(variables: Mapping[str, object]) -> list[tuple[str, str]]:

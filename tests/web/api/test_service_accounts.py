@@ -50,7 +50,7 @@ def test_the_operators_account_is_audited_and_revoked(api, database_url, tmp_pat
     assert status(api, token) == status(api, temporary) == 200
     with api.engine.reading() as read:
         assert token not in repr(tuple(read.session.execute(select(ServiceAccount.__table__)).one()))
-    assert "no active account has" in command(*ADD).stderr
+    assert "'records' already exists" in command(*ADD).stderr
     assert command("service-accounts", "revoke", "records").exit_code == 0
     assert status(api, token) == status(api, temporary) == 401
     assert exchange(api, token).json["error"] == "invalid_client"
@@ -63,6 +63,10 @@ def test_the_operators_account_is_audited_and_revoked(api, database_url, tmp_pat
         refused = command(*ADD, option, "wrong")
         assert refused.exit_code
         assert remedy in refused.stderr
+    for unit in ("TH", OWN):
+        added = command(*ADD[:2], unit, *ADD[3:], "--unit", unit, "--json")
+        assert (added.exit_code, json.loads(added.stdout)["unit"]) == (0, unit)
+        assert ("cannot deploy" in added.stderr) == (unit == OWN)
     assert "SAANPHAEN_API=1" in command(*ADD).stderr
 
 

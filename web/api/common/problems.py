@@ -75,7 +75,7 @@ def _problem_of(error: Exception) -> ApiProblem:
         return _from_outage(error)
     if isinstance(error, DeploymentRejected):
         errors = [one for one in error.problems if one.severity == "error"] or error.problems
-        lines = (f"{one.file}:{one.element_id or '-'}: {one.rule}: {one.message} {one.remedy}" for one in errors)
+        lines = (f"{one.summary} {one.remedy}" for one in errors)
         return ApiProblem(400, error.code, "\n".join([f"Nothing was deployed because of {error.counted}.", *lines]))
     if isinstance(error, EngineError | DomainError):
         status = status_of(error)

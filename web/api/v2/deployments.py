@@ -20,6 +20,7 @@ from web.api.v2.search import definition_fields
 from web.api.v2.visibility import checked_tenant
 
 _MAX_FILES: Final = 100
+_UNUSED: Final = "No executable process uses {}. Send each form together with its diagram."
 _SLOTS: Final = ("processDefinition", "decisionDefinition", "decisionRequirements", "form", "resource")
 
 
@@ -28,6 +29,8 @@ _SLOTS: Final = ("processDefinition", "decisionDefinition", "decisionRequirement
 def deploy() -> Response:
     """Deploy the files of a multipart request. All units share the definitions."""
     files, options = _files(), Body(request.form.to_dict(), ("tenantId",))
+    if all(name.endswith(".form") for name in files):
+        raise invalid(_UNUSED.format(", ".join(files)))
 
     def run(uow: UnitOfWork) -> dict[str, object]:
         tenant = checked_tenant(uow, options.text("tenantId"))
@@ -35,7 +38,7 @@ def deploy() -> Response:
         entries = [*_processes(uow, deployment), *_decisions(deployment)]
         stored = {fields.get("resourceName") for _, fields in entries}
         if unused := [name for name in files if not entries or (name.endswith(".form") and name not in stored)]:
-            raise invalid(f"No executable process uses {', '.join(unused)}. Send each form together with its diagram.")
+            raise invalid(_UNUSED.format(", ".join(unused)))
         return {
             "deploymentKey": key_of(Kind.DEPLOYMENT, deployment.id),
             "tenantId": tenant,

@@ -79,6 +79,7 @@ def _correlate(body: Body, uow: UnitOfWork) -> tuple[Message, str]:
     message, tenant = _publish(body, uow)
     if message.state != "delivered":
         raise NotFound(
-            f"Nothing in unit {tenant} waits for this message. To buffer it, publish it with a `timeToLive`."
+            f"Nothing in unit {tenant} waits for this message. "
+            "To reach another unit, send its `tenantId`. To buffer the message, publish it with a `timeToLive`."
         )
     return message, tenant

@@ -110,6 +110,7 @@ TROUBLES: Final[dict[str, LazyString]] = {
     "decision_not_found": _l("The required decision is not deployed."),
     "decision_error": _l("A decision cannot be made from the data available."),
     "process_not_found": _l("The process that should be called is not deployed."),
+    "task_outside_tenant": _l("A connected system cannot send this task to an unrelated unit."),
     "unhandled_error": _l("A step reported an error that the diagram does not handle."),
     "error_uncaught": _l("The plan reported an error that the diagram does not handle."),
     "invalid_variables": _l("Data cannot be stored: it is too large or of an unknown kind."),
