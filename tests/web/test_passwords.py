@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from web.accounts.passwords import hash_password, is_password
+from web.accounts.passwords import Hasher, hash_password, is_password
 
 
 def test_a_password_is_known_again_and_no_other() -> None:
@@ -25,6 +25,14 @@ def test_a_hash_of_the_reference_code_is_known_again() -> None:
 @pytest.mark.parametrize("stored", [None, "", "plain", "$argon2id$v=19$", "x" * 300])
 def test_an_account_without_a_hash_takes_no_password(stored: str | None) -> None:
     assert not is_password(stored, "nobody has this password")
+
+
+def test_the_hash_for_unknown_accounts_has_the_form_and_costs_of_a_real_one() -> None:
+    hasher = Hasher(passes=1, kibibytes=8)
+    real, decoy = hasher.hash("secret").split("$"), hasher.decoy().split("$")
+
+    assert decoy[:-2] == real[:-2]
+    assert [*map(len, decoy)] == [*map(len, real)]
 
 
 def test_short_passwords_are_not_stored() -> None:

@@ -30,14 +30,22 @@ class Hasher:
         except CryptoError:  # another one's, or no hash
             return False
 
+    def decoy(self) -> str:
+        """Return a well-formed hash of these costs, without calculating one. No known secret matches it."""
+        return f"{self._prefix}{'A' * 22}${'A' * 43}"  # a salt of 16 and a digest of 32 zero bytes, in Base64
+
     def made(self, stored: str) -> bool:
         """Tell whether a hash has these costs."""
-        return stored.startswith(f"$argon2id$v=19$m={self.kibibytes},t={self.passes},p=1$")
+        return stored.startswith(self._prefix)
+
+    @property
+    def _prefix(self) -> str:
+        return f"$argon2id$v=19$m={self.kibibytes},t={self.passes},p=1$"
 
 
 _HASHER = Hasher(passes=2, kibibytes=32 * 1024)
 # Verified when there is no such account, so that the answer takes as long as for one that exists.
-_NOBODY = _HASHER.hash("nobody has this password")
+_NOBODY = _HASHER.decoy()
 
 
 def hash_password(password: str) -> str:

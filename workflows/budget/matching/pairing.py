@@ -9,8 +9,6 @@ from dataclasses import dataclass, replace
 from enum import StrEnum
 from typing import Final
 
-from rapidfuzz import fuzz
-
 from workflows.budget.matching.similarity import Index, Name
 from workflows.budget.models import Line
 from workflows.budget.statements import NewLine
@@ -123,6 +121,8 @@ def _similar(old: dict[int, _Side], new: dict[int, _Side]) -> Iterator[tuple[int
 
 
 def _is_same(old: _Side, new: _Side) -> bool:
+    from rapidfuzz import fuzz
+
     if old.name.marks != new.name.marks or fuzz.ratio(old.name.key, new.name.key) < _SAME_TEXT:
         return False
     if old.name.marks:  # A located work stays the same under another umbrella project or with another length.

@@ -6,8 +6,6 @@ import re
 from functools import cache, lru_cache
 from typing import Final
 
-from rapidfuzz import fuzz, process
-
 from workflows.lists.tables import plain_heading
 from workflows.lists.values.areas import province_code
 from workflows.province_table import province_rows
@@ -62,6 +60,8 @@ def units_named(text: str) -> frozenset[str]:
         return frozenset([code])
     if not name.startswith(_PROVINCE):
         return frozenset()
+    from rapidfuzz import fuzz, process
+
     close = process.extract(
         name,
         list(units),
