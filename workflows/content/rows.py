@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import re
 from collections.abc import Iterable, Mapping
 from dataclasses import fields
@@ -12,7 +13,7 @@ import orjson
 from sqlalchemy import ColumnElement, bindparam, select
 from sqlalchemy.orm import Session
 
-from engine import Prepared
+from engine import Cache, Prepared
 from workflows.content.codec import dumps, encoded, plain, read
 from workflows.content.kinds import BODIES, Body
 from workflows.content.models import ContentObject
@@ -40,6 +41,8 @@ _ORDER: Final = {str(kind): place for place, kind in enumerate(Kind)}
 _YEARS: Final = Prepared(
     select(Cycle.plan_from, Cycle.plan_to, Cycle.fiscal_year).where(Cycle.id == bindparam("cycle"))
 )
+_previous: Final = Cache[Frame, tuple[Content, dict[bytes, Item[Body]]]](2)
+"""The file that was read last for a plan, and its objects by the hash of their JSON."""
 
 
 class Stored(NamedTuple):
@@ -197,4 +200,17 @@ def item_in(entry: Mapping[str, Any]) -> Item[Body]:
     )
 
 
-_read_lately: Final = lru_cache(maxsize=4)(read_file)
+@lru_cache(maxsize=4)
+def _read_lately(file: bytes) -> Content:
+    """Read a file, and reuse the objects and project checks that it shares with the plan's previously read file."""
+    data = orjson.loads(file)
+    frame, entries = read(Frame, data["frame"]), data["objects"]
+    previous, known = _previous.get(frame) or (None, {})
+    items = {}
+    for entry in entries:
+        digest = hashlib.sha256(orjson.dumps(entry)).digest()
+        items[digest] = known.get(digest) or item_in(entry)
+    same_order = previous is not None and list(previous.items) == [entry["uid"] for entry in entries]
+    content = Content(frame, items.values(), after=previous if same_order else None)
+    _previous.put(frame, (content, items))
+    return content

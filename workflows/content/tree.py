@@ -251,7 +251,8 @@ def walk(parts: Mapping[str | None, Sequence[N]], top: str | None) -> Iterator[N
     while waiting:
         node = waiting.pop()
         yield node
-        waiting.extend(reversed(parts.get(node.uid, ())))
+        if below := parts.get(node.uid):
+            waiting.extend(reversed(below))
 
 
 def _of_kind(items: Iterable[Item[Body]], kind: type[B]) -> list[Item[B]]:
