@@ -42,7 +42,7 @@ class TimedTasks:
     """Completes tasks through their pages, and keeps the server's time for each request in `times`."""
 
     def __init__(self, product):
-        self.product, self.times = product, defaultdict(list)
+        self.product, self.times, self.printing_seconds = product, defaultdict(list), 0
         self._clerks, self._requests = Clerks(product, with_details=False), []
         self._serve, product.app.wsgi_app = product.app.wsgi_app, self._timed
 
@@ -53,9 +53,7 @@ class TimedTasks:
         return response
 
     def do(self, key, element, outcome="", **answers):
-        # The worker prints between tasks. No page waits for that, so a placeholder saves minutes of set-up.
-        with patch.object(manuscripts, "printed", lambda *_given: b"paper"):
-            Press(self.product.engine, site="").print_due()
+        self._print()
         url = f"/tasks/{self._clerks.find(key, element).id}"
         self._clerks.do(key, element, outcome, **answers)
         *checks, completion = self._times_of(f"{url}/complete")
@@ -63,6 +61,15 @@ class TimedTasks:
         for check in checks:
             self.times[element, "check"].append(check)
         self.times[element, "complete"].append(completion)
+
+    def _print(self):
+        """Print the first plan's forms, for which its decisions must wait. Later plans get a placeholder."""
+        press, began = Press(self.product.engine, site=""), time.perf_counter()
+        if self.printing_seconds:
+            with patch.object(manuscripts, "printed", lambda *_given: b"paper"):
+                press.print_due()
+        elif press.print_due():
+            self.printing_seconds = time.perf_counter() - began
 
     def _times_of(self, url):
         return [milliseconds for path, milliseconds in self._requests if path == url]
@@ -104,6 +111,7 @@ def measure(database, folder, *, plans=PLANS, projects=PROJECTS):
             key = drafted_plan(product, year, projects)
             settle(database)
             submit(tasks, key)
+    print(f"plan-tasks/print: {tasks.printing_seconds:.1f} s in the worker, before the committee can approve")
     for (element, request), (first, *times) in tasks.times.items():
         p95, target = sorted(times)[math.ceil(0.95 * len(times)) - 1], TARGETS[request]
         print(
