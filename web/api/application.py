@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from flask import Flask, Response
+from flask.json.provider import DefaultJSONProvider
 from werkzeug.middleware.proxy_fix import ProxyFix
 
 from web.api import v1
@@ -20,6 +21,8 @@ def create_api(parts: Composition) -> Flask:
     """Create the application. It has no secret key, so it cannot read or set a session cookie."""
     app = Application("web.api", static_folder=None)
     app.extensions[EXTENSION] = parts
+    app.json = provider = DefaultJSONProvider(app)
+    provider.ensure_ascii = False
     app.url_map.merge_slashes = False
     if hops := parts.settings.trusted_proxies:
         app.wsgi_app = ProxyFix(app.wsgi_app, x_for=hops, x_proto=hops, x_host=hops)  # type: ignore[method-assign]

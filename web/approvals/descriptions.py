@@ -24,6 +24,7 @@ class Description:
     result_url: str = ""  # where the result can be seen
     form_url: str = ""  # the form that sent it; it is opened with `again=<request>` to correct a refused request
     warnings: Sequence[Concern] = ()  # those of the task that it completes
+    entries: Sequence[str] = ()  # the label of each entry that another system submitted
 
 
 HEADINGS: Final[dict[str, LazyString]] = {}

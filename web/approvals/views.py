@@ -19,11 +19,13 @@ from workflows.approvals.commands import command_of
 from workflows.approvals.lifecycle import RequestAnswered
 from workflows.approvals.models import ApprovalRequest, RequestState
 from workflows.errors import DomainError
+from workflows.exchange.submissions import corrected_entries
 from workflows.files.kinds import PDF
 from workflows.organization.last_administrator import can_sign_in
 
 blueprint = Blueprint("confirmations", __name__, url_prefix="/confirmations")
 blueprint.add_app_template_global(HEADINGS.get, "command_heading")
+blueprint.add_app_template_test(queries.is_from_system, "from_system")
 
 
 @blueprint.get("")
@@ -124,6 +126,7 @@ def _page(number: int, *, problem: str = "") -> str:
             names=directory().names_then(read.session, {asked.asked_by, asked.answered_by or "", *confirmers}),
             confirmers=confirmers,
             from_system=queries.is_from_system(asked),
+            corrected=corrected_entries(read.session, asked) if waits and queries.is_from_system(asked) else [],
             is_own=asked.asked_by == current_user.person_id,
             may_confirm=waits and queries.may_confirm(read.session, asked, current_user.actor, read.now),
             problem=problem,

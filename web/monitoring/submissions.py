@@ -14,11 +14,13 @@ from web.monitoring.reports.words import MILESTONES, TEXTS
 from web.text.formatting import short_date
 from web.text.periods import period_label
 from workflows.budget.models import YearProject
+from workflows.calendar import day_of
 from workflows.data.models import Measure, Series
 from workflows.data.observations import Change, Outcome
 from workflows.errors import DomainError
-from workflows.exchange.progress import SubmitProgress
+from workflows.exchange.progress import ProgressEntry, SubmitProgress
 from workflows.exchange.values import SubmitValues
+from workflows.monitoring.reports.status import Status, statuses_of
 
 
 def describe_submissions() -> None:
@@ -28,7 +30,7 @@ def describe_submissions() -> None:
 
 
 def _values(read: Reading, command: SubmitValues) -> Description:
-    session, facts, warnings = read.session, [(_("Source"), command.source)], []
+    session, facts, warnings = read.session, [], []
     try:
         changes = dict(enumerate(command.preview(read).items))
     except DomainError:  # A measure has changed since. The page must still open, so that the planner can refuse.
@@ -39,12 +41,13 @@ def _values(read: Reading, command: SubmitValues) -> Description:
         label = f"{measure.name} · {area} · {period_label(one.period, one.period_kind(session))}"
         lines = [f"{with_unit(one.number, measure.unit)} · {status_label(one.status)}"]
         if change := changes.get(index):
-            if change.before not in {None, one.number}:
+            if change.before is not None:
                 lines.append(_("The catalogue now has %(number)s.", number=number_text(change.before)))
             warnings += [Concern(Severity.WARNING, f"{label}: {text}") for text in _warnings(change)]
         facts.append((label, "\n".join(lines)))
     url = url_for("data.measure", measure_id=command.entries[0].measure_id)
-    return Description(facts, _("The values will be added to the catalogue in your name."), url, warnings=warnings)
+    effect, labels = _("The values will be added to the catalogue in your name."), [label for label, _text in facts]
+    return Description([(_("Source"), command.source), *facts], effect, url, warnings=warnings, entries=labels)
 
 
 def _warnings(change: Change) -> list[str]:
@@ -57,13 +60,21 @@ def _warnings(change: Change) -> list[str]:
 
 
 def _progress(read: Reading, command: SubmitProgress) -> Description:
-    facts = [(_("Date"), short_date(command.as_of))]
+    facts, statuses = [], statuses_of(read.session, [command.year_id], day_of(read.now))
     for one in command.entries:
-        lines = [str(MILESTONES[one.milestone]) + ("" if one.percent is None else f" · {one.percent}%")]
+        lines = [_stage(one)]
         if one.expected_end:
             label = _("Expected or actual end")
             lines.append(f"{label}: {short_date(one.expected_end)}")
         lines += [f"{TEXTS[name]}: {text or '–'}" for name in TEXTS if (text := getattr(one, name)) is not None]
+        if (status := statuses.get(one.project_id)) and (stage := _stage(status)):
+            lines.append(_("Currently recorded: %(stage)s, as of %(date)s", stage=stage, date=short_date(status.as_of)))
         facts.append((read.session.get_one(YearProject, one.project_id).name, "\n".join(lines)))
     url = url_for("progress.index", year_id=command.year_id)
-    return Description(facts, _("The progress will be recorded in your name."), url)
+    effect, labels = _("The progress will be recorded in your name."), [label for label, _text in facts]
+    return Description([(_("Date"), short_date(command.as_of)), *facts], effect, url, entries=labels)
+
+
+def _stage(one: ProgressEntry | Status) -> str:
+    parts = str(MILESTONES.get(one.milestone or "", "")), "" if one.percent is None else f"{one.percent}%"
+    return " · ".join(filter(None, parts))

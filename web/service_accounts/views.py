@@ -19,7 +19,9 @@ from web.service_accounts import words
 from web.service_accounts.forms import account_form, command_of, refusal_of
 from workflows.approvals.commands import InvalidChange
 from workflows.calendar import day_of
+from workflows.organization.geography import NATION
 from workflows.organization.roles import ADMINISTRATOR
+from workflows.organization.scope import served
 from workflows.service_accounts import commands, queries
 
 PAGE_SIZE: Final = 25
@@ -53,7 +55,8 @@ def new() -> str:
     """Show the form for a new account."""
     with reading() as read:
         last_day = day_of(read.now) + dt.timedelta(days=commands.DEFAULT_DAYS)
-        form = account_form(read).open({"last_day": last_day.isoformat()})
+        unit = served(read.session)
+        form = account_form(read).open({"last_day": last_day.isoformat(), "unit": None if unit == NATION else unit})
         return render_template("service_accounts/new.html", form=form)
 
 

@@ -3,13 +3,16 @@
 from __future__ import annotations
 
 import datetime as dt
+from collections.abc import Collection, Hashable, Sequence
 from dataclasses import asdict, dataclass, replace
 from typing import Final
 
+from sqlalchemy.orm import Session
 from typing_extensions import override
 
 from engine import UnitOfWork
 from workflows.approvals.models import ApprovalRequest
+from workflows.budget.errors import BudgetNotFound
 from workflows.budget.follow_up import first_day
 from workflows.budget.permissions import readable_project, readable_year
 from workflows.calendar import day_of
@@ -19,7 +22,7 @@ from workflows.monitoring.reports.answers import problems_of
 from workflows.monitoring.reports.queries import progress_of
 from workflows.monitoring.reports.recording import NewReport, record_reports
 from workflows.monitoring.reports.states import Milestone, Source
-from workflows.monitoring.reports.status import COMPLETE, Status
+from workflows.monitoring.reports.status import COMPLETE, HALFWAY, Status
 from workflows.service_accounts.callers import Caller
 
 _REMEDIES: Final = {
@@ -58,14 +61,22 @@ class SubmitProgress(Submission):
     entries: tuple[ProgressEntry, ...]
 
     @override
-    def validate(self, uow: UnitOfWork, caller: Caller) -> str:
+    def entry_keys(self, session: Session) -> Sequence[Hashable]:
+        return [(one.project_id, self.as_of) for one in self.entries]
+
+    @override
+    def validate(self, uow: UnitOfWork, caller: Caller, skipped: Collection[int]) -> str:
         access = budget_access(caller)
         year = readable_year(uow.session, self.year_id, access, whole=False)
         if not first_day(year) <= self.as_of <= day_of(uow.now):
             raise InvalidSubmission("asOf: State a day between the start of the fiscal year and today.")
         unreported = {one.project.id: one.status for one in progress_of(uow.session, year.id, self.as_of)}
-        for index, report in enumerate(self._reports()):
-            readable_project(uow.session, year, report.project_id, access)
+        for index, report in self._reports(skipped).items():
+            try:
+                readable_project(uow.session, year, report.project_id, access)
+            except BudgetNotFound as error:
+                detail = f"This account can read no project with the id {report.project_id} in this year."
+                raise BudgetNotFound(f"entries.{index}.projectId: {detail}", **error.facts) from error
             if report.project_id not in unreported:
                 raise InvalidSubmission(f"entries.{index}: The project has no budget in force, or is listed twice.")
             if remedy := _remedy(report, unreported.pop(report.project_id)):
@@ -73,11 +84,15 @@ class SubmitProgress(Submission):
         return year.unit
 
     @override
-    def record(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
-        record_reports(uow, self.year_id, self._reports())
+    def record(self, uow: UnitOfWork, request: ApprovalRequest, skipped: Collection[int]) -> None:
+        record_reports(uow, self.year_id, list(self._reports(skipped).values()))
 
-    def _reports(self) -> list[NewReport]:
-        return [NewReport(as_of=self.as_of, source=Source.API, **asdict(one)) for one in self.entries]
+    def _reports(self, skipped: Collection[int]) -> dict[int, NewReport]:
+        return {
+            index: NewReport(as_of=self.as_of, source=Source.API, **asdict(one))
+            for index, one in enumerate(self.entries)
+            if index not in skipped
+        }
 
 
 def _remedy(report: NewReport, last: Status | None) -> str:
@@ -85,6 +100,8 @@ def _remedy(report: NewReport, last: Status | None) -> str:
         return "Report 100 percent for finished work, and less for other work."
     if report.percent and report.milestone == Milestone.NOT_STARTED:
         return "Report 0 percent for work that has not started."
+    if report.percent is not None and report.percent < HALFWAY and report.milestone == Milestone.HALF:
+        return "Report the milestone `started` for work below 50 percent."
     if report.expected_end and report.milestone == Milestone.STOPPED:
         return "Leave out the expected end of work that has stopped."
     report = replace(report, note=(report.note or "").strip())

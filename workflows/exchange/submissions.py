@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import hashlib
 from abc import abstractmethod
-from collections.abc import Sequence
+from collections.abc import Collection, Hashable, Sequence
 from typing import Final
 
 from sqlalchemy import func, select
@@ -51,12 +51,16 @@ class Submission(Command):
     entries: Sequence[object]
 
     @abstractmethod
-    def validate(self, uow: UnitOfWork, caller: Caller) -> str:
+    def entry_keys(self, session: Session) -> Sequence[Hashable]:
+        """Return what each entry describes. A later entry with the same key corrects it."""
+
+    @abstractmethod
+    def validate(self, uow: UnitOfWork, caller: Caller, skipped: Collection[int]) -> str:
         """Check the entries, and return the unit whose planners confirm them."""
 
     @abstractmethod
-    def record(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
-        """Record the entries."""
+    def record(self, uow: UnitOfWork, request: ApprovalRequest, skipped: Collection[int]) -> None:
+        """Record the entries, except those at the skipped indexes."""
 
     def subject(self, actor: Actor) -> str:
         """Return what identifies the submission among all requests."""
@@ -68,13 +72,16 @@ class Submission(Command):
         caller.require("submit")
         if not 0 < len(self.entries) <= MAX_ENTRIES:
             raise InvalidSubmission(f"Send between 1 and {MAX_ENTRIES} entries.")
-        return Target(self.validate(uow, caller), self.subject(uow.actor), caller.name)
+        stored = latest_about(uow.session, self.subject(uow.actor))
+        skipped = corrected_entries(uow.session, stored) if stored else []
+        return Target(self.validate(uow, caller, skipped), self.subject(uow.actor), caller.name)
 
     @override
     def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
         assert request.answered_by is not None
         with uow.acting_as(Actor(request.answered_by, request.answered_capacity)):
-            self.record(uow, request)
+            self.record(uow, request, corrected_entries(uow.session, request))
+        _close_corrected(uow, request)
 
     @override
     def attachments(self) -> Sequence[Attachment]:
@@ -100,3 +107,26 @@ def submission_of(session: Session, caller: Caller, number: int) -> ApprovalRequ
     if request is None or request.asked_by != caller.actor.id:
         raise RequestNotFound(request_id=number)
     return request
+
+
+def corrected_entries(session: Session, request: ApprovalRequest) -> list[int]:
+    """Return the indexes of a draft's entries for which a later draft has been confirmed."""
+    later = select(ApprovalRequest).filter_by(state=RequestState.APPROVED, unit=request.unit, kind=request.kind)
+    keys = {key for one in session.scalars(later.where(ApprovalRequest.id > request.id)) for key in _keys(session, one)}
+    return [index for index, key in enumerate(_keys(session, request)) if key in keys]
+
+
+def _close_corrected(uow: UnitOfWork, confirmed: ApprovalRequest) -> None:
+    """Close the earlier drafts that have nothing left to record."""
+    session, recorded = uow.session, set(_keys(uow.session, confirmed))
+    waiting = select(ApprovalRequest).filter_by(state=RequestState.WAITING, unit=confirmed.unit, kind=confirmed.kind)
+    for one in session.scalars(waiting.where(ApprovalRequest.id < confirmed.id)).all():
+        keys = _keys(session, one)
+        if not recorded.isdisjoint(keys) and len(corrected_entries(session, one)) == len(keys):
+            requests.expire(session, one.subject, uow.now)
+
+
+def _keys(session: Session, request: ApprovalRequest) -> Sequence[Hashable]:
+    submission = command_of(request)
+    assert isinstance(submission, Submission)
+    return submission.entry_keys(session)

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection, Hashable, Sequence
 from dataclasses import dataclass
 from decimal import Decimal
 
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
@@ -17,6 +19,7 @@ from workflows.data.models import Measure, Series
 from workflows.data.observations import Changes, Observation, Origin, Outcome
 from workflows.data.periods import containing, is_fiscal, require_fit
 from workflows.data.states import Channel, Status
+from workflows.data.versions import source_key
 from workflows.exchange.reading import measure_of
 from workflows.exchange.submissions import InvalidSubmission, Submission
 from workflows.service_accounts.callers import Caller
@@ -52,22 +55,45 @@ class SubmitValues(Submission):
     entries: tuple[ValueEntry, ...]
 
     @override
-    def validate(self, uow: UnitOfWork, caller: Caller) -> str:
-        measures = [measure_of(uow.session, caller, key) for key in {one.measure_id for one in self.entries}]
-        if len({one.catalogue for one in measures}) > 1:
-            raise InvalidSubmission("The measures belong to several units. Send one submission for each unit.")
+    def entry_keys(self, session: Session) -> Sequence[Hashable]:
+        defaults = (
+            select(Series.id)
+            .join(Measure, Measure.id == Series.measure_id)
+            .where(
+                Series.id.in_({one.series_id for one in self.entries if one.series_id}),
+                Series.area == Measure.catalogue,
+                Series.period_kind == Measure.period_kind,
+                Series.dimension_key == "",
+            )
+        )
+        # An entry may name the series of the whole area or leave it out.
+        whole, source = set(session.scalars(defaults)), source_key(self.source)
+        return [
+            (source, one.measure_id, None if one.series_id in whole else one.series_id, one.period)
+            for one in self.entries
+        ]
+
+    @override
+    def validate(self, uow: UnitOfWork, caller: Caller, skipped: Collection[int]) -> str:
+        measures: dict[int, Measure] = {}
         for index, one in enumerate(self.entries):
-            kind = one.period_kind(uow.session)
             try:
+                if one.measure_id not in measures:
+                    measures[one.measure_id] = measure_of(uow.session, caller, one.measure_id)
+                kind = one.period_kind(uow.session)
                 require_fit(one.period, kind)
+            except MeasureNotFound as error:
+                raise MeasureNotFound(f"entries.{index}: {error.message}", **error.facts) from error
             except (InvalidPeriod, PeriodMismatch) as error:
                 raise InvalidSubmission(f"entries.{index}.period: {error.message}") from error
             if one.status != Status.ESTIMATE and one.period > containing(day_of(uow.now), kind):
                 raise InvalidSubmission(f"entries.{index}.period: A future period needs the status `estimate`.")
+        if len(catalogues := {one.catalogue for one in measures.values()}) > 1:
+            raise InvalidSubmission("The measures belong to several units. Send one submission for each unit.")
         for index, change in enumerate(self.preview(uow).items):
             if change.outcome is Outcome.DUPLICATE:
                 raise InvalidSubmission(f"entries.{index}: An earlier entry has another number for this period.")
-        return measures[0].catalogue
+        return catalogues.pop()
 
     def preview(self, uow: UnitOfWork) -> Changes:
         """Return what recording would change now. This checks no permission."""
@@ -76,10 +102,11 @@ class SubmitValues(Submission):
         return recording.preview(uow.session, *observed, origin, actor=uow.actor, now=uow.now, requested=measures)
 
     @override
-    def record(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
+    def record(self, uow: UnitOfWork, request: ApprovalRequest, skipped: Collection[int]) -> None:
         origin = Origin(channel=Channel.API, source=self.source, reference=str(request.id), note=request.title)
-        observed = self._observations(uow.session)
-        recording.record(uow.session, *observed, origin, actor=uow.actor, now=uow.now, confirmed=True)
+        catalogue, observed = self._observations(uow.session)
+        kept = [one for index, one in enumerate(observed) if index not in skipped]
+        recording.record(uow.session, catalogue, kept, origin, actor=uow.actor, now=uow.now, confirmed=True)
 
     def _observations(self, session: Session) -> tuple[str, list[Observation]]:
         catalogue = session.get_one(Measure, self.entries[0].measure_id).catalogue

@@ -145,7 +145,9 @@ def overviews_of(
     plans = indicators_for(session, units, fiscal_year)
     shared = reports.get(scope) if scope else None
     found = {
-        unit: Overview(unit, fiscal_year, _control(shared, unit) or _control(reports.get(unit), unit), plans.get(unit))
+        unit: Overview(
+            unit, fiscal_year, control_money(shared, unit) or control_money(reports.get(unit), unit), plans.get(unit)
+        )
         for unit in units
     }
     wanted = select(BudgetYear).filter_by(fiscal_year=fiscal_year).where(BudgetYear.unit.in_(units), is_in_use())
@@ -156,7 +158,7 @@ def overviews_of(
     positions, statuses = positions_of(session, by_id), statuses_of(session, by_id, today)
     for year in years:
         overview, position = by_id[year.id], positions[year.id]
-        overview.own, overview.carry_over = _own(position), _carry_over(year, position)
+        overview.own, overview.carry_over = own_money(position), _carry_over(year, position)
         overview.awaits_year_end = today > last_day(year) and position.basis is not None and not position.settled
     for project in session.scalars(select(YearProject).where(YearProject.year_id.in_(by_id)).order_by(YearProject.id)):
         if is_followed(project, positions[project.year_id].projects.get(project.id)):
@@ -164,13 +166,15 @@ def overviews_of(
     return list(found.values())
 
 
-def _control(report: Report | None, unit: str) -> Money | None:
+def control_money(report: Report | None, unit: str) -> Money | None:
+    """Return a unit's money according to a report of the Comptroller General."""
     if report is None or (one := report.units.get(unit)) is None:
         return None
     return Money(report.as_of, one.budget, one.paid, one.committed, one.uncommitted, report=report)
 
 
-def _own(position: YearPosition) -> Money | None:
+def own_money(position: YearPosition) -> Money | None:
+    """Return a unit's money according to its own ledger."""
     total, dates = position.total, position.dates
     if (day := dates.get("paid") or dates.get("committed") or dates.get("budget")) is None:
         return None

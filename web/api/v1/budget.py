@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from marshmallow import validate
 from marshmallow.fields import Boolean, Date, Integer
 from sqlalchemy import select
@@ -25,10 +27,12 @@ from web.api.v1.routing import operation
 from web.core.composition import reading
 from workflows.budget import models
 from workflows.budget.permissions import readable_year
-from workflows.budget.positions import Position, position_of
+from workflows.budget.positions import Position, position_of, summed
 from workflows.budget.states import State
 from workflows.calendar import day_of
 from workflows.exchange.reading import budget_access
+from workflows.monitoring.national.figures import latest_report
+from workflows.monitoring.overview import Overview, control_money, own_money
 from workflows.monitoring.reports.queries import spending_dates
 from workflows.monitoring.reports.states import Milestone
 from workflows.monitoring.reports.status import is_followed, statuses_of
@@ -52,6 +56,29 @@ class Amounts(Schema):
     returned = field(Integer)
 
 
+class TotalAmounts(Amounts):
+    """A year's money in satang, according to the unit's own ledger."""
+
+    uncommitted = nullable(Integer, "Known to be neither paid, committed, returned nor lapsed.")
+    unreported = field(Integer, "The budget without spending data. It is not part of `uncommitted`.")
+
+
+class ComptrollerAmounts(Schema):
+    """Money in satang, according to the Comptroller General."""
+
+    budget = field(Integer)
+    paid = field(Integer)
+    committed = field(Integer, "Under contract or reserved, and not yet paid.")
+    uncommitted = field(Integer)
+
+
+class ComptrollerFigures(Schema):
+    """The unit's row in the newest imported report of the Comptroller General."""
+
+    as_of = field(Date)
+    satang = field(ComptrollerAmounts)
+
+
 class BudgetYear(Schema):
     """A unit's fiscal year."""
 
@@ -65,8 +92,11 @@ class BudgetYear(Schema):
 class BudgetTotals(BudgetYear):
     """A year with its totals."""
 
-    satang = field(Amounts, "Includes money that is not assigned to a project.")
+    whole_unit = field(Boolean, "False for an office, whose totals cover only its own projects.")
+    satang = field(TotalAmounts, "For the whole unit, this includes money that is not assigned to a project.")
     spending_as_of = nullable(Date, "The date of the oldest spending figure in the totals.")
+    comptroller_general = nullable(ComptrollerFigures, "Null without a report, and for an office.")
+    leading_source = choice(["ledger", "comptroller_general"], "The source that the monitoring summary shows first.")
 
 
 class Progress(Schema):
@@ -118,11 +148,29 @@ def list_budget_years(query: Json) -> Json:
 
 @operation("GET /budget-years/<id:year_id>", BudgetTotals)
 def get_budget_year(_query: Json, year_id: int) -> object:
-    """Get a year's totals. An office cannot read them."""
+    """Get a year's totals. An office gets those of its own projects."""
+    access = budget_access(caller())
     with reading() as read:
-        year = readable_year(read.session, year_id, budget_access(caller()))
-        position = position_of(read.session, year_id)
-        return Extended(_year(year), satang=position.total, spending_as_of=min(position.spending_days, default=None))
+        session = read.session
+        year = readable_year(session, year_id, access, whole=False)
+        position, control = position_of(session, year_id), None
+        if is_whole := access.may_read(year.unit):
+            control = control_money(latest_report(session, year.unit, year.fiscal_year), year.unit)
+        else:
+            owned = set(session.scalars(select(models.YearProject.id).where(access.projects(year))))
+            total = summed(one for key, one in position.projects.items() if key in owned)
+            days = {day for key, day in spending_dates(session, year_id, position).items() if key in owned}
+            position = replace(position, total=total, spending_days=sorted(days))
+        own = own_money(position)
+        leading = Overview(year.unit, year.fiscal_year, control, indicators=None, own=own).money
+        return Extended(
+            _year(year),
+            whole_unit=is_whole,
+            satang=Extended(position.total, uncommitted=own.uncommitted if own else None),
+            spending_as_of=min(position.spending_days, default=None),
+            comptroller_general=Extended(control, satang=control) if control else None,
+            leading_source="ledger" if leading is own else "comptroller_general",
+        )
 
 
 @operation("GET /budget-years/<id:year_id>/projects", page_of(BudgetProject), query=Paging)

@@ -71,7 +71,7 @@ class Value(Schema):
     missing = nullable(String, "Why there is no number.")
     status = choice(Status)
     version = field(Integer)
-    source = text()
+    source = text("The publisher, or else the name of the imported file.")
 
 
 class _Measures(Paging):
@@ -108,7 +108,7 @@ def list_values(query: Json, measure_id: int) -> Json:
     if "series_id" in query:
         series = series.filter_by(id=query["series_id"])
     wanted = (
-        select(models.Value, models.Batch.source)
+        select(models.Value, models.Batch.source, models.Batch.file_name)
         .join(models.Batch, models.Batch.id == models.Value.batch_id)
         .where(models.Value.series_id.in_(series), models.is_current())
         .order_by(models.Value.series_id, models.Value.period)
@@ -116,4 +116,4 @@ def list_values(query: Json, measure_id: int) -> Json:
     with reading() as read:
         measure_of(read.session, caller(), measure_id)
         rows = read.session.execute(wanted.offset(offset(query)).limit(query["limit"] + 1))
-        return by_position([Extended(value, source=source) for value, source in rows], query)
+        return by_position([Extended(value, source=source or file) for value, source, file in rows], query)

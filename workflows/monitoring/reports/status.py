@@ -17,6 +17,7 @@ from workflows.monitoring.reports.models import Report
 from workflows.monitoring.reports.states import Milestone, Source
 
 COMPLETE: Final = 100
+HALFWAY: Final = 50
 FIELDS: Final = ("milestone", "percent", "expected_end", "outputs", "obstacles", "risks", "note")
 _COLUMNS: Final = tuple(getattr(Report, name) for name in ("project_id", "id", "as_of", *FIELDS))
 
@@ -107,6 +108,8 @@ def _advance(status: Status, milestone: str | None, percent: int | None) -> None
             status.milestone = Milestone.FINISHED
         elif status.milestone == Milestone.FINISHED or (percent and status.milestone == Milestone.NOT_STARTED):
             status.milestone = None
+        elif status.milestone == Milestone.HALF and percent < HALFWAY:
+            status.milestone = Milestone.STARTED if percent else None
     if (milestone or percent is not None) and status.milestone != Milestone.FINISHED:
         status.unfinished_on = status.as_of
     if status.milestone:

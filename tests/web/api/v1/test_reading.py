@@ -1,15 +1,22 @@
 """What a service account reads through /api/v1."""
 
+import datetime as dt
 from contextlib import closing
+from decimal import Decimal
 
 from sqlalchemy import text, update
 
 from tests.support.api import Api
 from tests.support.budget import MILLION
 from tests.support.opinions import open_hearing
-from tests.support.spending import register_indicators
+from tests.support.spending import register_indicators, report_file, submit, upload
 from tests.web.test_bad_content import alarmed
+from workflows.budget.statements import NewLine, NewStatement, record_statement
+from workflows.budget.states import StatementKind
 from workflows.content.models import ContentFile
+from workflows.data.observations import Observation, Origin
+from workflows.data.recording import record
+from workflows.data.states import Channel
 from workflows.plans.models import FileRead
 
 
@@ -59,7 +66,8 @@ def test_indicators_keep_exact_numbers_and_every_list_pages(office):
 def test_an_office_reads_only_what_it_owns(office):
     year = f"budget-years/{office.year.id}"
     assert office.get(year).json["satang"]["act"] == 12 * MILLION
-    assert office.get(year, "TH-55-A1").status_code == 404
+    own = office.get(year, "TH-55-A1").json
+    assert (own["wholeUnit"], own["satang"]["act"], own["satang"]["uncommitted"]) == (False, 8 * MILLION, None)
     assert [one["fiscalYearBe"] for one in office.items("budget-years?fiscalYear=2027", "TH-55-A1")] == [2570]
     (road,) = office.items(f"{year}/projects", "TH-55-A1")
     assert (road["satang"]["budget"], road["satang"]["paid"], road["progress"]) == (8 * MILLION, None, None)
@@ -109,3 +117,34 @@ def test_a_bad_parameter_is_named(office):
         response = office.get(f"plans?{query}")
         assert (response.status_code, response.mimetype) == (400, "application/problem+json")
         assert query.partition("=")[0] in response.json["detail"] or "NUL" in response.json["detail"]
+
+
+def test_a_year_has_the_figures_of_the_monitoring_summary(office):
+    year, planner = f"budget-years/{office.year.id}", office.browser("planner")
+    with office.engine.unit_of_work(office.actor("planner")) as uow:
+        shares = {min(office.year.activities.values()): 6 * MILLION}
+        line = NewLine("ถนน", 6 * MILLION, paid=MILLION, committed=MILLION, shares=shares)
+        record_statement(uow, office.year.id, NewStatement(StatementKind.SPENDING, dt.date(2026, 11, 1), [line]))
+    totals = office.get(year).json
+    assert (totals["satang"]["uncommitted"], totals["satang"]["unreported"]) == (4 * MILLION, 6 * MILLION)
+    assert (totals["leadingSource"], totals["comptrollerGeneral"]) == ("ledger", None)
+    content = report_file(day="6 พฤศจิกายน 2569").replace(b"2569", b"2570", 1)
+    submit(planner, upload(planner, content).location)
+    satang = {
+        "budget": 250 * MILLION,
+        "paid": 50 * MILLION,
+        "committed": 61 * MILLION + 7,
+        "uncommitted": 139 * MILLION - 7,
+    }
+    added = {"leadingSource": "comptroller_general", "comptrollerGeneral": {"asOf": "2026-11-06", "satang": satang}}
+    assert office.get(year).json == totals | added
+    own = office.get(year, "TH-55-A1").json
+    assert (own["satang"]["unreported"], own["comptrollerGeneral"]) == (2 * MILLION, None)
+
+
+def test_a_value_without_a_source_names_its_file_in_readable_thai(office):
+    with office.engine.unit_of_work(office.actor("planner")) as uow:
+        value = Observation("2025", Decimal(11), "ข้าว", "ตัน", office.unit)
+        origin = Origin(channel=Channel.IMPORT, file_name="ข้าว.xlsx")
+        record(uow.session, office.unit, [value], origin, actor=uow.actor, now=uow.now)
+    assert '"source":"ข้าว.xlsx"' in office.get(f"measures/{office.rice}/values").text

@@ -1,8 +1,11 @@
 """Other systems submit drafts, and only a planner's confirmation records them."""
 
+import datetime as dt
+
 import pytest
 
 from engine import NotAuthorized
+from tests.support.progress import report
 from workflows.data.models import Batch
 from workflows.exchange.submissions import MAX_WAITING
 from workflows.service_accounts.commands import revoke
@@ -78,9 +81,10 @@ def test_an_invalid_draft_is_refused_with_its_cause(office, agency):
         (office.values(number="1,200"), 400, "entries.0.number"),
         (office.values() | {"entries": two_numbers}, 400, "another number"),
         (office.values() | {"entries": [{}] * 201}, 400, "at most 200"),
-        (office.values(measureId=str(office.coffee)), 404, "no measure"),
+        (office.values(measureId=str(office.coffee)), 404, "entries.0: This account can read no measure"),
         (office.values(seriesId="9" * 18), 404, "no series"),
-        (office.progress(projectId=str(office.year.projects["water"])), 404, "project"),
+        (office.progress(projectId=str(office.year.projects["water"])), 404, "entries.0.projectId"),
+        (office.progress(percent=49), 400, "below 50"),
         (office.progress(expectedEnd="2570-06-30"), 400, "Common Era"),
         (office.values(period="2027"), 400, "future period"),
         (office.progress(milestone="stopped", note="น้ำท่วม"), 400, "Leave out"),
@@ -102,3 +106,59 @@ def test_the_draft_of_a_revoked_account_cannot_be_confirmed(office, agency):
         revoke(uow, account.id)
     assert office.browser("planner").post(f"/confirmations/{number}/confirm").status_code == 409
     assert numbers(office) == ["10.5"]
+
+
+def progress(office):
+    return [one["progress"] for one in office.items(f"budget-years/{office.year.id}/projects")]
+
+
+def test_a_confirmed_correction_closes_the_older_draft_of_the_same_day(office, agency):
+    bodies = office.progress(percent=50) | {"asOf": "2026-11-19"}, *(office.progress(percent=n) for n in (60, 75, 80))
+    other_day, old, new, newest = (send(agency, body, str(key)).json["id"] for key, body in enumerate(bodies))
+    planner = office.browser("planner")
+    for number in (new, old, other_day):
+        planner.post(f"/confirmations/{number}/confirm")
+    states = [one["state"] for one in agency.get("/api/v1/submissions").json["items"]]
+    assert states == ["approved", "outdated", "approved", "waiting"]
+    assert progress(office)[0]["percent"] == 75
+    assert "มีฉบับแก้ไขแทนแล้ว" in planner.get("/confirmations").text
+    assert "75% ณ วันที่ 20 พ.ย." in planner.get(f"/confirmations/{newest}").text
+    office.confirm(int(newest), by="planner")
+    assert progress(office)[0]["percent"] == 80
+
+
+def test_the_uncorrected_reports_of_an_older_draft_are_still_recorded(office, agency):
+    both = office.progress(milestone="started", percent=20)
+    both["entries"] += office.progress(projectId=str(office.year.projects["water"]), percent=55)["entries"]
+    old = send(office.api.client("TH-55"), both).json["id"]
+    office.confirm(int(send(agency, office.progress(percent=75)).json["id"]), by="planner")
+    assert "ระบบจะข้ามรายการต่อไปนี้" in office.browser("planner").get(f"/confirmations/{old}").text
+    office.confirm(int(old), by="planner")
+    assert [one["percent"] for one in progress(office)[:2]] == [75, 55]
+
+
+def test_an_older_value_does_not_replace_its_correction(office, agency):
+    (series,) = office.items(f"measures/{office.rice}/series")
+    both = office.values(number="60")
+    both["entries"] += office.values(period="2023", number="9")["entries"]
+    bodies = office.values() | {"source": "อบจ."}, both, office.values(number="75", seriesId=series["id"])
+    other_source, old, new = (int(send(agency, body, str(key)).json["id"]) for key, body in enumerate(bodies))
+    office.confirm(new, by="planner")
+    assert "ตัวเลขที่ยืนยันแล้ว" not in office.browser("planner").get(f"/confirmations/{old}").text
+    office.confirm(old, by="planner")
+    assert numbers(office) == ["9", "10.5", "75"]
+    assert agency.get(f"/api/v1/submissions/{other_source}").json["state"] == "waiting"
+
+
+def test_a_later_sheet_below_half_replaces_the_milestone(office, agency):
+    office.confirm(int(send(agency, office.progress(percent=60)).json["id"]), by="planner")
+    for said, expected in (
+        ({"percent": 50}, ("half", 50)),
+        ({"percent": 38}, ("started", 38)),
+        ({"milestone": "half"}, ("half", None)),
+        ({"percent": 0}, (None, 0)),
+    ):
+        with office.engine.unit_of_work(office.actor("planner")) as uow:
+            report(uow, office.year, "road", dt.date(2026, 11, 21), **said)
+        status = progress(office)[0]
+        assert (status["milestone"], status["percent"]) == expected
