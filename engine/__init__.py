@@ -276,7 +276,8 @@ def __getattr__(name: str) -> Any:
         raise AttributeError(f"module 'engine' has no attribute {name!r}")
     import importlib
 
-    return getattr(importlib.import_module(_LATE[name].removeprefix("engine"), __name__), name)
+    found = globals()[name] = getattr(importlib.import_module(_LATE[name].removeprefix("engine"), __name__), name)
+    return found
 
 
 __all__ = [

@@ -29,3 +29,9 @@ def once_per_reading(query: Callable[Concatenate[Session, P], T]) -> Callable[Co
         return results[key]
 
     return cached
+
+
+@once_per_reading
+def shared_row(session: Session, model: type[T], key: object) -> T:
+    """Return a row like `Session.get_one`, and keep it: the session alone forgets a row that nothing refers to."""
+    return session.get_one(model, key)

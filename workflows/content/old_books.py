@@ -2,25 +2,29 @@
 
 from __future__ import annotations
 
-from sqlalchemy import select
+from typing import Final
+
+from sqlalchemy import bindparam, select
 from sqlalchemy.orm import Session
 
 from workflows.plans.models import Edition, PlanFile
 from workflows.plans.states import FileRole
 from workflows.read_cache import once_per_reading
 
+_NUMBER: Final = select(Edition.number).where(Edition.id == bindparam("edition")).scalar_subquery()
+_FILES: Final = (
+    select(PlanFile.edition_id, PlanFile.role, PlanFile.name, PlanFile.sha256)
+    .join(Edition, Edition.id == PlanFile.edition_id)
+    .where(Edition.document_id == bindparam("plan"), Edition.number <= _NUMBER)
+    .where(PlanFile.role.in_((FileRole.PLAN, FileRole.CONTENT)))
+    .order_by(Edition.number.desc(), PlanFile.id)
+)
+
 
 @once_per_reading
 def old_books(session: Session, content: PlanFile) -> list[str]:
     """Return the names of the books beside a file of content, where all of them came with other content or none."""
-    number = select(Edition.number).where(Edition.id == content.edition_id).scalar_subquery()
-    files = session.execute(
-        select(PlanFile.edition_id, PlanFile.role, PlanFile.name, PlanFile.sha256)
-        .join(Edition, Edition.id == PlanFile.edition_id)
-        .where(Edition.document_id == content.document_id, Edition.number <= number)
-        .where(PlanFile.role.in_((FileRole.PLAN, FileRole.CONTENT)))
-        .order_by(Edition.number.desc(), PlanFile.id)
-    ).all()
+    files = session.execute(_FILES, {"plan": content.document_id, "edition": content.edition_id}).all()
     contents = {one.edition_id: one.sha256 for one in files if one.role == FileRole.CONTENT}
     came_in = {one.sha256: one.edition_id for one in files if one.role == FileRole.PLAN}
     books = [one for one in files if one.role == FileRole.PLAN and one.edition_id == content.edition_id]

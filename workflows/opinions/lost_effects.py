@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Iterable, Iterator, Mapping
+from functools import lru_cache
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from sqlalchemy import ColumnElement, delete, exists, select
+from sqlalchemy import ColumnElement, Select, bindparam, delete, exists, select
 from sqlalchemy.orm import Session
 
 from workflows.opinions import contacts
@@ -25,6 +26,7 @@ if TYPE_CHECKING:
 
 _CAN_BE_LOST: Final = Effect.proof.is_not(None) & (Effect.kind != EffectKind.OBSERVATION)
 _NOT_KNOWN_KEPT: Final = Effect.reported_loss.is_distinct_from("")
+_IN_DOUBT: Final = _NOT_KNOWN_KEPT | (Effect.kind == EffectKind.BOOK)
 
 
 class Loss(NamedTuple):
@@ -56,17 +58,21 @@ def losses_in(session: Session, round_: Round, *which: ColumnElement[bool], edit
 
 def rounds_with_effects(session: Session, plan_keys: Iterable[str], *which: ColumnElement[bool]) -> list[Round]:
     """Return the rounds of these plans that have published an effect, the oldest first."""
+    return [Round(*one) for one in session.execute(_rounds(*which), {"keys": list(plan_keys)})]
+
+
+@lru_cache(maxsize=8)
+def _rounds(*which: ColumnElement[bool]) -> Select[Consultation, Document]:
     has_effect = exists().where(
         Effect.group_id == OpinionGroup.id, OpinionGroup.consultation_id == Consultation.id, _CAN_BE_LOST, *which
     )
     wanted = select(Consultation, Document).join(Document, Document.id == Consultation.document_id)
-    wanted = wanted.where(Document.plan_key.in_(list(plan_keys)), has_effect).order_by(Consultation.id)
-    return [Round(*one) for one in session.execute(wanted)]
+    return wanted.where(Document.plan_key.in_(bindparam("keys")), has_effect).order_by(Consultation.id)
 
 
 def rounds_in_doubt(session: Session, editions: Mapping[str, int]) -> list[Round]:
     """Return the rounds in which these submitted editions may have lost an effect, without reading any content."""
-    rounds = rounds_with_effects(session, editions, _NOT_KNOWN_KEPT | (Effect.kind == EffectKind.BOOK))
+    rounds = rounds_with_effects(session, editions, _IN_DOUBT)
     return [one for one in rounds if editions[one.document.plan_key] != one.consultation.amended_number]
 
 

@@ -24,6 +24,7 @@ from workflows.papers.style import Style
 from workflows.plans.editions.documents import drafters_of
 from workflows.plans.models import Document
 from workflows.plans.states import Level
+from workflows.read_cache import once_per_reading
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -38,6 +39,7 @@ def letterhead_of(session: Session, document: Document, at: dt.datetime) -> Lett
     return unit_letterhead(session, document.unit, at)
 
 
+@once_per_reading
 def unit_letterhead(session: Session, unit: str, at: dt.datetime) -> Letterhead:
     """Return a unit's letterhead at a moment, or else its first one, or else the default."""
     own = select(Letterhead).where(Letterhead.unit == unit).limit(1)

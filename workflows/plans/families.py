@@ -13,6 +13,7 @@ from sqlalchemy.orm import Session
 
 from workflows.plans.models import Cycle, Document, Observation
 from workflows.plans.states import CycleKind
+from workflows.read_cache import shared_row
 
 
 def in_family(kind: str) -> ColumnElement[bool]:
@@ -34,7 +35,7 @@ def remarks_in_family(kind: str) -> ColumnElement[bool]:
 
 def kind_of(session: Session, document: Document) -> str:
     """Return the kind of a plan's cycle."""
-    return session.get_one(Cycle, document.cycle_id).kind
+    return shared_row(session, Cycle, document.cycle_id).kind
 
 
 def concerns(session: Session, remark: Observation, document: Document) -> bool:

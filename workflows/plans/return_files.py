@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from sqlalchemy import func, select
+from sqlalchemy import bindparam, func, select
 from sqlalchemy.orm import Session
 
 from engine import Actor, Task
@@ -25,6 +25,13 @@ from workflows.plans.models import DataReturn, Document, ReturnFile
 RETURNING: Final = ("provincial-plan", "return_data")
 MOST_FILES: Final = 20
 """Of one agency for one plan."""
+
+_SENT: Final = (
+    select(ReturnFile, DataReturn.name)
+    .join(DataReturn, (DataReturn.document_id == ReturnFile.document_id) & (DataReturn.unit == ReturnFile.unit))
+    .where(ReturnFile.document_id == bindparam("plan"), ReturnFile.uploaded_at <= DataReturn.returned_at)
+    .order_by(ReturnFile.unit, ReturnFile.id)
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -98,17 +105,11 @@ def detach(session: Session, owed: DataReturn, file_id: str) -> str | None:
 
 def sent_to(session: Session, document: Document, actor: Actor) -> list[SentFiles]:
     """Return by agency the files that came with the data, as far as somebody reads them."""
-    same = (DataReturn.document_id == ReturnFile.document_id) & (DataReturn.unit == ReturnFile.unit)
-    wanted = (
-        select(ReturnFile, DataReturn.name)
-        .join(DataReturn, same)
-        .where(ReturnFile.document_id == document.id, ReturnFile.uploaded_at <= DataReturn.returned_at)
-        .order_by(ReturnFile.unit, ReturnFile.id)
-    )
+    wanted = _SENT
     if reader_of(actor.capacity, document) is not Reader.OWN:
         wanted = wanted.where(ReturnFile.unit == _seat(actor))
     found: dict[str, SentFiles] = {}
-    for file, name in session.execute(wanted):
+    for file, name in session.execute(wanted, {"plan": document.id}):
         found.setdefault(file.unit, SentFiles(file.unit, name, [])).files.append(file)
     return list(found.values())
 

@@ -84,6 +84,8 @@ class Diagram:
             if value is True or (value is UNKNOWN and not self._is_exception(flow)):
                 possible.append(flow)
         possible = possible or flows
+        if len(possible) == 1:
+            return possible
         return [flow for flow in possible if not self._leads_back(flow)] or possible
 
     def is_choice(self, element: Element) -> bool:

@@ -49,11 +49,28 @@ class CycleCalendars:
         return self._days.get((cycle_id, ""), {}) | self._days.get((cycle_id, unit), {})
 
 
+class _CachedDueDates(DueDates):
+    """Counts each period from each day once, because many tasks of a schedule share their due date."""
+
+    def __init__(self) -> None:
+        super().__init__(areas_of)
+        self._known: dict[tuple[str, dt.datetime, str], dt.datetime] = {}
+
+    @override
+    def resolve(self, session: Session, value: object, *, now: dt.datetime, variables: Variables) -> dt.datetime:
+        if not isinstance(value, str):
+            return super().resolve(session, value, now=now, variables=variables)
+        key = (value, now, str(variables.get("unit") or ""))
+        if key not in self._known:
+            self._known[key] = super().resolve(session, value, now=now, variables=variables)
+        return self._known[key]
+
+
 class _GivenDates(CycleDueDates):
     """The due date rules of real tasks, applied to cycle dates that are already in memory."""
 
     def __init__(self, days: CycleDays) -> None:
-        super().__init__(DueDates(areas_of))
+        super().__init__(_CachedDueDates())
         self._days = days
 
     @override

@@ -6,7 +6,7 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 from typing import Final
 
-from sqlalchemy import func, select
+from sqlalchemy import bindparam, func, select
 from sqlalchemy.orm import Session
 
 from engine import fold
@@ -27,6 +27,15 @@ from workflows.richtext.walk import cell_text
 
 MEASURED: Final = frozenset({Kind.TARGET, Kind.ISSUE, Kind.GUIDELINE})
 """What the indicators of the plan itself stand below; others are data, or a project's own."""
+
+_LAST_APPROVED: Final = (
+    select(Decision.edition_number)
+    .where(Decision.document_id == bindparam("plan"), Decision.subject == Subject.PLAN)
+    .where(Decision.body.in_((DecidingBody.PROVINCE_COMMITTEE, DecidingBody.CLUSTER_COMMITTEE)))
+    .where(Decision.outcome.in_(CONSENTING - {Outcome.SKIPPED}), STANDS)
+    .order_by(func.coalesce(Decision.corrects, Decision.id).desc())
+    .limit(1)
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -125,10 +134,7 @@ def heard_last(session: Session, document: Document, number: int) -> Edition | N
 
 def approved_by_committee(session: Session, document: Document) -> int | None:
     """Return the number of the edition that the unit's committee approved last."""
-    committees = (DecidingBody.PROVINCE_COMMITTEE, DecidingBody.CLUSTER_COMMITTEE)
-    wanted = select(Decision.edition_number).filter_by(document_id=document.id, subject=Subject.PLAN)
-    wanted = wanted.where(Decision.body.in_(committees), Decision.outcome.in_(CONSENTING - {Outcome.SKIPPED}), STANDS)
-    return session.scalar(wanted.order_by(func.coalesce(Decision.corrects, Decision.id).desc()).limit(1))
+    return session.scalar(_LAST_APPROVED, {"plan": document.id})
 
 
 def baselines_of(session: Session, document: Document, edition: Edition) -> list[Baseline]:

@@ -43,6 +43,13 @@ _NEWER_DRAFT: Final = (
 _SENT_LAST: Final = (
     select(Sending.edition_number).where(Sending.document_id == bindparam("plan")).order_by(Sending.id.desc()).limit(1)
 )
+_LAST_RETURN: Final = (
+    select(Decision)
+    .where(Decision.document_id == bindparam("plan"), Decision.outcome.in_((Outcome.RETURN, Outcome.REJECT)))
+    .where(Decision.subject == Subject.PLAN, STANDS)
+    .order_by(Decision.id.desc())
+    .limit(1)
+)
 
 
 def send_on(
@@ -149,7 +156,7 @@ def _keep(
     missing: Collection[FileRole] = (),
 ) -> None:
     seal(session, edition, EditionState.SUBMITTED, now=now)
-    last = session.scalar(_returns(document).limit(1))
+    last = session.scalar(_LAST_RETURN, {"plan": document.id})
     session.add(
         Sending(
             document_id=document.id,
@@ -191,13 +198,13 @@ def ensure_sent(session: Session, document: Document) -> None:
 
 def returned(session: Session, document: Document, edition: Edition) -> Decision | None:
     """Return the last decision by which a body has returned an edition, or not approved it; None where none has."""
-    return session.scalar(_returns(document).where(Decision.edition_number == edition.number).limit(1))
+    return session.scalar(_LAST_RETURN.where(Decision.edition_number == edition.number), {"plan": document.id})
 
 
 @once_per_reading
 def standing_return(session: Session, document: Document) -> Decision | None:
     """Return the decision that sent a plan back, until its writers have sent an edition on again."""
-    last = session.scalar(_returns(document).limit(1))
+    last = session.scalar(_LAST_RETURN, {"plan": document.id})
     if last is None or (last.outcome == Outcome.REJECT and document.state != DocumentState.RETURNED):
         return None  # a unit that objects, or lets its plan end, sends nothing
     sent = select(Sending.id).where(Sending.document_id == document.id, Sending.answers == last.id).limit(1)
@@ -216,7 +223,7 @@ def remarks_of(session: Session, decision: Decision) -> Sequence[str]:
 
 def _is_a_returned_copy(session: Session, document: Document, edition: Edition) -> bool:
     """Tell whether it holds the very files that were returned: copied, or uploaded once more."""
-    return session.scalar(_returns(document).where(Decision.edition_hash == edition.hash).limit(1)) is not None
+    return session.scalar(_LAST_RETURN.where(Decision.edition_hash == edition.hash), {"plan": document.id}) is not None
 
 
 def _reason(event: engine.events.TaskCompleted) -> str:
@@ -227,12 +234,3 @@ def sent_by_writers(document: Document) -> Select[int]:
     """Select the steps by which those who write a plan have sent an edition on."""
     steps = ((Step.process_id == one.process_id) & (Step.element_id == one.element_id) for one in SENDING_STEPS)
     return select(Step.id).where(Step.document_id == document.id, Step.state == StepState.DONE, or_(*steps))
-
-
-def _returns(document: Document) -> Select[Decision]:
-    return (
-        select(Decision)
-        .where(Decision.document_id == document.id, Decision.outcome.in_((Outcome.RETURN, Outcome.REJECT)))
-        .where(Decision.subject == Subject.PLAN, STANDS)
-        .order_by(Decision.id.desc())
-    )

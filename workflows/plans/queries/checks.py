@@ -6,10 +6,11 @@ import datetime as dt
 from collections import defaultdict
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass
+from functools import cache
 from itertools import zip_longest
 from typing import TYPE_CHECKING, Final
 
-from sqlalchemy import select, tuple_
+from sqlalchemy import Select, bindparam, select, tuple_
 
 from workflows.definitions import stages
 from workflows.plans.handover.custom_steps import has_returned, is_added
@@ -40,13 +41,18 @@ class Check:
 
 def checks_of(read: UnitOfWork, plan_keys: Collection[str]) -> Mapping[str, list[Check]]:
     """Return them by plan, the oldest first; one question where no step was added."""
+    checked = read.session.scalars(_plans_with_added_steps(), {"keys": list(plan_keys)}).all()
+    return defaultdict(list, {document.plan_key: _of_plan(read, document) for document in checked})
+
+
+@cache
+def _plans_with_added_steps() -> Select[Document]:
     added = select(Step.id).where(
         Step.document_id == Document.id,
         Step.state == StepState.DONE,
         tuple_(Step.process_id, Step.element_id).not_in(list(stages())),
     )
-    checked = read.session.scalars(select(Document).where(Document.plan_key.in_(plan_keys), added.exists())).all()
-    return defaultdict(list, {document.plan_key: _of_plan(read, document) for document in checked})
+    return select(Document).where(Document.plan_key.in_(bindparam("keys")), added.exists())
 
 
 def _of_plan(read: UnitOfWork, document: Document) -> list[Check]:

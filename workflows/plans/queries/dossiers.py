@@ -8,7 +8,7 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final, NamedTuple
 
-from sqlalchemy import exists, func, select
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.personal_data.masking import STAFF
@@ -18,23 +18,16 @@ from workflows.plans.editions.documents import signer_of
 from workflows.plans.editions.duplicate_files import rival_books
 from workflows.plans.editions.files import Upload, upload_of, with_successors
 from workflows.plans.editions.printed_documents import stand_ins
-from workflows.plans.editions.required_files import INVITING
 from workflows.plans.editions.submission_package import asked_in_package, missing_of
 from workflows.plans.families import DEVELOPMENT_CYCLE
 from workflows.plans.models import (
-    IS_COUNTED,
-    Attendance,
-    Consultation,
     Cycle,
     Decision,
     Document,
-    Edition,
-    Invitation,
-    LeftOutStep,
-    Opinion,
     PlanFile,
     Sending,
 )
+from workflows.plans.queries import dossier_statements as statements
 from workflows.plans.queries.checks import Check
 from workflows.plans.queries.gone_without import Unconsulted, why_unconsulted
 from workflows.plans.queries.left_out import (
@@ -47,7 +40,7 @@ from workflows.plans.queries.left_out import (
 from workflows.plans.queries.notice import MeetingNotice, notices_of
 from workflows.plans.queries.registers import DecisionView, decision_views, last_word
 from workflows.plans.queries.since import Answer, LaterFile, answers_since, later_files
-from workflows.plans.states import Body, DocumentState, FileRole, Outcome, Presence, Subject
+from workflows.plans.states import Body, DocumentState, FileRole, Outcome, Subject
 
 MOST_OF_A_PLAN: Final = 500
 """So many rows of a register are read for each plan."""
@@ -183,8 +176,7 @@ def dossiers_of(
     ids = [document.id for document in documents]
     files, versions, heard = _files(session, ids), _decisions(session, ids), _heard(session, ids)
     said: dict[int, list[Sending]] = defaultdict(list)
-    sent = select(Sending).where(Sending.document_id.in_(ids), Sending.reason != "").order_by(Sending.id)
-    for sending in session.scalars(sent.limit(MOST_OF_A_PLAN * len(ids))):
+    for sending in session.scalars(statements.SENDINGS, _parameters(ids)):
         said[sending.document_id].append(sending)
     unheard = consultations_left_out(session, [one.plan_key for one in documents if not heard[one.id]])
     unconsulted, left_out = why_unconsulted(session, documents), _left_out(session, documents, versions)
@@ -252,19 +244,20 @@ def _named(file: PlanFile, document: Document, superseded_by: tuple[Upload, ...]
     )
 
 
+def _parameters(ids: Sequence[int]) -> dict[str, object]:
+    return {"plans": ids, "limit": MOST_OF_A_PLAN * len(ids)}
+
+
 def _files(session: Session, ids: Sequence[int]) -> dict[int, dict[int | None, list[PlanFile]]]:
     found: dict[int, dict[int | None, list[PlanFile]]] = defaultdict(lambda: defaultdict(list))
-    wanted = select(PlanFile, Edition.number).outerjoin(Edition, Edition.id == PlanFile.edition_id)
-    wanted = wanted.where(PlanFile.document_id.in_(ids)).order_by(PlanFile.id).limit(MOST_OF_A_PLAN * len(ids))
-    for file, number in session.execute(wanted):
+    for file, number in session.execute(statements.FILES, _parameters(ids)):
         found[file.document_id][number].append(file)
     return found
 
 
 def _decisions(session: Session, ids: Sequence[int]) -> dict[int | None, list[Decision]]:
     found: dict[int | None, list[Decision]] = defaultdict(list)
-    wanted = select(Decision).where(Decision.document_id.in_(ids), Decision.subject == Subject.PLAN)
-    for row in session.scalars(wanted.order_by(Decision.id).limit(MOST_OF_A_PLAN * len(ids))):
+    for row in session.scalars(statements.DECISIONS, _parameters(ids)):
         found[row.document_id].append(row)
     return found
 
@@ -284,20 +277,14 @@ def _left_out(
 
 
 def _heard(session: Session, ids: Sequence[int]) -> dict[int, list[Heard]]:
-    rounds = select(Consultation).where(Consultation.document_id.in_(ids))
-    among = rounds.with_only_columns(Consultation.id)
-    there = select(Attendance.consultation_id, func.count()).group_by(Attendance.consultation_id)
-    there = there.where(Attendance.consultation_id.in_(among), Attendance.presence != Presence.ABSENT)
-    came = Counter({consultation: count for consultation, count in session.execute(there)})  # noqa: C416  # rows
+    present = session.execute(statements.ATTENDANCE, {"plans": ids})
+    came = Counter({consultation: count for consultation, count in present})  # noqa: C416  # rows
     answers: dict[int, dict[str | None, int]] = defaultdict(dict)
-    by = (Opinion.consultation_id, Opinion.disposition)
-    for consultation, disposition, count in session.execute(
-        select(*by, func.count()).where(Opinion.consultation_id.in_(among), IS_COUNTED).group_by(*by).order_by(*by)
-    ):
+    for consultation, disposition, count in session.execute(statements.ANSWERS, {"plans": ids}):
         answers[consultation][disposition] = count
     notices = notices_of(session, ids)
     found: dict[int, list[Heard]] = defaultdict(list)
-    held = session.scalars(rounds.order_by(Consultation.round).limit(MOST_OF_A_PLAN * len(ids))).all()
+    held = session.scalars(statements.ROUNDS, _parameters(ids)).all()
     left_out = left_out_of_rounds(session, held)
     for row in held:
         heard = Heard(
@@ -324,17 +311,8 @@ def _begins_at_invitation(document: Document, body: str, decisions: Sequence[Dec
 
 def _invited(session: Session, ids: Sequence[int], body: str) -> dict[int, list[_Look]]:
     """Return by plan the editions on which invitations were signed: that is no decision, but they were seen."""
-    by = (Consultation.id, Consultation.document_id, Consultation.edition_number)
-    signed = select(*by, func.min(Invitation.invited_at)).join(Invitation, Invitation.consultation_id == by[0])
-    skipped = exists().where(
-        LeftOutStep.business_key == Document.plan_key,
-        Document.id == Consultation.document_id,
-        LeftOutStep.instance_id == Consultation.process_instance_id,
-        LeftOutStep.element_id == INVITING,
-    )
-    signed = signed.where(Consultation.document_id.in_(ids), ~skipped).group_by(*by).order_by(Consultation.id)
     found: dict[int, list[_Look]] = defaultdict(list)
-    for _round, document, edition, at in session.execute(signed.limit(MOST_OF_A_PLAN * len(ids))):
+    for _round, document, edition, at in session.execute(statements.SIGNED_INVITATIONS, _parameters(ids)):
         if edition is not None:
             found[document].append(_Look(at, body, edition, by_invitation=True))
     return found

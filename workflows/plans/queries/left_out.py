@@ -7,7 +7,7 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from sqlalchemy import BindParameter, ColumnElement, Select, exists, or_, select
+from sqlalchemy import BindParameter, ColumnElement, Select, bindparam, exists, or_, select
 from sqlalchemy.orm import Session
 
 from workflows.plans.models import Consultation, Cycle, Decision, Document, LeftOutStep, Step
@@ -19,6 +19,12 @@ CONSULTING: Final = "consult"  # the step of a plan that calls its consultation
 CONSULTATION: Final = "consultation"  # its stage
 _MEETING: Final = "hold_meeting"
 _OF_A_ROUND: Final = frozenset({"sign_invitation", _MEETING, "answer", "publish_answers"})  # what the law asks for
+_CYCLE_CODE: Final = select(Cycle.code).where(Cycle.id == bindparam("cycle")).scalar_subquery()
+_OF_PLAN: Final = (
+    select(LeftOutStep)
+    .where(or_(LeftOutStep.business_key == bindparam("key"), LeftOutStep.business_key == _CYCLE_CODE))
+    .order_by(LeftOutStep.id)
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -44,10 +50,10 @@ class RoundLeftOut:
     whole: LeftOutView | None = None
 
 
+@once_per_reading
 def left_out_of(session: Session, document: Document) -> tuple[LeftOutView, ...]:
     """Return what a plan has gone on without, the oldest first; also where the cycle did so for all plans."""
-    cycle = select(Cycle.code).where(Cycle.id == document.cycle_id).scalar_subquery()
-    return _read(session, or_(LeftOutStep.business_key == document.plan_key, LeftOutStep.business_key == cycle))
+    return tuple(map(view_of, session.scalars(_OF_PLAN, {"key": document.plan_key, "cycle": document.cycle_id})))
 
 
 def left_out_in(session: Session, cycle: Cycle) -> tuple[LeftOutView, ...]:
@@ -69,9 +75,11 @@ def left_out_by_key(
     session: Session, keys: Collection[str], *only: ColumnElement[bool]
 ) -> dict[str, tuple[LeftOutView, ...]]:
     """Return what some plans and cycles have gone on without, by their keys."""
+    if not keys:
+        return {}
     wanted = select(LeftOutStep).where(LeftOutStep.business_key.in_(keys), *only)
     found: dict[str, tuple[LeftOutView, ...]] = {}
-    for row in session.scalars(wanted.order_by(LeftOutStep.id)) if keys else ():
+    for row in session.scalars(wanted.order_by(LeftOutStep.id)):
         found[row.business_key] = (*found.get(row.business_key, ()), view_of(row))
     return found
 

@@ -6,8 +6,9 @@ import datetime as dt
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from enum import StrEnum
+from typing import Final
 
-from sqlalchemy import select
+from sqlalchemy import bindparam, select
 from sqlalchemy.orm import Session
 
 from workflows.calendar import came_late, day_of, end_of, late_from, moment_of
@@ -30,6 +31,12 @@ _WAY_BACK = {"draft": True, "consultation": False, "committee": False, "submissi
 """The stages from a return to the next submission, and whether every returned plan goes through them."""
 _LATE = frozenset({CellState.LATE, CellState.DONE_LATE})
 _GONE_AGAIN = frozenset({"committee", "submission", REVIEW})
+
+_DUES: Final = (
+    select(CycleDue)
+    .where(CycleDue.cycle_id == bindparam("cycle"), CycleDue.unit.in_(bindparam("units")))
+    .order_by(CycleDue.unit)  # the unit's own date comes after that of all, and counts
+)
 
 
 class StageState(StrEnum):
@@ -139,11 +146,7 @@ def path_of(
         cycle.kind,
         feeds_cluster=INPUTS in cells and cells[INPUTS].state is not CellState.NONE,
     )
-    rows = session.scalars(
-        select(CycleDue)
-        .where(CycleDue.cycle_id == cycle.id, CycleDue.unit.in_(["", document.unit]))
-        .order_by(CycleDue.unit)  # the unit's own date comes after that of all, and counts
-    )
+    rows = session.scalars(_DUES, {"cycle": cycle.id, "units": ["", document.unit]})
     dues = {row.step: row for row in rows}
     found = []
     for stage in stages:
@@ -350,13 +353,15 @@ def _review(session: Session, document: Document, cell: BoardCell) -> _Standing:
         return _Standing(StageState.CURRENT, document.submitted_at)
     if document.state == DocumentState.REJECTED:
         return _Standing(StageState.REJECTED, document.submitted_at, rejection=_rejection(session, document))
+    if document.state != DocumentState.APPROVED and document.state not in FINAL_STATES:
+        return _Standing(StageState.UPCOMING)
     decided = session.scalar(
         select(Decision)
         .where(Decision.document_id == document.id, Decision.body == Body.CABINET)
         .order_by(Decision.id.desc())
         .limit(1)
     )
-    if decided is not None and (document.state == DocumentState.APPROVED or document.state in FINAL_STATES):
+    if decided is not None:
         state = StageState.LEFT_OUT if cell.state is CellState.LEFT_OUT else StageState.DONE
         at = moment_of(decided.meeting_date, dt.time()) if decided.paper_id and decided.meeting_date else decided.at
         return _Standing(state, document.submitted_at, at, cell.left_out)

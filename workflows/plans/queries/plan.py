@@ -42,6 +42,7 @@ from workflows.plans.states import DocumentState, Level, StepState
 from workflows.plans.steps import stages_of
 from workflows.plans.tracking.plan_status import RESOLVED, SET_BACK, WITH_SKIPS, Pending, standings_of
 from workflows.plans.tracking.progress import WorkingDays
+from workflows.read_cache import shared_row
 
 _STEPS: Final = select(Step).where(Step.document_id == bindparam("plan")).order_by(Step.opened_at, Step.id)
 
@@ -148,10 +149,8 @@ def plan_page(session: Session, plan_key: str, *, now: dt.datetime, working_days
         PlanNotFound: There is none with this key.
     """
     document = get_document(session, plan_key)
-    cycle = session.get(Cycle, document.cycle_id)
-    unit = session.get(CycleUnit, (document.cycle_id, document.unit))
-    assert cycle is not None
-    assert unit is not None
+    cycle = shared_row(session, Cycle, document.cycle_id)
+    unit = shared_row(session, CycleUnit, (document.cycle_id, document.unit))
     found = session.scalars(_STEPS, {"plan": document.id}).all()
     papers = provenance_in(session, {document.id for step in found if step.paper_id})
     steps = tuple(

@@ -38,6 +38,7 @@ from workflows.read_cache import once_per_reading
 _YEARS_BACK = 10
 _EDITIONS: Final = select(Edition).where(Edition.document_id == bindparam("plan")).order_by(Edition.number.desc())
 _FILES: Final = select(PlanFile).where(PlanFile.document_id == bindparam("plan")).order_by(PlanFile.id)
+_DECISIONS: Final = select(Decision).where(Decision.document_id == bindparam("plan")).order_by(Decision.id)
 
 
 @dataclass(frozen=True, slots=True)
@@ -226,7 +227,7 @@ def files_of_plan(session: Session, document: Document) -> tuple[FileView, ...]:
 
 def decisions_of(session: Session, document: Document) -> tuple[DecisionView, ...]:
     """Return the decisions on a plan, oldest first."""
-    found = session.scalars(select(Decision).where(Decision.document_id == document.id).order_by(Decision.id))
+    found = session.scalars(_DECISIONS, {"plan": document.id})
     return decision_views(found.all(), left_out_of(session, document))
 
 

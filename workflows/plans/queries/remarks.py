@@ -7,9 +7,10 @@ from collections import defaultdict
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 from enum import StrEnum
+from functools import cache
 from typing import Final
 
-from sqlalchemy import ColumnElement, func, or_, select
+from sqlalchemy import ColumnElement, Select, bindparam, func, or_, select
 from sqlalchemy.orm import Session
 
 from workflows.plans.carrying import PROMISED_IN
@@ -21,6 +22,19 @@ from workflows.read_cache import once_per_reading
 
 MOST_OF_A_UNIT: Final = 500
 """So many remarks are read for each unit, the open ones first."""
+
+_PLANS: Final = (
+    select(Document, Cycle.fiscal_year, Cycle.kind)
+    .join(Cycle, Cycle.id == Document.cycle_id)
+    .where(Document.plan_key.in_(bindparam("keys")))
+    .order_by(Document.level, Document.unit)
+)
+_IS_OPEN: Final = Observation.state == ObservationState.OPEN
+_CONCERNS_PLANS: Final = or_(
+    _IS_OPEN,
+    Observation.closed_document_id.in_(bindparam("plans")),
+    Observation.id.in_(select(Carrying.observation_id).where(Carrying.document_id.in_(bindparam("plans")))),
+)
 
 
 class RemarkStanding(StrEnum):
@@ -127,7 +141,7 @@ def observations(
     session: Session, unit: str, *, kind: str = CycleKind.NEW_PLAN, only_open: bool = False
 ) -> tuple[ObservationView, ...]:
     """Return the remarks on a unit's plans of one family over the years, the open ones first."""
-    which = [Observation.state == ObservationState.OPEN] if only_open else []
+    which = [_IS_OPEN] if only_open else []
     return tuple(sorted(_read(session, [unit], kind, *which), key=lambda one: one.state != ObservationState.OPEN))
 
 
@@ -138,21 +152,12 @@ def remarks_in(session: Session, plan_keys: Collection[str]) -> list[RemarksOfPl
 
 @once_per_reading
 def _remarks_in(session: Session, *plan_keys: str) -> list[RemarksOfPlan]:
-    plans = session.execute(
-        select(Document, Cycle.fiscal_year, Cycle.kind)
-        .join(Cycle, Cycle.id == Document.cycle_id)
-        .where(Document.plan_key.in_(plan_keys))
-        .order_by(Document.level, Document.unit)
-    ).all()
+    plans = session.execute(_PLANS, {"keys": plan_keys}).all()
     ids = [document.id for document, _year, _kind in plans]
-    concerned = or_(
-        Observation.state == ObservationState.OPEN,
-        Observation.closed_document_id.in_(ids),
-        Observation.id.in_(select(Carrying.observation_id).where(Carrying.document_id.in_(ids))),
-    )
     by_unit: dict[tuple[str, str], list[ObservationView]] = defaultdict(list)
     for kind in {row.kind for row in plans}:
-        for remark in _read(session, {row.Document.unit for row in plans if row.kind == kind}, kind, concerned):
+        units = {row.Document.unit for row in plans if row.kind == kind}
+        for remark in _read(session, units, kind, _CONCERNS_PLANS, plan_ids=ids):
             by_unit[remark.unit, kind].append(remark)
     return [_of_plan(document, year, by_unit[document.unit, kind]) for document, year, kind in plans]
 
@@ -181,14 +186,23 @@ def _standing(remark: ObservationView, document: Document, year: int, ways: set[
     return RemarkStanding.NEW if is_open and remark.document_id == document.id else None
 
 
-def _read(session: Session, units: Collection[str], kind: str, *which: ColumnElement[bool]) -> list[ObservationView]:
-    rows = session.execute(
+@cache
+def _remarks(kind: str, *which: ColumnElement[bool]) -> Select[Observation, str, str]:
+    """Build the statement once. The conditions must be module constants."""
+    return (
         select(Observation, Decision.remarks, Decision.outcome)
         .outerjoin(Decision, Decision.id == Observation.decision_id)
-        .where(Observation.unit.in_(units), remarks_in_family(kind), *which)
+        .where(Observation.unit.in_(bindparam("units")), remarks_in_family(kind), *which)
         .order_by(Observation.state != ObservationState.OPEN, Observation.due_fiscal_year, Observation.id)
-        .limit(MOST_OF_A_UNIT * len(units))
-    ).all()
+        .limit(bindparam("limit"))
+    )
+
+
+def _read(
+    session: Session, units: Collection[str], kind: str, *which: ColumnElement[bool], plan_ids: Collection[int] = ()
+) -> list[ObservationView]:
+    values = {"units": list(units), "plans": list(plan_ids), "limit": MOST_OF_A_UNIT * len(units)}
+    rows = session.execute(_remarks(kind, *which), values).all()
     found = _as_written([(row, written or "") for row, written, _outcome in rows])
     if not found:
         return []
