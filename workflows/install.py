@@ -110,6 +110,7 @@ from workflows.plans.states import FileRole
 from workflows.plans.submissions import check_submission
 from workflows.plans.tracking.progress import Progress, WorkingDays
 from workflows.plans.undo_handlers import INVERSES
+from workflows.process_listeners import by_process
 from workflows.project_changes.decisions import follow_changes
 from workflows.project_changes.paper import RecordChangeDecision
 from workflows.project_changes.queries import is_paper_decision
@@ -304,17 +305,19 @@ def open_with(
             keep_letter_number,
             wind_up_stopped,
             leave_parts_of_stopped,
-            hand_in,
             follow_owners,
-            follow_objections,
-            follow_requests,
-            follow_changes,
-            follow_partnerships,
-            follow_meetings,
-            follow_reports,
-            conclude_with_task,
-            follow_signals,
-            follow_visits,
+            by_process(
+                hand_in,
+                follow_objections,
+                follow_requests,
+                follow_changes,
+                follow_partnerships,
+                follow_meetings,
+                follow_reports,
+                conclude_with_task,
+                follow_signals,
+                follow_visits,
+            ),
             Progress(working_days=working_days, stage_of=stage_of),
             tell_of_signing,
             expire_requests,

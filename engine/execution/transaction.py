@@ -8,7 +8,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from functools import cache, lru_cache
 from itertools import groupby
-from typing import Final
+from typing import Final, TypeGuard
 
 from sqlalchemy import Connection, bindparam, insert, update
 from sqlalchemy.orm import Session
@@ -160,7 +160,7 @@ class Transaction:
                     listener(session, event, now)
                 return
             for listener in self.ports.listeners:
-                if isinstance(listener, HearsMany) and listener.hears_many(kind):
+                if _takes_batches(listener) and listener.hears_many(kind):
                     session.place = None
                     listener.hear_many(session, events, now)
                     continue
@@ -338,6 +338,11 @@ def save_runs(tx: Transaction, runs: Collection[Run]) -> None:
     _HISTORY.put(tx.connection, *(line for run in runs for line in run.take_lines()))
     for run in runs:
         run.save_row()
+
+
+def _takes_batches(listener: object) -> TypeGuard[HearsMany]:
+    """Check for the protocol's methods directly, because `isinstance` is slow for protocols."""
+    return hasattr(listener, "hears_many") and hasattr(listener, "hear_many")
 
 
 @cache

@@ -37,6 +37,7 @@ from workflows.plans.meeting_numbers import meeting_number
 from workflows.plans.models import Decision, Document
 from workflows.plans.states import Body
 from workflows.plans.values import text
+from workflows.process_listeners import for_processes
 from workflows.shipped.commands import deploy_if_missing
 from workflows.stakeholders.permissions import access_of
 from workflows.thai import BUDDHIST_ERA
@@ -146,12 +147,13 @@ def meeting_of_instance(session: Session, instance_id: str) -> Meeting | None:
     return session.scalar(select(Meeting).filter_by(instance_id=instance_id))
 
 
+@for_processes(COMMITTEE_MEETING)
 def follow_meetings(session: Session, event: object, now: dt.datetime) -> None:
     """Keep a meeting's stage in step with its tasks. An error refuses the command that caused the event."""
     events = engine.events
     if not isinstance(event, events.TaskCreated | events.TaskCompleted | events.TaskReopened | events.InstanceEnded):
         return
-    if event.process_id != COMMITTEE_MEETING or not (meeting := meeting_of_instance(session, event.instance_id)):
+    if not (meeting := meeting_of_instance(session, event.instance_id)):
         return
     lock(session, meeting)
     if isinstance(event, events.InstanceEnded):

@@ -30,6 +30,7 @@ from workflows.plans.editions.documents import find_document
 from workflows.plans.paper_source import paper_of_task
 from workflows.plans.return_files import RETURNING
 from workflows.plans.values import mapping, text
+from workflows.process_listeners import for_processes
 
 VARIABLE: Final = "figures"
 """The task variable with the answers: `cells`, `rest`, `provisional` and `confirmed`."""
@@ -37,6 +38,7 @@ PLANNING: Final = ("provincial-plan", "work_plan")
 UPDATING: Final = (DATA_UPDATE, "update_data")
 
 
+@for_processes(PLANNING[0], RETURNING[0], UPDATING[0])
 def follow_requests(session: Session, event: object, now: dt.datetime) -> None:
     """Handle an event of the engine.
 

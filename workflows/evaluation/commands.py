@@ -25,6 +25,7 @@ from workflows.evaluation.scopes import Scope, scopes_of, years_of
 from workflows.organization.doers import FOLLOW_UP_YEAR
 from workflows.organization.models import Unit
 from workflows.payloads import dump_payload
+from workflows.process_listeners import for_processes
 
 STEP = "evaluate"
 
@@ -65,12 +66,10 @@ def reopen(uow: Context, scope: Scope) -> None:
     store(uow, evaluation)
 
 
+@for_processes(FOLLOW_UP_YEAR)
 def conclude_with_task(session: Session, event: object, now: dt.datetime) -> None:
     """Conclude a year's evaluation when its task is completed."""
-    if isinstance(event, engine.events.TaskCompleted) and (event.process_id, event.element_id) == (
-        FOLLOW_UP_YEAR,
-        STEP,
-    ):
+    if isinstance(event, engine.events.TaskCompleted) and event.element_id == STEP:
         for year in session.scalars(select(BudgetYear).filter_by(process_instance_id=int(event.instance_id))).all():
             acting = Acting(session, engine.Actor(event.actor, event.capacity), now)
             scope = Scope(year.unit, year.fiscal_year, year.fiscal_year)

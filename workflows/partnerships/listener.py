@@ -21,17 +21,17 @@ from workflows.partnerships.queries import commitment_of_instance, day_text, par
 from workflows.partnerships.states import PENDING, OfferState, State, Step
 from workflows.partnerships.writing import log
 from workflows.plans.values import day, text
+from workflows.process_listeners import for_processes
 
 _OUTCOMES: Final = {"approve": State.APPROVED, "return": State.RETURNED, "reject": State.REJECTED}
 _RECORDED: Final[dict[str, State]] = {Step.REVISE: State.PROPOSED, Step.SIGN: State.ACTIVE}
 
 
+@for_processes(SUPPORT_OFFER, PARTNER_COMMITMENT, PARTNERSHIP)
 def follow_partnerships(session: Session, event: object, now: dt.datetime) -> None:
     """Record resolutions, results and declined offers. Refuse to complete a task whose record is missing."""
     events = engine.events
     if not isinstance(event, events.TaskCompleted | events.TaskReopened | events.InstanceEnded):
-        return
-    if event.process_id not in {SUPPORT_OFFER, PARTNER_COMMITMENT, PARTNERSHIP}:
         return
     uow = Acting(session, engine.Actor(event.actor, event.capacity), now)
     if event.process_id == SUPPORT_OFFER and not isinstance(event, events.TaskCompleted):

@@ -22,6 +22,7 @@ from workflows.paper_records.errors import DateInFuture, DateOutOfOrder, PaperIn
 from workflows.paper_records.recording import DATE, NUMBER, subject_of
 from workflows.plans.errors import LetterRequired
 from workflows.plans.values import day, text
+from workflows.process_listeners import for_processes
 from workflows.project_changes import funding
 from workflows.project_changes.errors import ChangeClosed, DecisionMissing
 from workflows.project_changes.models import ChangeDecision, ProjectChange
@@ -33,12 +34,13 @@ from workflows.project_changes.values import APPROVE, BODIES, ChangeState, Step
 _CLOSING: Final = {"return": ChangeState.RETURNED, "reject": ChangeState.REJECTED}
 
 
+@for_processes(PROJECT_CHANGE)
 def follow_changes(session: Session, event: object, now: dt.datetime) -> None:
     """Handle an event of the engine. An error refuses the command that caused it."""
     events = engine.events
     if not isinstance(event, events.TaskCompleted | events.TaskCancelled | events.TaskReopened | events.InstanceEnded):
         return
-    if event.process_id != PROJECT_CHANGE or not (change := change_of_instance(session, event.instance_id)):
+    if not (change := change_of_instance(session, event.instance_id)):
         return
     uow = Acting(session, engine.Actor(event.actor, event.capacity), now)
     year = _lock(uow, change)

@@ -28,6 +28,7 @@ from workflows.paper_records.recording import ensure_date, ensure_position
 from workflows.plans.editions.documents import drafters_of, signer_of
 from workflows.plans.models import Document
 from workflows.plans.values import text
+from workflows.process_listeners import for_processes
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -223,6 +224,7 @@ def reply_task(read: UnitOfWork, objection: Objection) -> engine.Task | None:
     return next(iter(read.tasks.find(wanted, limit=1)), None)
 
 
+@for_processes(REPLYING[0])
 def follow_objections(session: Session, event: object, now: dt.datetime) -> None:
     """Keep an objection in step with its task. This is a listener of the engine."""
     events = engine.events

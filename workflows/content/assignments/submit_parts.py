@@ -24,6 +24,7 @@ from workflows.organization.capacities import holders_of_any
 from workflows.organization.doers import PART_OF_A_PLAN
 from workflows.plans.editions.documents import drafters_of
 from workflows.plans.models import Document
+from workflows.process_listeners import for_processes
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,6 +65,7 @@ def part_of_run(session: Session, run: str) -> Part | None:
     return Part(row.uid, document, whole, share, blocks, others, comments, comments_block(rules))
 
 
+@for_processes(PART_OF_A_PLAN)
 def hand_in(session: Session, event: object, now: dt.datetime) -> None:
     """A listener of the engine.
 
@@ -71,7 +73,7 @@ def hand_in(session: Session, event: object, now: dt.datetime) -> None:
         FindingsBlock: The part has findings that would block the plan.
         CommentsOpen: It has comments that the office is to see to.
     """
-    if not isinstance(event, engine.events.TaskCompleted) or event.process_id != PART_OF_A_PLAN:
+    if not isinstance(event, engine.events.TaskCompleted):
         return
     if (part := part_of_run(session, event.instance_id)) is None:
         return

@@ -30,6 +30,7 @@ from workflows.organization.models import Unit
 from workflows.organization.roles import group
 from workflows.organization.scope import planner_of
 from workflows.organization.units import get_unit
+from workflows.process_listeners import for_processes
 from workflows.shipped.commands import deploy_if_missing
 
 STEP: Final = "report_progress"
@@ -115,12 +116,13 @@ def _start(uow: UnitOfWork, year: BudgetYear, request: ReportRequest, position: 
     uow.session.add(request)
 
 
+@for_processes(PROGRESS_REPORT)
 def follow_reports(session: Session, event: object, now: dt.datetime) -> None:
     """Keep a request in step with its task. Raise `IncompleteReport` if it is completed without valid answers."""
     events = engine.events
     if not isinstance(event, events.TaskCreated | events.TaskCompleted | events.TaskCancelled | events.TaskReopened):
         return
-    if event.process_id != PROGRESS_REPORT or (request := request_of(session, event.instance_id)) is None:
+    if (request := request_of(session, event.instance_id)) is None:
         return
     if isinstance(event, events.TaskCompleted) and event.element_id == STEP:
         acting, today = Acting(session, engine.Actor(event.actor, event.capacity), now), day_of(now)

@@ -32,6 +32,7 @@ from workflows.organization.models import Unit
 from workflows.organization.roles import group
 from workflows.organization.scope import planner_of
 from workflows.organization.units import get_unit
+from workflows.process_listeners import for_processes
 from workflows.shipped.commands import deploy_if_missing
 
 STEP: Final = "act_on_warning"
@@ -136,12 +137,13 @@ def meet_need(uow: UnitOfWork, year_id: int, signal_id: int, key: str, project: 
         _record(uow, signal, State.DONE, [key], comment=f"{item.name}: {project}")
 
 
+@for_processes(WARNING_ACTION)
 def follow_signals(session: Session, event: object, now: dt.datetime) -> None:
     """Keep a decision in step with its task."""
     events = engine.events
     if not isinstance(event, events.TaskCreated | events.TaskCompleted | events.TaskCancelled | events.TaskReopened):
         return
-    if (event.process_id, event.element_id) != (WARNING_ACTION, STEP):
+    if event.element_id != STEP:
         return
     if decision := decision_of(session, event.instance_id):
         signal = _locked(session, session.get_one(Signal, decision.signal_id))

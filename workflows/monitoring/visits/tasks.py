@@ -31,6 +31,7 @@ from workflows.organization.doers import COMPLETION_CHECK, VISIT_FOLLOW_UP
 from workflows.organization.scope import planner_of
 from workflows.organization.units import get_unit
 from workflows.plans.values import mapping, text
+from workflows.process_listeners import for_processes
 from workflows.shipped.commands import deploy_if_missing
 
 CHECK_STEP: Final = "check_completed"
@@ -120,6 +121,7 @@ def _answer(answers: object, check: CompletionCheck) -> tuple[str, str]:
     return text(answer, "verdict"), text(answer, "finding").strip()
 
 
+@for_processes(VISIT_FOLLOW_UP, COMPLETION_CHECK)
 def follow_visits(session: Session, event: object, now: dt.datetime) -> None:
     """Keep requests and visits in step with their tasks. Raise `IncompleteCheck` if an answer is missing."""
     events = engine.events
