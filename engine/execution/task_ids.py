@@ -4,14 +4,15 @@ from __future__ import annotations
 
 from typing import Any, Final
 
-from sqlalchemy import Integer, Label, bindparam, func, insert, literal_column, select
+from sqlalchemy import Integer, Label, Text, bindparam, func, insert, literal_column, select
 
 from engine.execution.transaction import Transaction
 from engine.store import TaskRow
 from engine.store.prepared import Prepared, Question
 
 _NEXT: Final[Label[int]] = literal_column("nextval('bpm_task_id_seq')").label("id")
-_ONE: Final = Prepared(select(_NEXT))
+# The name is a parameter because the connection prepares only statements that have parameters.
+_ONE: Final = Prepared(select(func.nextval(bindparam("sequence", "bpm_task_id_seq", Text())).label("id")))
 _MANY: Final = Prepared(select(_NEXT).select_from(func.generate_series(1, bindparam("count", type_=Integer()))))
 _ADD: Final = Prepared(insert(TaskRow))
 
@@ -28,7 +29,9 @@ def insert_tasks(tx: Transaction, rows: list[dict[str, Any]]) -> None:
             row["id"] = _ADD.add(tx.connection, row)
         return
     missing = len(rows) - len(tx.task_ids)
-    if missing > 0:
+    if missing == 1:
+        tx.task_ids.append(_ONE.scalar(tx.connection, {}))
+    elif missing > 1:
         tx.task_ids += _MANY.column(tx.connection, {"count": missing})
     for row in rows:
         row["id"] = tx.task_ids.pop(0)

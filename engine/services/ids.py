@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+from typing import Final
+
 from engine.arguments import expect
 from engine.errors import NotFound
 
 _LARGEST = 2**63 - 1
+_MOST_DIGITS: Final = 100  # `int` refuses very long texts
 
 
 def number(text: str | int, missing: type[NotFound]) -> int:
@@ -18,6 +21,6 @@ def number(text: str | int, missing: type[NotFound]) -> int:
     expect("id", text, (str, int))
     if isinstance(text, int):
         return text
-    if text.isascii() and text.isdigit() and int(text) <= _LARGEST:
+    if text.isascii() and text.isdigit() and len(text) <= _MOST_DIGITS and int(text) <= _LARGEST:
         return int(text)
     raise missing(id=text)

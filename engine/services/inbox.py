@@ -108,6 +108,12 @@ class Inbox:
         self._by_due: dict[_Asked, tuple[int, ...]] = {}
         self._parts: dict[tuple[TaskList, InboxFilter], int] = {}
 
+    def prefetch_mine(self, wanted: InboxFilter, *, limit: int) -> None:
+        """Prefetch the first `page` of `TaskList.MINE` with the next query, to save a database round trip."""
+        if self._tx.locks_rows and (question := self._question(TaskList.MINE, wanted)) is not None:
+            first = question.up_to(min(limit, LONGEST_PAGE) + 1)
+            page_of(first.shape).ahead(self._tx.connection, first.values)
+
     def page(
         self,
         which: TaskList,

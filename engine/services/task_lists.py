@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Collection, Iterable, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any, Final
 
@@ -42,7 +43,7 @@ _OPEN_IN: Final = Prepared(
 )
 _OPEN_FOR: Final = Prepared(
     select(TaskRow.__table__)
-    .where(_T.instance_id.in_(select(_I.id).where(_I.business_key == bindparam("subject"))), OPEN)
+    .where(_T.business_key == bindparam("subject"), OPEN)
     .order_by(_T.id.desc())
     .limit(bindparam("most", type_=Integer))
 )
@@ -98,6 +99,12 @@ class TaskLists:
             variables = self._variables(row)
         definition = self._tx.models.get(self._tx.connection, row["definition_id"]).definition
         return task_view(row, definition, variables)
+
+    def prefetch(self, task_id: str) -> None:
+        """Prefetch the result of `get` with the next query, to save a round trip. Only read-only units do this."""
+        if self._tx.read_only and self._tx.locks_rows:
+            with suppress(TaskNotFound):
+                WORK.ahead(self._tx.connection, {"key": number(task_id, TaskNotFound)})
 
     def _row(self, task_id: str) -> dict[str, Any]:
         row = WORK.row(self._tx.connection, {"key": number(task_id, TaskNotFound)})

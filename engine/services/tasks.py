@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Collection, Mapping
+from functools import cache
 from typing import Any, Final
 
 from sqlalchemy import bindparam, select, update
@@ -52,21 +53,18 @@ from engine.views import Task
 _T: Final = TaskRow.__table__.c
 _J: Final = JobRow.__table__.c
 _OWNER: Final = RunOf(select(_T.instance_id).where(_T.id == bindparam("key")).scalar_subquery())
-_CHANGED: Final = ("state", "assignee", "claimed_at", "ended_at", "completed_by", "due_at", "priority", "handed_by")
 _HIGHEST_PRIORITY: Final = 100
 _OFFER: Final = Prepared(
     update(TaskRow).where(_T.id == bindparam("key")).values(candidate_groups=bindparam("new_groups"))
 )
-# What was read must still be so: on PostgreSQL the row may have been read before its instance was locked.
-_CHANGE: Final = Prepared(
-    update(TaskRow)
-    .where(
-        _T.id == bindparam("key"),
-        _T.state == bindparam("seen_state"),
-        _T.assignee.is_not_distinct_from(bindparam("seen_assignee")),
-    )
-    .values({name: bindparam(f"new_{name}") for name in _CHANGED})
-)
+
+
+@cache
+def _update_of(*columns: str) -> Prepared:
+    """Return the update of these columns. It checks what was read, which on PostgreSQL may precede the lock."""
+    same = _T.state == bindparam("seen_state"), _T.assignee.is_not_distinct_from(bindparam("seen_assignee"))
+    statement = update(TaskRow).where(_T.id == bindparam("key"), *same)
+    return Prepared(statement.values({name: bindparam(f"new_{name}") for name in columns}))
 
 
 class Tasks(TaskLists):
@@ -379,9 +377,11 @@ class Tasks(TaskLists):
         changed = {**row, **values}
         if "state" in values:
             changed["state"] = str(values["state"])
-        parameters = {f"new_{name}": changed[name] for name in _CHANGED}
+        parameters = {f"new_{name}": changed[name] for name in values}
         parameters |= {"key": row["id"], "seen_state": row["state"], "seen_assignee": row["assignee"]}
-        _CHANGE.put(self._tx.connection, parameters, otherwise=lambda: ConcurrentUpdate(task_id=str(row["id"])))
+        _update_of(*values).put(
+            self._tx.connection, parameters, otherwise=lambda: ConcurrentUpdate(task_id=str(row["id"]))
+        )
         if changed["ended_at"] is None:
             move_candidates(self._tx, (row, changed))
         return changed

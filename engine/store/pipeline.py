@@ -187,6 +187,7 @@ def _formats(*kinds: type) -> Sequence[Format]:
     return [Format.BINARY if kind is bytes else Format.TEXT for kind in kinds]
 
 
+@lru_cache(maxsize=_MOST_PREPARED)
 def _of_one_row(sql: str) -> str:
     """Return a change that the server refuses unless it changes a row: a COMMIT behind it is void, too."""
     return f"WITH changed AS ({sql} RETURNING 1) SELECT 1 / count(*) FROM changed"  # noqa: S608 (compiled before)

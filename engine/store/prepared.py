@@ -276,6 +276,8 @@ def _compile(statement: Any, dialect: Dialect, names: tuple[str, ...]) -> _Form:
     converters: Mapping[str, Any] = compiled._bind_processors  # noqa: SLF001
     columns = compiled._result_columns  # noqa: SLF001
     reading = {entry.keyname: entry.type._cached_result_processor(dialect, None) for entry in columns}  # noqa: SLF001
+    if dialect.name == "sqlite":
+        reading |= {entry.keyname: _parse_utc for entry in columns if isinstance(entry.type, UtcDateTime)}
     spelled = _without_zone if dialect.name == "sqlite" else _with_zone
     return _Form(
         sql=str(compiled),
@@ -311,6 +313,12 @@ def _with_zone(moment: dt.datetime) -> str:
 def _without_zone(moment: dt.datetime) -> str:
     """Return the text that `UtcDateTime` gives to SQLite."""
     return _with_zone(moment).removesuffix("+00:00")
+
+
+def _parse_utc(stored: str) -> dt.datetime:
+    """Read a SQLite timestamp as `UtcDateTime` does, without its chain of converters."""
+    moment = dt.datetime.fromisoformat(stored)
+    return moment.astimezone(dt.UTC) if moment.tzinfo else dt.datetime.combine(moment, moment.time(), dt.UTC)
 
 
 def _raw(connection: Connection) -> Any:

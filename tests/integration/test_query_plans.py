@@ -399,3 +399,13 @@ def test_no_search_in_all_histories_reads_them_whole(country: Country, asked) ->
 
     assert any("bpm_history" in plan for plan in plans)
     assert country.whole_tables(plans) == []
+
+
+def test_the_open_tasks_of_a_plan_are_found_without_reading_its_completed_tasks(country: Country) -> None:
+    key = next(task.business_key for task in country.engine.tasks() if task.business_key)
+
+    with country.recorded() as statements, country.engine.reading() as reading:
+        assert reading.tasks.open_for(key, limit=500)
+    (plan,) = country.explained([next(asked for asked in statements if "FROM bpm_task" in asked[0])], UNTUNED)
+
+    assert "ix_bpm_task_open_subject" in plan

@@ -5,6 +5,7 @@ from __future__ import annotations
 from sqlalchemy import Connection
 
 from engine import Prepared
+from engine.store.pipeline import Pipeline
 from web.cli.bench import http, installation
 from web.cli.bench.clients import complete
 from web.cli.bench.served import InProcess, in_this_process
@@ -45,3 +46,18 @@ def test_finishing_a_task_on_its_page_takes_few_statements_and_all_are_prepared(
 
                 assert [str(statement) for statement in unprepared] == []
                 assert 20 < len(statements) <= MOST_STATEMENTS
+
+
+def test_completing_a_task_takes_few_round_trips_to_postgresql(monkeypatch, postgres_url) -> None:
+    batches = calls_of(monkeypatch, Pipeline, "make")
+    with installation.installed(postgres_url, "bench-approval") as engine:
+        http._prepare(engine, [PLACE], 2)
+        with in_this_process(postgres_url) as client:
+            for person, expected in ((installation.planner(PLACE), 8), (installation.governor(PLACE), 7)):
+                browser = InProcess(0, client=client)
+                browser.sign_in(person.id.lower(), http._PASSWORD)
+                for task in http._open_tasks(engine, person.capacity, 2):  # the first one fills the caches
+                    batches.clear()
+                    complete(browser, task)
+
+                assert len(batches) == expected  # without the rollbacks that end the two read-only transactions

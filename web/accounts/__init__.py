@@ -34,6 +34,7 @@ from web.accounts.users import blueprint as users
 from web.core.composition import EXTENSION, Composition, Reading, composition, directory, reading, unit_of_work
 from web.core.extensions import login_manager
 from web.core.preferences import select_locale
+from web.core.prefetch import prefetch_for_view
 from web.core.proxies import present_request
 from web.core.route_guards import is_background
 from web.core.users.identity import Capacity, SignedIn
@@ -80,6 +81,7 @@ def _load(token: str) -> SignedIn | None:
         opened = sessions.find_session(read.session, token, now=read.now, settings=settings)
         if opened is None:
             return None
+        prefetch_for_view(read)
         ask_unread_ahead(read.session, opened.person_id)
         capacities = tuple(directory().capacities_of(read.session, opened.person_id, read.now))
         note_role_names(read.session)

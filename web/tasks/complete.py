@@ -30,6 +30,7 @@ from web.core.error_pages.error_handlers import status_of
 from web.core.forms.confirm_questions import GO_BACK, Questions, read_answers
 from web.core.http.request_limits import takes_long_form
 from web.core.kept_pages import keep_page
+from web.core.prefetch import prefetches
 from web.core.route_guards import signed_in
 from web.core.visibility import visible_task
 from web.task_forms import BoundForm, TaskForm
@@ -42,7 +43,7 @@ from web.tasks.enclosures import chosen_edition
 from web.tasks.foreseen import foreseen
 from web.tasks.kept import keep_unsent, told_end, went_with_it
 from web.tasks.newer_drafts import NewerDraftUntold, ensure_seen, ensure_told
-from web.tasks.next_task import to_next_task
+from web.tasks.next_task import OpenWork
 from web.tasks.other_window import Met, meet
 from web.tasks.others_drafts import is_anothers, taken_over
 from web.tasks.page import (
@@ -65,6 +66,7 @@ blueprint.add_app_template_global(is_irreversible)
 
 
 @blueprint.post("/tasks/<task_id>/complete")
+@prefetches(lambda read, task_id: read.tasks.prefetch(task_id))
 @takes_long_form
 @signed_in
 def complete(task_id: str) -> str | tuple[str, int] | AnyResponse:
@@ -154,11 +156,13 @@ def _finish(
         return _refused(task_id, bound, version, refused), status_of(refused)
     composition().panels.follow_up(task, is_repeated=not result.is_new)
     with reading() as read:
-        read.tasks.ask_open_in_ahead(task.instance_id, limit=LOOKED_AT)
+        work = OpenWork(read, task)
+        opened = work.in_instance(limit=LOOKED_AT)
         ended_at = result.task.ended_at or read.now
-        following = to_next_task(read, task, ended_at)
+        following = work.to_next_task(ended_at)
         chosen = labels.outcome_word({"outcome": outcome, "words": words}) if result.is_new else None
-        flash(with_effects(read, confirmation(read, task, ended_at, decides, chosen), task, result.effects), "done")
+        message = confirmation(read, task, ended_at, decides, chosen, opened=opened)
+        flash(with_effects(read, message, task, result.effects), "done")
         return following
 
 

@@ -35,7 +35,13 @@ _MENDING: Final = "draft"  # the stage in which a unit corrects its plan; it ans
 
 
 def confirmation(
-    read: Reading, task: Task, ended_at: dt.datetime, decided: Sequence[Shown], outcome: str | None
+    read: Reading,
+    task: Task,
+    ended_at: dt.datetime,
+    decided: Sequence[Shown],
+    outcome: str | None,
+    *,
+    opened: Sequence[Task],
 ) -> str:
     """Return the confirmation of a task.
 
@@ -45,13 +51,16 @@ def confirmation(
         ended_at: When.
         decided: The editions on which it has decided.
         outcome: The word that was chosen; None where the form was sent before, maybe with another.
+        opened: The open tasks of its instance, oldest first and at most `LOOKED_AT`.
     """
     name = translated(task.name)
     if len(decided) == 1:
         name = f"{name} {_('(edition %(number)s)', number=decided[0].edition)}"
     has_left = bool(decided) or task.element_id == ANSWERS_POSTPONEMENT
     steps = (
-        _asked_again(read, task) or (_next_body(read, task) if has_left else "") or _next_tasks(read, task, ended_at)
+        _asked_again(read, task)
+        or (_next_body(read, task) if has_left else "")
+        or _next_tasks(read, task, ended_at, opened)
     )
     steps = ", ".join(filter(None, [*_back_in_units(read, task, decided), steps]))
     if outcome := _recorded_outcome(read, task) if outcome is None else translated(outcome):
@@ -104,11 +113,10 @@ def _asked_again(read: Reading, task: Task) -> str:
     return labels.closed_up(meeting, rejection.body)
 
 
-def _next_tasks(read: Reading, task: Task, ended_at: dt.datetime) -> str:
+def _next_tasks(read: Reading, task: Task, ended_at: dt.datetime, opened: Sequence[Task]) -> str:
     """Return the tasks that follow; one that was open before runs beside the finished one."""
     following = going_on_from(read, task)
     if following is None:
-        opened = read.tasks.open_in(task.instance_id, limit=LOOKED_AT)
         following = [one for one in opened if one.created_at >= ended_at]
         if not following:
             return about_to_begin(read, task)

@@ -30,7 +30,7 @@ _KINDS: Final[Mapping[type[engine.events.TaskEvent], Happening]] = {
 }
 _COMES: Final = frozenset({Happening.OPENED, Happening.OFFERED, Happening.GOES_ON})
 _N: Final = Notification.__table__.c
-_PUT: Final = Prepared(insert(ArrivalEvent))
+_PUT: Final = Prepared(insert(ArrivalEvent).inline())  # without RETURNING
 # Whoever takes, finishes or gives away a task sees at the bell at once that nothing is left to be read.
 _KNOWS: Final = Prepared(
     update(Notification)

@@ -9,18 +9,18 @@ from typing import Final
 from sqlalchemy import ColumnElement, Select, SQLColumnExpression, Text, bindparam, func, select
 from sqlalchemy.orm import Session
 
-from engine import Prepared, Task
+from engine import Task
 from workflows.organization.barring import signs
 from workflows.plans.editions.documents import drafters_of
 from workflows.plans.models import Document, Edition, PlanFile, Sending, Step
 from workflows.plans.states import FINAL_STATES, Body, StepState
+from workflows.plans.tracking.progress import PLAN_OF_TASK
 
 ChangedBy = Callable[[ColumnElement[str]], ColumnElement[bool]]
 
 WRITING: Final = ("draft", "consolidate", "consultation", "ranking")
 """The stages in which the office that drafts writes what is signed next."""
 
-_PLAN_OF: Final = Prepared(select(Step.document_id).where(Step.task_id == bindparam("task")))
 _LAST_WRITER: Final = (
     select(Step.actor)
     .where(Step.document_id == bindparam("plan"), Step.state == StepState.DONE, Step.stage.in_(WRITING))
@@ -43,7 +43,7 @@ def wrote(session: Session, task: Task, person: str, *, changed_by: ChangedBy) -
     """
     if not signs(task.candidate_groups):
         return False
-    plan = _PLAN_OF.scalar(session.connection(), {"task": task.id})
+    plan = PLAN_OF_TASK.scalar(session.connection(), {"task": task.id})
     return plan is not None and _has_written(session, session.get_one(Document, plan), person, changed_by)
 
 

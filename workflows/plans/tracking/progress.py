@@ -88,6 +88,7 @@ _AGAIN: Final = Prepared(
         **dict.fromkeys(("done_at", "actor", "capacity", "outcome", "working_days_late")),
     )
 )
+PLAN_OF_TASK: Final = Prepared(select(_S.document_id).where(_OF_TASK))
 _OPENED: Final = Prepared(select(_S.opened_at).where(_OF_TASK))
 _MOVE: Final = Prepared(update(Step).where(_OF_TASK).values(due=bindparam("new_due")))
 
@@ -115,6 +116,10 @@ class Progress:
             _MOVE.put(session.connection(), {"task": event.task_id, "new_due": event.due_at})
             if isinstance(event, engine.events.TaskMigrated):
                 self._follow(session, event)
+
+    def ask_of(self, session: Session, task_id: int) -> None:
+        """Prefetch the task's plan, which the permission check of a signature reads (`engine.AsksOfTasks`)."""
+        PLAN_OF_TASK.ahead(session.connection(), {"task": str(task_id)})
 
     def _open(self, session: Session, event: engine.events.TaskCreated, now: dt.datetime) -> None:
         session.flush()  # a plan may have been opened in this very transaction
