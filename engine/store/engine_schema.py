@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final, Literal
 
-from sqlalchemy import inspect, text
+from sqlalchemy import MetaData, Table, inspect
 
 if TYPE_CHECKING:
     from alembic.config import Config
@@ -30,7 +30,7 @@ def upgrade_engine_tables(connection: Connection, config: Config, revision: str)
 def add_product_tables(connection: Connection, config: Config, revision: str, version_table: str) -> None:
     """Make an engine-only database at `revision` a full one, by running what its upgrades skipped."""
     _upgrade(connection, config, revision, "product", version_table)
-    connection.execute(text(f"DROP TABLE {ENGINE_VERSIONS}"))
+    Table(ENGINE_VERSIONS, MetaData()).drop(connection)
 
 
 def _upgrade(

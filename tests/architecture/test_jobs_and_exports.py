@@ -13,7 +13,8 @@ def modules_with(pattern, *, outside=("web/cli/bench/",)):
 def test_features_start_no_threads_of_their_own():
     found = modules_with(r"\b(Thread|ThreadPoolExecutor)\(", outside=("engine/", "web/cli/", "workflows/jobs/"))
 
-    assert found == {"web/opinions/report_files.py"}, "See docs/development/background-jobs.md."
+    watcher = "web/api/v2/waiting.py"  # it wakes its own process's long polls, which the worker cannot do
+    assert found == {"web/opinions/report_files.py", watcher}, "See docs/development/background-jobs.md."
 
 
 def test_the_worker_runs_every_kind_of_queued_job():

@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from typing import Final
+from typing import Any, Final
 
 from flask import url_for
+from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import or_, select
+from sqlalchemy.orm import QueryableAttribute
 
 from web.audit.forms import Asked
 from web.audit.results import Found, moment_at, ticks_of
@@ -18,7 +20,8 @@ from workflows.approvals.models import ChangeRequest
 from workflows.service_accounts.models import ServiceAccount
 from workflows.service_accounts.queries import OPERATOR_PREFIX
 
-_EVENTS: Final = (
+_Column = QueryableAttribute[Any]
+_EVENTS: Final[Sequence[tuple[LazyString, _Column, _Column, _Column | None]]] = (
     (_l("Add a service account"), ServiceAccount.created_at, ServiceAccount.created_by, ChangeRequest.answered_by),
     (_l("Revoke a service account"), ServiceAccount.revoked_at, ServiceAccount.revoked_by, None),
 )

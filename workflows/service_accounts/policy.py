@@ -123,7 +123,8 @@ def _check_units(session: Session, caller: Caller, target: CommandTarget) -> Non
     if others and others.difference(units_of(session, caller) or ()):
         raise NotFound("The account's unit and the units below it have no such record.")
     for name, code in _unit_variables(target.variables):
-        if not sees(session, caller, code) and session.get(Unit, code) and not caller.unit.startswith(f"{code}-"):
+        is_unit = session.get(Unit, code) is not None
+        if not sees(session, caller, code) and is_unit and not caller.unit.startswith(f"{code}-"):
             raise NotAuthorized(f"The variable {name!r} names {code!r}, outside the account's unit {caller.unit}.")
 
 

@@ -192,7 +192,7 @@ def test_a_git_url_and_an_sdist_bring_front_end_and_thai(wheel: Path, tmp_path: 
     assert {(name.removeprefix("saanphaen_"), checksum) for name, checksum in installed.items()} <= packed.items()
     assert "web/static/dist/.sources" in packed  # by which the build knows that it is done
     assert "web/static/dist/manifest.json" in installed
-    assert "web/api/v1/templates/api_reference.html" in installed
+    assert "web/templates/api/reference.html" in installed
     assert "web/translations/th/LC_MESSAGES/messages.mo" in installed
     assert not [name for name in packed if "node_modules" in name]
 

@@ -12,6 +12,8 @@ import marshmallow
 from marshmallow import fields, validate
 from typing_extensions import override
 
+from web.core.pagination import cursor_page
+
 ID: Final = "[1-9][0-9]{0,17}"
 Json = dict[str, Any]
 
@@ -119,7 +121,8 @@ def by_id(session: Any, rows: Any, column: Any, query: Json) -> Json:
     """Return a page of a query's rows in the order of their ids."""
     limit = query["limit"]
     found = session.scalars(rows.where(column > query.get("after", 0)).order_by(column).limit(limit + 1)).all()
-    return {"items": found[:limit], "next": found[limit - 1].id if len(found) > limit else None}
+    items, following = cursor_page("after", found, limit, lambda row: row.id)
+    return {"items": items, "next": following.next}
 
 
 def offset(query: Json) -> int:

@@ -82,7 +82,7 @@ def register(app: Flask) -> Json:
             for method, one in methods.items()
             if method != "parameters"
         ]
-        page = render_template("api_reference.html", spec=spec, operations=operations, styles=manifest()["app.css"])
+        page = render_template("api/reference.html", spec=spec, operations=operations, styles=manifest()["app.css"])
         return make_response(page, {"Content-Security-Policy": _POLICY})
 
     return spec

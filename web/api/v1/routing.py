@@ -30,7 +30,7 @@ class _Parser(FlaskParser):
         return req.args.to_dict()
 
 
-blueprint = Blueprint("v1", __name__, url_prefix="/api/v1", template_folder="templates")
+blueprint = Blueprint("v1", __name__, url_prefix="/api/v1", template_folder="../../templates")
 blueprint.ARGUMENTS_PARSER = _Parser()
 
 
