@@ -11,7 +11,7 @@ from workflows.lists.figures import Cells
 from workflows.lists.tables import plain_heading
 from workflows.lists.values.amounts import read_number, says_nothing
 
-_PLAN: Final = re.compile("แผน(?:การ)?(?:เบิกจ่าย|ใช้จ่าย)?|เป้าหมาย|plan(?:ned)?", re.IGNORECASE)
+_PLAN: Final = re.compile("แผน(?:การ)?(?:เบิกจ่าย|ใช้จ่าย)?|เป้าหมาย|planned|plan", re.IGNORECASE)
 _ACTUAL: Final = re.compile("ผล(?:การ)?(?:เบิกจ่าย|ใช้จ่าย)?|(?:ผล|จ่าย)?จริง|actual", re.IGNORECASE)
 _INSTALMENT: Final = re.compile(r"\d*(?:เบิก|จ่าย|เงิน)*(?:งวด|ครั้ง)(?:งาน)?(?:ที่)?(?:\d|สุดท้าย)")
 

@@ -105,7 +105,7 @@ def _below(heading: str, parts: Sequence[Column], has_answers: Sequence[bool]) -
     """Yield the columns below one heading. Options that each have a column of ticks become one question."""
     options = [one for one in parts if one.heading and set(one.cells) <= _TICKED | _UNTICKED]
     rest = [one for one in parts if one not in options]
-    if options[1:] and all(re.match("อื่น|(?:โปรด)?ระบุ|[Oo]ther", one.heading) for one in rest):
+    if options[1:] and all(re.match("อื่น|(?:โปรด)?ระบุ|Other|other", one.heading) for one in rest):
         ticked = ([one.heading if cell in _TICKED else "" for cell in one.cells] for one in options)
         yield Column(heading, [";".join(filter(None, row)) for row in zip(*ticked, strict=True)])
         parts = rest
