@@ -81,6 +81,20 @@ def test_one_click_delivers_an_escalation_whose_link_opens_the_plan(app, parts, 
         assert browser.post("/demo/switch", link, follow_redirects=True).request.path.startswith("/plans/")
 
 
+def test_an_escalation_of_work_outside_a_plan_opens_the_late_work(app, parts):
+    with parts.engine.unit_of_work() as uow:
+        uow.session.execute(update(Clock).where(Clock.process_id != "committee-meeting").values(next_at=None))
+    browser = new_browser(app)
+    browser.post("/demo/clock", {"to": "escalation", "language": "en"})
+    email = emails(browser)[0]
+
+    link = {**dict(email.forms[0].fields), "next": email.xpath(".//button/@value")[0]}
+    page = browser.post("/demo/switch", link, follow_redirects=True)
+
+    assert page.request.path == "/deadlines"
+    assert "Issue the notice" in page.text
+
+
 def test_a_jump_keeps_the_visitor_signed_in_and_a_new_worker_has_the_same_time(visitor, parts, monkeypatch):
     visitor.post("/demo/clock", {"to": "day"})
 

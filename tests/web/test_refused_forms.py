@@ -99,7 +99,7 @@ def test_a_refusal_stands_at_its_field_also_the_second_time(product: Product, mo
 
 def test_every_form_that_is_posted_says_where_it_stands() -> None:
     templates = {path: path.read_text() for path in (Path(web.__file__).parent / "templates").rglob("*.html")}
-    with_session = {path: text for path, text in templates.items() if path.parent.name != "public"}
+    with_session = {path: text for path, text in templates.items() if "/templates/public/" not in str(path)}
     posted = [(path.name, form) for path, text in with_session.items() for form in POSTED.findall(text)]
 
     assert len(posted) > 150

@@ -92,7 +92,7 @@ def add_meeting(engine: ProcessEngine, unit: str, now: dt.datetime) -> None:
 
 
 def add_planned_meeting(engine: ProcessEngine, unit: str, now: dt.datetime) -> None:
-    """Give the demo a meeting next week on everything that waits for a unit's committee."""
+    """Give the demo a meeting in three weeks on everything that waits for a unit's committee."""
     with engine.unit_of_work(office_holder(engine, secretary_of(unit), now).actor) as uow:
-        day = read_calendar(uow.session, areas_or_nation(unit)).days_off.shift(day_of(now), 5)
+        day = read_calendar(uow.session, areas_or_nation(unit)).days_off.shift(day_of(now), 15)
         agenda.add_waiting(uow, _plan(uow, unit, day).id, [one.key for one in waiting(uow, unit)])
