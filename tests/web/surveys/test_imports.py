@@ -171,3 +171,54 @@ def test_the_preview_can_be_corrected(office, planner):
     imported(planner, csv_file(form_rows(45)))
     results = results_of(office)
     assert (len(results.questions), results.total(results.questions[0]).counts[2]) == (4, 1)
+
+
+def chosen(result, index=0):
+    question = result.questions[index]
+    return [{question.label(number) for number in one.answers[question.key].options} for one in result.replies]
+
+
+@pytest.mark.parametrize(("first", "second", "third"), [("1", "", "1"), ("TRUE", "", "TRUE"), ("✓", "-", "๑"), "✓x✓"])
+def test_ticks_without_a_shared_heading_count_those_who_did_not_tick(first, second, third):
+    content = typed(f"ที่|น้ำ|ถนน¶1|{first}|¶2|{second}|1¶3|{third}|¶4")
+    result, file = converted(content), read_replies(content)
+    assert chosen(result) == [{"เลือก"}, {"ไม่เลือก"}, {"เลือก"}]
+    assert chosen(result, 1) == [{"ไม่เลือก"}, {"เลือก"}, {"ไม่เลือก"}]
+    assert convert(file, "TH-55", result.questions, suggest_uses(file, "TH-55", result.questions)) == result
+
+
+def test_the_number_of_an_existing_option_is_not_a_tick():
+    questions = converted(typed("ที่|ปัญหา|พอใจ¶1|น้ำ|5¶2|น้ำ|4")).questions
+    file = read_replies(typed("ที่|ปัญหา|พอใจ¶1|1|¶2||1"))
+    result = convert(file, "TH-55", questions, suggest_uses(file, "TH-55", questions))
+    assert [{key: one.options for key, one in reply.answers.items()} for reply in result.replies] == [
+        {1: (1,)},
+        {2: (1,)},
+    ]
+
+
+@pytest.mark.parametrize("separator", ["\n", "\r\n", ",\n", "; \n\n"])
+@pytest.mark.parametrize("save", [csv_file, workbook])
+def test_line_breaks_separate_options(save, separator):
+    assert converted(save(form_rows(60, separator))) == converted(csv_file(form_rows(60)))
+
+
+@pytest.mark.parametrize("other", ["ค้าขาย\nรายย่อย", "ค้าขาย รายย่อย"])
+def test_a_wrapped_option_stays_whole(other):
+    result = converted(typed(f"ที่|อาชีพ¶1|ค้าขาย\nรายย่อย¶2|{other}¶3|ทำนา"))
+    assert chosen(result) == [{"ค้าขาย รายย่อย"}, {"ค้าขาย รายย่อย"}, {"ทำนา"}]
+
+
+def test_a_wrapped_phone_number_is_masked():
+    assert "6543" not in str(read_replies(typed("ที่|ข้อเสนอแนะ¶1|ขอถนน โทร 089 987\n6543")).columns)
+
+
+def test_the_preview_and_the_result_name_every_unread_sheet(planner):
+    book = load_workbook(io.BytesIO(workbook(form_rows(5))))
+    for title, state in (("รอบสอง", "visible"), ("รอบสาม", "hidden")):
+        copy = book.copy_worksheet(book.active)
+        copy.title, copy.sheet_state = title, state
+    book.save(file := io.BytesIO())
+    url = upload(planner, file.getvalue()).location
+    assert "รอบสอง, รอบสาม" in planner.get(url).text
+    assert "รอบสอง, รอบสาม" in planner.get(submit(planner, url).location).text

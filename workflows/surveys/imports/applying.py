@@ -99,6 +99,7 @@ def apply_replies(
     targets = {column.heading: use.target for column, use in pairs if use.target in ("", DISTRICT, SECTOR)}
     stored.undo, stored.options = dump(record), dump({"targets": targets})
     outcome = {"survey": survey.id, "added": len(replies), "invited": draft["invited"]}
+    outcome["other_sheets"] = preview.file.other_sheets
     keys = (f"{survey.id}/{one.key}" for one in (replies if with_known else preview.converted.replies))
     mark_applied(stored, outcome=outcome, rejected="", now=uow.now, item_keys=keys)
     return record

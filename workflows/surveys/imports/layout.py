@@ -26,8 +26,10 @@ SUMMARY: Final = re.compile(
 )
 """The plain label of a row or column that is calculated from the replies."""
 _DISTRICT_ROW: Final = re.compile(r"(?:อำเภอ|อ\.) ?\S+")
-_MARKS: Final = frozenset("✓✔√☑/xXüP")  # The last two are ticks in the Wingdings fonts.
-_TICKED: Final = _MARKS | {"1", "TRUE", "True"}
+_MARKS: Final = frozenset("✓✔√☑✅/xXüP")  # The last two are ticks in the Wingdings fonts.
+TICKED: Final = _MARKS | {"1", "TRUE", "True", "true"}
+TICK_OPTIONS: Final[tuple[str, ...]] = ("เลือก", "ไม่เลือก")
+_CROSSES: Final = frozenset("xX×✗✘")
 _UNTICKED: Final = frozenset({"", "0", "☐", "FALSE", "False"})
 _HEADER_WITHIN: Final = 10
 
@@ -64,6 +66,9 @@ def columns_of(sheet: Sheet) -> list[Column]:
         if is_numbered and _DISTRICT_ROW.fullmatch(row[0]) and not any(row[1:]):
             district = row[0]
         elif row not in rows[start:end] and not SUMMARY.fullmatch(plain_heading(next(filter(None, row), ""))):
+            for at, value in enumerate(source.values):
+                if row[at] and isinstance(value, str) and (lines := value.splitlines())[1:]:
+                    row[at] = "\n".join(filter(None, map(text, lines)))
             for at, above in enumerate(replies[-1] if replies else ()):
                 if repeats(row[at]) or (source.number, at) in merged:
                     row[at] = above
@@ -77,6 +82,12 @@ def columns_of(sheet: Sheet) -> list[Column]:
         parts = [Column(names[at][1], [row[at] for row in replies]) for at in indexes]
         columns += _below(heading, parts, has_answers)
     return columns
+
+
+def tick_answers(cells: Sequence[str], has_answers: Sequence[bool]) -> list[str]:
+    """Turn ticks and blanks into answers. Counting only the ticks would always give 100%."""
+    yes, no = TICK_OPTIONS
+    return [yes if cell else no if answered else "" for cell, answered in zip(cells, has_answers, strict=True)]
 
 
 def _header(sheet: Sheet, rows: Sequence[Sequence[str]]) -> tuple[int, int]:
@@ -103,17 +114,19 @@ def _names(upper: Sequence[str], lower: Sequence[str]) -> list[tuple[str, str]]:
 
 def _below(heading: str, parts: Sequence[Column], has_answers: Sequence[bool]) -> Iterator[Column]:
     """Yield the columns below one heading. Options that each have a column of ticks become one question."""
-    options = [one for one in parts if one.heading and set(one.cells) <= _TICKED | _UNTICKED]
+    marks = {cell for one in parts for cell in one.cells if cell} - _CROSSES
+    if marks and marks <= _MARKS:  # Next to ticks, a cross means "no".
+        parts = [Column(one.heading, ["" if cell in _CROSSES else cell for cell in one.cells]) for one in parts]
+    options = [one for one in parts if one.heading and set(one.cells) <= TICKED | _UNTICKED]
     rest = [one for one in parts if one not in options]
     if options[1:] and all(re.match("อื่น|(?:โปรด)?ระบุ|Other|other", one.heading) for one in rest):
-        ticked = ([one.heading if cell in _TICKED else "" for cell in one.cells] for one in options)
+        ticked = ([one.heading if cell in TICKED else "" for cell in one.cells] for one in options)
         yield Column(heading, [";".join(filter(None, row)) for row in zip(*ticked, strict=True)])
         parts = rest
     for one in parts:
         cells = one.cells
-        if any(cells) and set(filter(None, cells)) <= _MARKS:  # Counting only the ticks would always give 100%.
-            pairs = zip(cells, has_answers, strict=True)
-            cells = ["เลือก" if cell else "ไม่เลือก" if answered else "" for cell, answered in pairs]
+        if any(cells) and set(filter(None, cells)) <= _MARKS:
+            cells = tick_answers(cells, has_answers)
         yield Column(f"{heading} [{one.heading}]" if one.heading else heading, cells)
 
 

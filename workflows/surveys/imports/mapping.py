@@ -14,8 +14,8 @@ from workflows.lists.values.areas import DISTRICT as DISTRICT_DIGITS
 from workflows.lists.values.areas import Areas
 from workflows.plans.states import Sector
 from workflows.surveys.errors import ColumnRepeated
-from workflows.surveys.imports.layout import SUMMARY, Column
-from workflows.surveys.imports.options import AnswerReader, infer_question
+from workflows.surveys.imports.layout import SUMMARY, TICK_OPTIONS, TICKED, Column, tick_answers
+from workflows.surveys.imports.options import AnswerReader, asks_for_number, infer_question
 from workflows.surveys.imports.reading import ReplyFile, unnumbered
 from workflows.surveys.queries import districts_of, provinces_in
 from workflows.surveys.questions import FIVE_LEVELS, MAX_LABEL, MAX_OPTIONS, OTHER, Answer, Question, QuestionKind
@@ -51,12 +51,14 @@ class Converted:
 def suggest_uses(file: ReplyFile, unit: str, questions: Sequence[Question]) -> list[ColumnUse]:
     """Return the likely use of each column."""
     uses: list[ColumnUse] = []
+    has_ticks = any(_holds_ticks(one.cells) and not all(one.cells) for one in file.columns)
+    has_answers = _has_answers(file)
     for column in file.columns:
         taken, name = {one.target for one in uses}, _name(column.heading)
         same = [one for one in questions if str(one.key) not in taken and name in (_name(one.text), _name(one.heading))]
         if same:
             exact = next((one for one in same if column.heading in (one.heading, one.text)), same[0])
-            uses.append(ColumnUse(str(exact.key), _new_options(exact, column)))
+            uses.append(ColumnUse(str(exact.key), _new_options(exact, _for_question(exact, column, has_answers))))
         elif group := next((one for one in _HEADINGS if one not in taken and _holds(column, one, unit)), None):
             uses.append(ColumnUse(group))
         elif SUMMARY.fullmatch(name) and not file.has_timestamps:
@@ -64,7 +66,11 @@ def suggest_uses(file: ReplyFile, unit: str, questions: Sequence[Question]) -> l
         else:
             stem = column.heading.rpartition("[")[0]  # The rows of a grid share their options.
             grid = [one for one in file.columns if one is column or (stem and one.heading.startswith(f"{stem}["))]
-            kind, options = infer_question(unnumbered(column.heading), [cell for one in grid for cell in one.cells])
+            heading, cells = unnumbered(column.heading), [cell for one in grid for cell in one.cells]
+            if has_ticks and _holds_ticks(cells) and not asks_for_number(heading):
+                kind, options = QuestionKind.SINGLE, TICK_OPTIONS
+            else:
+                kind, options = infer_question(heading, cells)
             uses.append(ColumnUse(kind.value, options))
     return uses
 
@@ -81,15 +87,16 @@ def convert(file: ReplyFile, unit: str, questions: Sequence[Question], uses: Seq
     result = Converted(list(questions))
     answers: list[dict[int, Answer]] = [{} for _key in file.keys]
     groups = {name: [""] * len(file.keys) for name in _HEADINGS}
+    has_answers = _has_answers(file)
     for column, use in zip(file.columns, uses, strict=True):
         unmatched = Counter[str]()
         if use.target in groups:
             groups[use.target] = codes = _codes(column, use.target, unit, by_number=bool(questions))
             unmatched.update(cell for cell, code in zip(column.cells, codes, strict=True) if cell and not code)
         elif question := _merge_question(result.questions, column, use):
-            reader = AnswerReader(question)
-            by_cell = {cell: reader.read(cell) for cell in set(column.cells)}
-            for row, cell in zip(answers, column.cells, strict=True):
+            reader, cells = AnswerReader(question), _for_question(question, column, has_answers).cells
+            by_cell = {cell: reader.read(cell) for cell in set(cells)}
+            for row, cell in zip(answers, cells, strict=True):
                 if answer := by_cell[cell]:
                     row[question.key] = answer
                     if OTHER in answer.options:
@@ -98,6 +105,20 @@ def convert(file: ReplyFile, unit: str, questions: Sequence[Question], uses: Seq
     rows = zip(file.keys, answers, groups[DISTRICT], groups[SECTOR], strict=True)
     result.replies = [NewReply(*row) for row in rows if row[1]]
     return result
+
+
+def _has_answers(file: ReplyFile) -> list[bool]:
+    return [any(row) for row in zip(*(one.cells for one in file.columns), strict=True)]
+
+
+def _holds_ticks(cells: Sequence[str]) -> bool:
+    return set(filter(None, cells)) <= TICKED
+
+
+def _for_question(question: Question, column: Column, has_answers: Sequence[bool]) -> Column:
+    """Read 1 as a tick if the question expects ticks. Elsewhere it is a score or the number of an option."""
+    is_ticked = TICK_OPTIONS[0] in question.options and _holds_ticks(column.cells)
+    return Column(column.heading, tick_answers(column.cells, has_answers)) if is_ticked else column
 
 
 def _merge_question(questions: list[Question], column: Column, use: ColumnUse) -> Question | None:

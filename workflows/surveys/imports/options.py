@@ -1,6 +1,7 @@
 """Infers a question from its answers, and reads answers by a question's options.
 
 Google Forms joins ticked options with ";" and Google Sheets with ", ". Neither escapes a comma inside an option.
+In a typed cell, a line break can separate two options or wrap one.
 """
 
 from __future__ import annotations
@@ -29,13 +30,14 @@ _SCALES: Final = (
 _NOT_RATED: Final = frozenset({"ไม่ทราบ", "ไม่มีความเห็น", "ไม่ตอบ", "ไม่เคยใช้บริการ", "n/a"})
 _MISSING_CODES: Final = frozenset({"9", "99"})  # what typists enter for an unanswered question
 _SCORE: Final = re.compile(r"^\d ?[-=.]? ?(?=[^\d\W])|(?<=\D) ?\(\d\)$")
-_SEPARATOR: Final = re.compile(r"(;|,(?!\d{3}))")
-_CODES: Final = re.compile(r"\d[\d ,;.]*+$|(?:\d\d?[ ,;]+){2,}")
+_SEPARATOR: Final = re.compile(r"([;,]?\n|;|,(?!\d{3}))")
+_CODES: Final = re.compile(r"\d[\d\s,;.]*+$|(?:\d\d?[\s,;]+){2,}")
 _OTHER: Final = re.compile(r"^(?:อื่น ?ๆ|others?(?=:|$))(?: ?\(?(?:โปรด)?ระบุ\)?)?[: ]*", re.IGNORECASE)
 _FREE_TEXT: Final = re.compile(r"เสนอแนะ|เพิ่มเติม|อธิบาย|comment|suggest", re.IGNORECASE)
 _NO_SCALE: Final = re.compile(r"จำนวน|กี่(?!ย|คะแนน)|หมู่ที่|^เพศ|^อายุ|^อาชีพ|how many", re.IGNORECASE)
 _SMALL_FILE: Final = 30
 _SHORT: Final = 40
+_MAX_WRAPS: Final = 3  # line breaks within one option
 
 
 def infer_question(heading: str, cells: Sequence[str]) -> tuple[QuestionKind, tuple[str, ...]]:
@@ -47,7 +49,7 @@ def infer_question(heading: str, cells: Sequence[str]) -> tuple[QuestionKind, tu
     levels = {_plain(_SCORE.sub("", one)) for one in on_scale} - _NOT_RATED
     if set("345") <= levels - _MISSING_CODES <= set("12345"):
         levels -= _MISSING_CODES
-    for scale in _SCALES if levels - {"0", "1"} and not _NO_SCALE.search(heading) else ():
+    for scale in _SCALES if levels - {"0", "1"} and not asks_for_number(heading) else ():
         if levels <= set(map(_plain, scale)):
             return QuestionKind.RATING, scale
     counts = _count_options(answers)
@@ -61,6 +63,11 @@ def infer_question(heading: str, cells: Sequence[str]) -> tuple[QuestionKind, tu
     if _FREE_TEXT.search(heading) or unique > repeated * (2 if is_small else 1):
         return QuestionKind.TEXT, options
     return QuestionKind.MULTIPLE if counts.total() > answers.total() else QuestionKind.SINGLE, options
+
+
+def asks_for_number(heading: str) -> bool:
+    """Tell whether a question's numbers are counts or codes, and so neither scores nor ticks."""
+    return bool(_NO_SCALE.search(heading))
 
 
 class AnswerReader:
@@ -77,6 +84,8 @@ class AnswerReader:
 
     def read(self, cell: str) -> Answer | None:
         """Return the answer in a cell. Whatever matches no option becomes "other" with its text."""
+        if self._kind is not QuestionKind.MULTIPLE:
+            cell = cell.replace("\n", " ")
         if self._kind is QuestionKind.TEXT or not cell:
             return Answer(text=cell) if cell and not is_no_comment(cell) else None
         if number := self._find(cell) or (self._kind is QuestionKind.RATING and self._find(_SCORE.sub("", cell))):
@@ -86,8 +95,9 @@ class AnswerReader:
         if self._uses_codes and (codes := _CODES.match(cell)):
             cell = ";".join([*re.findall(r"\d+", codes[0]), cell[codes.end() :]])
         parts, chosen, rest, start = _SEPARATOR.split(cell), set(), [], 0
+        longest = self._longest + 2 * min(cell.count("\n"), _MAX_WRAPS)
         while start < len(parts):  # The odd parts are separators. The longest matching option wins.
-            ends = range(min(len(parts), start + self._longest), start, -2)
+            ends = range(min(len(parts), start + longest), start, -2)
             end = next((one for one in ends if self._find("".join(parts[start:one]))), start + 1)
             if text := "".join(parts[start:end]).strip():
                 chosen.add(number := self._find(text))
@@ -105,16 +115,22 @@ def _plain(text: str) -> str:
 
 
 def _count_options(answers: Counter[str]) -> Counter[str]:
-    has_semicolons = 10 * sum(count for cell, count in answers.items() if re.search(r";(?! )", cell)) > answers.total()
-    separator = ";" if has_semicolons else r";(?! )|, |,(?=[ก-ไ])"
+    has_semicolons = 10 * sum(count for cell, count in answers.items() if re.search(r";(?!\s)", cell)) > answers.total()
+    separator = r"[;,]?\n|" + (";" if has_semicolons else r";(?! )|, |,(?=[ก-ไ])")
     split = {cell: [one.strip() for one in re.split(separator, cell) if one.strip()] for cell in answers}
-    joined = set() if has_semicolons else _inseparable(list(split.values()))
+    joined = _inseparable(list(split.values()))
+    unwrapped = {_plain(one) for parts in split.values() for one in parts}
     counts, spellings = Counter[str](), dict[str, str]()
     for cell, parts in split.items():
-        options = parts[:1]
+        options, lines = parts[:1], (re.split(separator, line) for line in cell.splitlines())
+        breaks = {(above[-1].strip(), below[0].strip()) for above, below in pairwise(lines)}
         for pair in pairwise(parts):
-            if len(options[-1]) <= MAX_LABEL and (pair in joined or options[-1].count("(") > options[-1].count(")")):
-                options[-1] += f", {pair[1]}"
+            if is_break := pair in breaks:
+                continues = pair in joined or _plain("".join(pair)) in unwrapped
+            else:
+                continues = pair in joined and not has_semicolons
+            if len(options[-1]) <= MAX_LABEL and (continues or options[-1].count("(") > options[-1].count(")")):
+                options[-1] += (" " if is_break else ", ") + pair[1]
             else:
                 options.append(pair[1])
         for one in options:

@@ -18,7 +18,7 @@ from workflows.lists.tables import plain_heading
 from workflows.lists.values.dates import read_date
 from workflows.personal_data.masking import PUBLIC
 from workflows.surveys.imports.layout import NUMBER_COLUMN, TIME_COLUMN, Column, columns_of, marked_header
-from workflows.thai import canonical
+from workflows.thai import canonical, tidy
 
 NUMBER_HEADING: Final = "ลำดับ"
 _PERSONAL_WORDS: Final = (
@@ -59,7 +59,8 @@ def read_replies(content: bytes) -> ReplyFile:
         raise no_table("replies", ())
     columns = columns_of(sheet)
     count = len(columns[0].cells)
-    file = ReplyFile(other_sheets=[one.name or "" for one in opened.sheets if one is not sheet and one.rows])
+    unread = [one.name or "" for one in opened.sheets if one is not sheet and one.rows]
+    file = ReplyFile(other_sheets=[*unread, *opened.hidden])
     times, numbers, mask = [""] * count, [""] * count, cache(_masked)
     for index, column in enumerate(columns):
         heading, cells, plain = column.heading, column.cells, plain_heading(unnumbered(column.heading))
@@ -100,6 +101,9 @@ def _unzipped(content: bytes) -> bytes:
 
 def _masked(cell: str) -> str:
     """Mask a cell, unless it lists option numbers in rising order. Many of those look like an ID number."""
+    if "\n" in cell:  # The line breaks stay unless a name or a number runs across one.
+        whole, by_line = _masked(tidy(cell)), "\n".join(map(_masked, cell.splitlines()))
+        return by_line if tidy(by_line) == whole else whole
     numbers = [int(one) for one in cell.split()] if re.fullmatch(r"\d\d?(?: \d\d?)+", cell) else []
     return cell if numbers and numbers == sorted(set(numbers)) else PUBLIC.mask(cell)
 
@@ -123,7 +127,7 @@ def _minute(timestamp: str) -> str:
 
 def _is_personal(heading: str, masked: Sequence[str]) -> bool:
     """Tell whether a column identifies people. A question about phone coverage, for example, does not."""
-    cells, plain = [one for one in masked if one], plain_heading(heading)
+    cells, plain = [one.replace("\n", " ") for one in masked if one], plain_heading(heading)
     if 2 * sum(bool(_PLACEHOLDER.fullmatch(one)) for one in cells) > len(cells):
         return True
     subheading = plain_heading(heading.rpartition("[")[2])
