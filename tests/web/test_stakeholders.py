@@ -288,3 +288,23 @@ def test_a_name_that_states_its_place_is_one_office_with_all_its_email_addresses
         ]
     police = added["สถานีตำรวจภูธรปัว"]
     assert (police.sector, police.email) == ("regional", "a@example.org, b@example.org")
+
+
+@pytest.mark.parametrize(
+    "rows",
+    [
+        [["รายชื่อ"], [AGRICULTURE]],
+        [["ที่", "รายชื่อ"], ["ส่วนราชการ"], [1, AGRICULTURE]],
+        [["ที่", "รายชื่อ", "อำเภอ"], [None, "ส่วนราชการ"], [1, AGRICULTURE, "ปัว"]],
+        [["รายชื่อ"], ["ที่", "หน่วยงาน"], [1, AGRICULTURE]],
+        [["รายชื่อ"], ["ที่", "รายชื่อ"], [1, AGRICULTURE]],
+        [["รายชื่อ", "หน่วยงาน"], ["สมชาย", AGRICULTURE]],
+        [["ชื่อ", "อำเภอ"], [AGRICULTURE, "ปัว"]],
+        [["ที่", "รายชื่อผู้เข้าร่วมประชุม"], [1, AGRICULTURE]],
+        [["รายชื่อ", "หน่วยงาน"], ["นายสมชาย ใจดี", AGRICULTURE]],
+        [["ที่", "รายชื่อ", "ตำแหน่ง"], [1, "นายสมชาย ใจดี", AGRICULTURE]],
+    ],
+)
+def test_a_general_name_heading_counts_unless_another_column_names_the_organisation(rows):
+    found = read_stakeholders(workbook(*rows))
+    assert ([one.name for one in found.lines], list(found.interpretation.questions)) == ([AGRICULTURE], [])
