@@ -191,3 +191,9 @@ def test_a_cluster_runs_its_year_with_the_offices_of_its_provinces(database_url,
             assert office.client.get(f"/budget/1/{tab}", follow_redirects=True).status_code == 200
         page = office.browser("agency").get("/budget/1/progress").text
         assert (WEIR in page, FAIR in page) == (True, False)
+
+
+def test_the_preview_explains_extra_payment_rows(office):
+    head = ["โครงการ", "งบประมาณ", "เบิกจ่าย", "สต.", "ไตรมาส", "เดือน"]
+    file = workbook(head, ["ฝาย", 900_000, 200_000, 50, "แรก", "ก่อน"], [None, None, 300_000, 25])
+    assert "แถว 3 มีเพียงยอดเบิกจ่าย" in office.client.get(upload(office, file)).text

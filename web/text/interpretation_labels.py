@@ -114,6 +114,7 @@ COLUMNS: Final[Labels] = {
     "dimension": _l("Breakdown, such as sex or type"),
     "value": _l("Value"),
     "amounts": _l("Counts and amounts"),
+    "payment_rows": _l("Extra payment rows"),
     "rates": _l("Rates and averages"),
     "month": _l("Month"),
     "status": _l("Status"),

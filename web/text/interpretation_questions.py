@@ -38,6 +38,10 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
     "monthly_payments": _l(
         "Projects have a row for each month. Is the last payment cumulative, or must they be added?"
     ),
+    "payment_rows": _l(
+        "Some rows, such as row %(text)s, hold only a payment for the project above them. "
+        "Should they be added, is the last one the total, or should they be skipped?"
+    ),
     "progress_scale": _l("No progress figure is above 1. Which number means that the work is complete: 1 or 100?"),
     "several_figure_columns": _l("Several columns hold the same kind of amount: %(text)s. What is the total so far?"),
     "several_budget_years": _l("The file has amounts for several fiscal years. Which year should be read?"),

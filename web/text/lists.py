@@ -94,6 +94,7 @@ FIELDS_OF_PLANS: Final[Mapping[str, LazyString]] = {
     "committed": _l("Committed, including what is paid"),
     "open_orders": _l("Committed, not yet paid"),
     "paid": _l("Paid"),
+    "satang": _l("Satang of the amount on the left"),
     "on_behalf": _l("Paid by another office on its behalf"),
     "standby": _l("Y2: on standby"),
     "progress": _l("Per cent of work done"),
@@ -106,6 +107,8 @@ FIELDS_OF_PLANS: Final[Mapping[str, LazyString]] = {
     "point": _l("Coordinates"),
     "area": _l("Area code"),
     "year": _l("Year"),
+    "quarter": _l("Quarter"),
+    "month": _l("Month"),
     "total": _l("Total (baht)"),
     "source": _l("Funding source"),
 }

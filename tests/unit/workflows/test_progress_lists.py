@@ -45,6 +45,8 @@ LAYOUTS = {
     ],
     "instalments": [PLAIN, ROW[:3], *INSTALMENTS],
     "instalments below their total": [PLAIN, ROW, *INSTALMENTS],
+    "unlabelled payments": [PLAIN, ROW[:3], *([None, *one[1:]] for one in INSTALMENTS)],
+    "unlabelled payments below their total": [PLAIN, ROW, *([None, *one[1:]] for one in INSTALMENTS)],
     "statistics below": [PLAIN, ROW, ["คิดเป็นร้อยละ", 100, 89, 56], ["คงเหลือ", None, None, 400_000]],
     "summary below": [PLAIN, ROW, ["รวม", *ROW[1:]], ["งบลงทุน", *ROW[1:]]],
     "stacked quarters": [["ปีงบประมาณ 2569"], PLAIN, ["ไตรมาสที่ 1"], [*ROW[:3], 200_000], ["ไตรมาสที่ 2"], ROW],
@@ -170,3 +172,44 @@ def test_a_percentage_is_no_payment_and_a_count_is_no_progress():
     found = read_progress(file, province="TH-55")
     assert (found.lines[0].paid, found.lines[0].progress) == (None, None)
     assert "unreadable" in {one.code for one in found.findings}
+
+
+@pytest.mark.parametrize("label", [None, "ฝาย", '"', "เบิกเพิ่ม", "เงินล่วงหน้า", "งวดที่ 2"])
+def test_an_extra_payment_row_is_asked_about(label):
+    rows = [PLAIN, ROW, [label, None, None, 100_000], ["ถนน", *ROW[1:]]]
+    (question,) = read(rows).interpretation.questions
+    assert question.reason == "payment_rows"
+    for answer, paid in (("sum", 600_000_00), ("last", 100_000_00), ("skip", 500_000_00)):
+        assert [one.paid for one in read(rows, {question.choice.key: answer}).lines] == [paid, 500_000_00]
+
+
+def test_an_unlabelled_total_is_not_an_extra_payment():
+    found = read([PLAIN, ROW, ["ถนน", *ROW[1:]], ["คลอง", 900_000], [None, None, None, 1_000_000]])
+    assert [one.paid for one in found.lines] == [500_000_00, 500_000_00, None]
+
+
+@pytest.mark.parametrize(
+    ("head", "merged"),
+    [
+        ([["โครงการ", "งบประมาณ", None, "เบิกจ่าย"], [None, "บาท", "สต.", "บาท", "สต."]], []),
+        ([["โครงการ", "งบประมาณ", None, "เบิกจ่าย"]], ["B1:C1", "D1:E1"]),
+        ([["โครงการ", "งบประมาณ", "สตางค์", "เบิกจ่าย (บาท)", "เบิกจ่าย (สต.)"]], []),
+    ],
+)
+def test_satang_columns_are_added_to_the_baht(head, merged):
+    rows = [["ฝาย", 900_000, "-", 500_000, 75], ["ถนน", 800_000, 5, 100_000, 50], ["รวม", 1_700_000, "05", 600_001, 25]]
+    found = read([*head, *rows], merged=merged)
+    assert [(one.allotted, one.paid) for one in found.lines] == [(900_000_00, 500_000_75), (800_000_05, 100_000_50)]
+    assert {one.code for one in found.findings} <= {"assumed"}
+
+
+def test_impossible_satang_are_asked_about():
+    (question,) = read([[*PLAIN, "สต."], [*ROW, 750]]).interpretation.questions
+    assert question.reason == "unreadable_amount"
+
+
+def test_exponent_notation_keeps_the_period_unless_the_year_is_rounded():
+    head, row = [*PLAIN, "ไตรมาส", "ปีงบประมาณ"], ["ฝาย", "9.00E+05", "8E+05", "5.00E+05", "2.00E+00"]
+    (one,) = read([head, [*row, "2.569E+03"]]).lines
+    assert (one.year, one.quarter, one.paid) == (2026, 2, 500_000_00)
+    assert ("unreadable", "2.57E+03") in [(one.code, one.text) for one in read([head, [*row, "2.57E+03"]]).findings]

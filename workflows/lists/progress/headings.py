@@ -10,13 +10,14 @@ from typing import Final
 from workflows.lists.figures import NUMBER, OF_DISTRICT, OF_PROVINCE, PLACE, REMARK, YEAR, field_finder
 from workflows.lists.projects import headings as projects
 from workflows.lists.reading.layouts import TableKind
-from workflows.lists.sheets import Sheet
+from workflows.lists.sheets import Sheet, shown
 from workflows.lists.tables import OF_YEAR, Column, Table, find_tables, plain_heading, table_below
 from workflows.lists.vocabulary.budget_headings import is_line
 
 ALLOTTED, PAID, ON_BEHALF, STANDBY, PROGRESS = "allotted", "paid", "on_behalf", "standby", "progress"
 COMMITTED: Final = "committed"  # includes what has been paid
 ORDERS: Final = "open_orders"  # does not include it
+SATANG_PART: Final = "satang"  # belongs to the amount on its left
 MONEY: Final = (ALLOTTED, COMMITTED, ORDERS, PAID, ON_BEHALF, STANDBY)
 TEXTS: Final = ("code", "name", "activity", "unit", "issue", "note", "category", "mark")
 MARKS: Final = ("code", "rank", "result", "flagship")
@@ -76,14 +77,25 @@ def _refined(column: Column) -> Column:
     is_general = field == ALLOTTED and not _by_words(plain_heading(column.levels[-1]))
     if is_general or (field in ("quarter", "month") and re.search(r"\d", column.levels[-1])):
         field = next((one for one in reversed(above) if one in (*MONEY, _OTHER)), field)
-    is_share = field in MONEY and (_PERCENT.search(column.levels[-1]) or _is_satang(column))
+    is_share = field in MONEY and _PERCENT.search(column.levels[-1])
     is_count = field in (*MONEY, PROGRESS) and _COUNTED.search(column.levels[-1])
     is_plan = field in (PAID, COMMITTED, ORDERS) and _NOT_ACTUAL.search(column.levels[-1])
     return replace(column, field=None if is_share or is_count or is_plan or field == _OTHER else field)
 
 
-def _is_satang(column: Column) -> bool:
-    return plain_heading(column.levels[-1]) in ("สต", "สตางค์")
+def _with_satang(table: Table) -> Table:
+    """Mark the satang columns: by their heading, or as the two-digit right half below an amount's merged heading."""
+    columns = {one.at: _refined(one) for one in table.columns}
+    spans = {(one.last_row, one.first_column, one.last_column) for one in table.sheet.merged}
+    for at, one in list(columns.items()):
+        if re.fullmatch("(?!.*บาท).*(?:สต|สตางค์)", plain_heading(one.levels[-1])):
+            is_beside = at - 1 in columns and columns[at - 1].field in MONEY
+            columns[at] = replace(one, field=SATANG_PART if is_beside else None)
+        elif one.field in MONEY and (table.header_rows[-1], at, at + 1) in spans:
+            cells = [shown(value) for row in table.rows for value in row.values[at + 1 : at + 2] if value]
+            if cells and all(re.fullmatch(r"\d\d?|-", cell) for cell in cells):
+                columns[at + 1] = replace(one, at=at + 1, field=SATANG_PART)
+    return replace(table, columns=[columns[at] for at in sorted(columns)])
 
 
 def _is_enough(fields: Collection[str]) -> bool:
@@ -101,14 +113,14 @@ def _detect(sheet: Sheet) -> list[Table]:
     tables = find_tables(sheet, field_of, _is_enough, is_line)
     if len(tables) == 1 and _has_subheadings(tables[0]):
         tables = [table_below(sheet, field_of, range(tables[0].header_rows[0], tables[0].rows[0].number + 1))]
-    return [replace(table, columns=[_refined(column) for column in table.columns]) for table in tables]
+    return [_with_satang(table) for table in tables]
 
 
 TABLE_KIND: Final = TableKind(
     field_of=field_of,
     is_enough=_is_enough,
     detect=_detect,
-    fields=(*MONEY, PROGRESS, "expected_end", "quarter", "month", *_SHARED, *MARKS[1:]),
+    fields=(*MONEY, SATANG_PART, PROGRESS, "expected_end", "quarter", "month", *_SHARED, *MARKS[1:]),
     required="name",
     ignored=REMARK,
 )

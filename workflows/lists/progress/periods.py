@@ -37,6 +37,12 @@ def month_end(year: int, month: int) -> dt.date:
     return ToldDate.of_month(year - (month >= OCTOBER), month).last
 
 
+def plain_number(text: str) -> str:
+    """Write 2.569E+03 as 2569. A rounded number such as 2.57E+03 stays as it is, because it has lost a digit."""
+    found = re.fullmatch(r"\d(?:\.(\d+))?[eE]\+?0*([0-3])", text)
+    return f"{float(text):g}" if found and len(found[1] or "") >= int(found[2]) else text
+
+
 def quarter_month(text: str) -> int | None:
     """Return the last month of the quarter that a text names."""
     found = _QUARTER.search(canonical(text))

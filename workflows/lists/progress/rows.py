@@ -13,7 +13,7 @@ from workflows.lists.budget.outline import Entry, Level, assign_roles, level_of,
 from workflows.lists.budget.rows import BULLET, is_total
 from workflows.lists.figures import NUMBER, OF_DISTRICT, OF_PROVINCE, PLACE, YEAR, Cells, Rows, unused_row
 from workflows.lists.findings import Code, Finding
-from workflows.lists.interpretation.choices import Aspect
+from workflows.lists.interpretation.choices import Aspect, CellRef
 from workflows.lists.interpretation.interpreter import Interpreter
 from workflows.lists.interpretation.model import RowRole
 from workflows.lists.offices import title_office
@@ -33,6 +33,19 @@ from workflows.lists.vocabulary.budget_names import category_of, units_named
 from workflows.thai import canonical
 
 _FIGURES: Final = (*fields.MONEY, fields.PROGRESS)
+_IDENTIFYING: Final = (
+    "name",
+    "activity",
+    "unit",
+    "category",
+    "quarter",
+    "month",
+    NUMBER,
+    YEAR,
+    PLACE,
+    OF_DISTRICT,
+    OF_PROVINCE,
+)
 _OFFICE: Final = re.compile("สำนักงาน|สนง|ที่ทำการ|ที่ว่าการ|อำเภอ|แขวงทางหลวง|เทศบาล|องค์การ|อบ[จต]|ตำรวจภูธร")
 _DERIVED: Final = re.compile(
     r"(?:คิดเป็น|ร้อยละ|%|(?:งบประมาณ|งบ|ยอด|เงิน)*คงเหลือ|เป้าหมาย(?:การ)?(?:ไตรมาส|เบิก|ใช้จ่าย|$)|[สูงต่ำ/]+กว่าเป้า).{0,30}"
@@ -58,6 +71,8 @@ class TableRows:
         self._width = max((one.at + 1 for one in table.columns), default=0)
         taken = [at for columns in self._columns.values() for at in columns]
         cells = self._rows.of(table, taken, [*self._numeric, *self._columns["code"]])
+        if satang := [at for at in self._columns[fields.SATANG_PART] if at - 1 in self._numeric]:
+            cells = [details.with_satang(row, satang) for row in cells]
         self._obstacles = {one.at for one in table.columns if fields.OBSTACLES.search(one.heading)}
         self._cells = [self._proposals.corrected(row, self._numeric) for row in self._joined(cells)]
         self._figures = Figures(self._proposals, self._cells, self._rows.notes, findings)
@@ -106,17 +121,30 @@ class TableRows:
         results = set(self._numeric) - set(columns[fields.ALLOTTED])
         names = [*columns["name"], *columns["activity"]]
         others = {*self._numeric, *columns["code"], *columns["mark"]} - set(paid)
+        payments = details.payment_rows(rows, names, paid, others)
+        keys = [at for name in _IDENTIFYING for at in columns[name]]
 
         def continues(above: Cells, row: Cells) -> bool:
             is_detail = details.is_actual(above, row) or details.is_instalment(row, names, paid, others)
-            return is_detail and len(above.texts) > 1 < len(row.texts) and not self._proposals.chosen_role(row.at.row)
+            is_detail = is_detail and len(row.texts) > 1
+            if row.at.row in payments and not any(map(is_total, above.texts.values())):
+                is_detail = is_detail or details.is_same_project(above, row, keys)
+            return is_detail and len(above.texts) > 1 and not self._proposals.chosen_role(row.at.row)
 
+        answer = ""
         for group in details.grouped(rows, continues):
             row, *parts = group
             if parts and details.is_actual(row, parts[0]):
                 self._marks[parts[0].at.row] = self._marks[row.at.row]
                 row = details.with_actual(row, parts.pop(0), results)
-            if parts:
+            if parts and details.is_ambiguous(row, parts, paid):
+                answer = answer or self._proposals.ask(
+                    "payment_rows", Aspect.YEARLY_VALUE, "last" if all(paid.values()) else "sum",
+                    CellRef(row.at.sheet, parts[0].at.row), subject="payment_rows", options=("sum", "last", "skip"),
+                    text=str(parts[0].at.row),
+                )  # fmt: skip
+                row = row if answer == "skip" else details.with_payments(row, parts, paid, add=answer == "sum")
+            elif parts:
                 row, agrees = details.with_instalments(row, parts, paid)
                 self._findings += [unused_row(one.at, list(one.texts.values())) for one in parts if not agrees]
             self._interpreter.roles.update({one.at: RowRole.NOTE for one in group if one.at != row.at})
@@ -157,7 +185,7 @@ class TableRows:
         first = self._rows.text(cells, next(words, -1), "name") or ""
         name, activity = self._text(cells, "name"), self._text(cells, "activity")
         text, code = activity or name or first, self._marks[cells.at.row]["code"]
-        number = canonical(self._text(cells, NUMBER) or self._text(cells, "rank"))
+        number = canonical(periods.plain_number(self._text(cells, NUMBER) or self._text(cells, "rank")))
         number = "" if any(map(str.isalpha, number)) else number
         if bullet := BULLET.match(text):
             number, text = number or canonical(bullet[1]), text[bullet.end() :]
@@ -274,7 +302,7 @@ class TableRows:
         return (note, remark, obstacles or ("" if denied else None)) if note or denied else None
 
     def _year_of(self, cells: Cells) -> int | None:
-        return read_year(re.sub(r"(?<=^2)[,. ]|[.,]00?$", "", self._text(cells, YEAR)))
+        return read_year(re.sub(r"(?<=^2)[,. ]|[.,]00?$", "", periods.plain_number(self._text(cells, YEAR))))
 
     def _month(self, cells: Cells) -> ToldDate | None:
         told = (read_cell(cells.values.get(at), month_first=at in self._month_first) for at in self._columns["month"])
@@ -285,7 +313,14 @@ class TableRows:
         if told and self._has_report_dates:
             return min(told.last, self._day or told.last)
         month = told.last.month if told else name and month_of(name)
-        month = month or periods.quarter_month(f"Q {quarter}")
+        month = month or periods.quarter_month(f"Q {periods.plain_number(quarter)}")
+        for field, text, value in (
+            ("quarter", quarter, month),
+            ("month", name, month),
+            (YEAR, self._text(cells, YEAR), year),
+        ):
+            if text and not value:
+                self._findings.append(Finding(code=Code.UNREADABLE, at=cells.at, field=field, text=text[:80]))
         return periods.month_end(year, month) if year and month else told.last if told else self._day
 
     def _end(self, cells: Cells) -> ToldDate | None:
