@@ -33,6 +33,7 @@ from workflows.monitoring.releases.commands import release_year, withdraw_year
 from workflows.monitoring.releases.models import DeliveryRelease
 from workflows.monitoring.reports.recording import NewReport, record_reports
 from workflows.monitoring.visits.photos import withdraw_approval
+from workflows.monitoring.year_end.commands import release
 from workflows.opinions.models import Receipt
 from workflows.opinions.receipts import hashed
 
@@ -206,3 +207,21 @@ def test_imported_projects_have_a_status_a_short_heading_and_unused_money(office
     assert ["ยังไม่ทำสัญญา" in one.text for one in pages] == [True, False]
     assert len(find(pages[1], "string(//h1)")) <= 90
     assert name in find(pages[1], "//p/text()")
+
+
+def test_totals_keep_leftover_money_apart_from_money_that_awaits_a_contract(office):
+    rows = [["ฝาย อำเภอปัว", 500_000, 450_000, 450_000, 100], ["ถนน อำเภอปัว", 900_000, 700_000, 300_000, 40]]
+    with office.engine.unit_of_work(office.actor("planner")) as uow:
+        register_sheet(uow, "TH-55", 2569, [["โครงการ", "งบประมาณ", "วงเงินสัญญา", "เบิกจ่าย", "ความคืบหน้า"], *rows])
+        release_year(uow, 1)
+    expected = ["1,400,000", "750,000", "400,000", "200,000", "50,000"]
+    for url in (YEAR, f"{YEAR}?district=5505"):
+        assert find(office.get(url), "//*[@data-amount]/text()") == expected
+        assert find(office.get(url), "//tr[td='50,000']/th/text()") == ["งบเหลือที่ไม่ได้ใช้"]
+    assert find(office.get(YEAR), "//*[@aria-labelledby='districts']//dd//text()") == expected
+    assert office.get(f"{YEAR}.json").json["total"]["uncommitted_baht"] == 250_000
+    with office.engine.unit_of_work(office.actor("planner")) as uow:
+        release(uow, 1, {1: 50_000_00}, "งานเสร็จแล้ว")
+        release_year(uow, 1)
+    assert find(office.get(YEAR), "//*[@data-amount]/text()") == expected
+    assert find(office.get(YEAR), "//*[@data-amount='unused']/text()") == ["50,000"]

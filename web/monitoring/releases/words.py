@@ -12,7 +12,6 @@ from web.text.lists import baht
 from workflows.budget.states import State
 from workflows.lists.values.areas import full_name
 from workflows.monitoring.releases.snapshot import OUTSIDE, SHARED, Amounts, Project
-from workflows.monitoring.reports.states import Milestone
 
 PARTS: Final = {
     "paid": _l("Paid out"),
@@ -28,15 +27,18 @@ _GROUPS: Final = {
 }
 
 
-def parts_of(money: Amounts) -> list[tuple[str, int | None]]:
+def parts_of(money: Amounts, unused: int = 0) -> list[tuple[str, int | None]]:
     """Return the three main amounts, and the others where there is money in them."""
-    return [(name, getattr(money, name)) for name in PARTS if name in _ALWAYS or (getattr(money, name) or 0) > 0]
+    amounts = {name: getattr(money, name) for name in PARTS}
+    if unused:
+        amounts |= {"uncommitted": (money.uncommitted or 0) - unused, "unused": unused}
+    return [(name, satang) for name, satang in amounts.items() if name in _ALWAYS or (satang or 0) > 0]
 
 
 def part_name(name: str, project: Project | None) -> str:
     """Name an amount. What an ended project has not committed no longer awaits a contract."""
-    has_ended = project is not None and project.status in (Milestone.FINISHED, Milestone.STOPPED, State.CANCELLED)
-    return str(_("Budget not used") if has_ended and name == "uncommitted" else PARTS[name])
+    is_unused = name == "unused" or (name == "uncommitted" and project is not None and project.has_ended)
+    return str(_("Budget not used") if is_unused else PARTS[name])
 
 
 def amount(satang: int | None) -> str:

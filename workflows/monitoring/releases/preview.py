@@ -42,7 +42,10 @@ def preview(session: Session, year: BudgetYear, today: dt.date) -> Snapshot:
             projects.append(_with_progress(project, row, statuses.get(row.id)))
     rest = _amounts(position.outside_activities)
     outside, dates = total_of(one for one in (rest, *money.values()) if one.has_money), position.dates
-    return Snapshot(tuple(projects), outside, dates.get("budget"), dates.get("paid") or dates.get("committed"))
+    leftover = max(0, min(position.leftover, rest.uncommitted or 0))
+    return Snapshot(
+        tuple(projects), outside, dates.get("budget"), dates.get("paid") or dates.get("committed"), leftover
+    )
 
 
 def _amounts(one: Position) -> Amounts:

@@ -12,6 +12,9 @@ from typing import TYPE_CHECKING, Final
 
 import orjson
 
+from workflows.budget.states import State
+from workflows.monitoring.reports.states import Milestone
+
 if TYPE_CHECKING:
     from cattrs import Converter
 
@@ -80,6 +83,11 @@ class Project:
         """The districts of the activities."""
         return sorted({one.district for one in self.activities})
 
+    @property
+    def has_ended(self) -> bool:
+        """Whether the project will sign no more contracts."""
+        return self.status in (Milestone.FINISHED, Milestone.STOPPED, State.CANCELLED)
+
     def money(self, district: str = "") -> Amounts:
         """Return the money of the whole project, or of its activities in one district."""
         return total_of(one.money for one in self.activities if district in ("", one.district))
@@ -93,6 +101,13 @@ class Snapshot:
     outside: Amounts
     budget_on: dt.date | None
     spending_on: dt.date | None
+    leftover: int = 0  # released by projects, and part of `outside.uncommitted`
+
+    def unused(self, district: str = "") -> int:
+        """Return the part of the year's or a district's uncommitted money that is left over."""
+        ended = (one for project in self.projects if project.has_ended for one in project.activities)
+        kept = sum(max(0, one.money.uncommitted or 0) for one in ended if district in ("", one.district))
+        return kept + (self.leftover if district in ("", OUTSIDE) else 0)
 
     @property
     def districts(self) -> dict[str, Amounts]:
