@@ -124,3 +124,12 @@ def test_both_confirmations_show_the_amount(office):
     page = planner.post(form.action, dict(form.form_values()) | typed)
     assert "data-confirmation" in page.text
     assert "(บาท): 1,000,000" in page.text
+
+
+def test_the_order_form_shows_the_whole_condition_of_the_committee(office):
+    change, condition = office.send(CUT), "ให้รายงานผลทุกเดือน " * 15 + "และลงนามภายในมีนาคม"
+    office.approve(change, until=Step.COMMITTEE)
+    office.answer(office.task_of(change), "secretary", comment=condition)
+    office.approve(change, until=Step.TRANSFER)
+    page = office.browser("planner").get(f"/tasks/{office.task_of(change).id}")
+    assert condition in "".join(found(page, "//*[@data-condition][not(ancestor::details)]"))
