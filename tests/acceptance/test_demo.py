@@ -173,6 +173,7 @@ def test_the_people_of_the_demo_have_work_each_in_their_own_inbox(engine: Proces
         "nesdc@TH",
         "province_committee@TH-51",
         "province_strategy@TH-50",
+        "province_strategy@TH-51",
         "province_strategy@TH-52",
         "province_strategy@TH-58",
     }

@@ -10,12 +10,14 @@ from sqlalchemy import select
 
 from engine import ProcessEngine
 from workflows.budget.models import BudgetYear
+from workflows.calendar import read_calendar
 from workflows.calendar.moments import day_of, fiscal_year
 from workflows.files.photographs import read_photograph
 from workflows.files.store import FileStore
 from workflows.monitoring.reports.status import statuses_of
 from workflows.monitoring.visits.commands import NewVisit, assign_follow_up, record_visit
 from workflows.monitoring.visits.photos import add_photo, approve_photo
+from workflows.organization.geography import areas_or_nation
 from workflows.organization.scope import planner_of
 from workflows.replay.cast import office_holder
 from workflows.replay.demo_data import UNIT
@@ -35,7 +37,8 @@ def add_visits(engine: ProcessEngine, files: FileStore, now: dt.datetime) -> Non
         late = max(statuses, key=lambda key: statuses[key].days_late)
         visit = record_visit(uow, year_id, late, NewVisit(today, _VISITORS, "งานในพื้นที่ช้ากว่าแผน (สมมติ)"))
         add_photo(uow, files, year_id, visit, picture)
-        assign_follow_up(uow, year_id, visit, "ส่งแผนเร่งรัดงาน (สมมติ)", today + dt.timedelta(weeks=2))
+        due = read_calendar(uow.session, areas_or_nation(UNIT)).days_off.shift(today, 10)
+        assign_follow_up(uow, year_id, visit, "ส่งแผนเร่งรัดงาน (สมมติ)", due)
 
 
 def _landscape() -> bytes:

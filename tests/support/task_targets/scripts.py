@@ -158,6 +158,7 @@ def _committee_meeting(run):
         plan_today(uow, "TH-52")
         called_meeting(uow)
         close(uow, called_meeting(uow).id)
+    run.engine.run_due()
     for step in ("record_committee_meeting", "sign_minutes", "call_meeting"):
         run.show(step)
 
