@@ -12,7 +12,7 @@ depends_on = None
 
 
 def upgrade() -> None:
-    op.add_column("progress_report", sa.Column("parts", sa.JSON(), nullable=True))
+    op.add_column("progress_report", sa.Column("parts", sa.Text(), nullable=True))
     op.add_column("signal_decision", sa.Column("instruction", sa.Text(), nullable=False, server_default=""))
 
 

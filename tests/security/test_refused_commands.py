@@ -83,8 +83,10 @@ def test_no_command_ends_on_a_bare_page_or_cuts_what_was_typed(walls: Walls, rou
     who, address, thing = found
     faults = {}
     page = {"proof_from": address} if "GET" in methods_at(walls, address) else {}  # as a browser names it
-    if route.endpoint in {"budget.withdraw", "project_changes.withdraw"}:
-        page = {"proof_from": address.removesuffix("/withdraw")}
+    if route.endpoint in {"budget.withdraw", "project_changes.withdraw", "surveys.delete", "stakeholders.remove"}:
+        page = {"proof_from": address.rpartition("/")[0]}
+    if route.endpoint == "invitations.walk_in":
+        page = {"proof_from": address.replace("/walk-ins", "/door")}
     if not page and address.startswith("/partnerships/"):
         page = {"proof_from": "/partnerships/1"}
     if not page and any(part in address for part in ("/topics/", "/confirmations/", "/checks/")):  # on the parent page

@@ -58,7 +58,7 @@ TABLES: Final = (
             ("budget_reservation", "plain:capacity,reference"),
             ("project_change", "plain:sha256,state,instance_id,requester text:content,note"),
             ("project_change_decision", "plain:capacity,task_id,step,outcome text:reference,comment"),
-            ("progress_report", "plain:capacity,source,milestone text:outputs,obstacles,parts,risks,note"),
+            ("progress_report", "plain:capacity,source,milestone text:outputs,obstacles,risks,note data:parts"),
             ("signal_decision", "plain:state,item_keys,position text:comment,instruction"),
             ("evaluation", "plain:capacity,unit text:figures"),
             ("evaluation_note", "plain:capacity,key,about text:about_name,text"),

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+import json
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any, TypeAlias
@@ -90,12 +91,13 @@ def _known(reports: Sequence[Report], activities: Collection[str]) -> dict[str, 
     known: dict[str, _Part] = {key: {} for key in activities}
     end = None
     for report in reports:
+        stored = json.loads(report.parts or "{}")
         for key, part in known.items():
             if report.parts is None:
                 part.update(_part(None, None if report.expected_end == end else report.expected_end, None))
-            elif key in report.parts:
+            elif key in stored:
                 part.pop("note", None)
                 part.pop("obstacles", None)
-                part.update(report.parts[key])
+                part.update(stored[key])
         end = report.expected_end or end
     return known

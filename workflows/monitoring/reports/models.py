@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Any
-
-from sqlalchemy import JSON, ForeignKey, UniqueConstraint
+from sqlalchemy import ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
 from engine import Base
@@ -29,7 +27,7 @@ class Report(Entry):
     risks: Mapped[Txt | None]
     note: Mapped[Txt | None]  # a sheet's remark, or the reason why progress went back
     after_due: Mapped[bool] = mapped_column(default=False)
-    parts: Mapped[dict[str, Any] | None] = mapped_column(JSON(none_as_null=True))  # a sheet's rows by activity id
+    parts: Mapped[Txt | None]  # a sheet's rows by activity id, as JSON text that can be searched for personal data
     withdraws_id: Mapped[Ref | None] = mapped_column(ForeignKey("progress_report.id"))
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+import json
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import asdict, dataclass
 
@@ -77,7 +78,7 @@ def append_reports(
     added = []
     for one in reports:
         row = _checked(uow, year_id, one)
-        row.parts = dict(one.parts) if one.parts else None
+        row.parts = json.dumps(dict(one.parts), ensure_ascii=False, sort_keys=True) if one.parts else None
         deadline = due.get(one.project_id)
         row.after_due = deadline is not None and one.as_of > day_of(deadline)
         empty = one.source == Source.SHEET and all(value in (None, "") for value in _values(row))
