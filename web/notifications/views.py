@@ -194,7 +194,7 @@ def _place_of_subject(message: Message) -> str:
         subject = _subjects(read, [message]).get(_key(message))
     url = subject.url if subject is not None else ""
     if not url and "clock" in message.facts and _may_see_task(message):
-        return url_for("deadlines.index")  # a superior can remind the owner there
+        url = url_for("deadlines.index")  # a superior can remind the owner there
     return f"{url}?tab={tab}" if url and (tab := _tab_of(message)) else url
 
 

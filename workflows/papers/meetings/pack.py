@@ -7,9 +7,8 @@ import io
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
-from typing import Final
+from typing import TYPE_CHECKING, Final
 
-from pypdf import PdfReader, PdfWriter
 from sqlalchemy.orm import Session
 
 from workflows.committees.models import Item
@@ -19,7 +18,6 @@ from workflows.files.store import FileStore
 from workflows.jobs.queue import Progress
 from workflows.papers.books import book_manuscript, kept_book
 from workflows.papers.forms import BookFormat, Format
-from workflows.papers.meetings.page_numbers import number_pages
 from workflows.papers.queries import paper_or_manuscript
 from workflows.papers.reports.model import Report
 from workflows.papers.reports.printing import print_report
@@ -29,6 +27,9 @@ from workflows.plans.editions.submission_package import kept_with
 from workflows.plans.handover.shown_content import read_shown
 from workflows.plans.models import PlanFile
 from workflows.plans.states import NAMING_PEOPLE, EditionState, FileRole
+
+if TYPE_CHECKING:
+    from pypdf import PdfWriter
 
 MAX_BYTES: Final = 100 * MEGABYTE
 MAX_PAGES: Final = 5000
@@ -70,6 +71,10 @@ def edition_documents(
 
 def join(notice: bytes, sections: Sequence[Section], progress: Progress) -> tuple[bytes, list[str]]:
     """Return the pack, and the names of the documents that are no readable PDF or exceed its limits."""
+    from pypdf import PdfWriter
+
+    from workflows.papers.meetings.page_numbers import number_pages
+
     writer, omitted, size = PdfWriter(), [], 0
     writer.append(io.BytesIO(notice), "หนังสือนัดประชุมและระเบียบวาระ", import_outline=False)
     for done, section in enumerate(sections):
@@ -94,6 +99,8 @@ def join(notice: bytes, sections: Sequence[Section], progress: Progress) -> tupl
 
 def _append(writer: PdfWriter, body: bytes) -> int:
     """Append a whole document or none of it, and return the number of pages added."""
+    from pypdf import PdfReader
+
     start = len(writer.pages)
     try:
         reader = PdfReader(io.BytesIO(body))
