@@ -275,6 +275,7 @@ def _compile(statement: Any, dialect: Dialect, names: tuple[str, ...]) -> _Form:
     # No public way leads to its converters and columns; SQLAlchemy is pinned to 2.1.
     converters: Mapping[str, Any] = compiled._bind_processors  # noqa: SLF001
     columns = compiled._result_columns  # noqa: SLF001
+    reading: dict[str, Callable[[Any], Any] | None]
     reading = {entry.keyname: entry.type._cached_result_processor(dialect, None) for entry in columns}  # noqa: SLF001
     if dialect.name == "sqlite":
         reading |= {entry.keyname: _parse_utc for entry in columns if isinstance(entry.type, UtcDateTime)}

@@ -12,6 +12,7 @@ from tests.support.manual import PAGES, ROOT, blocks, is_python, python_examples
 
 TESTED_SEPARATELY = {
     "docs/embedding.md": (2, "tests/integration/engine/test_documented.py"),
+    "docs/api/v2.md": (1, "tests/web/api/test_v2_sdk.py"),
     "docs/audit.md": (1, "tests/integration/operations/test_anchor_delivery.py"),
     "docs/recipes/add-a-page.md": (1, "tests/web/test_documented_form.py"),
 }
