@@ -43,7 +43,7 @@ def test_every_page_is_listed_once_and_opens_and_no_shortcut_is_shared(office, p
     listed = [*entries, *page.xpath("//a[@data-row-link]/@href")]
 
     assert (entries, more) == (["/tasks", "/plans", "/cycles", "/budget", "/monitoring", "/data"], "/places")
-    without_shortcut = ("/references", "/budget", "/monitoring", "/participation")
+    without_shortcut = ("/references", "/budget", "/monitoring", "/participation", "/service-accounts")
     with_shortcut = [url for url in listed if not url.startswith(without_shortcut)]
     assert len(listed) == count
     assert len(with_shortcut) == len(set(page.xpath("//@data-goto")))
