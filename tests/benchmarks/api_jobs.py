@@ -8,7 +8,7 @@ from contextlib import ExitStack, closing
 from http.client import HTTPConnection
 from types import SimpleNamespace
 
-from tests.benchmarks.evaluation import main
+from tests.benchmarks.databases import main
 from tests.support.api import Api
 from tests.support.bpmn import bundle, process
 from web.cli.bench import installation

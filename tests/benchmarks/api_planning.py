@@ -4,7 +4,8 @@ import sys
 from contextlib import closing
 from dataclasses import replace
 
-from tests.benchmarks.evaluation import fill, main
+from tests.benchmarks.databases import main
+from tests.benchmarks.evaluation import fill
 from tests.benchmarks.insight import milliseconds
 from tests.support.api import Api
 from tests.support.paper_records import LoneOffice

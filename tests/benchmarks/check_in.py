@@ -4,7 +4,7 @@ import sys
 import time
 from contextlib import closing
 
-from tests.benchmarks.evaluation import main
+from tests.benchmarks.databases import main
 from tests.support.invitations import MEETING, links_of, planner, to_the_invitations
 from tests.support.product import Product
 from web.cli.serve.processes import tune_collector

@@ -4,7 +4,7 @@ import sys
 import time
 from contextlib import closing
 
-from tests.benchmarks.evaluation import main
+from tests.benchmarks.databases import main
 from tests.benchmarks.insight import milliseconds
 from tests.support.committees import SIX_SEATS, Sitting, make_packs, office_with_matters
 from workflows.committees.agenda import add_free_item

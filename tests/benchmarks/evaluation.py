@@ -1,16 +1,12 @@
 """Times the evaluation of a plan with 500 projects, 60 indicators and five years of quarterly reports."""
 
 import datetime as dt
-import logging
 import sys
-import tempfile
 import time
 from contextlib import closing
-from pathlib import Path
 
-import structlog
-
-from tests.benchmarks.insight import STORES, milliseconds
+from tests.benchmarks.databases import main
+from tests.benchmarks.insight import milliseconds
 from tests.support.budget import funded_year
 from tests.support.evaluation import PLAN, YEAR, register_old_plan
 from tests.support.paper_records import LoneOffice
@@ -67,16 +63,5 @@ def measure(database, folder):
             print(f"evaluation/{suffix}: {time.perf_counter() - began:.1f} s (one run)", flush=True)
 
 
-def main(names, measure=measure):
-    if not set(names) <= set(STORES):
-        sys.exit(f"Choose among these databases: {', '.join(STORES)}.")
-    structlog.configure(wrapper_class=structlog.make_filtering_bound_logger(logging.ERROR))
-    for name in names or STORES:
-        with STORES[name]() as store, tempfile.TemporaryDirectory() as folder:
-            print(store.durability if store else "PostgreSQL is not installed, so it was not measured.", flush=True)
-            if store:
-                measure(store.database(), Path(folder))
-
-
 if __name__ == "__main__":
-    main(sys.argv[1:])
+    main(sys.argv[1:], measure)

@@ -4,20 +4,17 @@ from __future__ import annotations
 
 import functools
 import gc
-import logging
 import math
 import statistics
 import sys
-import tempfile
 import time
 from contextlib import closing
-from pathlib import Path
 from unittest.mock import patch
 
-import structlog
 from sqlalchemy import text
 
 from engine.cache import Cache
+from tests.benchmarks.databases import main
 from tests.benchmarks.insight_history import fill
 from tests.support.product import Product
 from web.accounts.demo import create_demo_accounts
@@ -100,16 +97,5 @@ def measure(url, folder):
                 )
 
 
-def main(names):
-    if not set(names) <= set(STORES):
-        sys.exit(f"Choose among these databases: {', '.join(STORES)}.")
-    structlog.configure(wrapper_class=structlog.make_filtering_bound_logger(logging.ERROR))
-    for name in names or STORES:
-        with STORES[name]() as store, tempfile.TemporaryDirectory() as folder:
-            print(store.durability if store else "PostgreSQL is not installed, so it was not measured.", flush=True)
-            if store:
-                measure(store.database(), Path(folder))
-
-
 if __name__ == "__main__":
-    main(sys.argv[1:])
+    main(sys.argv[1:], measure)

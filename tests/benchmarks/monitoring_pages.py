@@ -1,17 +1,13 @@
 """Measures pages at 94 units and five years: `python -m tests.benchmarks.monitoring_pages [sqlite] [postgresql]`."""
 
 import gc
-import logging
 import math
 import statistics
 import sys
-import tempfile
 from contextlib import closing
-from pathlib import Path
 
-import structlog
-
-from tests.benchmarks.insight import STORES, milliseconds
+from tests.benchmarks.databases import main
+from tests.benchmarks.insight import milliseconds
 from tests.benchmarks.monitoring_data import build
 from tests.support.product import Product
 from web.cli.bench.bulk import settle
@@ -52,16 +48,5 @@ def measure(url, folder):
         gc.set_threshold(*thresholds)
 
 
-def main(names):
-    if not set(names) <= set(STORES):
-        sys.exit(f"Choose among these databases: {', '.join(STORES)}.")
-    structlog.configure(wrapper_class=structlog.make_filtering_bound_logger(logging.ERROR))
-    for name in names or STORES:
-        with STORES[name]() as store, tempfile.TemporaryDirectory() as folder:
-            print(store.durability if store else "PostgreSQL is not installed, so it was not measured.", flush=True)
-            if store:
-                measure(store.database(), Path(folder))
-
-
 if __name__ == "__main__":
-    main(sys.argv[1:])
+    main(sys.argv[1:], measure)

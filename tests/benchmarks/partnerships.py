@@ -3,7 +3,7 @@
 import sys
 from contextlib import closing
 
-from tests.benchmarks.evaluation import main
+from tests.benchmarks.databases import main
 from tests.benchmarks.insight import milliseconds
 from tests.support.partnerships import pledge, recorded
 from tests.support.project_changes import ChangeOffice

@@ -7,20 +7,15 @@ so no sample repeats a request. The first plan warms up the process and is repor
 from __future__ import annotations
 
 import io
-import logging
 import math
 import statistics
 import sys
-import tempfile
 import time
 from collections import defaultdict
 from contextlib import closing
-from pathlib import Path
 from unittest.mock import patch
 
-import structlog
-
-from tests.benchmarks.insight import STORES
+from tests.benchmarks.databases import main
 from tests.support.by_forms import Clerks
 from tests.support.product import Product
 from web.cli.bench import content_plans
@@ -120,16 +115,5 @@ def measure(database, folder, *, plans=PLANS, projects=PROJECTS):
         )
 
 
-def main(names):
-    if not set(names) <= set(STORES):
-        sys.exit(f"Choose among these databases: {', '.join(STORES)}.")
-    structlog.configure(wrapper_class=structlog.make_filtering_bound_logger(logging.ERROR))
-    for name in names or STORES:
-        with STORES[name]() as store, tempfile.TemporaryDirectory() as folder:
-            print(store.durability if store else "PostgreSQL is not installed, so it was not measured.", flush=True)
-            if store:
-                measure(store.database(), Path(folder))
-
-
 if __name__ == "__main__":
-    main(sys.argv[1:])
+    main(sys.argv[1:], measure)

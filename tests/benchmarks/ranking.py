@@ -2,19 +2,15 @@
 
 from __future__ import annotations
 
-import logging
 import math
 import random
 import statistics
 import sys
-import tempfile
 import time
 from contextlib import closing
-from pathlib import Path
 
-import structlog
-
-from tests.benchmarks.insight import STORES, milliseconds
+from tests.benchmarks.databases import main
+from tests.benchmarks.insight import milliseconds
 from tests.support.action_plans import ActionOffice
 from tests.support.ranking import MILLION, add_projects, submit_cycle
 from tests.support.web import token_of
@@ -65,16 +61,5 @@ def measure(database, folder):
         report("national-list", [milliseconds(browser, page, expected, cold=False) for page in pages], 300)
 
 
-def main(names):
-    if not set(names) <= set(STORES):
-        sys.exit(f"Choose among these databases: {', '.join(STORES)}.")
-    structlog.configure(wrapper_class=structlog.make_filtering_bound_logger(logging.ERROR))
-    for name in names or STORES:
-        with STORES[name]() as store, tempfile.TemporaryDirectory() as folder:
-            print(store.durability if store else "PostgreSQL is not installed, so it was not measured.", flush=True)
-            if store:
-                measure(store.database(), Path(folder))
-
-
 if __name__ == "__main__":
-    main(sys.argv[1:])
+    main(sys.argv[1:], measure)

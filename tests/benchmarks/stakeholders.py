@@ -5,7 +5,7 @@ import sys
 import time
 from contextlib import closing
 
-from tests.benchmarks.evaluation import main
+from tests.benchmarks.databases import main
 from tests.benchmarks.insight import milliseconds
 from tests.support.list_files import workbook
 from tests.support.paper_records import LoneOffice
