@@ -20,7 +20,8 @@ from sqlalchemy import func, select
 
 from engine import SYSTEM
 from tests.benchmarks.data_import import measure_import
-from tests.benchmarks.insight import NOW, STORES, milliseconds
+from tests.benchmarks.databases import STORES
+from tests.benchmarks.insight import NOW, milliseconds
 from tests.support.product import Product
 from web.accounts.demo import create_demo_accounts
 from web.cli.bench.bulk import settle

@@ -1,5 +1,6 @@
 """Runs a benchmark on each database that the command line names."""
 
+import functools
 import logging
 import sys
 import tempfile
@@ -7,7 +8,9 @@ from pathlib import Path
 
 import structlog
 
-from tests.benchmarks.insight import STORES
+from web.cli.bench.stores import postgres_store, sqlite_store
+
+STORES = {"sqlite": sqlite_store, "postgresql": functools.partial(postgres_store, None)}
 
 
 def main(names, measure):

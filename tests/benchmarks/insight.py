@@ -19,7 +19,6 @@ from tests.benchmarks.insight_history import fill
 from tests.support.product import Product
 from web.accounts.demo import create_demo_accounts
 from web.cli.bench.bulk import settle
-from web.cli.bench.stores import postgres_store, sqlite_store
 from web.demo.people import ADMINISTRATOR
 from web.demo.sample_proposal import add_sample_proposal
 from workflows import analytics, demo
@@ -31,7 +30,6 @@ from workflows.replay.script import at
 
 NOW = at("2026-12-21")
 REQUESTS = 20
-STORES = {"sqlite": sqlite_store, "postgresql": functools.partial(postgres_store, None)}
 CACHED_FUNCTION = type(functools.cache(len))
 
 

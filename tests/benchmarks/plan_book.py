@@ -16,7 +16,7 @@ from pathlib import Path
 import structlog
 from PIL import Image
 
-from tests.benchmarks.insight import STORES
+from tests.benchmarks.databases import STORES
 from tests.support.drafting import LAMPANG, bring_to_draft
 from tests.support.product import Product
 from tests.support.rich_chapter import numbered, paragraph

@@ -11,7 +11,7 @@ import structlog
 from sqlalchemy import func, select, update
 
 from engine import SYSTEM
-from tests.benchmarks.insight import STORES
+from tests.benchmarks.databases import STORES
 from tests.benchmarks.monitoring_data import build
 from tests.support.clock import ManualClock
 from web.cli.bench.bulk import settle
