@@ -8,7 +8,6 @@ from typing import Any
 
 import pyotp
 import pytest
-import structlog
 from sqlalchemy import select, update
 
 from engine import SYSTEM
@@ -26,6 +25,7 @@ from tests.support.accounts import (
     with_cookie,
 )
 from tests.support.addresses import addresses
+from tests.support.captured_logs import capture_logs
 from tests.support.web import PASSWORD
 from web.accounts import second_factor
 from web.accounts.models import RecoveryCode, SecondFactor
@@ -352,7 +352,7 @@ def test_an_administrator_resets_it_and_nobody_else(office: Accounts) -> None:
 
 
 def test_the_log_tells_of_it_without_codes_or_secrets(office: Accounts) -> None:
-    with structlog.testing.capture_logs() as lines:
+    with capture_logs() as lines:
         authenticator, codes = enrol(office, office.sign_in())
         second_step(first_step(office), "000000")
         second_step(first_step(office), codes[0])

@@ -7,13 +7,13 @@ import math
 import threading
 
 import pytest
-import structlog
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 from sqlalchemy import select
 
 from engine import SYSTEM
 from tests.support.accounts import ELSEWHERE, HERE, Accounts, attempt, is_open
+from tests.support.captured_logs import capture_logs
 from tests.support.web import PASSWORD
 from web.accounts import throttle
 from web.accounts.models import Account, Throttle
@@ -290,7 +290,7 @@ def test_nobody_else_sees_who_must_wait(office: Accounts, path: str) -> None:
 
 
 def test_the_log_tells_of_every_sign_in_without_what_was_typed_or_from_where(office: Accounts) -> None:
-    with structlog.testing.capture_logs() as lines:
+    with capture_logs() as lines:
         fail(office, times=9)
         fail(office, "nobody", address=ELSEWHERE)
         office.clock.advance(minutes=1)

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import pytest
-from structlog.testing import capture_logs
 
 from engine import SystemClock
+from tests.support.captured_logs import capture_logs
 from tests.support.provider import CLIENT
 from tests.web import test_office_accounts
 from tests.web.test_office_accounts import at_provider, come

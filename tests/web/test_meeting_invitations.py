@@ -10,9 +10,9 @@ from contextlib import closing
 import pytest
 from lxml import html
 from pypdf import PdfReader
-from structlog.testing import capture_logs
 
 from engine import NotAuthorized
+from tests.support.captured_logs import capture_logs
 from tests.support.drafting import LAMPANG
 from tests.support.invitations import EMAIL, MEETING, THAI_KEYS, invented_invitees, links_of, open_invitations, planner
 from tests.support.opinions import at_work

@@ -11,8 +11,8 @@ from dataclasses import replace
 import pytest
 from lxml import html
 from sqlalchemy import update
-from structlog.testing import capture_logs
 
+from tests.support.captured_logs import capture_logs
 from tests.support.opinions import at_work, grouped, open_hearing, said
 from tests.support.post_office import post_office
 from tests.support.promises import BEFORE, PROMISED, explain, promise, resolve, set_budget, submit
