@@ -16,8 +16,9 @@ import structlog
 
 from tests.support.accounts import Accounts, begin, open_accounts
 from tests.support.made_once import copy_of_what_is_made_once
+from tests.support.permission_data import build_walls
 from tests.support.product import Product
-from tests.support.walls import Walls, build_walls
+from tests.support.walls import Walls
 
 
 @contextmanager
