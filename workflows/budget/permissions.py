@@ -14,7 +14,7 @@ from workflows.budget.lines import is_in_use
 from workflows.budget.models import BudgetYear, YearProject
 from workflows.data.permissions import OWNER_ROLES
 from workflows.organization.capacities import Directory
-from workflows.organization.geography import areas_or_nation, cluster_of, clusters, provinces
+from workflows.organization.geography import clusters, containing_units, provinces
 from workflows.organization.roles import split_group
 from workflows.organization.scope import planner_of
 
@@ -38,7 +38,7 @@ class Access:
 
     def may_read(self, unit: str) -> bool:
         """Tell whether the person reads a unit's whole ledger, as its own staff and those above it do."""
-        return self.system or not self.homes.isdisjoint({unit, cluster_of(unit), *areas_or_nation(unit)})
+        return self.system or not self.homes.isdisjoint(containing_units(unit))
 
     def may_write(self, unit: str) -> bool:
         """Tell whether the person keeps a unit's ledger."""

@@ -20,7 +20,7 @@ from workflows.monitoring.indicators import PlanIndicators, State, indicators_fo
 from workflows.monitoring.national.figures import Report, latest_reports
 from workflows.monitoring.national.models import SpendingReport
 from workflows.monitoring.reports.status import Status, is_followed, statuses_of
-from workflows.organization.geography import NATION, areas_or_nation, cluster_of, clusters, provinces
+from workflows.organization.geography import NATION, clusters, containing_units, provinces
 from workflows.organization.scope import served
 
 
@@ -120,7 +120,7 @@ class Overview:
 def readable_units(session: Session, access: Access) -> list[str]:
     """Return the units that the installation serves and the person may read."""
     area = served(session)
-    units = (one for one in (*clusters(), *provinces()) if area in {one, cluster_of(one), *areas_or_nation(one)})
+    units = (one for one in (*clusters(), *provinces()) if area in containing_units(one))
     return [one for one in units if access.may_read(one)]
 
 

@@ -136,6 +136,11 @@ def cluster_of(code: str) -> str | None:
     return provinces()[province].cluster if province is not None else None
 
 
+def containing_units(code: str) -> set[str]:
+    """Return a unit and all units above it. Only the nation is above a code that names no province or cluster."""
+    return {code, cluster_of(code) or code, *areas_or_nation(code)}
+
+
 def lead_of(cluster: str) -> str:
     """Return the province whose governor heads a cluster.
 

@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 
 from engine import Actor
 from workflows.organization.capacities import Directory
-from workflows.organization.geography import NATION, areas_or_nation, cluster_of
+from workflows.organization.geography import NATION, containing_units
 from workflows.organization.models import Unit
 from workflows.organization.roles import split_group
 from workflows.service_accounts.callers import account_id_of
@@ -33,14 +33,11 @@ def positions_refusal(session: Session, tenant: str, positions: Collection[str])
     """Return a refusal if all of these positions are in units unrelated to the tenant, or else an empty string."""
     units = {split_group(one)[1] for one in positions}
     if not units or any(
-        _contains(one, tenant) or _contains(tenant, one) or not session.get(Unit, one) for one in units
+        one in containing_units(tenant) or tenant in containing_units(one) or not session.get(Unit, one)
+        for one in units
     ):
         return ""
     return (
         f"An instance of {tenant} cannot send a task to {min(units)}. "
         f"Start it in {min(units)} or a unit above it, with an account that sees that unit."
     )
-
-
-def _contains(outer: str, inner: str) -> bool:
-    return outer in {inner, cluster_of(inner), *areas_or_nation(inner)}
