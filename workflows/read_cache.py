@@ -12,7 +12,9 @@ P = ParamSpec("P")
 T = TypeVar("T")
 
 
-def once_per_reading(query: Callable[Concatenate[Session, P], T]) -> Callable[Concatenate[Session, P], T]:
+def once_per_reading(
+    query: Callable[Concatenate[Session, P], T], *, keep_all: bool = True
+) -> Callable[Concatenate[Session, P], T]:
     """Cache a query's results for one read-only transaction, in which the data cannot change.
 
     In any other transaction, the query runs each time. Arguments must be hashable, and callers must not change results.
@@ -25,10 +27,17 @@ def once_per_reading(query: Callable[Concatenate[Session, P], T]) -> Callable[Co
         results: dict[object, T] = session.info.setdefault(query, {})
         key = (arguments, *options.items())
         if key not in results:
+            if not keep_all:
+                results.clear()
             results[key] = query(session, *arguments, **options)
         return results[key]
 
     return cached
+
+
+def last_per_reading(query: Callable[Concatenate[Session, P], T]) -> Callable[Concatenate[Session, P], T]:
+    """Cache like `once_per_reading`, but keep only the last result, because each is large."""
+    return once_per_reading(query, keep_all=False)
 
 
 @once_per_reading

@@ -1,7 +1,7 @@
 """Times the planner's and governor's tasks on a large plan: `python -m tests.benchmarks.plan_tasks [sqlite] ...`.
 
 Each plan goes from its draft to its submission through the pages' own forms. Every task is opened and completed once,
-so no sample repeats a request. The first plan warms up the process and is reported separately.
+and the draft is opened again after an edit. The first plan warms up the process and is reported separately.
 """
 
 from __future__ import annotations
@@ -13,6 +13,7 @@ import sys
 import time
 from collections import defaultdict
 from contextlib import closing
+from dataclasses import replace
 from unittest.mock import patch
 
 from tests.benchmarks.databases import main
@@ -22,6 +23,7 @@ from web.cli.bench import content_plans
 from web.cli.bench.bulk import settle
 from web.cli.serve.processes import tune_collector
 from web.core.composition import EXTENSION
+from workflows.content.kinds import Project
 from workflows.content.working_copy import writing
 from workflows.papers import manuscripts
 from workflows.papers.press import Press
@@ -30,7 +32,8 @@ from workflows.replay.player import sample_pdf
 from workflows.replay.scenes import BESIDE_CONTENT
 
 PROJECTS, PLANS = 150, 20
-TARGETS = {"open": 100, "check": 200, "complete": 200}  # ms, p95; "check" answers with the confirmation page
+# Milliseconds at p95. "check" answers with the confirmation page.
+TARGETS = {"open": 100, "open-after-edit": 100, "check": 200, "complete": 200}
 
 
 class TimedTasks:
@@ -56,6 +59,16 @@ class TimedTasks:
         for check in checks:
             self.times[element, "check"].append(check)
         self.times[element, "complete"].append(completion)
+
+    def edit_draft(self, key):
+        """Open the draft task, rename a project and return to the task."""
+        url = f"/tasks/{self._clerks.find(key, 'draft').id}"
+        self._clerks.take(key, "draft")
+        with self.product.engine.unit_of_work() as uow, writing(uow, key) as copy:
+            project = copy.content().every(Project)[0]
+            copy.change(project.uid, replace(project.body, name=f"{project.body.name} ระยะที่ 2"))
+        self._clerks.take(key, "draft")
+        self.times["draft", "open-after-edit"].append(self._times_of(url)[-1])
 
     def _print(self):
         """Print the first plan's forms, for which its decisions must wait. Later plans get a placeholder."""
@@ -90,6 +103,7 @@ def drafted_plan(product, year, projects):
 def submit(tasks, key):
     product = tasks.product
     letter = {"document_number": f"ลป 0017.2/{key[2:6]}", "document_date": product.day()}
+    tasks.edit_draft(key)
     tasks.do(key, "draft")
     tasks.do(key, "plan_meeting", meeting_date=product.day(28), place="หอประชุมศาลากลาง", channel="onsite")
     tasks.do(key, "sign_invitation", "sign", **letter)

@@ -6,7 +6,7 @@ from sqlalchemy import func, select, table
 
 from engine import ProcessEngine
 from tests.support.bpmn import process
-from workflows.read_cache import once_per_reading
+from workflows.read_cache import last_per_reading, once_per_reading
 
 
 def test_only_a_reading_reuses_a_result(database_url):
@@ -30,3 +30,16 @@ def test_only_a_reading_reuses_a_result(database_url):
                 assert count(uow.session, "bpm_task") == 1
         with engine.reading() as read:
             assert count(read.session, "bpm_task") == 1
+
+
+def test_a_large_result_is_kept_only_until_the_next_one(memory_driver):
+    asked = []
+
+    @last_per_reading
+    def upper(_session, name):
+        asked.append(name)
+        return name.upper()
+
+    with memory_driver.engine.reading() as read:
+        assert [upper(read.session, name) for name in "aabba"] == list("AABBA")
+    assert asked == list("aba")

@@ -20,7 +20,7 @@ from workflows.files.intact import Damage
 from workflows.plans.editions.documents import files_changed
 from workflows.plans.models import Document, Edition, PlanFile
 from workflows.plans.states import EditionState, FileRole, is_action_key
-from workflows.read_cache import once_per_reading
+from workflows.read_cache import last_per_reading, once_per_reading
 
 NAME: Final = "เนื้อหาแผน.json"
 MEDIA_TYPE: Final = "application/json"
@@ -142,6 +142,7 @@ def sealed_bytes(session: Session, sha256: str) -> bytes:
     return written
 
 
+@last_per_reading
 def _working_file(session: Session, file: PlanFile) -> bytes:
     document = session.get_one(Document, file.document_id)
     return draft_file(session, frame_of(session, document), stored_rows(session, document))

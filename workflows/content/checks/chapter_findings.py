@@ -15,7 +15,7 @@ from engine import Cache
 from workflows.content.checks.finding_types import Finding, Gap
 from workflows.content.checks.personal_findings import personal_places, safe_name
 from workflows.content.kinds import Section
-from workflows.content.tree import Content
+from workflows.content.tree import Content, Frame
 from workflows.lists.documents.captions import is_unit_line
 from workflows.lists.documents.mentions import Label, Mention, doubtful, mentions_in
 from workflows.lists.documents.totals import wrong_totals
@@ -26,17 +26,20 @@ from workflows.richtext.walk import cell_text, once_per_row, run_text
 _RowTexts = tuple[tuple[str, str, int], ...]  # each cell's column, text and column span
 _mentions: Final = Cache[str, tuple[int, list[Mention]]](4_000_000, weigh=lambda one: one[0] + 1)
 _findings: Final = WeakKeyDictionary[Content, list[Finding]]()
+_latest: Final = Cache[Frame, tuple[list[tuple[str, tuple[Block, ...]]], list[Finding]]](4)
 
 
 def chapter_findings(content: Content) -> list[Finding]:
-    """Return the findings in the text of all chapters."""
+    """Return the findings in the text of all chapters. An edit outside the chapters reuses the previous result."""
     if content not in _findings:
-        _findings[content] = _examine(content)
+        chapters = [(one.uid, one.body.blocks) for one in content.every(Section)]
+        latest = _latest.get(content.frame)
+        _findings[content] = latest[1] if latest and latest[0] == chapters else _examine(dict(chapters))
+        _latest.put(content.frame, (chapters, _findings[content]))
     return list(_findings[content])
 
 
-def _examine(content: Content) -> list[Finding]:
-    chapters = {one.uid: one.body.blocks for one in content.every(Section)}
+def _examine(chapters: Mapping[str, Sequence[Block]]) -> list[Finding]:
     totals = (
         Finding(Gap.TABLE_TOTAL, uid, "blocks", text)
         for uid, blocks in chapters.items()
