@@ -29,14 +29,19 @@ _ENTERED: Final = (
     .where(_H.instance_id == bindparam("run"), _H.kind == "element_entered", _H.element_id.is_not(None))
     .distinct()
 )
-_LINES: Final = (
-    select(HistoryRow.__table__, func.lag(_H.hash).over(order_by=_H.seq).label("previous"))
-    .where(_H.instance_id == bindparam("run"), _H.seq >= bindparam("after"))
-    .order_by(_H.seq)
-    .subquery()
+_EARLIER: Final = HistoryRow.__table__.alias("earlier").c
+# A window function would read the instance's whole history for every page.
+_PREVIOUS: Final = (
+    select(_EARLIER.hash)
+    .where(_EARLIER.instance_id == _H.instance_id, _EARLIER.seq < _H.seq)
+    .order_by(_EARLIER.seq.desc())
+    .limit(1)
+    .scalar_subquery()
 )
-_FIRST: Final = select(_LINES).where(_LINES.c.seq > bindparam("after")).order_by(_LINES.c.seq).limit(bindparam("most"))
-_LAST: Final = select(_LINES).order_by(_LINES.c.seq.desc()).limit(bindparam("most"))
+_ENTRIES: Final = select(HistoryRow.__table__, _PREVIOUS.label("previous"))
+_PAGE: Final = _ENTRIES.where(_H.instance_id == bindparam("run")).limit(bindparam("most"))
+_FIRST: Final = _PAGE.where(_H.seq > bindparam("after")).order_by(_H.seq)
+_LAST: Final = _PAGE.order_by(_H.seq.desc())
 
 
 class History:
@@ -86,12 +91,7 @@ class History:
             .group_by(_H.instance_id)
             .subquery()
         )
-        before = HistoryRow.__table__.alias("before")
-        wanted = (
-            select(HistoryRow.__table__, before.c.hash.label("previous"))
-            .join(last, (last.c.instance_id == _H.instance_id) & (last.c.seq == _H.seq))
-            .outerjoin(before, (before.c.instance_id == _H.instance_id) & (before.c.seq == _H.seq - 1))
-        )
+        wanted = _ENTRIES.join(last, (last.c.instance_id == _H.instance_id) & (last.c.seq == _H.seq))
         return {str(row.instance_id): _entry(row) for row in self._tx.connection.execute(wanted)}
 
     def entered(self, instance_id: str) -> frozenset[str]:
@@ -108,7 +108,7 @@ class History:
     ) -> list[HistoryEntry]:
         values = {"run": self._existing(instance_id), "after": after, "most": bounded(self._tx, limit)}
         if kinds is not None:
-            chosen = chosen.where(_LINES.c.kind.in_(kinds))
+            chosen = chosen.where(_H.kind.in_(kinds))
         return [_entry(row) for row in self._tx.connection.execute(chosen, values)]
 
     def _existing(self, instance_id: str) -> int:
