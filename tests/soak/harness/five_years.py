@@ -59,6 +59,9 @@ class Country:
             return
         if self.random.random() < 0.1:
             self._announce(now)
+            # A holiday moves only the dates that were set before it, so the following orders need a later time.
+            self.clock.advance(seconds=1)
+            now = self.clock.now()
         if self.random.random() < 0.25:
             self._let_act(now)
         if self.random.random() < 0.2 and self.paper.clocks:
