@@ -6,13 +6,11 @@ import datetime as dt
 from collections import defaultdict
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass
-from functools import cache
 from itertools import zip_longest
 from typing import TYPE_CHECKING, Final
 
-from sqlalchemy import Select, bindparam, select, tuple_
+from sqlalchemy import bindparam, select
 
-from workflows.definitions import stages
 from workflows.plans.handover.custom_steps import has_returned, is_added
 from workflows.plans.models import Document, Sending, Step
 from workflows.plans.states import StepState
@@ -21,6 +19,12 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 _MOST: Final = 1000  # steps of a plan, and lines of a run
+_DONE_STEPS: Final = (
+    select(Document.id, Step.process_id, Step.element_id)
+    .join(Step, Step.document_id == Document.id)
+    .where(Document.plan_key.in_(bindparam("keys")), Step.state == StepState.DONE)
+    .distinct()
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,18 +45,10 @@ class Check:
 
 def checks_of(read: UnitOfWork, plan_keys: Collection[str]) -> Mapping[str, list[Check]]:
     """Return them by plan, the oldest first; one question where no step was added."""
-    checked = read.session.scalars(_plans_with_added_steps(), {"keys": list(plan_keys)}).all()
+    steps = read.session.execute(_DONE_STEPS, {"keys": list(plan_keys)})
+    plan_ids = {plan_id for plan_id, process, element in steps if is_added(process, element)}
+    checked = (read.session.get_one(Document, plan_id) for plan_id in sorted(plan_ids))
     return defaultdict(list, {document.plan_key: _of_plan(read, document) for document in checked})
-
-
-@cache
-def _plans_with_added_steps() -> Select[Document]:
-    added = select(Step.id).where(
-        Step.document_id == Document.id,
-        Step.state == StepState.DONE,
-        tuple_(Step.process_id, Step.element_id).not_in(list(stages())),
-    )
-    return select(Document).where(Document.plan_key.in_(bindparam("keys")), added.exists())
 
 
 def _of_plan(read: UnitOfWork, document: Document) -> list[Check]:
