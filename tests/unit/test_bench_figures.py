@@ -86,7 +86,7 @@ def test_the_stores_have_bars_of_their_own_and_rates_are_better_when_higher() ->
     rate = bar_of(Row("http", "sqlite", 10, "1/s", 20, 0.5))
 
     assert rate is not None
-    assert [rate.reached(ratio) for ratio in (0.49, 0.5, 0.8)] == ["short", "must", "goal"]
+    assert [rate.reached(ratio) for ratio in (0.64, 0.65, 0.8)] == ["short", "must", "goal"]
     assert rate.share(0.4) > 1 > rate.share(0.9)
 
 
