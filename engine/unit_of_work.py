@@ -47,6 +47,7 @@ from engine.store.database import begin, is_in_memory
 from engine.store.errors import translate
 from engine.store.forks import MindsForks, follow_forks
 from engine.store.open_connections import OpenConnections
+from engine.store.prepared import prepare_reads
 
 S = TypeVar("S")
 _AT_ONCE: Final = nullcontext()
@@ -156,6 +157,13 @@ class UnitOfWork:
     def actor(self) -> Actor:
         """The person who performs the operations."""
         return self._tx.actor
+
+    def prepare_reads(self) -> None:
+        """Let PostgreSQL keep the session's further queries prepared for later units of work that also call this.
+
+        This speeds up many small lookups by key. Avoid it for searches, whose best query plan depends on their values.
+        """
+        prepare_reads(self._tx.connection)
 
     def as_system(self) -> AbstractContextManager[None]:
         """Run a `with` block as `SYSTEM`, for the consequences of an operation that you have already authorised."""

@@ -66,6 +66,9 @@ class _Connection(sqlite3.Connection):
         """Run statements one after another."""
         return [self.execute(sql, parameters) for sql, parameters in statements]
 
+    def prepare_reads(self) -> None:
+        """Do nothing, because SQLite's driver already caches its statements."""
+
     def keep_plans(self) -> None:
         """Do nothing: a plan is kept for each statement anyway."""
 

@@ -42,11 +42,18 @@ class Statement:
 class Answer:
     """What the server said to one statement, as a cursor would show it."""
 
-    __slots__ = ("_rows", "rowcount")
+    __slots__ = ("_result", "_rows", "rowcount")
 
-    def __init__(self, rowcount: int, rows: list[Row]) -> None:
+    def __init__(self, rowcount: int, rows: list[Row], result: PGresult | None = None) -> None:
         self.rowcount = rowcount
         self._rows = rows
+        self._result = result
+
+    def columns(self) -> list[tuple[str, int]]:
+        """Return the name and type ID of each column."""
+        if (result := self._result) is None:
+            return []
+        return [((result.fname(at) or b"").decode(), result.ftype(at)) for at in range(result.nfields)]
 
     def fetchone(self) -> Row | None:
         """Return the first row."""
@@ -162,7 +169,7 @@ class Pipeline:
         if result.status != ExecStatus.TUPLES_OK:
             return Answer(result.command_tuples or 0, [])
         self._transformer.set_pgresult(result)
-        return Answer(result.command_tuples or 0, self._transformer.load_rows(0, result.ntuples, tuple))
+        return Answer(result.command_tuples or 0, self._transformer.load_rows(0, result.ntuples, tuple), result)
 
     def _written(self, values: Sequence[Any]) -> list[bytes | None]:
         """Return values as they are sent."""

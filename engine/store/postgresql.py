@@ -20,6 +20,7 @@ from typing_extensions import override
 
 from engine.store.outages import Outage, ServerSilent
 from engine.store.pipeline import Answer, Pipeline, Statement
+from engine.store.prepared_reads import ResultCursor, as_statement
 
 if TYPE_CHECKING:
     from sqlalchemy import Dialect
@@ -50,6 +51,7 @@ class Connection(psycopg.Connection[tuple[Any, ...]]):
         self._journeys = Pipeline(self)
         self._patience: float | None = None
         self._outage = Outage()  # nobody else's, while it is being made
+        self.prepares_reads = False
         self.used_at = time.monotonic()  # when its latest transaction began
 
     def prepare_only_journeys(self) -> None:
@@ -131,6 +133,18 @@ class Connection(psycopg.Connection[tuple[Any, ...]]):
         if self._journeys.prepares:
             self._waiting.append(_KEEP_PLANS)
 
+    def prepare_reads(self) -> None:
+        """Run SQLAlchemy's queries as prepared statements until the next transaction, unless a pooler forbids them."""
+        self.prepares_reads = self._journeys.prepares
+
+    def run_query(self, query: Statement) -> Answer:
+        """Run one of SQLAlchemy's queries. Prefetches stay queued, because they may have to follow a lock."""
+        prefetches, self._ahead = self._ahead, []
+        try:
+            return self.ask_all([(query.sql, query.values)])[0]
+        finally:
+            self._ahead = prefetches
+
     def later(
         self, sql: str, parameters: Any, tables: frozenset[str], otherwise: Callable[[], Exception] | None = None
     ) -> None:
@@ -184,12 +198,18 @@ class PostgresDialect(PGDialect_psycopg):
 
     @override
     def do_begin(self, dbapi_connection: Any) -> None:
-        dbapi_connection.dbapi_connection.used_at = time.monotonic()
+        connection = dbapi_connection.dbapi_connection
+        connection.used_at, connection.prepares_reads = time.monotonic(), False
 
     @override
     def do_execute(self, cursor: Any, statement: Any, parameters: Any, context: Any = None) -> None:
-        cursor.connection.send_waiting(before=statement)
-        cursor.execute(statement, parameters)
+        connection = cursor.connection
+        connection.send_waiting(before=statement)
+        may_prepare = connection.prepares_reads and context is not None and not isinstance(cursor, psycopg.ServerCursor)
+        if may_prepare and (query := as_statement(statement, parameters)):
+            context.cursor = ResultCursor(connection.run_query(query))
+        else:
+            cursor.execute(statement, parameters)
 
     @override
     def do_executemany(self, cursor: Any, statement: Any, parameters: Any, context: Any = None) -> None:

@@ -256,6 +256,13 @@ def keep_plans(connection: Connection) -> None:
         raw.keep_plans()
 
 
+def prepare_reads(connection: Connection) -> None:
+    """Let PostgreSQL reuse its parsing and planning of SQLAlchemy's queries for the rest of this transaction."""
+    raw = _raw(connection)
+    if raw is not None:
+        raw.prepare_reads()
+
+
 def _ask(connection: Connection, raw: Any, form: _Form, values: Values) -> Any:
     try:
         return raw.ask(form.sql, form.parameters(values))

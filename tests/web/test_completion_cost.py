@@ -2,10 +2,16 @@
 
 from __future__ import annotations
 
+from contextlib import closing
+
+from psycopg import Cursor
 from sqlalchemy import Connection
 
 from engine import Prepared
 from engine.store.pipeline import Pipeline
+from tests.benchmarks.plan_tasks import drafted_plan
+from tests.support.by_forms import Clerks
+from tests.support.product import Product
 from web.cli.bench import http, installation
 from web.cli.bench.clients import complete
 from web.cli.bench.served import InProcess, in_this_process
@@ -61,3 +67,14 @@ def test_completing_a_task_takes_few_round_trips_to_postgresql(monkeypatch, post
                     complete(browser, task)
 
                 assert len(batches) == expected  # without the rollbacks that end the two read-only transactions
+
+
+def test_nearly_all_queries_of_a_task_page_are_prepared_on_postgresql(monkeypatch, postgres_url, tmp_path) -> None:
+    with closing(Product(postgres_url, tmp_path)) as product:
+        key, clerks = drafted_plan(product, 2571, projects=3), Clerks(product, with_details=False)
+        clerks.take(key, "draft")  # signs in
+        queries, unprepared = calls_of(monkeypatch, Connection, "execute"), calls_of(monkeypatch, Cursor, "execute")
+
+        clerks.take(key, "draft")
+
+        assert len(unprepared) < len(queries) / 5

@@ -56,6 +56,7 @@ def complete_if_confirmed(
     must_ask = seen is not None or (from_page and is_irreversible(task, outcome))
 
     def attempt(uow: UnitOfWork, *, keeps: bool) -> Completion:
+        uow.prepare_reads()
         if task.assignee != uow.actor.id and (from_page or keeps):
             with suppress(TaskNotActive):  # completing tells a repeated submission from a late one
                 claim_for_work(uow, task.id)

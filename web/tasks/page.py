@@ -169,6 +169,7 @@ def build_page(
     opened: Collection[str] = (),
 ) -> TaskPageView:
     """Return what the page shows; `bound` is a form that has just been refused, `chosen` are records by kind."""
+    read.prepare_reads()
     does_it = task.is_offered_to(user.person_id, user.actor.groups) or task.assignee == user.person_id
     # Who only waits for it reads no unfinished text.
     draft, others_draft = _drafts(read, task, user) if does_it else (None, None)

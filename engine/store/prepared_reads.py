@@ -1,0 +1,73 @@
+"""Adapts SQLAlchemy's queries to the PostgreSQL pipeline, which prepares each statement once per connection.
+
+The driver can also prepare statements, but it discards them at every rollback, and so after every read-only request.
+"""
+
+from __future__ import annotations
+
+import datetime as dt
+import re
+from collections.abc import Mapping
+from functools import lru_cache
+from itertools import islice
+from typing import Final
+
+from engine.store.pipeline import Answer, Row, Statement
+
+_MAX_VALUES: Final = 32  # Longer lists vary in length, so they would only displace reusable statements.
+# The pipeline sends values without types, so the SQL must cast each one to the type that it has in Python.
+_TYPES: Final = {
+    "VARCHAR": str,
+    "TEXT": str,
+    "INTEGER": int,
+    "BIGINT": int,
+    "DATE": dt.date,
+    "TIMESTAMP WITH TIME ZONE": dt.datetime,
+}
+_PLACEHOLDER: Final = re.compile(rf"%\((\w+)\)s::({'|'.join(_TYPES)})\b")
+
+
+def as_statement(sql: str, parameters: object) -> Statement | None:
+    """Return a query in the pipeline's form, or None if the driver has to run it."""
+    if not (sql.startswith("SELECT") and isinstance(parameters, Mapping) and 0 < len(parameters) <= _MAX_VALUES):
+        return None
+    numbered, placeholders = _numbered(sql)
+    if "%" in numbered or not all(isinstance(parameters.get(name), _TYPES[cast]) for name, cast in placeholders):
+        return None
+    values = [parameters[name] for name, _cast in placeholders]
+    if any(isinstance(value, int) and type(value) is not int for value in values):  # a bool or an enumeration
+        return None
+    return Statement(numbered, values)
+
+
+@lru_cache(maxsize=400)
+def _numbered(sql: str) -> tuple[str, list[tuple[str, str]]]:
+    """Return the SQL with `$1` placeholders, and the name and cast of each. GROUP BY needs repeated ones to match."""
+    numbers: dict[tuple[str, str], int] = {}
+    numbered = _PLACEHOLDER.sub(lambda one: f"${numbers.setdefault((one[1], one[2]), len(numbers) + 1)}::{one[2]}", sql)
+    return numbered, list(numbers)
+
+
+class ResultCursor:
+    """The part of a DB-API cursor through which SQLAlchemy reads a result."""
+
+    def __init__(self, answer: Answer) -> None:
+        self.description = [(name, type_id, None, None, None, None, None) for name, type_id in answer.columns()]
+        self.rowcount = answer.rowcount
+        self._rows = iter(answer.fetchall())
+
+    def fetchone(self) -> Row | None:
+        """Return the next row, if there is one."""
+        return next(self._rows, None)
+
+    def fetchmany(self, size: int = 1) -> list[Row]:
+        """Return the next rows."""
+        return list(islice(self._rows, size))
+
+    def fetchall(self) -> list[Row]:
+        """Return the remaining rows."""
+        return list(self._rows)
+
+    def close(self) -> None:
+        """Release the rows."""
+        self._rows = iter(())
