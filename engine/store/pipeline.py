@@ -17,7 +17,7 @@ from typing import Any, Final, NoReturn
 from psycopg import BaseConnection, DataError, OperationalError
 from psycopg.adapt import PyFormat, Transformer
 from psycopg.errors import error_from_result
-from psycopg.pq import ConnStatus, ExecStatus, Format
+from psycopg.pq import ConnStatus, DiagnosticField, ExecStatus, Format
 from psycopg.pq.abc import PGresult
 
 from engine.store.outages import ServerSilent
@@ -26,6 +26,7 @@ _MOST_PREPARED: Final = 400
 _GOOD: Final = frozenset({ExecStatus.TUPLES_OK, ExecStatus.COMMAND_OK})
 _AS_TEXT: Final = [PyFormat.TEXT]
 _NOT_ONE: Final = "22012"  # division by zero: see `_of_one_row`
+_OUTDATED: Final = b"0A000"  # A schema change has altered the result type of a prepared statement.
 
 Row = tuple[Any, ...]
 
@@ -98,6 +99,8 @@ class Pipeline:
                 del self._names[sql]
         if failed < len(results):
             blamed = next(each for each, at in zip(statements, places, strict=True) if at >= failed)
+            if results[failed].error_field(DiagnosticField.SQLSTATE) == _OUTDATED:
+                self._names.pop(blamed.sql, None)
             _raise(results[failed], blamed)
         return [self._read(results[at]) for at in places[unread:]]
 

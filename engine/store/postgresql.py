@@ -205,8 +205,10 @@ class PostgresDialect(PGDialect_psycopg):
     def do_execute(self, cursor: Any, statement: Any, parameters: Any, context: Any = None) -> None:
         connection = cursor.connection
         connection.send_waiting(before=statement)
-        may_prepare = connection.prepares_reads and context is not None and not isinstance(cursor, psycopg.ServerCursor)
-        if may_prepare and (query := as_statement(statement, parameters)):
+        # A query for a column's default borrows the context and cursor of its INSERT or UPDATE.
+        may_prepare = connection.prepares_reads and context is not None and not (context.isinsert or context.isupdate)
+        is_streamed = isinstance(cursor, psycopg.ServerCursor)
+        if may_prepare and not is_streamed and (query := as_statement(statement, parameters)):
             context.cursor = ResultCursor(connection.run_query(query))
         else:
             cursor.execute(statement, parameters)

@@ -32,12 +32,14 @@ def as_statement(sql: str, parameters: object) -> Statement | None:
     if not (sql.startswith("SELECT") and isinstance(parameters, Mapping) and 0 < len(parameters) <= _MAX_VALUES):
         return None
     numbered, placeholders = _numbered(sql)
-    if "%" in numbered or not all(isinstance(parameters.get(name), _TYPES[cast]) for name, cast in placeholders):
+    if "%" in numbered or not all(_fits(parameters.get(name), cast) for name, cast in placeholders):
         return None
-    values = [parameters[name] for name, _cast in placeholders]
-    if any(isinstance(value, int) and type(value) is not int for value in values):  # a bool or an enumeration
-        return None
-    return Statement(numbered, values)
+    return Statement(numbered, [parameters[name] for name, _cast in placeholders])
+
+
+def _fits(value: object, cast: str) -> bool:
+    """Tell whether a value has a cast's type. A bool does not count as an integer, nor a datetime as a date."""
+    return (str if isinstance(value, str) else type(value)) is _TYPES[cast]
 
 
 @lru_cache(maxsize=400)

@@ -6,8 +6,25 @@ from decimal import Decimal
 from http import HTTPStatus
 
 import pytest
-from sqlalchemy import Integer, Numeric, cast, column, func, insert, literal, literal_column, select, table, text
-from sqlalchemy.exc import DataError, ProgrammingError
+from sqlalchemy import (
+    Column,
+    Date,
+    Integer,
+    MetaData,
+    Numeric,
+    Table,
+    Text,
+    cast,
+    column,
+    func,
+    insert,
+    literal,
+    literal_column,
+    select,
+    table,
+    text,
+)
+from sqlalchemy.exc import DataError, NotSupportedError, ProgrammingError
 
 from workflows.install import open_engine
 
@@ -52,6 +69,7 @@ def test_other_queries_are_left_to_the_driver(engine):
     cases = [
         *((select(literal(value)), value) for value in (1.5, Decimal("0.1"), b"\0", True)),
         *((select(literal(value, Integer)), value) for value in (None, True, HTTPStatus.OK)),
+        (select(literal(MOMENT, Date)), dt.date(2027, 1, 3)),
         (select(func.concat(literal_column("'5%'"), "x")), "5%x"),
         (select(literal(3).in_(range(40))), True),
         (select(literal(3)).execution_options(yield_per=2), 3),
@@ -102,6 +120,30 @@ def test_queries_see_writes_and_survive_errors_in_a_savepoint(engine):
         savepoint.rollback()
 
         assert session.scalars(query).all() == [3]
+
+
+def test_an_insert_can_query_its_default(engine):
+    key = Column("code", Text, primary_key=True, default=func.lower("A"))
+    codes = Table("codes", MetaData(), key, implicit_returning=False)
+    with engine.trying() as uow:
+        uow.prepare_reads()
+        codes.create(uow.session.connection())
+        assert uow.session.execute(insert(codes)).inserted_primary_key == ("a",)
+
+
+def test_a_query_is_prepared_again_after_its_column_changed_type(engine):
+    shares = table("shares", column("parts", Integer))
+    query = select(shares).where(shares.c.parts > 0)
+    with engine.trying() as uow:
+        uow.prepare_reads()
+        session = uow.session
+        session.execute(text("CREATE TABLE shares AS SELECT 4 AS parts"))
+        session.execute(query)
+        session.execute(text("ALTER TABLE shares ALTER parts TYPE bigint"))
+        with pytest.raises(NotSupportedError), session.begin_nested():
+            session.execute(query)
+
+        assert session.scalar(query) == 4
 
 
 def test_nothing_is_prepared_behind_a_transaction_pooler(postgres_url):
