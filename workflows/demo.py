@@ -111,6 +111,7 @@ def load(
     try:
         if is_demo(engine):
             _check_whole(engine)
+            install.deploy_missing(engine)
             return False
         if holds_work(engine):
             raise DemoRefused

@@ -47,7 +47,7 @@ from workflows.content.sealing import checked_by, resolved_by
 from workflows.data.releases.listeners import on_release
 from workflows.data_requests.expiry_tasks import ExpiryTasks
 from workflows.data_requests.listener import follow_requests
-from workflows.definitions import ORDER, basis_of, bundle, messages, stage_of
+from workflows.definitions import SHIPPED, basis_of, bundle, messages, stage_of
 from workflows.deploy_rules.added_roles import added_roles
 from workflows.deploy_rules.added_steps import steps_on_one_way
 from workflows.deploy_rules.default_outcomes import default_outcomes
@@ -338,7 +338,7 @@ def deploy_definitions(engine: ProcessEngine, *, actor: Actor = SYSTEM) -> list[
 def deploy_missing(engine: ProcessEngine) -> int:
     """Deploy those shipped processes that no version is there of, whatever others have become; returns how many."""
     with engine.unit_of_work() as uow:
-        return sum(deploy_if_missing(uow, process_id, bundle) for process_id in ORDER)
+        return sum(deploy_if_missing(uow, process_id, bundle) for process_id in SHIPPED)
 
 
 def is_prepared(engine: ProcessEngine) -> bool:

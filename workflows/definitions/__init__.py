@@ -2,13 +2,42 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+from enum import StrEnum
 from functools import cache
 from pathlib import Path
 from typing import Final
 
 from lxml import etree
 
-# Called processes come before their callers.
+
+class Area(StrEnum):
+    """The part of a province's year to which a shipped process belongs."""
+
+    STATUTORY_PLAN = "statutory-plan"
+    PLAN = "plan"
+    BUDGET = "budget"
+    MONITORING = "monitoring"
+    PARTICIPATION = "participation"
+    DATA = "data"
+
+
+PROCESSES_BY_AREA: Final[Mapping[Area, tuple[str, ...]]] = {
+    Area.STATUTORY_PLAN: (
+        "provincial-plan",
+        "cluster-plan",
+        "consultation",
+        "planning-cycle",
+        "national-review",
+        "external-review",
+    ),
+    Area.PLAN: ("plan-part", "opinion-answers", "plan-registration"),
+    Area.BUDGET: ("action-plan", "action-cycle", "agency-objection", "follow-up-year", "project-change"),
+    Area.MONITORING: ("progress-report", "warning-action", "visit-follow-up", "completion-check"),
+    Area.PARTICIPATION: ("committee-meeting", "partnership", "partner-commitment", "support-offer"),
+    Area.DATA: ("data-update",),
+}
+"""Every shipped process, in the order in which pages list them."""
 ORDER: Final = (
     "consultation",
     "provincial-plan",
@@ -19,6 +48,9 @@ ORDER: Final = (
     "action-plan",
     "action-cycle",
 )
+"""The processes of a planning cycle. Called processes come before their callers."""
+SHIPPED: Final = (*ORDER, *(key for keys in PROCESSES_BY_AREA.values() for key in keys if key not in ORDER))
+"""Every shipped process, in the order in which they are deployed."""
 TABLES: Final = {"action-plan": ("saanphaen-eligibility", "saanphaen-readiness", "saanphaen-envelope")}
 """The decision tables that the application evaluates outside the steps of their process."""
 _FOLDER: Final = Path(__file__).parent
@@ -28,8 +60,11 @@ _SAANPHAEN: Final = "{https://saanphaen.org/schema/1.0}"
 
 
 def bundle(process_id: str) -> dict[str, bytes]:
-    """Return a process's files by name: its diagram, forms and decision tables."""
-    return _files(_FOLDER, process_id)
+    """Return the files of any shipped process by name: its diagram, forms and decision tables."""
+    return _files(_FOLDER if process_id in ORDER else _FOLDER / "parts", process_id)
+
+
+task_of_an_office: Final = bundle
 
 
 def form(form_id: str) -> bytes | None:
@@ -41,11 +76,6 @@ def form(form_id: str) -> bytes | None:
 def ready_piece(name: str) -> dict[str, bytes]:
     """Return the files of a piece that is put into other processes: its diagram first, then its forms."""
     return _files(_FOLDER / "pieces", name)
-
-
-def task_of_an_office(process_id: str) -> dict[str, bytes]:
-    """Return the files of a process by which an office works on a plan; it is deployed when it is first needed."""
-    return _files(_FOLDER / "parts", process_id)
 
 
 @cache

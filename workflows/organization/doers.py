@@ -7,6 +7,7 @@ from collections.abc import Collection, Iterator, Mapping
 from typing import TYPE_CHECKING, Final
 
 from engine import ElementKind, walk_from
+from workflows.definitions import SHIPPED
 from workflows.organization.roles import IN_PROVINCES, UnitKind, find_role, group, role_of, split_group
 
 if TYPE_CHECKING:
@@ -95,26 +96,10 @@ def fixed_to_a_unit(task: Element) -> bool:
 
 
 def stands_alone(process: Process) -> bool:
-    """Tell whether people start a process: it is none of planning, its work needs no plan, it has a plain start."""
-    needs_plan = process.id in {
-        *PLANNING,
-        PART_OF_A_PLAN,
-        ANSWERS_OF_AN_OFFICE,
-        AGENCY_OBJECTION,
-        COMMITTEE_MEETING,
-        DATA_UPDATE,
-        FOLLOW_UP_YEAR,
-        PARTNERSHIP,
-        PARTNER_COMMITMENT,
-        SUPPORT_OFFER,
-        PROGRESS_REPORT,
-        PROJECT_CHANGE,
-        REGISTRATION,
-        WARNING_ACTION,
-        VISIT_FOLLOW_UP,
-        COMPLETION_CHECK,
-    } or any(map(_is_work_on_plans, process.elements.values()))
-    return not needs_plan and bool(_starts(process))
+    """Tell whether people start a process: it is the office's own, needs no plan and has a plain start event."""
+    if process.id in SHIPPED or any(map(_is_work_on_plans, process.elements.values())):
+        return False
+    return bool(_starts(process))
 
 
 def first_positions(process: Process, variables: Mapping[str, object]) -> set[str]:

@@ -5,22 +5,19 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from functools import cache
-from pathlib import Path
 from typing import Final
 
 from lxml import etree
 
 from engine import EventKind, Expression, Process
-from workflows import definitions
+from workflows.definitions import SHIPPED, bundle
 from workflows.organization.doers import OWN_WORK
 
-_FOLDER: Final = Path(definitions.__file__).parent
-_FILES: Final = (*_FOLDER.glob("*.bpmn"), *_FOLDER.glob("parts/*.bpmn"))
 _QUOTED: Final = re.compile(r'"([^"]+)"')
 _LEADING_TEXT: Final = re.compile(r'\s*"([^"\\]*)"\s*(\+|\Z)')
 _PLAN_KEY: Final = re.compile(r"FY\d+-(NEW|REV|ACT|REG\d+)(/.*)?")
 
-STATUTORY: Final = frozenset(file.stem for file in _FILES)
+STATUTORY: Final = frozenset(SHIPPED)
 DECISION_PREFIX: Final = "saanphaen-"
 Versions = Callable[[Collection[str]], Sequence[Process]]
 
@@ -34,7 +31,8 @@ def is_statutory(process_id: str) -> bool:
 def shipped_events() -> frozenset[str]:
     """Return the names of the messages and signals in the shipped processes."""
     parser = etree.XMLParser(resolve_entities=False, no_network=True)
-    nodes = (node for file in _FILES for node in etree.parse(file, parser).iter("{*}message", "{*}signal"))
+    diagrams = (etree.fromstring(bundle(process_id)[f"{process_id}.bpmn"], parser) for process_id in SHIPPED)
+    nodes = (node for diagram in diagrams for node in diagram.iter("{*}message", "{*}signal"))
     return frozenset(str(node.get("name")) for node in nodes)
 
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
-from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from engine import SYSTEM, Actor, DraftState
@@ -32,7 +31,7 @@ def upgrade_all(
 ) -> list[Deployment | Kept]:
     """Upgrade all shipped processes in one transaction, and call `on_draft` in it for each new draft."""
     with engine.unit_of_work(actor) as uow:
-        results = [upgrade(uow, process_id, files) for process_id, files in _shipped(uow)]
+        results = [upgrade(uow, process_id, files) for process_id, files in _shipped()]
         for result in results:
             if on_draft and isinstance(result, Kept) and result.draft and result.is_new_draft:
                 on_draft(uow, result.draft)
@@ -41,7 +40,7 @@ def upgrade_all(
 
 def customised_versions(uow: UnitOfWork) -> list[ProcessDefinition]:
     """Return the office's own versions of shipped processes that are in force."""
-    found = ((version_in_force(uow, key, updates_of(uow, key)), files) for key, files in _shipped(uow))
+    found = ((version_in_force(uow, key, updates_of(uow, key)), files) for key, files in _shipped())
     return [one.definition for one, files in found if one and one.is_customised and one.files != files]
 
 
@@ -77,17 +76,9 @@ def upgrade(uow: UnitOfWork, process_id: str, release: Files) -> Deployment | Ke
     return Kept(kept, draft, is_new_draft=draft is not offered, conflicts=conflicts)
 
 
-def _shipped(uow: UnitOfWork) -> Iterator[tuple[str, Files]]:
-    for process_id in definitions.ORDER:
+def _shipped() -> Iterator[tuple[str, Files]]:
+    for process_id in definitions.SHIPPED:
         yield process_id, definitions.bundle(process_id)
-    for process_id in _parts():
-        if uow.deployments.find(process_id=process_id, limit=1):
-            yield process_id, definitions.task_of_an_office(process_id)
-
-
-def _parts() -> list[str]:
-    """List the processes that are deployed on first use."""
-    return sorted(file.stem for file in Path(definitions.__file__).with_name("parts").glob("*.bpmn"))
 
 
 def _discard_untouched(uow: UnitOfWork, outdated: Sequence[Update]) -> None:

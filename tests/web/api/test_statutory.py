@@ -65,7 +65,7 @@ def test_a_running_cycle_is_only_read(api):
 
 def test_no_shipped_process_is_started_replaced_or_called(api):
     client = api.client()
-    for name in definitions.ORDER:
+    for name in definitions.SHIPPED:
         assert "statutory" in post(client, "process-instances", 403, processDefinitionId=name)["detail"]
     for name in STATUTORY:
         assert "on the pages" in refusal(client, bundle(own(name).end()))

@@ -21,7 +21,7 @@ from workflows.notifications.custom_texts import newest_wording, save_wording
 from workflows.papers import versions
 from workflows.papers.models import Template
 from workflows.papers.style import Style
-from workflows.shipped.commands import deploy_if_missing
+from workflows.shipped import commands
 from workflows.trials.outcomes import Outcome
 from workflows.trials.scenarios import save_scenario, scenarios_of
 from workflows.trials.script import Script
@@ -230,19 +230,16 @@ def test_the_draft_inherits_the_scenarios_of_the_office(engine, upgrade):
         assert [one.name for one in scenarios_of(read.session, update.id)] == ["ปกติ"]
 
 
-def test_a_process_deployed_on_first_use_is_upgraded_unless_customised(engine, command):
-    older = {
-        key: with_renamed_task(definitions.task_of_an_office(key), key, "ชื่อเดิม")
-        for key in ("plan-part", "opinion-answers")
-    }
+def test_a_process_of_a_feature_is_upgraded_unless_customised(engine, command):
+    older = {key: with_renamed_task(definitions.bundle(key), key, "ชื่อเดิม") for key in ("plan-part", "opinion-answers")}
     with engine.unit_of_work() as uow:
-        for key in older:
-            assert deploy_if_missing(uow, key, older.get)
+        for key, files in older.items():
+            commands.upgrade(uow, key, files)
     engine.deploy(with_renamed_task(older["plan-part"], "plan-part", "ของจังหวัด"))
 
     said = command("deploy").stdout
-    assert "opinion-answers version 2: deployed" in said
-    assert "plan-part version 2: kept" in said
+    assert "opinion-answers version 3: deployed" in said
+    assert "plan-part version 3: kept" in said
 
 
 def test_no_other_entry_point_replaces_a_customised_version(tmp_path):

@@ -3,12 +3,12 @@
 import csv
 import io
 import json
-from contextlib import closing
 
 import pytest
 
 from tests.support.command import Command
 from tests.support.list_files import workbook
+from tests.support.made_once import fill_once
 from workflows import install
 
 HOTELS = "รายการ,หน่วย,2565,2566\nโรงแรม,แห่ง,120,130\n"
@@ -34,8 +34,8 @@ class Data:
 
 @pytest.fixture
 def data(database_url, tmp_path):
-    with closing(install.open_engine(database_url, deploy=True)):
-        return Data(database_url, tmp_path)
+    fill_once(database_url, "deployed", lambda: install.open_engine(database_url, deploy=True).close())
+    return Data(database_url, tmp_path)
 
 
 def test_a_renamed_table_changes_nothing_and_its_revision_can_be_undone(data):

@@ -7,6 +7,7 @@ from pathlib import Path
 
 from tests.support.bpmn import process
 from tests.support.command import Command
+from workflows.definitions import SHIPPED
 from workflows.install import open_engine
 from workflows.organization.roles import ROLES
 
@@ -15,17 +16,8 @@ def test_the_shipped_processes_are_deployed_once(prepared: Command) -> None:
     first, second = prepared("deploy"), prepared("deploy")
 
     assert first.exit_code == second.exit_code == 0
-    assert re.findall(r"^(\S+) version 1: deployed$", first.stdout, re.MULTILINE) == [
-        "consultation",
-        "provincial-plan",
-        "cluster-plan",
-        "external-review",
-        "national-review",
-        "planning-cycle",
-        "action-plan",
-        "action-cycle",
-    ]
-    assert second.stdout.count("unchanged, the same bytes are deployed already") == 11  # with three decision tables
+    assert re.findall(r"^(\S+) version 1: deployed$", first.stdout, re.MULTILINE) == list(SHIPPED)
+    assert second.stdout.count("unchanged, the same bytes are deployed already") == len(SHIPPED) + 4  # decision tables
 
 
 def test_files_and_folders_are_deployed_with_note_and_tag(prepared: Command, tmp_path: Path) -> None:

@@ -120,7 +120,7 @@ def _begin_work(
             _("%(process)s: the office's version %(number)s stays in force", process=one.key, number=one.version)
         )
     if deployed:
-        click.echo(_("Processes of the planning year: %(count)s deployed", count=deployed))
+        click.echo(_("Built-in processes: %(count)s deployed", count=deployed))
     if start:
         click.echo(_("The services are started by: %(command)s", command=start))
     site = settings.site_url or f"http://{settings.host}:{settings.port}"

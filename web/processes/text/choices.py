@@ -19,7 +19,7 @@ from web.text.ladders import present_names, role_words
 from web.text.names import translated
 from workflows.clocks.ladders import read_ladders
 from workflows.clocks.listener import BASIS
-from workflows.definitions import legal_bases, messages
+from workflows.definitions import ORDER, SHIPPED, legal_bases, messages
 from workflows.install import known_work
 from workflows.organization.doers import OFFICE
 from workflows.organization.geography import clusters, provinces, regions
@@ -95,6 +95,8 @@ Choices = dict[str, list[Choice]]
 def choices_of(read: Reading, files: Mapping[str, bytes]) -> Choices:
     """Return what every picker offers for a draft with these files."""
     deployed = read.deployments.find(latest_only=True, limit=MOST_CHOICES)
+    # The other shipped processes need a record of their feature, which a call activity cannot give them.
+    callees = [version for version in deployed if version.key in ORDER or version.key not in SHIPPED]
     return {
         "roles": [_choice(code, role_words(code)) for code in present_names().roles if code not in WITHOUT_TASKS],
         **_units(),
@@ -102,7 +104,7 @@ def choices_of(read: Reading, files: Mapping[str, bytes]) -> Choices:
         "forms": _forms(files),
         "work": [_choice(kind, str(WORK.get(kind, kind))) for kind in known_work()],
         "steps": [_choice(step.code, translated(step.name)) for step in EVERY_STEP],
-        "processes": [_choice(found.key, translated(found.name) or found.key) for found in deployed],
+        "processes": [_choice(found.key, translated(found.name) or found.key) for found in callees],
         "decisions": _decisions(files),
         "ladders": [
             _choice(ladder.name, translated(ladder.title)) for ladder in read_ladders(read.session).ladders.values()

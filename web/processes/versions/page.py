@@ -1,4 +1,4 @@
-"""What the list of processes and the page of a version show: people, runs, steps in words, forms, files."""
+"""What the page of a version shows: people, runs, steps in words, forms, files."""
 
 from __future__ import annotations
 
@@ -31,7 +31,6 @@ from web.processes.versions.standing import StandingPlans, standing_plans
 from web.text.names import translated
 from workflows.trials.scenarios import scenarios_of
 
-VERSIONS_SHOWN = 5
 VERSIONS_OF_PAGE = 20
 COMING = (DraftState.PROPOSED, DraftState.APPROVED)
 
@@ -53,19 +52,6 @@ class VersionLine:
     def under_way(self) -> int:
         """How many runs go on or will go on."""
         return self.running + self.paused
-
-
-@dataclass(frozen=True, slots=True)
-class ProcessLine:
-    """One process with its newest versions, the newest first."""
-
-    versions: Sequence[VersionLine]
-    has_more: bool
-
-    @property
-    def newest(self) -> VersionLine:
-        """The version that new runs use."""
-        return self.versions[0]
 
 
 @dataclass(frozen=True, slots=True)
@@ -149,15 +135,6 @@ def author_of(definition: ProcessDefinition, names: Mapping[str, str]) -> str:
     if definition.author == SYSTEM.id:
         return str(_("an operator (command line)"))
     return names.get(definition.author, definition.author)
-
-
-def process_lines(read: Reading, newest: Iterable[ProcessDefinition]) -> list[ProcessLine]:
-    """Return processes by name, each with its newest versions."""
-    lines = []
-    for definition in newest:
-        found = read.deployments.find(process_id=definition.key, limit=VERSIONS_SHOWN + 1)
-        lines.append(ProcessLine(version_lines(read, found[:VERSIONS_SHOWN]), len(found) > VERSIONS_SHOWN))
-    return sorted(lines, key=lambda line: line.newest.definition.name or line.newest.definition.key)
 
 
 def _line(
