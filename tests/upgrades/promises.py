@@ -1,4 +1,4 @@
-"""What a version offers to programs: names and parameters of `engine`, commands with their flags, routes, settings.
+"""What a version offers to programs: `engine`, documented imports, commands, routes, the HTTP APIs and settings.
 
 A release keeps its own as `promises.json` beside the databases that it leaves behind; `test_promises.py` holds every
 later version against them.
@@ -8,14 +8,17 @@ from __future__ import annotations
 
 import enum
 import inspect
+import pkgutil
 import re
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from collections.abc import Set as AbstractSet
 from typing import Any
 
 import click
 
 import engine
+from tests.upgrades.documented_imports import documented_imports
+from tests.upgrades.http_apis import broken_operations, operations
 from web import create_app
 from web.cli import cli
 from web.core.config.settings import PREFIX, Settings
@@ -38,12 +41,25 @@ def offered() -> dict[str, Told]:
     try:
         return {
             "engine": _names(opened),
+            "imports": imported(documented_imports()),
+            "api": operations(),
             "commands": dict(_commands()),
             "routes": _routes(opened),
             "settings": _settings(),
         }
     finally:
         opened.close()
+
+
+def imported(names: Iterable[str]) -> Told:
+    """Describe the modules, classes and functions with these dotted names, and leave out those that do not exist."""
+    found = {}
+    for name in names:
+        try:
+            found[name] = _told(pkgutil.resolve_name(name))
+        except (ImportError, AttributeError):
+            continue
+    return found
 
 
 def _names(opened: engine.ProcessEngine) -> Told:
@@ -70,7 +86,7 @@ def _told(thing: Any) -> Told:
 
 def _public(kind: type) -> Iterator[str]:
     for owner in kind.__mro__:
-        if owner.__module__.startswith("engine"):
+        if owner.__module__.startswith(("engine", "saanphaen", "workflows", "web.")):
             named = {*vars(owner), *inspect.get_annotations(owner)}
             yield from (name for name in named if not name.startswith("_"))
 
@@ -145,6 +161,10 @@ def broken(was: dict[str, Told], present: dict[str, Told]) -> Iterator[str]:
     """Yield what an earlier version promised and the present one does not keep."""
     for name, told in was["engine"].items():
         yield from _broken_name(f"engine.{name}", told, present["engine"].get(name))
+    imports = imported(was.get("imports", ()))  # a name must stay even if the manual no longer mentions it
+    for name, description in was.get("imports", {}).items():
+        yield from _broken_name(name, description, imports.get(name))
+    yield from broken_operations(was.get("api", {}), present["api"])
     for path, told in was["commands"].items():
         yield from _broken_command(path, told, present["commands"].get(path))
     yield from (f"{method} {path}: gone" for method, path in sorted(_addresses(was) - _addresses(present)))

@@ -62,6 +62,14 @@ def _lose(told: dict[str, Any], change: str) -> None:
         case "an address takes a word less":
             path = next(path for path in told["routes"] if "<any(add, " in path)
             told["routes"][path.replace("<any(add, ", "<any(")] = told["routes"].pop(path)
+        case "a path of an API":
+            del told["api"]["GET /api/v1/plans"]
+        case "a request field":
+            told["api"]["POST /v2/user-tasks/search"]["accepts"].remove("filter.dueDate")
+        case "a request field must be given":
+            told["api"]["POST /api/v1/submissions/values"]["requires"].append("body.reason")
+        case "a response field":
+            told["api"]["POST /v2/jobs/activation"]["returns"].remove("200.jobs[].jobKey: string")
         case "a setting means something else":
             told["settings"]["SAANPHAEN_PORT"] = "80"
 
@@ -72,7 +80,8 @@ def _lose(told: dict[str, Any], change: str) -> None:
         "a name of the engine", "a parameter is called otherwise", "a new parameter must be given",
         "parameters in another order", "a default means something else", "a state has another name", "a flag",
         "a flag must be given", "an argument", "a page takes no forms", "an address takes a word less",
-        "a setting means something else",
+        "a setting means something else", "a path of an API", "a request field", "a request field must be given",
+        "a response field",
     ],
 )  # fmt: skip
 def test_a_broken_promise_is_found(change, present) -> None:
@@ -83,12 +92,21 @@ def test_a_broken_promise_is_found(change, present) -> None:
     assert list(broken(present, less))
 
 
+def test_a_documented_import_that_is_gone_or_takes_other_parameters_is_found(present) -> None:
+    imports = {"workflows.charts.Pie": {}, "workflows.install.open_engine": {"called": ["address"]}}
+
+    problems = list(broken(present | {"imports": imports}, present))
+
+    assert {problem.partition(":")[0] for problem in problems} == imports.keys()
+
+
 def test_what_only_grows_breaks_nothing(present) -> None:
     more = copy.deepcopy(present)
     more["engine"]["ProcessEngine"]["calls"]["claim"].append("*note=''")
     more["commands"]["saanphaen users add"]["options"]["--mail"] = {
         "value": True, "several": False, "required": False, "choices": [],
     }  # fmt: skip
+    more["api"]["GET /api/v1/plans"]["returns"].append("200.items[].note: string")
     more["routes"]["/new"] = ["GET"]
     more["settings"]["SAANPHAEN_NEW"] = "''"
 

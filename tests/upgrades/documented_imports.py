@@ -1,0 +1,26 @@
+"""Finds the Python names that the manual tells people to use."""
+
+import re
+
+from engine import ProcessEngine
+from tests.support.manual import PAGES, ROOT, python_examples
+
+_MODULE = r"(?:saanphaen|engine|workflows|web)(?:\.\w+)*"
+_FROM_IMPORT = re.compile(rf"^\s*from ({_MODULE}) import (\([^)]*\)|.*)", re.MULTILINE)
+_DOTTED_NAME = re.compile(rf"`({_MODULE}\.\w+)[`(]")
+_NAMES_FROM_MODULE = re.compile(rf"((?:`\w+(?:\([^`]*\))?`(?:,|\s+or|\s+and)?\s+)+)from\s+`({_MODULE})`")
+
+
+def documented_imports():
+    """Return the dotted names in examples and in the text. Some of them, such as `saanphaen.log`, name files."""
+    names = set()
+    for page in PAGES:
+        if page.startswith("docs/adr/"):
+            continue
+        for module, imports in _FROM_IMPORT.findall("\n".join(python_examples(page))):
+            names.update(f"{module}.{name}" for name in re.findall(r"(?:^|[(,])\s*(\w+)", imports))
+        text = (ROOT / page).read_text("utf-8")
+        names.update(_DOTTED_NAME.findall(text))
+        for mentions, module in _NAMES_FROM_MODULE.findall(text):
+            names.update(f"{module}.{name}" for name in re.findall(r"`(\w+)", mentions))
+    return sorted(names - {f"engine.{method}" for method in dir(ProcessEngine)})  # examples call an engine `engine`
