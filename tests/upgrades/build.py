@@ -1,8 +1,8 @@
 """Make the databases that a release leaves behind, `make fixture VERSION=1.2.3`: run by that release itself, once.
 
-For SQLite and for PostgreSQL: runs at every kind of wait, a planning year at half-time, and a plan with its documents;
-beside them the deployed files, in the manifest what stands there and what must come of it, and what the version
-offers to programs.
+For SQLite and for PostgreSQL: instances at every kind of wait, a planning year at half-time, a plan with its documents,
+and running cases on shipped and on edited diagrams. The fixture also holds the deployed files, a manifest with the
+expected outcomes, and the interface that the version offers to programs.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from typing import Any, Final
 from sqlalchemy import make_url, text
 
 from engine import head_revision, open_database, sqlite3
-from tests.upgrades import documents, planning, story
+from tests.upgrades import cases, documents, planning, story
 from tests.upgrades.promises import offered
 from web.cli.bench.throwaway_postgres import Postgres, find_binaries, throw_away_server
 
@@ -97,7 +97,13 @@ def _write(url_of: Callable[[str], str], keep: Callable[[str, str], None]) -> di
     url = url_of("documents")
     stored = documents.write(url)
     keep("documents", url)
-    return {"waits": waits, "planning": year, "documents": stored}
+
+    manifest = {"waits": waits, "planning": year, "documents": stored}
+    for name, write in (("cases", cases.write_shipped), ("edited", cases.write_edited)):
+        url = url_of(name)
+        manifest[name] = write(url)
+        keep(name, url)
+    return manifest
 
 
 def _keep_sqlite(url: str, target: Path) -> None:

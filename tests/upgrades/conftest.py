@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import gzip
 import json
+from contextlib import AbstractContextManager
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -14,8 +15,12 @@ from sqlalchemy import make_url
 
 from tests.support.turns import IN_FULL
 from tests.upgrades.build import RELEASES
+from tests.upgrades.cases import Case
+from tests.upgrades.office import Office
 
 VERSIONS = sorted(folder.name for folder in RELEASES.iterdir())
+MANIFESTS = {version: json.loads((RELEASES / version / "manifest.json").read_text("utf-8")) for version in VERSIONS}
+WITH_CASES = [version for version in VERSIONS if "cases" in MANIFESTS[version]]
 ON_SQLITE = [("sqlite", one) for one in VERSIONS]
 ON_POSTGRESQL = [("postgresql", one) for one in (VERSIONS if IN_FULL else ["0.1.0"])]
 LONG_STORIES = [case for case in ON_SQLITE if IN_FULL or case[1] != "0.1.0"] + ON_POSTGRESQL
@@ -41,7 +46,7 @@ class Released:
         return told
 
     def load(self, name: str) -> str:
-        """Load `waits`, `planning` or `documents`; returns the url."""
+        """Load `waits`, `planning`, `documents`, `cases` or `edited`; returns the url."""
         if self.kind == "sqlite":
             place: Path = self.request.getfixturevalue("tmp_path") / f"{name}.db"
             place.write_bytes(gzip.decompress((self.folder / f"{name}.db.gz").read_bytes()))
@@ -51,6 +56,14 @@ class Released:
         with psycopg.connect(plain) as connection:
             connection.execute(gzip.decompress((self.folder / f"{name}.sql.gz").read_bytes()))
         return url
+
+    def cases(self, name: str, **wanted: object) -> list[Case]:
+        """Return the cases in `cases` or `edited` whose fields have these values, such as `edit="without-committee"`."""
+        return [Case(**case) for case in self.manifest[name]["cases"] if wanted.items() <= case.items()]
+
+    def office(self, name: str) -> AbstractContextManager[Office]:
+        """Load `cases` or `edited`, upgrade its schema, and open it at the moment at which the release left it."""
+        return Office.opened(self.load(name), self.request.getfixturevalue("tmp_path"), self.manifest[name]["moment"])
 
 
 @pytest.fixture(params=VERSIONS)

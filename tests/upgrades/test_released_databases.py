@@ -21,6 +21,7 @@ from tests.support.letters import letters_of_all
 from tests.upgrades import filling, planning
 from tests.upgrades.conftest import EARLY, ON_POSTGRESQL, ON_SQLITE, Released
 from tests.upgrades.story import Stage
+from workflows.definitions import ORDER
 from workflows.install import open_engine, rules
 
 
@@ -97,7 +98,7 @@ def test_a_planning_year_goes_on_from_its_middle_to_its_end(long_released: Relea
     assert planning.standing(url) == told["stands"]
 
     steps = [list(step) for step in told["ends"]["steps"]]
-    if any(step[1] == "publish_answers" for step in steps):
+    if long_released.folder.name == "7c84de6d":
         # This release closed NU1's comment period with the minutes. Answering now starts after the advertised day.
         (answering,) = (step for step in steps if step[:3] == ["NU1", "answer", "2025-07-30 16:59:59+00:00"])
         answering[2] = "2025-07-31 16:59:59+00:00"
@@ -153,7 +154,7 @@ def test_what_was_deployed_once_can_be_deployed_again(release: Path) -> None:
     folders = sorted((release / "files").iterdir(), key=lambda place: place.name != "called-1")  # whom others call
 
     for folder in folders:
-        if folder.name.rpartition("-")[0] not in _OF_THE_PRODUCT:
+        if folder.name.rpartition("-")[0] not in ORDER:
             assert engine.deploy(folder).definitions
     engine.close()
 
@@ -163,13 +164,14 @@ def test_the_product_takes_the_files_of_its_earlier_releases(release: Path) -> N
 
     engine = ProcessEngine.open("sqlite://", ports=Ports(rules=rules()))
 
-    for key in _OF_THE_PRODUCT:
-        (folder,) = (release / "files").glob(f"{key}-*")
+    folders = {key: folder for key in ORDER for folder in (release / "files").glob(f"{key}-*")}
+    assert folders.keys() >= _IN_EVERY_RELEASE
+    for key, folder in folders.items():
         assert engine.deploy(folder).definitions[0].key == key
     engine.close()
 
 
-_OF_THE_PRODUCT = ("consultation", "provincial-plan", "cluster-plan", "national-review", "planning-cycle")
+_IN_EVERY_RELEASE = {"consultation", "provincial-plan", "cluster-plan", "national-review", "planning-cycle"}
 # What is made anew, and not brought along: sessions, counted sign-ins, and who may take a task that is no longer open.
 _GIVEN_UP = {"0.1.0": {"bpm_task_candidate", "web_session", "web_sign_in_failure"}}
 # A downgrade restores the old rows of these tables. Later imports have a format that the release cannot read.
