@@ -12,6 +12,7 @@ from engine.decisions.ambiguous_names import with_paths, with_paths_and_calculat
 from engine.decisions.hit_policies import LISTING
 from engine.decisions.item_types import ItemTypes
 from engine.decisions.parse_context import ParseContext, identified
+from engine.decisions.references import UNKNOWN, Origin, Shape
 from engine.decisions.tables import read_table
 from engine.decisions.trace import DecisionRun, shown
 from engine.decisions.vocabulary import BOXED, SILENT, child, children, local, text_of
@@ -34,16 +35,18 @@ class Boxed:
         self.types = types
         self.parse_context = parse_context
         self.texts: list[tuple[str, FeelType]] = []  # names that columns of tables ask for, and their types
+        self.origins: dict[int, Origin] = {}
         self._vocabulary = vocabulary_of(names, types.feel_types())
 
     def expression(self, text: str, xml: etree._Element, place: str) -> Node:
         """Read a text as FEEL."""
         node = self.parse_context.expression(text, xml, place, self._vocabulary)
-        return with_paths_and_calculations(node, text, self._vocabulary)
+        return self._located(with_paths_and_calculations(node, text, self._vocabulary), xml, place)
 
     def tests(self, text: str, xml: etree._Element, place: str) -> Node:
         """Read a text as unary tests."""
-        return with_paths(self.parse_context.tests(text, xml, place, self._vocabulary), text, self._vocabulary)
+        node = self.parse_context.tests(text, xml, place, self._vocabulary)
+        return self._located(with_paths(node, text, self._vocabulary), xml, place)
 
     def within(self, xml: etree._Element | None, place: str) -> Node:
         """Read the one expression inside an element; that there is none is reported."""
@@ -120,7 +123,12 @@ class Boxed:
             values.append(
                 self.within(binding, "a binding") if child(binding, *BOXED) is not None else tree.Literal(None)
             )
-        return tree.Call(function, tuple(values), tuple(names) or None)
+        return self._located(tree.Call(function, tuple(values), tuple(names) or None), xml, "an invocation")
+
+    def _table(self, xml: etree._Element) -> Node:
+        names = [output.get("name", "") for output in children(xml, "output")]
+        shape = Shape(members=dict.fromkeys(names, UNKNOWN)) if len(names) > 1 else UNKNOWN
+        return self._located(read_table(xml, self), xml, "the boxed expression", shape)
 
     def _conditional(self, xml: etree._Element) -> Node:
         branch = (self._part(xml, "if"), self._part(xml, "then"))
@@ -170,6 +178,10 @@ class Boxed:
         place = repr(xml.get("name") or self.owner)
         return tree.Foreign((node,), _coercing(node, kind, identified(xml) or "", place))
 
+    def _located(self, node: Node, xml: etree._Element, place: str, shape: Shape = UNKNOWN) -> Node:
+        self.origins[id(node)] = Origin(node, xml, place, shape)
+        return node
+
     def _check_known(self, xml: etree._Element) -> None:
         known = _INSIDE[local(xml)] | SILENT
         for part in children(xml):
@@ -198,7 +210,7 @@ def _coercing(
 
 _READERS: Final[dict[str, Callable[[Any, etree._Element], Node]]] = {
     "literalExpression": Boxed._literal,  # noqa: SLF001 - its own methods
-    "decisionTable": lambda boxed, xml: read_table(xml, boxed),
+    "decisionTable": Boxed._table,  # noqa: SLF001
     "context": Boxed._context,  # noqa: SLF001
     "list": Boxed._list,  # noqa: SLF001
     "relation": Boxed._relation,  # noqa: SLF001

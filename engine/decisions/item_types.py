@@ -42,6 +42,7 @@ class ItemTypes:
         self._parse_context = parse_context
         self._written = {xml.get("name", ""): xml for xml in children(root, "itemDefinition")}
         self._known: dict[str, ItemType] = {name: ItemType(kind) for name, kind in SIMPLE.items()}
+        self._trees: dict[etree._Element, Node] = {}
         self.imported: dict[str, ItemTypes] = {}
         self.component_names = frozenset(
             component.get("name", "")
@@ -83,6 +84,15 @@ class ItemTypes:
 
     def allowed_values(self, reference: str | None) -> Node | None:
         """Return the allowed values of a type as they are written, in their order; those of its base if it has none."""
+        found = self._allowed_xml(reference)
+        return None if found is None else found[0]._tests_tree(found[1])  # noqa: SLF001 - of its own kind
+
+    def allowed_text(self, reference: str | None) -> str:
+        """Return the text from which `allowed_values` is read."""
+        found = self._allowed_xml(reference)
+        return "" if found is None else text_of(found[1])
+
+    def _allowed_xml(self, reference: str | None) -> tuple[ItemTypes, etree._Element] | None:
         seen: set[str] = set()
         name = (reference or "").strip().rpartition(":")[2]
         while name in self._written and name not in seen:
@@ -90,11 +100,13 @@ class ItemTypes:
             xml = self._written[name]
             values = child(xml, "allowedValues")
             if values is not None and text_of(values):
-                return self._tests_tree(values)
+                return self, values
             base = child(xml, "typeRef")
             name = "" if base is None else "".join(base.itertext()).strip().rpartition(":")[2]
         prefix, _, rest = name.rpartition(".")
-        return self.imported[prefix].allowed_values(rest) if prefix in self.imported else None
+        if prefix not in self.imported or not name:
+            return None
+        return self.imported[prefix]._allowed_xml(rest)  # noqa: SLF001 - of its own kind
 
     def _find(self, name: str) -> ItemType | None:
         if name in self._known:
@@ -162,8 +174,10 @@ class ItemTypes:
         return allowed(compile_tree(self._tests_tree(found)))
 
     def _tests_tree(self, xml: etree._Element) -> Node:
-        vocabulary = vocabulary_of(self.component_names, self.feel_types())
-        return self._parse_context.tests(text_of(xml), xml, "the allowed values", vocabulary)
+        if xml not in self._trees:
+            vocabulary = vocabulary_of(self.component_names, self.feel_types())
+            self._trees[xml] = self._parse_context.tests(text_of(xml), xml, "the allowed values", vocabulary)
+        return self._trees[xml]
 
 
 def allowed(test: Closure) -> Holds:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Final
 
@@ -13,6 +13,16 @@ from engine.decisions.boxed import Boxed, named_within
 from engine.decisions.item_types import ItemTypes
 from engine.decisions.model import Decision, DecisionFile, Element, InputData, ItemType, Knowledge, Requirement, Service
 from engine.decisions.parse_context import ParseContext
+from engine.decisions.references import (
+    UNKNOWN,
+    Logic,
+    Shape,
+    Surroundings,
+    check_references,
+    function_shape,
+    result_shape,
+    type_shape,
+)
 from engine.decisions.vocabulary import (
     BOXED,
     DECISION,
@@ -74,6 +84,7 @@ class Linker:
     def __init__(self) -> None:
         self._entries: list[_Entry] = []
         self._by_id: dict[tuple[str, str], Element] = {}  # file, id
+        self._logic: dict[Element, Logic] = {}
 
     def add(self, file: DecisionFile, root: etree._Element, parse_context: ParseContext, types: ItemTypes) -> None:
         """Take a file's elements."""
@@ -107,6 +118,7 @@ class Linker:
         for entry in self._entries:
             if isinstance(entry.element, Decision | Knowledge):
                 self._read_logic(entry, entry.element)
+        self._check_references()
         self._report_rings()
 
     # -- requirements -------------------------------------------------------------------------------------------------
@@ -181,6 +193,34 @@ class Linker:
             is_function = local(logic) in ("encapsulatedLogic", "functionDefinition")
             node = boxed.function(logic) if is_function else FunctionOf((), boxed.read(logic))
             element.logic = self._compiled(node, entry)
+        self._logic[element] = Logic(node, logic, boxed.origins)
+
+    def _check_references(self) -> None:
+        shapes = {entry.element: self._shape(entry.element) for entry in self._entries}
+        model_names = frozenset(element.variable for element in shapes)
+        declared_inputs = {
+            entry.element
+            for entry in self._entries
+            if isinstance(entry.element, InputData) and child(entry.xml, "variable") is not None
+        }
+        for entry in self._entries:
+            element = entry.element
+            if element not in self._logic:
+                continue
+            surroundings = Surroundings(
+                required=_required_shapes(element, shapes),
+                model_names=model_names,
+                reads_variables=isinstance(element, Decision),
+                declares_inputs=any(requirement.element in declared_inputs for requirement in element.requires),
+            )
+            check_references(self._logic[element], surroundings, entry.place.parse_context)
+
+    def _shape(self, element: Element) -> Shape:
+        if isinstance(element, Service):
+            return function_shape(parameter.variable for parameter in element.parameters)
+        if isinstance(element, InputData):
+            return type_shape(element.type.feel)
+        return result_shape(self._logic[element]) if element in self._logic else UNKNOWN
 
     def _compiled(self, node: Node, entry: _Entry) -> Closure:
         try:
@@ -205,6 +245,22 @@ class Linker:
         entry = next(entry for entry in self._entries if entry.element is ring[0])
         told = ", ".join(sorted(element.name for element in ring))
         entry.place.parse_context.report(rules.DECISION_CYCLE, entry.xml, elements=told)
+
+
+def _required_shapes(element: Element, shapes: Mapping[Element, Shape]) -> dict[str, Shape]:
+    """Return the names under which an element reads its requirements. A knowledge model can also call itself."""
+    by_prefix: dict[str, dict[str, Shape]] = {"": {}}
+    for requirement in element.requires:
+        by_prefix.setdefault(requirement.prefix, {})[requirement.element.variable] = shapes[requirement.element]
+    names = by_prefix.pop("")
+    names |= {prefix: Shape(members=members) for prefix, members in by_prefix.items()}
+    for requirement in element.requires:
+        if isinstance(requirement.element, Decision) and not requirement.prefix:
+            for alias in requirement.element.aliases:
+                names.setdefault(alias, UNKNOWN)
+    if isinstance(element, Knowledge):
+        names.setdefault(element.variable, shapes[element])
+    return names
 
 
 def within_service(service: Service) -> list[Element]:

@@ -114,6 +114,56 @@ DECISION_SERVICE = Rule(
     "Draw a decision into the upper part of the service.",
 )
 
+# The standard defines a result for each mistake below, and deployed files may contain them, so they are warnings.
+DECISION_UNKNOWN_ARGUMENT = Rule(
+    "decision_unknown_argument",
+    "In {place}, `{function}` does not accept an argument named `{text}`, so the call gives no result.",
+    "Call it like this: {allowed}.",
+    _WARNING,
+)
+DECISION_MISSING_ARGUMENT = Rule(
+    "decision_missing_argument",
+    "In {place}, the call of `{function}` lacks the argument `{text}`, so it gives no result.",
+    "Call it like this: {allowed}.",
+    _WARNING,
+)
+DECISION_SURPLUS_ARGUMENT = Rule(
+    "decision_surplus_argument",
+    "In {place}, argument {text} of `{function}` is one too many, so the call gives no result.",
+    "Call it like this: {allowed}.",
+    _WARNING,
+)
+DECISION_UNKNOWN_FUNCTION = Rule(
+    "decision_unknown_function",
+    "In {place}, `{function}` is neither a FEEL function nor one that this decision can use.",
+    "Correct the name, or connect the knowledge model to this decision. Possible names: {allowed}.",
+    _WARNING,
+)
+DECISION_UNKNOWN_NAME = Rule(
+    "decision_unknown_name",
+    "In {place}, nothing is named `{text}`, so its value is always empty.",
+    "Correct the name, or connect its source to this decision. Possible names: {allowed}.",
+    _WARNING,
+)
+DECISION_UNDECLARED_NAME = Rule(
+    "decision_undeclared_name",
+    "In {place}, `{text}` is not a declared input. It is empty unless the process supplies it.",
+    "Correct the name, or declare the input. Declared names: {allowed}.",
+    _WARNING,
+)
+DECISION_OUTPUT_VALUE = Rule(
+    "decision_output_value",
+    "In {place}, the result `{text}` is not an allowed value.",
+    "Use one of: {allowed}.",
+    _WARNING,
+)
+DECISION_OUTPUT_COLUMN = Rule(
+    "decision_output_column",
+    "The result column `{text}` does not have one of the expected names.",
+    "Use one of: {allowed}.",
+    _WARNING,
+)
+
 UNREADABLE_TEXTS: Final = frozenset({DECISION_SYNTAX.code, DECISION_LANGUAGE.code, DECISION_EXPRESSION.code})
 """The codes of DMN validation problems that affect one expression and leave the rest of the file usable."""
 

@@ -14,6 +14,7 @@ from engine.decisions import rules
 from engine.decisions.hit_policies import AGGREGATIONS, LISTING, ORDERED, HitPolicy, Policy, Rank, rank_by
 from engine.decisions.item_types import ItemTypes, allowed
 from engine.decisions.model import Holds
+from engine.decisions.output_checks import Cell, check_output_names, check_output_values
 from engine.decisions.parse_context import ParseContext, identified
 from engine.decisions.trace import DecisionRun, MatchedRule, TableRecord, shown
 from engine.decisions.vocabulary import child, children, text_of
@@ -44,6 +45,7 @@ class _Output:
 
     name: str
     type: FeelType
+    values: Node | None
     holds: Holds | None
     rank: Rank | None
     default: Node | None
@@ -106,6 +108,7 @@ def read_table(xml: etree._Element, reader: CellReader) -> Node:
     )
     table = _ranked(table, xml, reader)
     _check_texts(table, xml, reader)
+    _check_outputs(table, xml, reader)
     return Foreign(table.parts(), lambda build: _closure(table, build))
 
 
@@ -155,6 +158,7 @@ def _outputs(table: etree._Element, written: Sequence[etree._Element], reader: C
             _Output(
                 name=name,
                 type=_each(reader.types.type_of(xml.get("typeRef"), xml).feel, table),
+                values=test,
                 holds=None if test is None else allowed(compile_tree(test)),
                 rank=_rank(test),
                 default=reader.expression(text, default, "a default output") if default is not None and text else None,
@@ -240,6 +244,18 @@ def _check_texts(table: _Table, xml: etree._Element, reader: CellReader) -> None
             texts = [value.value for value in values if isinstance(value, Literal) and isinstance(value.value, str)]
             if texts and kind.name in _WITHOUT_TEXTS:
                 reader.parse_context.report(rules.DECISION_CELL, entry, type=kind.name, rule=place, text=texts[0])
+
+
+def _check_outputs(table: _Table, xml: etree._Element, reader: CellReader) -> None:
+    check_output_names(xml, reader.types, reader.parse_context)
+    cells: list[list[Cell]] = [[] for _ in table.outputs]
+    for number, (rule, row) in enumerate(zip(table.rules, children(xml, "rule"), strict=True), start=1):
+        for column_cells, node, entry in zip(cells, rule.outputs, children(row, "outputEntry"), strict=False):
+            column_cells.append((node, entry, f"rule {number}"))
+    for output, column, column_cells in zip(table.outputs, children(xml, "output"), cells, strict=True):
+        if output.default is not None:
+            column_cells.append((output.default, column, "a default output"))
+        check_output_values(column, output.values, column_cells, reader.types, reader.parse_context)
 
 
 # -- evaluation -------------------------------------------------------------------------------------------------------

@@ -103,6 +103,13 @@ class Library:
 
         return register
 
+    def parameters(self) -> dict[str, tuple[tuple[Parameter, ...], ...]]:
+        """Return the parameters of each signature, by function name."""
+        return {
+            name: tuple(signature.parameters for signature in signatures)
+            for name, signatures in self._signatures.items()
+        }
+
     def functions(self) -> dict[str, Function]:
         """Return the functions as values."""
         return {name: _function(signatures) for name, signatures in self._signatures.items()}

@@ -79,8 +79,10 @@ def validate(
     resources = read_resources(files, limits)
     checked = [check_file(name, data, limits) for name, data in files.items() if not is_resource(name)]
     problems = [*resources.problems, *(problem for file in checked for problem in file.problems)]
-    problems += resources.decisions.problems
-    problems += check_together(checked, resources, known=known, rules=rules)
+    together = check_together(checked, resources, known=known, rules=rules)
+    repeated = {problem.summary for problem in together}  # an application's rule may turn a warning into an error
+    problems += [problem for problem in resources.decisions.problems if problem.summary not in repeated]
+    problems += together
     return GateResult(
         definitions=tuple(file.definitions for file in checked if file.definitions is not None),
         problems=tuple(_cut(problems, limits)),

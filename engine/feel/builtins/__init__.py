@@ -19,23 +19,26 @@ from engine.feel.builtins import (
     temporals,
     working_days,
 )
+from engine.feel.signatures import Parameter
 from engine.feel.values import Function
 
+_LIBRARIES: Final = (
+    aggregates.LIBRARY,
+    contexts.LIBRARY,
+    conversions.LIBRARY,
+    exchange.LIBRARY,
+    lists.LIBRARY,
+    logic.LIBRARY,
+    matches.LIBRARY,
+    numbers.LIBRARY,
+    ranges.LIBRARY,
+    strings.LIBRARY,
+    temporals.LIBRARY,
+    working_days.LIBRARY,
+)
 BUILTINS: Final[Mapping[str, Function]] = {
-    name: function
-    for room in (
-        aggregates,
-        contexts,
-        conversions,
-        exchange,
-        lists,
-        logic,
-        matches,
-        numbers,
-        ranges,
-        strings,
-        temporals,
-        working_days,
-    )
-    for name, function in room.LIBRARY.functions().items()
+    name: function for library in _LIBRARIES for name, function in library.functions().items()
+}
+BUILTIN_PARAMETERS: Final[Mapping[str, tuple[tuple[Parameter, ...], ...]]] = {
+    name: overloads for library in _LIBRARIES for name, overloads in library.parameters().items()
 }

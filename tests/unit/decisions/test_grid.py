@@ -93,7 +93,7 @@ def test_a_problem_is_told_at_its_cell() -> None:
     first, last = grid.rules
     files = read(written(grids, replace(grid, rules=(first, replace(last, outputs=('"open',))))).encode())
 
-    (problem,) = files.problems
+    (problem,) = [problem for problem in files.problems if problem.severity == "error"]
 
     assert grids.place_of(problem.element_id or "") == (last.id, grid.outputs[0].id)
     assert grids.place_of("table") == grids.place_of("nobody") == ("", "")

@@ -1,0 +1,87 @@
+"""Checks the results that a decision table states against the values and columns that its model declares."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Iterator, Sequence
+from typing import Final
+
+from lxml import etree
+
+from engine.decisions import rules
+from engine.decisions.item_types import ItemTypes, allowed
+from engine.decisions.parse_context import ParseContext
+from engine.decisions.references import type_shape
+from engine.decisions.vocabulary import DECISION, child, children, local, text_of
+from engine.feel.compiler import compile_tree
+from engine.feel.environment import Run
+from engine.feel.errors import FeelError
+from engine.feel.free_names import free_names
+from engine.feel.tree import If, Literal, Negation, Node, Tests
+from engine.feel.values import Value
+
+Cell = tuple[Node, etree._Element, str]  # noqa: SLF001 - lxml's element type
+"""An output cell with its XML element and the place that a finding names."""
+
+_NO_TIME: Final = dt.datetime(1970, 1, 1, tzinfo=dt.UTC)
+
+
+def check_output_values(
+    column: etree._Element, tests: Node | None, cells: Sequence[Cell], types: ItemTypes, parse_context: ParseContext
+) -> None:
+    """Report constants outside `tests`, the column's own allowed values, or else outside those of its type."""
+    written = text_of(child(column, "outputValues"))
+    if tests is None:
+        reference = column.get("typeRef") or _single_result_type(column)
+        tests = types.allowed_values(reference)
+        written = types.allowed_text(reference)
+    if not isinstance(tests, Tests) or free_names(tests) - {"?"}:
+        return
+    written = written.replace('","', '", "')  # so that a long list can wrap
+    holds = allowed(compile_tree(tests))
+    run = Run({}, _NO_TIME, dt.UTC, None)
+    for node, xml, place in cells:
+        try:
+            refused = [value for value in _constants(node, run) if not holds(value, run)]
+        except FeelError:
+            return
+        for value in refused:
+            text = str(value).lower() if isinstance(value, bool) else value
+            parse_context.report(rules.DECISION_OUTPUT_VALUE, xml, place=place, text=text, allowed=written)
+
+
+def check_output_names(table: etree._Element, types: ItemTypes, parse_context: ParseContext) -> None:
+    """Report a column that the declared result type lacks, if a member of that type has no column."""
+    columns = list(children(table, "output"))
+    members = type_shape(types.type_of(_result_type(table), None).feel).members
+    if len(columns) <= 1 or members.keys() <= {column.get("name") for column in columns}:
+        return
+    for column in columns:
+        if (name := column.get("name")) and name not in members:
+            parse_context.report(rules.DECISION_OUTPUT_COLUMN, column, text=name, allowed=", ".join(members))
+
+
+def _result_type(table: etree._Element) -> str | None:
+    owner = table.getparent()
+    variable = child(owner, "variable") if owner is not None and local(owner) == DECISION else None
+    return table.get("typeRef") or (None if variable is None else variable.get("typeRef"))
+
+
+def _single_result_type(column: etree._Element) -> str | None:
+    """Return the table's result type if it describes this column's cells, and not a sum or a count of them."""
+    table = column.getparent()
+    if table is None or table.get("aggregation") or len(list(children(table, "output"))) > 1:
+        return None
+    return _result_type(table)
+
+
+def _constants(node: Node, run: Run) -> Iterator[Value]:
+    waiting = [node]
+    while waiting:
+        match waiting.pop():
+            case Literal(value):
+                yield value
+            case Negation(Literal()) as negative:
+                yield compile_tree(negative)(run)
+            case If(branches, otherwise):
+                waiting += [otherwise, *(result for _, result in reversed(branches))]

@@ -1,0 +1,266 @@
+"""Checks the names and calls in decisions. FEEL evaluates a wrong one to null, so nothing else would reveal it."""
+
+from __future__ import annotations
+
+from collections import ChainMap, deque
+from collections.abc import Iterable, Mapping
+from contextlib import suppress
+from dataclasses import dataclass, field, fields, replace
+from difflib import get_close_matches
+from itertools import islice
+from typing import Final
+
+from lxml import etree
+
+from engine.decisions import rules
+from engine.decisions.parse_context import ParseContext
+from engine.feel import tree
+from engine.feel.arguments import Mismatch, Parameters, call_patterns, mismatches, required_parameters
+from engine.feel.builtins import BUILTIN_PARAMETERS
+from engine.feel.free_names import FORMS
+from engine.feel.names import SIGNS
+from engine.feel.tree import Node
+from engine.feel.values import FeelType, Kind
+from engine.problems import Rule
+
+_MOST_LISTED: Final = 100
+_MOST_UNKNOWN: Final = 200  # per decision, which bounds the search for similar names
+_SIMILARITY: Final = 0.8
+_ARGUMENT_RULES: Final = {
+    Mismatch.UNKNOWN: rules.DECISION_UNKNOWN_ARGUMENT,
+    Mismatch.MISSING: rules.DECISION_MISSING_ARGUMENT,
+    Mismatch.SURPLUS: rules.DECISION_SURPLUS_ARGUMENT,
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Shape:
+    """What is known about a value before evaluation: the parameters of a function, or the members of a context."""
+
+    overloads: tuple[Parameters, ...] = ()
+    members: Mapping[str, Shape] = field(default_factory=dict)
+    may_have_more: bool = False  # a declared type permits further members
+
+
+UNKNOWN: Final = Shape()
+
+
+@dataclass(frozen=True, slots=True)
+class Origin:
+    """Where a node is written. It holds the node so that the node's `id` stays unique."""
+
+    node: Node
+    xml: etree._Element
+    place: str
+    shape: Shape = UNKNOWN
+
+
+@dataclass(frozen=True, slots=True)
+class Logic:
+    """The expression of a decision or knowledge model, with the origins of its parts by their `id`."""
+
+    node: Node
+    xml: etree._Element
+    origins: Mapping[int, Origin]
+
+
+@dataclass(frozen=True, slots=True)
+class Surroundings:
+    """The names that a decision or knowledge model can read."""
+
+    required: Mapping[str, Shape]
+    model_names: frozenset[str]  # of all elements; one that is not required is hidden
+    reads_variables: bool  # a decision also sees its caller's variables, but a knowledge model does not
+    declares_inputs: bool
+
+
+@dataclass(frozen=True, slots=True)
+class _Scope:
+    names: ChainMap[str, Shape]
+    origin: Origin
+    is_in_filter: bool = False  # there, any name may be a member of the item
+
+    def inner(self, names: dict[str, Shape]) -> _Scope:
+        return replace(self, names=self.names.new_child(names))
+
+
+def function_shape(parameters: Iterable[str]) -> Shape:
+    """Return the shape of a function that needs all these parameters."""
+    return Shape((required_parameters(parameters),))
+
+
+def type_shape(kind: FeelType) -> Shape:
+    """Return the members that a declared type has directly, or that the items of a list type have."""
+    item = kind.inner[0] if kind.name == Kind.LIST.value and kind.inner else kind
+    return Shape(members={name: UNKNOWN for name, _ in item.members}, may_have_more=True)
+
+
+def result_shape(logic: Logic) -> Shape:
+    """Return what is known about the value of a decision or knowledge model."""
+    with suppress(RecursionError):
+        return _shape(logic.node, {}, logic.origins)
+    return UNKNOWN
+
+
+def check_references(logic: Logic, surroundings: Surroundings, parse_context: ParseContext) -> None:
+    """Report unknown names and functions, and calls whose arguments do not match the parameters."""
+    with suppress(RecursionError):  # compiling the expression reports that it is too deep
+        _Checker(logic, surroundings, parse_context).run()
+
+
+def _shape(node: Node, names: Mapping[str, Shape], origins: Mapping[int, Origin]) -> Shape:
+    if (origin := origins.get(id(node))) is not None and origin.shape is not UNKNOWN:
+        return origin.shape
+    shape = UNKNOWN
+    match node:
+        case tree.FunctionOf(parameters, body) if body is not None:
+            shape = function_shape(name for name, _ in parameters)
+        case tree.Context(entries):
+            members: dict[str, Shape] = {}
+            for name, value in entries:
+                members[name] = _shape(value, members, origins)
+            shape = Shape(members=members)
+        case tree.Name(name):
+            shape = names.get(name, UNKNOWN)
+        case tree.Path(base, name):
+            shape = _shape(base, names, origins).members.get(name, UNKNOWN)
+        case tree.Foreign((inner,)):  # a type check, or a name with dots or operators
+            shape = _shape(inner, names, origins)
+    return shape
+
+
+class _Checker:
+    def __init__(self, logic: Logic, surroundings: Surroundings, parse_context: ParseContext) -> None:
+        self._logic = logic
+        self._surroundings = surroundings
+        self._parse_context = parse_context
+        self._bodies: deque[tuple[Node | None, _Scope]] = deque()
+        self._unknown: set[str] = set()
+
+    def run(self) -> None:
+        """Check function bodies last, because a body also sees the context entries that follow its function."""
+        origin = Origin(self._logic.node, self._logic.xml, "the boxed expression")
+        self._bodies.append((self._logic.node, _Scope(ChainMap(dict(self._surroundings.required)), origin)))
+        while self._bodies:
+            self._visit(*self._bodies.popleft())
+
+    def _visit(self, part: object, scope: _Scope) -> None:
+        if isinstance(part, tuple):
+            for inner in part:
+                self._visit(inner, scope)
+        elif isinstance(part, Node) and not isinstance(part, tree.Literal):
+            origin = self._logic.origins.get(id(part))
+            self._visit_node(part, scope if origin is None else _Scope(scope.names, origin, scope.is_in_filter))
+
+    def _visit_node(self, node: Node, scope: _Scope) -> None:
+        match node:
+            case tree.Name(name):
+                self._check_name(name, scope)
+            case tree.Path():
+                self._check_member(node, scope)
+            case tree.Call():
+                self._check_call(node, scope)
+            case tree.FunctionOf(parameters, body):
+                self._bodies.append((body, scope.inner({name: UNKNOWN for name, _ in parameters})))
+            case tree.Context(entries):
+                inner = scope.inner({})
+                for name, value in entries:
+                    self._visit(value, inner)
+                    inner.names[name] = self._shape(value, inner)
+            case tree.For() | tree.Quantified():
+                self._visit_loop(node, scope.inner({}))
+            case tree.Filter(base, condition):
+                self._visit(base, scope)
+                self._visit(condition, replace(scope.inner({"item": UNKNOWN}), is_in_filter=True))
+            case _:
+                self._visit(tuple(getattr(node, part.name) for part in fields(node)), scope)
+
+    def _visit_loop(self, node: tree.For | tree.Quantified, scope: _Scope) -> None:
+        for iterator in node.iterators:
+            self._visit((iterator.source, iterator.last), scope)
+            scope.names[iterator.name] = UNKNOWN
+        if isinstance(node, tree.For):
+            self._visit(node.body, scope.inner({"partial": UNKNOWN}))
+        else:
+            self._visit(node.condition, scope)
+
+    def _check_name(self, name: str, scope: _Scope) -> None:
+        if name == "?" or name in BUILTIN_PARAMETERS or not self._is_new_unknown(name, scope):
+            return
+        surroundings = self._surroundings
+        available = _listed(scope.names)
+        if not surroundings.reads_variables or name in surroundings.model_names:
+            self._report(rules.DECISION_UNKNOWN_NAME, scope, text=name, allowed=", ".join(available))
+        elif surroundings.declares_inputs or _is_misspelling(name, available):
+            self._report(rules.DECISION_UNDECLARED_NAME, scope, text=name, allowed=", ".join(available))
+
+    def _check_member(self, node: tree.Path, scope: _Scope) -> None:
+        self._visit(node.base, scope)
+        owner = self._shape(node.base, scope)
+        if owner.members and node.name not in owner.members and not scope.is_in_filter and _is_plain(node.name):
+            rule = rules.DECISION_UNDECLARED_NAME if owner.may_have_more else rules.DECISION_UNKNOWN_NAME
+            self._report(rule, scope, text=node.name, allowed=", ".join(_listed(owner.members)))
+
+    def _check_call(self, node: tree.Call, scope: _Scope) -> None:
+        callee = node.function
+        overloads = self._shape(callee, scope).overloads
+        if not isinstance(callee, tree.Name):
+            self._visit(callee, scope)
+        elif callee.name in FORMS:
+            return  # `is defined` asks about a name that may well be unknown
+        elif callee.name not in scope.names:
+            overloads = BUILTIN_PARAMETERS.get(callee.name, ())
+            if not overloads and self._is_new_unknown(callee.name, scope):
+                self._report_function(callee.name, scope)
+        name = _written_name(callee)
+        for mismatch, argument in mismatches(overloads, len(node.arguments), node.names) if overloads else ():
+            allowed = call_patterns(name, overloads)
+            self._report(_ARGUMENT_RULES[mismatch], scope, function=name, text=argument, allowed=allowed)
+        self._visit(node.arguments, scope)
+
+    def _report_function(self, name: str, scope: _Scope) -> None:
+        functions = _listed(function for function, shape in scope.names.items() if shape.overloads)
+        allowed = ", ".join([*functions, *get_close_matches(name, BUILTIN_PARAMETERS)])
+        self._report(rules.DECISION_UNKNOWN_FUNCTION, scope, function=name, allowed=allowed)
+
+    def _is_new_unknown(self, name: str, scope: _Scope) -> bool:
+        if name in scope.names or scope.is_in_filter or not _is_plain(name):
+            return False
+        if name in self._unknown or len(self._unknown) >= _MOST_UNKNOWN:
+            return False
+        self._unknown.add(name)
+        return True
+
+    def _shape(self, node: Node, scope: _Scope) -> Shape:
+        return _shape(node, scope.names, self._logic.origins)
+
+    def _report(self, rule: Rule, scope: _Scope, **facts: str) -> None:
+        self._parse_context.report(rule, scope.origin.xml, place=scope.origin.place, **facts)
+
+
+def _is_plain(name: str) -> bool:
+    """Return whether a name has only one reading. `a.b` and `a-b` may also be a path or a calculation."""
+    return SIGNS.isdisjoint(name)
+
+
+def _is_misspelling(name: str, available: list[str]) -> bool:
+    """Ignore differences of case: some tools label an input `Season` and read the variable `season`."""
+    similar = get_close_matches(name, available, cutoff=_SIMILARITY)
+    return bool(similar) and all(_letters(other) != _letters(name) for other in similar)
+
+
+def _letters(name: str) -> str:
+    return "".join(name.casefold().replace("_", "").split())
+
+
+def _listed(names: Iterable[str]) -> list[str]:
+    return list(islice(names, _MOST_LISTED))
+
+
+def _written_name(callee: Node) -> str:
+    match callee:
+        case tree.Name(name) | tree.Path(_, name):
+            return name
+        case tree.Foreign((inner,)):
+            return _written_name(inner)
+    return "function"
