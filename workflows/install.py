@@ -55,6 +55,7 @@ from workflows.deploy_rules.exempting_answers import exempting_answers
 from workflows.deploy_rules.gate import NOT_APPROVED, definition_rules, known_offices
 from workflows.deploy_rules.lost_results import lost_results
 from workflows.deploy_rules.required_steps import NEED_GROUNDS, lawful_steps, required_steps
+from workflows.deploy_rules.table_contracts import DECISION_MISTAKES
 from workflows.evaluation.chapter import result_lines
 from workflows.evaluation.commands import conclude_with_task
 from workflows.evaluation.next_plan import open_lessons
@@ -291,7 +292,7 @@ def open_with(
         change_rules=(known_offices, added_roles, required_steps, steps_on_one_way),
         version_rules=(lost_results, exempting_answers),
         need_grounds=NEED_GROUNDS,
-        not_approved=NOT_APPROVED,
+        not_approved=NOT_APPROVED | DECISION_MISTAKES,
         refuse_stuck=True,
         release_on_migration=True,
         proposal_rules=(default_outcomes,),

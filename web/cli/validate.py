@@ -89,7 +89,9 @@ def command(ctx: click.Context, *, files: tuple[str, ...], as_json: bool, togeth
     if not product:
         asked = [replace(problem, severity=Severity.WARNING) for problem in asked]
     places = {name: place for place, name in enumerate(files)}
-    problems = [*given.problems, *(result.problems if given.contents else ()), *asked]
+    repeated = {problem.summary for problem in asked}
+    found = [problem for problem in result.problems if given.contents and problem.summary not in repeated]
+    problems = [*given.problems, *found, *asked]
     problems.sort(key=lambda problem: places.get(problem.file, -1))
     verdicts = {name: _verdict(name, result, problems, given) for name in dict.fromkeys(files)}
     worst = max(*verdicts.values(), _verdict_of_the_bundle(problems))
@@ -145,11 +147,20 @@ def _judge(contents: Mapping[str, bytes], limits: Limits, *, together: bool) -> 
 
 
 def _asked_by_the_product(definitions: Sequence[Definitions], contents: Mapping[str, bytes]) -> Iterator[Problem]:
+    """Apply the application's rules. They know its own tables by bare file name, also without their process."""
+    from workflows.decision_tables.contracts import CONTRACTS, contracts_of
+    from workflows.deploy_rules.table_contracts import contract_problems
     from workflows.install import rules
 
-    for each in definitions:
-        for rule in rules():
-            yield from rule(each, contents)
+    keys = {f"{key}.dmn": key for key in CONTRACTS}
+    paths = {Path(path).name: path for path in contents if Path(path).name in keys}
+    resources = {**contents, **{name: contents[path] for name, path in paths.items()}}
+    problems = [problem for file in definitions for rule in rules() for problem in rule(file, resources)]
+    checked = contracts_of(*(process.id for file in definitions for process in file.processes))
+    for name in paths:
+        if keys[name] not in checked:
+            problems += contract_problems(keys[name], resources[name])
+    return (replace(problem, file=paths.get(problem.file, problem.file)) for problem in problems)
 
 
 def _verdict(name: str, result: GateResult, problems: Iterable[Problem], given: _Given) -> Verdict:

@@ -35,6 +35,8 @@ class Contract:
     outputs: Mapping[str, str]  # FEEL types by name; every rule must give all of them
     is_list: bool = False  # any number of rules may match; otherwise there is exactly one result
     accepts: Callable[[Row], bool] = lambda _row: True
+    optional_outputs: tuple[str, ...] = ()
+    meanings: Mapping[str, Mapping[str, str]] = field(default_factory=dict)  # of all codes of an input or output
 
 
 WORKS: Final = {
@@ -61,9 +63,22 @@ PROJECT_INPUTS: Final = {
     "from_plan": Input("อยู่ในแผนพัฒนา"),
     "level": _LEVEL,
 }
+_CHANGE_CASES: Final = {
+    "1": "แก้ไขโครงการที่ไม่ใช่โครงการสำคัญ",
+    "2": "ยกเลิกโครงการ หรือเพิ่มโครงการนอกแผน",
+    "3": "แก้ไขโครงการสำคัญ",
+    "4": "ยกเลิกโครงการสำคัญ หรือนำเงินไปใช้นอกแผน",
+    "5": "ใช้เงินเหลือจ่าย",
+    "6": "ชดเชยงบประมาณที่พับไป",
+}
+_AUTHORITIES: Final = {"committee": "ก.บ.จ. หรือ ก.บ.ก.", "regional": "อ.ก.น.บ. ภาค", "national": "ก.น.บ."}
 CONTRACTS: Final = {
     "saanphaen-eligibility": Contract(
-        ACTION_PLAN, PROJECT_INPUTS, {"message": "string", "blocks": "boolean"}, is_list=True
+        ACTION_PLAN,
+        PROJECT_INPUTS,
+        {"message": "string", "blocks": "boolean"},
+        is_list=True,
+        optional_outputs=("remedy",),
     ),
     "saanphaen-readiness": Contract(
         ACTION_PLAN, PROJECT_INPUTS, {"topic": "string", "message": "string", "blocks": "boolean"}, is_list=True
@@ -82,7 +97,8 @@ CONTRACTS: Final = {
             "level": _LEVEL,
         },
         {"authority": "string"},
-        accepts=lambda row: row["authority"] in {"committee", "regional", "national"},
+        accepts=lambda row: row["authority"] in _AUTHORITIES,
+        meanings={"change_case": _CHANGE_CASES, "authority": _AUTHORITIES},
     ),
 }
 """By decision id. Each table is in the file `<id>.dmn` of its process.

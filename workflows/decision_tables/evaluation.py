@@ -43,7 +43,9 @@ class Table:
     def __init__(self, key: str, data: bytes) -> None:
         self.key, self.data, self.contract = key, data, CONTRACTS[key]
         self.sha256 = hashlib.sha256(data).hexdigest()
-        self._files = list(engine.read_decisions({key: data}, engine.Limits()).files.values())
+        decisions = engine.read_decisions({f"{key}.dmn": data}, engine.Limits())
+        self.problems = decisions.problems
+        self._files = list(decisions.files.values())
         self._decision = self._files[0].decidable(key) if self._files else None
         self.grid: Grid | None = None
         self.mentioned: set[str] = set()  # other inputs cannot affect its results

@@ -6,12 +6,13 @@ from pathlib import Path
 
 import pytest
 
-from engine import DecisionGrids, validate
+from engine import GATE_RULES, DecisionGrids, validate
 from workflows import definitions
 from workflows.action_plans.rules.envelope import Envelope, range_by
 from workflows.decision_tables.contracts import CONTRACTS
 from workflows.decision_tables.evaluation import Table
-from workflows.deploy_rules.table_contracts import table_contracts
+from workflows.deploy_rules.table_contracts import DECISION_MISTAKES, contract_problems, table_contracts
+from workflows.project_changes.values import Case
 from workflows.translations.catalogue import SHIPPED
 
 FILES = definitions.bundle("action-plan") | definitions.task_of_an_office("project-change")
@@ -28,19 +29,60 @@ def refusals(files):
         ("saanphaen-eligibility", "</definitions>", "", "table_missing"),
         ("saanphaen-eligibility", "<text>handouts<", "<text>handout<", "table_unknown_input"),
         ("saanphaen-eligibility", "&lt; 500000", "&lt; today().year", "table_unknown_input"),
-        ("saanphaen-eligibility", 'name="blocks"', 'name="stops"', "table_output_missing"),
+        ("saanphaen-eligibility", 'typeRef="boolean"/>', 'typeRef="number"/>', "table_output_missing"),
         ("saanphaen-readiness", '"land"</text>', "</text>", "table_output_missing"),
         ("saanphaen-eligibility", "COLLECT", "UNIQUE", "table_fails"),
         ("saanphaen-eligibility", "amount / 100", "works", "table_fails"),
         ("saanphaen-envelope", ">150<", ">250<", "table_fails"),
         ("saanphaen-envelope", '>"cluster"<', '>"region"<', "table_fails"),
         ("saanphaen-change-authority", "<text>4<", "<text>7<", "table_fails"),
-        ("saanphaen-change-authority", '"national"', '"cabinet"', "table_fails"),
     ],
 )
 def test_a_broken_table_is_refused(key, old, new, rule):
     name = f"{key}.dmn"
     assert refusals(FILES | {name: FILES[name].replace(old.encode(), new.encode())}) == {rule}
+
+
+@pytest.mark.parametrize(
+    ("key", "old", "new", "typo", "allowed"),
+    [
+        ("change-authority", '>"regional"<', '>"regoinal"<', "regoinal", '"committee", "regional", "national"'),
+        ("change-authority", '"national"', '"cabinet"', "cabinet", '"committee", "regional", "national"'),
+        ("change-authority", 'name="authority"', 'name="autority"', "autority", "authority"),
+        ("eligibility", 'name="blocks"', 'name="blokcs"', "blokcs", "message, blocks, remedy"),
+        ("readiness", 'name="topic"', 'name="topik"', "topik", "topic, message, blocks"),
+        ("envelope", 'name="most_percent"', 'name="max_percent"', "max_percent", "least_percent, most_percent"),
+    ],
+)
+def test_a_misspelt_output_is_refused_by_name_with_the_allowed_ones(key, old, new, typo, allowed):
+    name = f"saanphaen-{key}.dmn"
+    files = FILES | {name: FILES[name].replace(old.encode(), new.encode())}
+
+    found = [problem for problem in validate(files, rules=[table_contracts]).problems if problem.file == name]
+
+    assert {(problem.severity, problem.facts["text"], problem.facts["allowed"]) for problem in found} == {
+        ("error", typo, allowed)
+    }
+    assert len({problem.element_id for problem in found}) == len(found)
+
+
+def test_a_misspelt_optional_output_is_a_warning_and_an_added_output_is_none():
+    def findings(output):
+        data = FILES["saanphaen-eligibility.dmn"].replace(b'name="remedy"', b'name="%s"' % output)
+        return [(problem.rule, problem.severity) for problem in contract_problems("saanphaen-eligibility", data)]
+
+    assert findings(b"remdey") == [("decision_output_column", "warning")]
+    assert findings(b"owner") == []
+
+
+def test_the_blocking_mistakes_are_warnings_of_the_engine_so_that_older_files_still_deploy():
+    assert {GATE_RULES[code].severity for code in DECISION_MISTAKES} == {"warning"}
+
+
+def test_the_legend_explains_every_case_of_a_project_change():
+    meanings = CONTRACTS["saanphaen-change-authority"].meanings
+    assert list(meanings["change_case"]) == [str(int(case)) for case in Case]
+    assert all(SHIPPED.find(text) for codes in meanings.values() for text in codes.values())
 
 
 def test_the_shipped_tables_pass_and_cannot_be_left_out():

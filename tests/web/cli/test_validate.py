@@ -15,6 +15,7 @@ from engine import GATE_RULES
 from tests.support.bpmn import process
 from tests.support.bpmn_xml import bpmn_file, line
 from web.cli import cli
+from workflows.definitions import task_of_an_office
 
 LINE = re.compile(r"\S+?:\S+: (warning: )?[a-z_]+: .+ · .+")
 GOOD = bpmn_file('<bpmn:startEvent id="s"/><bpmn:task id="x"/>' + line("s", "x"))
@@ -178,3 +179,17 @@ def test_every_rule_is_listed_with_weight_clause_and_remedy():
     assert told["missing_id"].startswith("error, but warning in what only describes (BPMN 8.3.1): Expected an id, but")
     assert told["no_start"].startswith("error (BPMN 10.5.2): ")
     assert told["unreachable"] == f"warning: No token can ever reach this element. · {GATE_RULES['unreachable'].remedy}"
+
+
+def test_a_shipped_table_is_checked_against_its_contract_alone_and_in_any_folder() -> None:
+    name = "saanphaen-change-authority.dmn"
+    files = task_of_an_office("project-change")
+    Path("draft").mkdir()
+    Path("draft/project-change.bpmn").write_bytes(files["project-change.bpmn"])
+    Path("draft", name).write_bytes(files[name].replace(b'>"national"<', b'>"natoinal"<'))
+
+    for arguments in ([f"draft/{name}"], [f"draft/{name}", "draft/project-change.bpmn"]):
+        result = validate("--product", *arguments)
+        (finding,) = [text for text in result.output.splitlines() if name in text]
+        assert finding.startswith(f"draft/{name}:case_4: decision_output_value: In rule 4, the result `natoinal`")
+        assert result.exit_code == 1

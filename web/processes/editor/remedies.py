@@ -81,7 +81,7 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
             "file_too_large", "wrong_encoding", "doctype", "malformed_xml", "not_bpmn", "too_many_elements", "too_deep",
             "too_many_attributes", "text_too_long", "no_process_file", "too_many_files", "no_process", "form_json",
             "duplicate_form", "decision_twice", "form_shape", "form_field_type", "form_field_key", "form_field_twice",
-            "table_missing", "table_unknown_input", "table_output_missing", "table_fails",
+            "table_missing", "table_unknown_input", "table_output_missing", "table_fails", "table_input_misspelt",
         ),
         _FILES,
     ),
