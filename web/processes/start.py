@@ -24,6 +24,7 @@ from web.task_forms import BoundForm, TaskForm
 from web.text.names import translated
 from workflows.matters import LONGEST_SUBJECT, Matter, areas_for, offices_for, read_key, start_matter, starters_area
 from workflows.organization.geography import NATION
+from workflows.translations.catalogue import is_generated_subject
 
 
 @dataclass(frozen=True, slots=True)
@@ -100,7 +101,12 @@ def startable(read: Reading, definition: ProcessDefinition) -> Startable | None:
 
 def name_matters(_read: Reading, keys: Sequence[str], /, *, linked: bool) -> Mapping[str, Subject]:  # noqa: ARG001
     """Name matters by their subjects (web.panels.SubjectFinder)."""
-    return {key: Subject(found[0], translated(found[1])) for key in keys if (found := read_key(key))}
+    return {key: _subject(*found) for key in keys if (found := read_key(key))}
+
+
+def _subject(title: str, unit: str) -> Subject:
+    """Translate a title that the application generated. One that somebody typed stays as it is."""
+    return Subject(translated(title) if is_generated_subject(title) else title, translated(unit))
 
 
 def _all(read: Reading) -> list[Startable]:

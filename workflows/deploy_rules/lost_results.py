@@ -28,8 +28,8 @@ if TYPE_CHECKING:
 
 RESULT_GONE: Final = Rule(
     "result_gone",
-    "This reads `{value}`, the result of `{name}`, but in this version no step gives it any more: it is always empty.",
-    "Undo that, or change this so that it reads something else, or remove it as well.",
+    "The expression in `{place}` reads `{value}`, the result of `{name}`, but no step supplies that value any more.",
+    "Remove `{value}` from the expression or choose another setting there, or undo your change.",
     Severity.WARNING,
 )
 ANSWER_GONE: Final = Rule(

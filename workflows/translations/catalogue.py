@@ -43,6 +43,11 @@ def has_thai(text: str) -> bool:
     return _THAI.search(text) is not None
 
 
+def is_generated_subject(text: str) -> bool:
+    """Return whether the subject of a case has a form that the application writes, such as a meeting's number."""
+    return any(pattern.fullmatch(text) for pattern in _subject_patterns())
+
+
 def _shipped(key: str) -> str | None:
     return _names().get(key) or (_generated(key) if len(key) <= _LONGEST_GENERATED and has_thai(key) else None)
 
@@ -77,10 +82,16 @@ def _patterns() -> list[tuple[re.Pattern[str], str]]:
         for role in ROLES.values()
         if has_thai(role.title_th)
     }
-    return [
-        (re.compile(_PLACEHOLDER.sub(lambda found: f"(?P<{found[1]}>{_MATCHES[found[2]]})", re.escape(thai))), english)
-        for thai, english in (_read("patterns") | titles).items()
-    ]
+    return [(_compiled(thai), english) for thai, english in (_read("patterns") | _read("subjects") | titles).items()]
+
+
+@cache
+def _subject_patterns() -> list[re.Pattern[str]]:
+    return [_compiled(thai) for thai in _read("subjects")]
+
+
+def _compiled(thai: str) -> re.Pattern[str]:
+    return re.compile(_PLACEHOLDER.sub(lambda found: f"(?P<{found[1]}>{_MATCHES[found[2]]})", re.escape(thai)))
 
 
 def _read(name: str) -> dict[str, str]:

@@ -72,6 +72,7 @@ def _decision_texts(xml: bytes) -> Iterator[str]:
     yield from (node.get("name", "") for node in root.iter("{*}decision"))
     yield from (node.get("label", "") for node in root.iter("{*}input", "{*}output"))
     yield from (node.findtext("{*}text", "") for node in root.iter("{*}annotationEntry"))
+    yield from (node.findtext("{*}description", "") for node in root.iter("{*}rule"))
     for node in root.iter("{*}outputEntry"):
         yield from re.findall(r'^"([^"\\]*)"$', node.findtext("{*}text", "").strip())
 

@@ -128,8 +128,8 @@ BOUNDARY_WITH_INCOMING = Rule(
 )
 EVENT_WITHOUT_OUTGOING = Rule(
     "event_without_outgoing",
-    "Expected a flow out of this `{kind}`, but there is none: its token ends there.",
-    "Draw what happens then, if only an end event.",
+    "Nothing follows this `{kind}`, so the work stops here.",
+    "Connect it to the next step, or to an end event if the work is done.",
     _WARNING,
     clause="10.5.4",
 )

@@ -10,6 +10,7 @@ from engine import DecisionGrids, DeploymentRejected, Grid, GridRule
 from web.processes.text.cells import told_cells
 from web.processes.text.known_values import Known
 from web.text.labels import HIT_POLICIES, label
+from web.text.names import translated
 
 
 def table_sentences(name: str, before: bytes | None, after: bytes | None, known: Callable[[str], Known]) -> list[str]:
@@ -21,12 +22,13 @@ def table_sentences(name: str, before: bytes | None, after: bytes | None, known:
         old, new = ({grid.id: grid for grid in _grids(name, content)} for content in (before, after))
     except DeploymentRejected:
         return []
-    found = [_("Table “%(name)s” is new", name=grid.name) for key, grid in new.items() if key not in old]
-    found += [_("Table “%(name)s” is removed", name=grid.name) for key, grid in old.items() if key not in new]
+    names = {key: translated(grid.name) for key, grid in (old | new).items()}
+    found = [_("Table “%(name)s” is new", name=names[key]) for key in new if key not in old]
+    found += [_("Table “%(name)s” is removed", name=names[key]) for key in old if key not in new]
     for key, grid in new.items():
         if key in old:
             found += [
-                _("Table “%(name)s”: %(what)s", name=grid.name, what=what)
+                _("Table “%(name)s”: %(what)s", name=names[key], what=what)
                 for what in _differences(old[key], grid, known(key))
             ]
     return found

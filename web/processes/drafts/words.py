@@ -20,6 +20,7 @@ from web.processes.drafts.approvers import approves_alone
 from web.processes.drafts.comments import CommentsOpen
 from web.processes.text.findings import ToldProblem
 from web.processes.trials.scenarios import ScenariosChanged
+from web.text.names import translated
 from workflows.deploy_rules.required_steps import NEED_GROUNDS
 from workflows.trials.scenarios import SET_ASIDE
 
@@ -73,7 +74,7 @@ _WHEN_NEEDED: Final = _l("changes when “%(step)s” is needed")
 def law_words(finding: ToldProblem) -> str:
     """Return what a draft does to a step that the law asks for, as a part of a sentence."""
     words = _TO_THE_STEP.get(finding.facts.get("how", finding.rule), _WHEN_NEEDED)
-    return str(words) % {"step": finding.facts["name"]}
+    return str(words) % {"step": translated(finding.facts["name"])}
 
 
 def refusal_words(refused: Exception) -> str:

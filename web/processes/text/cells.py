@@ -68,6 +68,17 @@ def words_of(column: GridColumn, known: Known) -> Words:
     return plain_words(known[column.text].choices) if column.text in known else NO_WORDS
 
 
+def heading_of(column: GridColumn) -> str:
+    """Return a column's heading in the reader's language, or else its expression or name."""
+    return translated(column.label) or column.text
+
+
+def allowed_texts(column: GridColumn) -> list[str]:
+    """Return the allowed values of a column if they are a list of texts, as a result cell shows them."""
+    literals = _ONE.findall(column.values) if _LITERALS.fullmatch(column.values) else []
+    return [literal[1:-1] for literal in literals if "\\" not in literal]
+
+
 def unit_of(column: GridColumn, known: Known) -> str:
     """Return what may stand behind the numbers of a column: the unit of its value, else that which its name says."""
     return (known[column.text].unit if column.text in known else "") or unit_in(column.label or column.text)

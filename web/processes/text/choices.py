@@ -147,7 +147,7 @@ def _laws(read: Reading, deployed: Sequence[ProcessDefinition], files: Mapping[s
 def _decisions(files: Mapping[str, bytes]) -> list[Choice]:
     tables = {name: content for name, content in files.items() if name.endswith(".dmn")}
     found = (element for file in read_decisions(tables, Limits()).files.values() for element in file.own())
-    return [_choice(element.id, element.name or element.id) for element in found]
+    return [_choice(element.id, translated(element.name) or element.id) for element in found]
 
 
 def _choice(value: str, label: str) -> Choice:

@@ -4,13 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 
 from engine import DecisionGrids, DeploymentRejected, Grid, Process, WrittenDecision
 from web.processes.text.cells import told_cells
 from web.processes.text.decisions import decisions_in
 from web.processes.text.known_values import Known, KnownValues
+from web.processes.text.table_legend import Legend, legend_of
 from web.processes.text.table_story import Remark, otherwise_of, remarks_on
+from web.text.names import translated
 
 
 @dataclass(frozen=True, slots=True)
@@ -19,6 +21,7 @@ class ToldDecision(WrittenDecision):
 
     otherwise: str = ""
     remarks: Sequence[Remark] = ()
+    legend: Legend = field(default_factory=list)
 
 
 def told_decisions(processes: Iterable[Process], files: Mapping[str, bytes]) -> list[WrittenDecision]:
@@ -44,17 +47,19 @@ def _told(decision: WrittenDecision, grid: Grid, known: Known) -> WrittenDecisio
     if decision.table is None:
         return decision
     looked_at = [known[column.text].label if column.text in known else column.text for column in grid.inputs]
+    headings = [translated(column.label) for column in grid.inputs]
     inputs = tuple(
-        (column.label or value, value if column.label and column.label != value else "")
-        for column, value in zip(grid.inputs, looked_at, strict=True)
+        (heading or value, value if heading and heading != value else "")
+        for heading, value in zip(headings, looked_at, strict=True)
     )
     rules = tuple(
         replace(
             written,
             inputs=tuple(told_cells(grid.inputs, rule.inputs, known)),
-            outputs=tuple(told_cells(grid.outputs, rule.outputs)),
+            outputs=tuple(map(translated, told_cells(grid.outputs, rule.outputs))),
         )
         for written, rule in zip(decision.table.rules, grid.rules, strict=True)
     )
-    table = replace(decision.table, inputs=inputs, rules=rules)
-    return ToldDecision(decision.id, decision.name, table, decision.text, otherwise_of(grid), remarks_on(grid, known))
+    table = replace(decision.table, inputs=inputs, outputs=tuple(map(translated, decision.table.outputs)), rules=rules)
+    remarks = remarks_on(grid, known)
+    return ToldDecision(decision.id, decision.name, table, decision.text, otherwise_of(grid), remarks, legend_of(grid))

@@ -8,8 +8,9 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from engine import DeploymentRejected, DiagramSteps
+from engine import DeploymentRejected, DiagramSteps, ElementKind
 from web.processes.text.step_names import names_of
+from web.text.names import translated
 from workflows.definitions import TABLES
 
 DIAGRAMS: Final = (".bpmn", ".xml")
@@ -24,7 +25,7 @@ def names_in(files: Mapping[str, bytes]) -> dict[str, str]:
     """Return what people call the processes, steps and ways of all diagrams that can be read, by their ids."""
     found: dict[str, str] = {}
     for diagram in _readable(files):
-        found |= diagram.processes() | names_of(diagram.steps())
+        found |= {key: translated(name) for key, name in diagram.processes().items()} | names_of(diagram.steps())
     return found
 
 
@@ -37,6 +38,16 @@ def steps_by_file(files: Mapping[str, bytes]) -> dict[str, tuple[str, str]]:
             names = names_of(steps)
             found |= {step.id: (file, names[step.id]) for step in steps}
     return found
+
+
+def empty_diagrams(files: Mapping[str, bytes]) -> list[str]:
+    """Return the names of the diagrams that contain nothing but start events."""
+    return [
+        file
+        for file in diagrams_in(files)
+        for diagram in _readable({file: files[file]})
+        if all(step.kind is ElementKind.START_EVENT for step in diagram.steps())
+    ]
 
 
 def lane_names(files: Mapping[str, bytes]) -> list[str]:

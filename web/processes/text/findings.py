@@ -22,6 +22,7 @@ from web.text.ladders import role_words
 from web.text.names import translated
 from workflows.deploy_rules.gate import DOMAIN_RULES
 from workflows.deploy_rules.required_steps import NEED_GROUNDS
+from workflows.translations.catalogue import has_thai
 
 log = structlog.get_logger("web.processes")
 
@@ -115,10 +116,9 @@ _WORDS: Final[dict[str, LazyString]] = {
     "stands in another scope": _l("is in another scope"),
     "a business knowledge model or a decision service": _l("a business knowledge model or a decision service"),
 }
-_FREE_FACTS: Final = frozenset(
-    {"value", "text", "name", "id", "reference", "role", "form", "key", "handler", "process", "law", "unit", "outcomes"}
-)
-
+_VERBATIM: Final = frozenset({"allowed", "form", "function", "handler", "id", "key", "role", "text", "unit", "value"})
+"""Facts that quote a file, where the reader has to find or type them. Any other fact is translated if it is a name."""
+_FREE_FACTS: Final = _VERBATIM | {"name", "reference", "process", "law", "outcomes"}
 
 _NAMED: Final = frozenset(
     {
@@ -148,6 +148,7 @@ class ToldProblem:
     consequences: tuple[str, ...] = ()  # the messages of other problems with the same cause
     deleted_flow: tuple[str, str] | None = None  # its source and target, which the editor offers to connect
     path: StuckPath | None = None
+    is_hint: bool = False  # it says how to begin, and is shown as neither an error nor a warning
 
     @property
     def needs_grounds(self) -> bool:
@@ -185,14 +186,14 @@ def _fact(name: str, value: str, names: Mapping[str, str]) -> str:
     """Return a fact as the page says it: kinds of shapes as the menus of the editor call them."""
     if not value.strip():
         return str(_WORDS["nothing"])
-    if name == "law":
-        return translated(value)
     known = value.split(", ") if name in _NAMED else []
     if not names.keys().isdisjoint(known):
         return ", ".join(f"“{names[each]}”" if each in names else each for each in known)
-    if name in {"role_name", *_FREE_FACTS}:
-        return role_words(value) if name == "role_name" else value
-    return _own_words(name, value)
+    if name == "role_name":
+        return role_words(value)
+    if name not in _VERBATIM and has_thai(value):
+        value = _QUOTED.sub(lambda quoted: f"`{translated(quoted[1])}`", translated(value))
+    return value if name in _FREE_FACTS else _own_words(name, value)
 
 
 def _own_words(name: str, value: str) -> str:

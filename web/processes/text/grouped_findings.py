@@ -5,29 +5,57 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
+from typing import Final
 
 from flask_babel import gettext as _
 
 from engine import NotFound, Problem, ProblemGroup, group_by_cause
 from web.core.composition import Reading
-from web.processes.text.diagrams import names_in
+from web.processes.text.diagrams import empty_diagrams, names_in
 from web.processes.text.findings import ToldProblem, told_problem
 from web.text.names import translated
 from workflows.deploy_rules.lost_results import RESULT_GONE
 from workflows.deploy_rules.required_steps import REQUIRED_STEP_GONE
 
+_NOT_DRAWN_YET: Final = frozenset({"event_without_outgoing", "no_end"})
+
 
 def grouped_findings(read: Reading, problems: Sequence[Problem], files: Mapping[str, bytes]) -> list[ToldProblem]:
-    """Return the problems of a draft in words, errors first, with the other effects of each cause as `consequences`."""
+    """Return the problems of a draft in words, errors first, with the other effects of each cause as `consequences`.
+
+    A diagram without steps gets a hint on how to begin in place of the problems that only say that it is empty.
+    """
 
     def in_force(process_id: str) -> bytes | None:
         with suppress(NotFound):
             return read.deployments.xml(read.deployments.latest(process_id).id)
         return None
 
+    unfinished = {problem.file for problem in problems if problem.rule in _NOT_DRAWN_YET}
+    empty = empty_diagrams({name: content for name, content in files.items() if name in unfinished})
+    problems = [problem for problem in problems if problem.file not in empty or problem.rule not in _NOT_DRAWN_YET]
     groups = group_by_cause(problems, files, check=read.deployments.check_proposed, previous=in_force)
     names = names_in(files) if groups else {}
-    return sorted((_finding(one, names) for one in groups), key=lambda one: (not one.refuses, one.file, one.line or 0))
+    findings = [_finding(group, names) for group in groups]
+    findings.sort(key=lambda finding: (not finding.refuses, finding.file, finding.line or 0))
+    return [*map(_first_step_hint, empty), *findings]
+
+
+def _first_step_hint(file: str) -> ToldProblem:
+    return ToldProblem(
+        rule="empty_diagram",
+        refuses=False,
+        file=file,
+        element_id="",
+        place="",
+        line=None,
+        message=_("This process has no steps yet."),
+        remedy=_(
+            "In the diagram, click the start circle and choose “Insert after” to add the first task."
+            " You can propose the process once it has an end."
+        ),
+        is_hint=True,
+    )
 
 
 def _finding(group: ProblemGroup, names: Mapping[str, str]) -> ToldProblem:

@@ -285,7 +285,9 @@ def contract_values(contract: Contract) -> Iterator[KnownValue]:
     for name, one in contract.inputs.items():
         kind = "choice" if one.choices else "number" if one.numbers else "yes-no"
         choices = tuple((value, translated(label)) for value, label in one.choices.items())
-        yield KnownValue(name, translated(one.label), kind, choices, is_whole=bool(one.numbers))
+        is_numbered_case = kind == "number" and name in contract.meanings
+        limits = (Decimal(min(one.numbers)), Decimal(max(one.numbers))) if is_numbered_case else (None, None)
+        yield KnownValue(name, translated(one.label), kind, choices, limits=limits, is_whole=bool(one.numbers))
 
 
 def is_of_cycles(value: KnownValue) -> bool:

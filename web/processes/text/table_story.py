@@ -19,9 +19,10 @@ from typing import Final
 from flask_babel import gettext as _
 
 from engine import FeelError, Grid, GridColumn, compile_unary_tests
-from web.processes.text.cells import DATE, NUMBER, TEXT, YES_NO, shown_cell
+from web.processes.text.cells import DATE, NUMBER, TEXT, YES_NO, heading_of, shown_cell
 from web.processes.text.known_values import Known, KnownValue
 from web.processes.text.table_gaps import Axis, gap_words
+from web.text.names import translated
 
 _MOST_TRIES: Final = 30_000
 _MOST_GAPS: Final = 5
@@ -53,7 +54,7 @@ class _TooLarge(Exception):
 
 def otherwise_of(grid: Grid) -> str:
     """Say what comes of a table when no rule fits."""
-    said = [(one.label or one.text, shown_cell(one.otherwise, one.type, is_test=False)) for one in grid.outputs]
+    said = [(heading_of(one), shown_cell(one.otherwise, one.type, is_test=False)) for one in grid.outputs]
     if any(value for _name, value in said):
         return " · ".join(f"{name}: {value or '–'}" if len(said) > 1 else value for name, value in said)
     if grid.hit_policy in _LISTING and grid.aggregation in {"", "COUNT"}:
@@ -89,7 +90,10 @@ class _Table:
             number = numbers[rule.id]
             for column, source, text, fits in zip(self._grid.inputs, self._sources, rule.inputs, row, strict=True):
                 if never := _never(text, column, source, fits):
-                    facts = {"number": number, "name": column.label or (source.label if source else column.text)}
+                    facts = {
+                        "number": number,
+                        "name": translated(column.label) or (source.label if source else column.text),
+                    }
                     message = _("Rule %(number)s: “%(name)s” is never %(value)s.", value=never, **facts)
                     yield Remark(message, _("Write a value that it can have."), rule.id, column.id)
             widest = [whole if fits is None else fits for fits, (whole, _fits) in zip(row, columns, strict=True)]
@@ -136,7 +140,7 @@ class _Table:
             values = [value for number, value in enumerate(values) if number in allowed or value is None]
         whole = frozenset(range(len(values)))
         marks = {Decimal(one) for cell in plain for one in _NUMBERS.findall(cell)} if kind == NUMBER else set()
-        name = column.label or (source.label if source else column.text)
+        name = translated(column.label) or (source.label if source else column.text)
         named = {one for cell in plain for one in _texts_in(cell)} if kind == TEXT else set()
         self._axes.append(Axis(name, kind, values[:-1], source, frozenset({*marks, *named})))
         return whole, {

@@ -67,7 +67,18 @@ export function startFindings({ modeler, place, mend, draft, files }) {
     return form;
   }
 
-  return (problems, file, deadline) => {
+  function hintLine({ message, remedy }) {
+    const item = Object.assign(document.createElement("li"), { className: "notice my-2" });
+    const text = document.createElement("span");
+    item.dataset.firstStep = "";
+    text.append(Object.assign(document.createElement("strong"), { textContent: message }), ` ${remedy}`);
+    item.append(text);
+    return item;
+  }
+
+  return (findings, file, deadline) => {
+    const hints = findings.filter((finding) => finding.is_hint);
+    const problems = findings.filter((finding) => !finding.is_hint);
     Object.assign(place.querySelector("[data-deadline-warning]"), { textContent: deadline, hidden: !deadline });
     for (const id of marked) for (const name of ["is-refused", "is-remarked"]) if (shapes.get(id)) board.removeMarker(id, name);
     overlays.remove({ type: "finding" });
@@ -75,6 +86,7 @@ export function startFindings({ modeler, place, mend, draft, files }) {
     stuck.draw(problems, file);
     const refusing = problems.filter(({ refuses }) => refuses).length;
     count.textContent = String(problems.length);
+    count.hidden = hints.length > 0 && !problems.length;
     count.className = refusing ? "chip chip-late" : problems.length ? "chip chip-due" : "chip chip-done";
     for (const problem of problems) {
       const shape = problem.file === file ? shapes.get(problem.element_id) : undefined;
@@ -83,8 +95,8 @@ export function startFindings({ modeler, place, mend, draft, files }) {
       board.addMarker(shape.id, problem.refuses ? "is-refused" : "is-remarked");
       overlays.add(shape.id, "finding", { position: { top: -10, right: 12 }, html: badge(problem) });
     }
-    if (!problems.length && !deadline) return void list.replaceChildren(Object.assign(document.createElement("li"), { textContent: translate("nothing to fix") }));
-    list.replaceChildren(...problems.map((problem) => line(problem, problem.file === file || !problem.file)));
+    if (!findings.length && !deadline) return void list.replaceChildren(Object.assign(document.createElement("li"), { textContent: translate("nothing to fix") }));
+    list.replaceChildren(...hints.map(hintLine), ...problems.map((problem) => line(problem, problem.file === file || !problem.file)));
   };
 }
 

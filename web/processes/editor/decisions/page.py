@@ -16,10 +16,11 @@ from web.processes.editor.decisions.sent import TYPES, Typed, cell_name, mark_of
 from web.processes.editor.decisions.together import began_of
 from web.processes.editor.decisions.try_out import Question, Tried, questions_of, try_table
 from web.processes.editor.views import changed_by
-from web.processes.text.cells import NO_WORDS, TEXT, YES_NO, shown_cell, words_of
+from web.processes.text.cells import NO_WORDS, TEXT, YES_NO, allowed_texts, heading_of, shown_cell, words_of
 from web.processes.text.diagrams import used_at
 from web.processes.text.findings import ToldProblem, told_all
 from web.processes.text.known_values import Known, known_in
+from web.processes.text.table_legend import Legend, legend_of
 from web.processes.text.table_story import remarks_on
 
 REMARK: Final = "remark"
@@ -137,10 +138,16 @@ class TablePage:
         """What can be picked in the cells of a column, by its id: the choices of its value, else what stands there."""
         found = {column.id: list(words_of(column, self.known).values()) for column in self.grid.inputs}
         for place, column in enumerate(self.grid.outputs):
-            cells = [shown_cell(rule.outputs[place], TEXT, is_test=False) for rule in self.grid.rules]
+            written = [shown_cell(rule.outputs[place], TEXT, is_test=False) for rule in self.grid.rules]
+            cells = allowed_texts(column) or written
             found[column.id] = list(dict.fromkeys(filter(None, cells)))[:_MOST_OFFERED] if column.type == TEXT else []
         truth = [str(_("yes")), str(_("no"))]
         return found | {column.id: truth for column in self.columns if column.type == YES_NO}
+
+    @property
+    def legend(self) -> Legend:
+        """What the codes in the table mean."""
+        return legend_of(self.grid)
 
     @property
     def all_problems(self) -> list[tuple[str, ToldProblem]]:
@@ -158,7 +165,7 @@ class TablePage:
     def _cells(self, rule: GridRule, number: int) -> Iterator[Cell]:
         for side, columns in ((rule.inputs, self.grid.inputs), (rule.outputs, self.grid.outputs)):
             for place, column in enumerate(columns):
-                label = _("Rule %(number)s: %(column)s", number=number, column=column.label or column.text)
+                label = _("Rule %(number)s: %(column)s", number=number, column=heading_of(column))
                 text, found = side[place] if place < len(side) else "", self.problems.get((rule.id, column.id), ())
                 yield self._shown(cell_name(rule.id, column.id), column, text, label, found)
         label = _("Rule %(number)s: %(column)s", number=number, column=_("Remark"))
@@ -190,7 +197,7 @@ def open_table_page(
     draft, files = read.drafts.get(draft_id), read.drafts.files(draft_id)
     name, grids, grid = find_table(files, decision) or abort(404)
     found: dict[tuple[str, str], list[ToldProblem]] = {}
-    for problem in told_all(problem for problem in read.deployments.check(files) if problem.file == name):
+    for problem in told_all(problem for problem in read.deployments.check_proposed(files) if problem.file == name):
         found.setdefault(grids.place_of(problem.element_id), []).append(problem)
     known = {value.name: value for value in known_in(read, draft_id).before_decision(grid.id)}
     for remark in remarks_on(grid, known):

@@ -11,7 +11,7 @@ from flask_babel import gettext as _
 from engine import Grid
 from web.processes.editor.decisions.sent import TYPES, Typed, cell_name, otherwise_name
 from web.processes.editor.typed_together import BEGAN, Inputs, Together, began_with, put_together
-from web.processes.text.cells import NO_WORDS, shown_cell, words_of
+from web.processes.text.cells import NO_WORDS, heading_of, shown_cell, words_of
 from web.processes.text.known_values import Known
 from web.task_forms import DifferentLine
 from web.text.labels import HIT_POLICIES
@@ -59,7 +59,7 @@ def _shown(grid: Grid, known: Known) -> Iterator[tuple[str, str, str]]:
     yield "policy", _("When several rules match"), f"{grid.hit_policy} {grid.aggregation}".strip()
     for column in (*grid.inputs, *grid.outputs):
         for what in _OF_COLUMNS:
-            yield f"{what}:{column.id}", column.label or column.text, getattr(column, what)
+            yield f"{what}:{column.id}", heading_of(column), getattr(column, what)
     for column in grid.outputs:
         yield (
             otherwise_name(column.id),
@@ -74,7 +74,7 @@ def _shown(grid: Grid, known: Known) -> Iterator[tuple[str, str, str]]:
             shown = shown_cell(text, column.type, is_test=column.id in words, words=words.get(column.id, NO_WORDS))
             yield (
                 cell_name(rule.id, column.id),
-                called % {"number": number, "column": column.label or column.text},
+                called % {"number": number, "column": heading_of(column)},
                 shown,
             )
         label = called % {"number": number, "column": _("Remark")}

@@ -18,6 +18,7 @@ from web.processes.editor.decisions.sent import Typed, column_for
 from web.processes.text.cells import YES_NO, unit_of, value_of, words_of
 from web.processes.text.known_values import Known, KnownValue
 from web.text.formatting import long_date
+from web.text.names import translated
 from workflows.decision_tables.contracts import CONTRACTS
 
 _PATH: Final = re.compile(rf"{ONE_WORD}(?:\.{ONE_WORD})*")
@@ -109,4 +110,4 @@ def told_value(value: object) -> str:
         return ", ".join(f"{name}: {told_value(part)}" for name, part in value.items())
     if isinstance(value, list):
         return ", ".join(map(told_value, value)) or str(_("nothing"))
-    return long_date(value) if isinstance(value, dt.date) else str(value)
+    return long_date(value) if isinstance(value, dt.date) else translated(str(value))
