@@ -11,6 +11,7 @@ from sqlalchemy import select
 from web.audit.lines import lines_of
 from web.core.composition import Reading, composition
 from web.core.display.provenance import staff_provenance
+from web.text.names import translated
 from workflows.approvals.models import ApprovalRequest
 from workflows.files.intact import damage_of
 from workflows.plans.models import Document, PaperRecord
@@ -40,7 +41,9 @@ def check_papers(read: Reading, document: Document, page: PlanPage) -> CheckedPa
         if paper is not None and _shown(paper).items() <= cited.get(step.task_id, {}).items():
             checked.by_task[step.task_id] = paper.id
         else:
-            checked.differences.append(_("The paper record of “%(step)s” differs from the history.", step=step.name))
+            checked.differences.append(
+                _("The paper record of “%(step)s” differs from the history.", step=translated(step.name))
+            )
     for paper in papers.values():
         if paper.scan_sha256 and damage_of(composition().files, paper.scan_sha256):
             checked.differences.append(f"{staff_provenance(read, paper.id)}: {_('The scan is altered or missing.')}")

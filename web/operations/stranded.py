@@ -14,6 +14,7 @@ from web.core.composition import Reading, composition, directory
 from web.core.display.acting_orders import unsignable_words
 from web.processes.repairs.page import putting_right, title_of
 from web.processes.repairs.values import RunValues
+from web.text.names import translated
 from workflows.arrivals.unsignable import unsignable
 from workflows.organization.capacities import filled
 from workflows.organization.roles import split_group
@@ -154,7 +155,7 @@ def _of_nobody(read: Reading, task_id: str) -> StrandedLine:
         )
         remedy = _("Fill in “%(name)s”", name=name)
     else:
-        reason = _("“%(step)s” has no assignee: the step names no position for this case.", step=task.name)
+        reason = _("“%(step)s” has no assignee: the step names no position for this case.", step=translated(task.name))
         remedy = putting_right(run)
     page = url_for("processes.instance", instance_id=run.id)
     where = url_for("processes.repair", instance_id=run.id, value=next(iter(lacking), None))

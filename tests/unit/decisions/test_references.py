@@ -54,7 +54,7 @@ def context(**entries):
         ("{f: function(a) a, r: f(b: 1)}", ("unknown_argument", "b", "f(a)")),
         ("{tools: {f: function(a) a}, r: tools.f()}", ("missing_argument", "a", "f(a)")),
         ("[1][exceeds(item)]", ("missing_argument", "ceiling", CALL)),
-        ("exceds(asked, 1)", ("unknown_function", None, "exceeds")),
+        ("exceedz(asked, 1)", ("unknown_function", None, "exceeds")),
         ("askde > 1", ("undeclared_name", "askde", "asked, exceeds")),
         ("other > 1", ("unknown_name", "other", "asked, exceeds")),
         ("{total: 1}.totla", ("unknown_name", "totla", "total")),

@@ -48,8 +48,8 @@ def test_a_broken_table_is_refused(key, old, new, rule):
     [
         ("change-authority", '>"regional"<', '>"regoinal"<', "regoinal", '"committee", "regional", "national"'),
         ("change-authority", '"national"', '"cabinet"', "cabinet", '"committee", "regional", "national"'),
-        ("change-authority", 'name="authority"', 'name="autority"', "autority", "authority"),
-        ("eligibility", 'name="blocks"', 'name="blokcs"', "blokcs", "message, blocks, remedy"),
+        ("change-authority", 'name="authority"', 'name="authorityy"', "authorityy", "authority"),
+        ("eligibility", 'name="blocks"', 'name="blockz"', "blockz", "message, blocks, remedy"),
         ("readiness", 'name="topic"', 'name="topik"', "topik", "topic, message, blocks"),
         ("envelope", 'name="most_percent"', 'name="max_percent"', "max_percent", "least_percent, most_percent"),
     ],

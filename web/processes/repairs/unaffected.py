@@ -10,6 +10,7 @@ from engine import Expression, Instance, Process, Task, TaskFilter, expressions_
 from web.core.composition import Reading, directory, evaluate
 from web.core.display.instance_labels import element_names
 from web.processes.text.step_order import steps_before
+from web.text.names import translated
 
 MOST_TASKS = 200
 Values = Mapping[str, object]
@@ -31,7 +32,9 @@ def left_as_it_is(read: Reading, run: Instance, corrected: Values) -> list[str]:
             if any(changed[:-1]):
                 said += _of_doers(read, task, settings.candidate_groups, corrected)
             if changed[-1]:
-                said.append(_("The due date of “%(step)s” was taken from this value, and stays.", step=task.name))
+                said.append(
+                    _("The due date of “%(step)s” was taken from this value, and stays.", step=translated(task.name))
+                )
     names = element_names(process)
     for step in dict.fromkeys(one for here in standing for one in steps_before(process, here)[1:]):
         conditions = (process.flows[flow].condition for flow in process.elements[step].outgoing)
@@ -80,7 +83,11 @@ def _of_doers(read: Reading, task: Task, groups: Expression | None, corrected: V
     titles = directory().group_titles(read.session, {*new, *task.candidate_groups})
     if new and not (task.candidate_groups or task.candidate_users or task.assignee):
         whom = ", ".join(titles[one] for one in new)
-        yield _("“%(step)s” has had no assignee so far: with this value it goes to %(new)s.", step=task.name, new=whom)
+        yield _(
+            "“%(step)s” has had no assignee so far: with this value it goes to %(new)s.",
+            step=translated(task.name),
+            new=whom,
+        )
         return
     yield _(
         "The assignee of “%(step)s” was taken from this value: the task stays with %(old)s. To give it to %(new)s, "
