@@ -62,6 +62,7 @@ from engine.lazy_exports import MODULES as _LATE
 from engine.migration.plan import (
     MigrationItem,
     MigrationPlan,
+    MigrationPromise,
     MigrationVerdict,
     Obstacle,
     ObstacleCode,
@@ -306,6 +307,7 @@ __all__ = [
     "MigrationBatch",
     "MigrationItem",
     "MigrationPlan",
+    "MigrationPromise",
     "MigrationState",
     "MigrationVerdict",
     "Named",

@@ -7,6 +7,7 @@ from typing import Final
 
 _PLACE: Final = "pick another place with `plan.edited(elements=…)`."
 _LATER: Final = "migrate when the run has left this step."
+_AGAIN: Final = "preview the migration again."
 
 ADVICE: Final[Mapping[str, str]] = {
     "unknown_element": f"The plan names an element that its version does not have; {_PLACE}",
@@ -42,6 +43,12 @@ ADVICE: Final[Mapping[str, str]] = {
     "has_fired": "This timer has fired before; choose `restart`, or in a migration `keep`.",
     "beginning_unknown": "When this time began is not known; choose `restart`.",
     "date_was_set": "Somebody has set or paused this due date; choose `keep`.",
+    "other_plan": f"The promise comes from the preview of another plan; {_AGAIN}",
+    "misses_step": f"The instance has advanced since the preview and could miss this step; {_AGAIN}",
+    "misses_variable": f"The instance has left this step without a variable that the new version needs; {_AGAIN}",
+    "gains_step": f"The instance would do or repeat this step, which the preview did not say; {_AGAIN}",
+    "cancels_step": f"The instance has reached this removed step, which would be cancelled; {_AGAIN}",
+    "becomes_overdue": f"The new due time has passed, which the preview did not say; {_AGAIN}",
     "moved_on": "The run is not where it was seen; read its tokens anew.",
     "suspended": "The run is suspended; `resume` it first.",
     "not_a_place": "No token can be set there; pick a step.",

@@ -6,14 +6,14 @@ import datetime as dt
 from collections.abc import Collection, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Final
 
-from sqlalchemy import Row, Select, func, insert, literal, select, update
+from sqlalchemy import Row, Select, bindparam, func, insert, literal, select, update
 from sqlalchemy.exc import DBAPIError
 
 from engine import codec
 from engine.errors import ConcurrentUpdate, EngineError, InstanceNotFound, NotFound, StateConflict, VersionGetsStuck
 from engine.execution.transaction import Transaction
 from engine.logs import EventLog
-from engine.migration.plan import MigrationItem, MigrationPlan, Obstacle, ObstacleCode, TimeChoice
+from engine.migration.plan import MigrationItem, MigrationPlan, MigrationPromise, Obstacle, ObstacleCode, TimeChoice
 from engine.migration.service import Migrations
 from engine.ports import Actor
 from engine.services.authority import check
@@ -51,6 +51,7 @@ class MigrationBatches:
         *,
         only: Collection[str] | None = None,
         without: Collection[str] = (),
+        promises: Mapping[str, MigrationPromise] | None = None,
         reason: str = "",
         idempotency_key: str | None = None,
     ) -> MigrationBatch:
@@ -60,6 +61,8 @@ class MigrationBatches:
             plan: The migration plan to apply.
             only: The IDs of the instances to migrate, or None for all.
             without: The IDs of instances to exclude.
+            promises: What the preview promised, by instance ID. An instance that would get a different result when
+                its turn comes stays on its version. A repeated call keeps the promises of the first one.
             reason: The reason recorded in each instance's audit log.
             idempotency_key: A key that makes the call safe to repeat.
 
@@ -77,9 +80,13 @@ class MigrationBatches:
         if without:
             runs = runs.where(_I.id.not_in([number(run, InstanceNotFound) for run in without]))
         arguments = {"plan": plan.id, "only": only and sorted(only), "without": sorted(without), "reason": reason}
-        return self._commands.once(
-            MigrationBatch, "migrate_many", arguments, lambda: self._begin(plan, runs, reason), idempotency_key
-        )
+
+        def queue() -> MigrationBatch:
+            batch = self._begin(plan, runs, reason)
+            self._store_promises(batch.id, promises or {})
+            return batch
+
+        return self._commands.once(MigrationBatch, "migrate_many", arguments, queue, idempotency_key)
 
     def undo(self, batch_id: int, *, reason: str = "") -> MigrationBatch:
         """Queue a new batch that undoes a batch's migrations. Instances that have advanced since are not changed.
@@ -102,17 +109,18 @@ class MigrationBatches:
         batch = tx.connection.execute(_NEXT).first()
         if batch is None:
             return 0
-        waiting = select(_M.instance_id).where(_M.batch_id == batch.id, WAITING).order_by(_M.instance_id).limit(1)
-        run = tx.connection.execute(waiting.with_for_update(skip_locked=True)).scalar()
-        if run is None:
+        items = select(_M.instance_id, _M.promise).where(_M.batch_id == batch.id, WAITING)
+        waiting = items.order_by(_M.instance_id).limit(1)
+        item = tx.connection.execute(waiting.with_for_update(skip_locked=True)).first()
+        if item is None:
             if tx.connection.execute(waiting).first() is not None:
                 return 0  # others have the last ones in hand
             ended = update(MigrationBatchRow).where(_B.id == batch.id, UNFINISHED).values(ended_at=tx.now)
             return tx.connection.execute(ended).rowcount
         with tx.acting(Actor(batch.asked_by, batch.capacity)):
-            state, obstacles = self._carry_out(batch, str(run))
+            state, obstacles = self._carry_out(batch, str(item.instance_id), item.promise)
         found = codec.dumps([[str(one.code), one.element_id, one.to, one.message] for one in obstacles]).decode()
-        done = update(MigrationItemRow).where(_M.batch_id == batch.id, _M.instance_id == run)
+        done = update(MigrationItemRow).where(_M.batch_id == batch.id, _M.instance_id == item.instance_id)
         tx.connection.execute(done.values(state=str(state), obstacles=found if obstacles else None))
         return 1
 
@@ -175,14 +183,21 @@ class MigrationBatches:
         tx.will_be_due(tx.now)
         return self.get(batch_id)
 
-    def _carry_out(self, batch: Row[Any], run: str) -> tuple[MigrationState, Sequence[Obstacle]]:
+    def _store_promises(self, batch_id: int, promises: Mapping[str, MigrationPromise]) -> None:
+        rows = [{"run": number(run, InstanceNotFound), "text": promise.to_text()} for run, promise in promises.items()]
+        if rows:
+            item = update(MigrationItemRow).where(_M.batch_id == batch_id, _M.instance_id == bindparam("run"))
+            self._tx.connection.execute(item.values(promise=bindparam("text")), rows)
+
+    def _carry_out(self, batch: Row[Any], run: str, promised: str | None) -> tuple[MigrationState, Sequence[Obstacle]]:
         """Do what is asked for one instance; whatever keeps it from that concerns no other one."""
         try:
             with self._tx.savepoint():
                 if batch.undoes is not None:
                     self._migrations.undo(run, reason=batch.reason)
                     return MigrationState.BACK, ()
-                verdict = self._migrations.migrate(_plan(batch), run, reason=batch.reason, resume=True)
+                promise = MigrationPromise.from_text(promised) if promised else None
+                verdict = self._migrations.migrate(_plan(batch), run, reason=batch.reason, resume=True, promise=promise)
                 return (MigrationState.MOVED if verdict.moves else MigrationState.STAYS), verdict.obstacles
         except (ConcurrentUpdate, DBAPIError):
             raise  # the same again may succeed

@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import datetime as dt
 import hashlib
-from collections.abc import Mapping
+import json
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from enum import StrEnum
 
 from engine import codec
+from engine.errors import InvalidArgument
 from engine.migration.advice import ADVICE
 from engine.states import MigrationState
 
@@ -58,6 +60,13 @@ class ObstacleCode(StrEnum):
     HAS_FIRED = "has_fired"  #: A repeating timer that has already fired cannot be rebased.
     BEGINNING_UNKNOWN = "beginning_unknown"
     DATE_WAS_SET = "date_was_set"  #: The due date was set explicitly, so it can only be kept.
+    # of a `MigrationPromise` that the migration would break
+    OTHER_PLAN = "other_plan"  #: The preview was of another migration plan.
+    MISSES_STEP = "misses_step"  #: The instance could now miss a step that it was to do.
+    MISSES_VARIABLE = "misses_variable"  #: The instance has left the step that was to supply a variable.
+    GAINS_STEP = "gains_step"  #: The instance would now do or repeat a step that the preview did not announce.
+    CANCELS_STEP = "cancels_step"  #: The instance has reached a removed step, which the migration would cancel.
+    BECOMES_OVERDUE = "becomes_overdue"  #: A changed timer or due date would now lie in the past.
     # of a repair, beside those above that fit
     MOVED_ON = "moved_on"  #: The instance or a token has advanced since the plan was prepared.
     SUSPENDED = "suspended"
@@ -186,6 +195,45 @@ class StepChange:
 
 
 @dataclass(frozen=True, slots=True)
+class MigrationPromise:
+    """What a preview said about one instance. A migration that is given the promise keeps it or changes nothing."""
+
+    plan_id: str
+    changes: tuple[StepChange, ...] = ()
+    cancelled: tuple[str, ...] = ()  #: The removed steps that the migration cancels.
+    overdue: tuple[str, ...] = ()  #: The timers and tasks whose due time the migration moves into the past.
+    variables: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
+    """The variables that the instance is yet to get, each with the steps that supply it. The application adds these."""
+
+    def to_text(self) -> str:
+        """Return the promise as JSON without the names of steps, to be stored or sent with a form."""
+        changes = [[step.element_id, str(step.outlook), step.is_new, step.again, step.calls] for step in self.changes]
+        return json.dumps([self.plan_id, changes, self.cancelled, self.overdue, dict(self.variables)])
+
+    @classmethod
+    def from_text(cls, text: str) -> MigrationPromise:
+        """Read the result of `to_text`.
+
+        Raises:
+            InvalidArgument: The text is not a promise.
+        """
+        try:
+            plan_id, steps, cancelled, overdue, variables = json.loads(text)
+            changes = tuple(
+                StepChange(str(step), "", StepOutlook(outlook), bool(is_new), bool(again), _ids(calls))
+                for step, outlook, is_new, again, calls in steps
+            )
+            sources = {name: _ids(suppliers) for name, suppliers in variables.items()}
+            return cls(str(plan_id), changes, _ids(cancelled), _ids(overdue), sources)
+        except (AttributeError, RecursionError, TypeError, ValueError) as error:
+            raise InvalidArgument("Expected the text of `MigrationPromise.to_text`, but got another.") from error
+
+
+def _ids(values: Iterable[object]) -> tuple[str, ...]:
+    return tuple(map(str, values))
+
+
+@dataclass(frozen=True, slots=True)
 class MigrationVerdict:
     """The effect of a migration on one instance, or the obstacles that block it. A dry run gives the same result."""
 
@@ -204,6 +252,13 @@ class MigrationVerdict:
     def fires_at_once(self) -> tuple[str, ...]:
         """The IDs of the timers and tasks whose new due time has passed. The next `run_due` acts on them."""
         return tuple(dict.fromkeys(time.element_id for time in self.times if time.at_once))
+
+    @property
+    def promise(self) -> MigrationPromise:
+        """What this preview promises. Pass it to `migrate` if the instance may advance in the meantime."""
+        cancelled = tuple(step for step, _destination in self.redirected)
+        overdue = (time.element_id for time in self.times if time.at_once and time.after != time.before)
+        return MigrationPromise(self.plan_id, self.changes, cancelled, tuple(dict.fromkeys(overdue)))
 
     @property
     def moves(self) -> bool:

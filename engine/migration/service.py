@@ -16,8 +16,9 @@ from engine.execution.run_locks import lock_run
 from engine.execution.transaction import Transaction
 from engine.migration import mapping, redirects
 from engine.migration.apply import carry_out, retry_stuck, undo
-from engine.migration.plan import MigrationPlan, MigrationVerdict, Obstacle, ObstacleCode, TimeChoice
+from engine.migration.plan import MigrationPlan, MigrationPromise, MigrationVerdict, Obstacle, ObstacleCode, TimeChoice
 from engine.migration.preview import Preview, preview
+from engine.migration.promises import broken_promises
 from engine.migration.reserved import awaited_words, led_past
 from engine.migration.rows import last_move
 from engine.migration.step_changes import Version, step_changes
@@ -120,12 +121,19 @@ class Migrations:
         return plan, verdict
 
     def migrate(
-        self, plan: MigrationPlan, instance_id: str, *, reason: str = "", resume: bool = False
+        self,
+        plan: MigrationPlan,
+        instance_id: str,
+        *,
+        reason: str = "",
+        resume: bool = False,
+        promise: MigrationPromise | None = None,
     ) -> MigrationVerdict:
         """Migrate an instance. If the returned verdict has obstacles, nothing was changed.
 
         Applying the same plan again changes nothing and returns the same result. With `resume`, an instance that was
-        stuck between two steps tries again at once, as it would after `retry_incident`.
+        stuck between two steps tries again at once, as it would after `retry_incident`. With the `promise` of an
+        earlier preview, an instance that would now get a different result is left unchanged.
 
         Raises:
             InstanceNotFound: The instance does not exist.
@@ -136,6 +144,10 @@ class Migrations:
         check(self._tx, "migrate", self._view(row))
         verdict, found = self._foresee(plan, row)
         if verdict.moves and found is not None:
+            if promise is not None:
+                forecast = self._version(plan.target).forecast(found.migrated.after, found.migrated.evaluate)
+                if obstacles := broken_promises(promise, verdict, found.migrated, forecast):
+                    return replace(verdict, obstacles=obstacles)
             carry_out(run, plan, found, reason=reason)
             if resume:
                 retry_stuck(run, found)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from engine.arguments import checks_arguments
-from engine.migration.plan import MigrationPlan, MigrationVerdict
+from engine.migration.plan import MigrationPlan, MigrationPromise, MigrationVerdict
 from engine.ports import SYSTEM, Actor
 from engine.process_engine.units import Units
 from engine.views import Instance
@@ -22,10 +22,16 @@ class MigrationVerbs(Units):
         return self._read(lambda uow: uow.migrations.try_out(plan, instance_id))
 
     def migrate(
-        self, plan: MigrationPlan, instance_id: str, *, reason: str = "", actor: Actor | str = SYSTEM
+        self,
+        plan: MigrationPlan,
+        instance_id: str,
+        *,
+        reason: str = "",
+        actor: Actor | str = SYSTEM,
+        promise: MigrationPromise | None = None,
     ) -> MigrationVerdict:
         """Migrate an instance, unless the returned verdict has obstacles. See :meth:`.Migrations.migrate`."""
-        return self._do(actor, lambda uow: uow.migrations.migrate(plan, instance_id, reason=reason))
+        return self._do(actor, lambda uow: uow.migrations.migrate(plan, instance_id, reason=reason, promise=promise))
 
     def undo_migration(self, instance_id: str, *, reason: str = "", actor: Actor | str = SYSTEM) -> Instance:
         """Undo an instance's last migration, if it has not advanced since. See :meth:`.Migrations.undo`."""

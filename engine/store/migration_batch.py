@@ -50,3 +50,4 @@ class MigrationItemRow(Base):
     instance_id: Mapped[int] = mapped_column(BIG, ForeignKey("bpm_process_instance.id"), primary_key=True)
     state: Mapped[Txt]
     obstacles: Mapped[Json | None]  # what was in its way
+    promise: Mapped[Json | None]  # what its preview said, if the requester saw one

@@ -11,6 +11,7 @@ import pytest
 
 from engine.validation import validate
 from tests.support.bpmn import Builder, process
+from tests.support.migration_pages import confirmation
 from tests.support.product import Product, leave_to_one
 from tests.support.repairs import WHY, ask_for_two, hidden, put_right
 from tests.support.unassigned import as_earlier_releases
@@ -169,3 +170,27 @@ def test_a_missing_office_creates_an_incident_whose_page_offers_the_offices(prod
 
     product.engine.set_variables(run, {"starting_office": "TH-52-AGRI"})
     assert [task.candidate_groups for task in product.engine.tasks(instance_id=run)] == [("agency@TH-52-AGRI",)]
+
+
+@pytest.mark.parametrize(("field", "version"), [("title", 1), ("days", 2)])
+def test_a_case_that_leaves_a_form_after_the_preview_is_migrated_only_with_the_needed_value(
+    product: Product, admin: Browser, field: str, version: int
+) -> None:
+    engine, key = product.engine, f"late-{field}"
+
+    def checked() -> Builder:
+        return _asking(key).user_task("check", groups=who_of("province_strategy"), form="plain")
+
+    engine.deploy(checked().end("no").file() | _forms(DAYS | {"key": field}))
+    run = _start(product, key)
+    forked = checked().exclusive("long").flow_if("= days > 5").end("yes").at("long").otherwise().end("no")
+    engine.deploy(forked.file() | _forms())
+    address = f"/processes/{engine.instance(run).definition_id}/migrate"
+    fields = confirmation(admin.get(address).text)
+
+    engine.complete(engine.tasks(instance_id=run)[0].id, {field: 3})
+    result = admin.post(address, fields).location
+    engine.run_due()
+
+    assert engine.instance(run).version == version
+    assert ("ผ่านขั้นตอน “ยื่นคำขอ” ไปแล้ว" in admin.get(result).text) == (version == 1)

@@ -5,9 +5,11 @@ from __future__ import annotations
 import re
 
 import pytest
+from lxml import html
 
 from engine import ObstacleCode, TimeChoice
 from tests.support.bpmn import process
+from tests.support.migration_pages import confirmation
 from tests.support.web import GOVERNOR, Browser, Office
 from web.core.display.instance_labels import element_names
 from web.processes.migrations import views
@@ -179,3 +181,55 @@ def test_nothing_moves_without_a_reason_or_to_nowhere(office: Office, admin: Bro
     assert admin.get(f"/processes/{old}/migrate?to=999").status_code == 404
     assert office.engine.instance(run).version == 1
     assert office.browser("somchai").get(f"/processes/{old}/migrate").status_code == 403
+
+
+@pytest.mark.parametrize("moves_on", ["before the confirmation", "before the worker"])
+def test_a_case_that_passes_a_promised_step_stays_and_can_be_previewed_again(
+    office: Office, admin: Browser, moves_on: str
+) -> None:
+    hasty, waiting = office.start(), office.start("plan:TH-51")
+    old, _new = deploy_longer(office)
+    address = f"/processes/{old}/migrate"
+    fields = confirmation(admin.get(address).text)
+
+    if moves_on == "before the confirmation":
+        office.engine.complete(hasty.id, {"title": "แผน"})
+    result = admin.post(address, fields).location
+    if moves_on == "before the worker":
+        office.engine.complete(hasty.id, {"title": "แผน"})
+    office.engine.run_due()
+
+    assert [office.engine.instance(task.instance_id).version for task in (hasty, waiting)] == [1, 2]
+    page = admin.get(result).text
+    assert "ไม่ได้ย้าย 1 เรื่อง" in page
+    assert "อาจไม่ได้ผ่านขั้นตอน “ตรวจทานร่าง”" in page
+    (link,) = html.fromstring(page).xpath("//a[contains(@href, 'only=')]/@href")
+    second_preview = admin.get(link).text
+    assert 'data-outlook="passed"' in second_preview
+    admin.post(address, confirmation(second_preview))
+    office.engine.run_due()
+    assert office.engine.instance(hasty.instance_id).version == 2
+
+
+def test_a_form_without_promises_is_held_to_the_state_at_its_confirmation(office: Office, admin: Browser) -> None:
+    task = office.start()
+    old, new = deploy_longer(office)
+
+    admin.post(f"/processes/{old}/migrate", {"to": str(new), "run": task.instance_id, "reason": "x"})
+    office.engine.complete(task.id, {"title": "แผน"})
+    office.engine.run_due()
+
+    assert office.engine.instance(task.instance_id).version == 1
+
+
+def test_the_previewed_version_is_the_target_even_if_a_newer_one_follows(office: Office, admin: Browser) -> None:
+    run = office.start().instance_id
+    old, _new = deploy_longer(office)
+    fields = confirmation(admin.get(f"/processes/{old}/migrate").text)
+    deploy_longer(office, "P9D")
+
+    assert admin.post(f"/processes/{old}/migrate", fields | {f"promise:{run}": "[1]"}).status_code == 400
+    admin.post(f"/processes/{old}/migrate", fields)
+    office.engine.run_due()
+
+    assert office.engine.instance(run).version == 2

@@ -37,6 +37,6 @@ def test_the_migration_pages_say_why_a_plan_stays(product):
     plan = engine.plan_migration("p", 1, 2)
     assert engine.migrate(plan, run.id).moves
 
-    assert "แผนจะติดขัดที่ “Both &lt;done&gt;”" in admin.get(f"/processes/{plan.target}/migrate?to={plan.source}").text
-    assert "ย้ายแผนนี้กลับไม่ได้" in admin.get(admin.post(f"/processes/runs/{run.id}/undo-migration", {}).location).text
+    assert "เรื่องจะติดขัดที่ “Both &lt;done&gt;”" in admin.get(f"/processes/{plan.target}/migrate?to={plan.source}").text
+    assert "ย้ายเรื่องนี้กลับไม่ได้" in admin.get(admin.post(f"/processes/runs/{run.id}/undo-migration", {}).location).text
     assert engine.instance(run.id).definition_id == plan.target

@@ -383,7 +383,7 @@ RULES: Final[Mapping[str, LazyString]] = {
     "instance_not_active": _l("This work has ended or is paused, so it cannot continue. Check the current status."),
     "draft_changed": _l("Somebody has saved this draft since you opened it. Check the current status."),
     "version_gets_stuck": _l(
-        "Plans get stuck in the previous version, so this plan cannot return to it. Migrate it to a corrected version."
+        "Cases get stuck in the previous version, so this case cannot return to it. Migrate it to a corrected version."
     ),
     "draft_overtaken": _l("Nothing is approved yet: merge the draft with the version in force first."),
     "draft_not_editable": _l(

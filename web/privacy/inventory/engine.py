@@ -98,7 +98,7 @@ TABLES: Final = (
         "plain:plan,capacity person:asked_by text:reason",
         ("who moved running processes to another version", DUTY, ADMINISTRATORS, "as long as the process"),
     ),
-    table("bpm_migration_item", Way.NONE, "plain:state,obstacles", NOTHING),
+    table("bpm_migration_item", Way.NONE, "plain:state,obstacles,promise", NOTHING),
     table("bpm_draft_file", Way.NONE, "plain:name,content", NOTHING),
     table("bpm_draft_past", Way.NONE, "plain:name,content,digest", NOTHING),
     table("bpm_bundle_file", Way.NONE, "plain:name,kind,form_id,sha256", NOTHING),

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from dataclasses import replace
 
 from flask_babel import gettext as _
 
-from engine import MigrationVerdict, Process
+from engine import MigrationPromise, MigrationVerdict, Process
 from web.core.composition import Reading
 from web.core.display.instance_labels import element_names
 from web.processes.text.run_data import words_in
@@ -51,6 +52,15 @@ class Lacking:
             for step, name in dict.fromkeys(self._needs)
             if step in ahead and name not in coming and variables.get(name) is None
         ]
+
+    def promise(self, verdict: MigrationVerdict) -> MigrationPromise:
+        """Return what a preview promises, including the needed values that steps ahead of the case supply."""
+        if not self._needs:
+            return verdict.promise
+        ahead = _ahead(self._process, (place for _step, place in verdict.steps))
+        needed = sorted({name for step, name in self._needs if step in ahead})
+        sources = {name: tuple(sorted(step for step in ahead if name in self._gives[step])) for name in needed}
+        return replace(verdict.promise, variables={name: steps for name, steps in sources.items() if steps})
 
 
 def _version(read: Reading, definition_id: int) -> tuple[Process, dict[str, bytes]]:

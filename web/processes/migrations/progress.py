@@ -13,6 +13,7 @@ from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from engine import (
+    InstanceState,
     MigrationBatch,
     MigrationItem,
     MigrationState,
@@ -47,6 +48,7 @@ class MovedPlan:
     run: RunLine
     state: MigrationState
     reasons: Sequence[str]
+    can_preview: bool  # it has stayed, and still runs on the old version
 
 
 @dataclass(frozen=True, slots=True)
@@ -72,6 +74,11 @@ class MovedPage:
     def done(self) -> int:
         """How many have had their turn."""
         return self.total - self.counts.get(MigrationState.WAITING, 0)
+
+    @property
+    def staying(self) -> int:
+        """How many were left as they were."""
+        return self.counts.get(MigrationState.STAYS, 0)
 
     @property
     def can_go_back(self) -> bool:
@@ -104,7 +111,7 @@ def move_back(definition_id: int) -> Response:
         read.deployments.get(definition_id)  # told alike wherever there is none
     try:
         transact(lambda uow: uow.migration_batches.undo(batch))
-        flash(_("All plans that have not moved on since go back to the previous version."), "done")
+        flash(_("All cases that have not moved on since go back to the previous version."), "done")
     except (NotFound, StateConflict):
         flash(_("There is nothing to undo. Nothing was changed."), "due")
     return redirect(url_for("processes.moved", definition_id=definition_id), code=303)
@@ -141,9 +148,14 @@ def _plans(
     old, new = (element_names(read.deployments.process(version.id)) for version in (source, target))
     runs = run_lines(read, [read.instances.get(item.instance_id) for item in items])
     return [
-        MovedPlan(run, item.state, list(dict.fromkeys(_reasons(item, old, new))))
+        MovedPlan(run, item.state, list(dict.fromkeys(_reasons(item, old, new))), _can_preview(item, run, source))
         for run, item in zip(runs, items, strict=True)
     ]
+
+
+def _can_preview(item: MigrationItem, run: RunLine, source: ProcessDefinition) -> bool:
+    is_under_way = run.instance.state in (InstanceState.ACTIVE, InstanceState.SUSPENDED)
+    return item.state is MigrationState.STAYS and is_under_way and run.instance.definition_id == source.id
 
 
 def _reasons(item: MigrationItem, old: Mapping[str, str], new: Mapping[str, str]) -> Iterator[str]:
@@ -151,6 +163,6 @@ def _reasons(item: MigrationItem, old: Mapping[str, str], new: Mapping[str, str]
         yield str(_("It has moved on since."))
     for obstacle in item.obstacles:
         if obstacle.code is ObstacleCode.CANNOT_TELL and NotAuthorized.code in obstacle.message:
-            yield str(_("The requester no longer has permission to migrate plans."))
+            yield str(_("The requester no longer has permission to migrate cases."))
         else:
             yield reason(obstacle, old, new)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any, Final
 
@@ -18,7 +19,9 @@ from engine import (
     Instance,
     InstanceNotFound,
     InstanceState,
+    InvalidArgument,
     MigrationPlan,
+    MigrationPromise,
     MigrationVerdict,
     Obstacle,
     ObstacleCode,
@@ -43,7 +46,7 @@ from workflows.organization.roles import ADMINISTRATOR
 
 RUNS_SHOWN: Final = 100
 VERSIONS_SHOWN: Final = 50
-_PLACE, _TIME = "place:", "time:"
+_PLACE, _TIME, _PROMISE = "place:", "time:", "promise:"
 _UNPLACED: Final = frozenset({ObstacleCode.NO_PLACE, ObstacleCode.UNKNOWN_ELEMENT, ObstacleCode.KIND_CHANGED})
 _GOING: Final = (InstanceState.ACTIVE, InstanceState.SUSPENDED)
 
@@ -74,6 +77,7 @@ class Verdict:
     steps: Sequence[StepLine] = ()
     asks: bool = False  # nothing is in its way but questions that are not answered yet
     lacks: Sequence[str] = ()  # values that steps of the new version need
+    promise: str = ""  # what this preview says, which the confirmation sends back
 
 
 @dataclass(frozen=True, slots=True)
@@ -125,12 +129,14 @@ def migrate(definition_id: int) -> Response | tuple[str, int]:
             sent = _sent(request.form)
             return render_template("processes/migration.html", page=page, sent=sent, problem=problem, reason=why), 422
         plan = _plan(read, source, target, request.form)
+        promises = _promises(read, plan, runs, request.form)
     key = key_of("migrate", current_user.person_id, plan.id, sorted(runs), rest, why, request.form.get("seen", ""))
     chosen: dict[str, Any] = {"without": set(shown) - set(runs)} if rest else {"only": runs}
+    chosen["promises"] = promises
     try:
         transact(lambda uow: uow.migration_batches.begin(plan, **chosen, reason=why, idempotency_key=key))
     except (InstanceNotFound, StateConflict):
-        flash(_("None of these plans runs on this version any more: nothing was changed."), "due")
+        flash(_("None of these cases runs on this version any more: nothing was changed."), "due")
     return redirect(url_for("processes.moved", definition_id=definition_id), code=303)
 
 
@@ -140,11 +146,11 @@ def undo_migration(instance_id: str) -> Response:
     """Bring a plan back to the version before, while it has not moved on."""
     try:
         transact(lambda uow: uow.migrations.undo(instance_id))
-        flash(_("The plan is back in the previous version, with all its dates."), "done")
+        flash(_("The case is back in the previous version, with all its dates."), "done")
     except VersionGetsStuck as error:
         flash(str(RULES[error.code]), "late")
     except StateConflict:
-        flash(_("The plan has moved on since, or is back already: nothing was changed."), "late")
+        flash(_("The case has moved on since, or is back already: nothing was changed."), "late")
     return redirect(url_for("processes.instance", instance_id=instance_id), code=303)
 
 
@@ -152,7 +158,7 @@ def _problem(target: ProcessDefinition | None, why: str, *, is_any: bool) -> str
     """Return what is wrong with what was sent; empty when nothing is."""
     found = {
         _("Choose a different target version."): target is None,
-        _("Choose at least one plan that can be migrated."): not is_any,
+        _("Choose at least one case that can be migrated."): not is_any,
     }
     return next((str(words) for words, is_so in found.items() if is_so), reason_problem(why))
 
@@ -185,6 +191,25 @@ def _plan(
         if name.startswith(_TIME) and name.removeprefix(_TIME) in new.elements and value in set(TimeChoice)
     }
     return read.migrations.propose(source.id, target.id).edited(places, times)
+
+
+def _promises(
+    read: Reading, plan: MigrationPlan, runs: Iterable[str], sent: MultiDict[str, str]
+) -> dict[str, MigrationPromise]:
+    """Return what the page promised for each chosen case. For a form without promises, the present preview counts."""
+    promises = {}
+    for run in runs:
+        if text := sent.get(f"{_PROMISE}{run}"):
+            try:
+                promises[run] = MigrationPromise.from_text(text)
+            except InvalidArgument:
+                abort(400)
+            continue
+        with suppress(InstanceNotFound):
+            verdict = read.migrations.try_out(plan, run)
+            if verdict.moves:
+                promises[run] = verdict.promise
+    return promises
 
 
 def _sent(sent: MultiDict[str, str]) -> list[tuple[str, str]]:
@@ -264,7 +289,7 @@ def _places(
             or (one.kind is step.kind and one.id not in existing)
             or (one.kind is step.kind is ElementKind.USER_TASK and step.id not in same)
         }
-        options = {"": _("nowhere: do not migrate plans at this step"), **offered}
+        options = {"": _("nowhere: do not migrate cases at this step"), **offered}
         picks.append(Pick(f"{_PLACE}{step.id}", names[step.id], chosen, options))
     return picks
 
@@ -314,6 +339,7 @@ def _told(
             step_lines(verdict, old, new),
             asks=not verdict.moves and all(map(is_question, verdict.obstacles)),
             lacks=lacking.of(read, verdict),
+            promise=lacking.promise(verdict).to_text() if verdict.moves else "",
         )
         for line, verdict in zip(run_lines(read, runs), verdicts, strict=True)
     ]

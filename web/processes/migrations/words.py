@@ -25,13 +25,13 @@ OBSTACLES: Final[Mapping[ObstacleCode, LazyString]] = {
     ObstacleCode.NOT_AT_REST: _l("It is in the middle of a step. Try again in a moment."),
     ObstacleCode.NO_PLACE: _l("It is at “%(step)s”, which is not mapped to a step in the new version yet."),
     ObstacleCode.NO_SUCH_STATE: _l(
-        "The plan's state would be invalid in the new version: a parallel path never started, or a step would run "
+        "The case's state would be invalid in the new version: a parallel path never started, or a step would run "
         "twice. Migrate it later. If it is stuck, first use “Repair the plan” on its page to move it back to a step "
         "before the paths split."
     ),
     ObstacleCode.CANNOT_TELL: _l("The system could not determine whether this state is valid in the new version."),
     ObstacleCode.TARGET_GETS_STUCK: _l(
-        "Plans get stuck at “%(step)s” in that version. "
+        "Cases get stuck at “%(step)s” in that version. "
         "Correct it in a new draft, and migrate to the corrected version."
     ),
     ObstacleCode.JOIN_CHANGED: _l("Different paths now join at “%(step)s”."),
@@ -48,12 +48,20 @@ OBSTACLES: Final[Mapping[ObstacleCode, LazyString]] = {
     ObstacleCode.COMPLEX_GATEWAY: _l("It is waiting at “%(step)s” for several paths to join."),
     ObstacleCode.UNDOING: _l("At “%(step)s” something is being undone."),
     ObstacleCode.UNDO_CHANGED: _l("“%(step)s” is done, and would be undone differently."),
-    ObstacleCode.EXPRESSION_FAILED: _l("For “%(step)s” the new version needs data that this plan does not have."),
+    ObstacleCode.EXPRESSION_FAILED: _l("For “%(step)s” the new version needs data that this case does not have."),
     ObstacleCode.TIME_UNDECIDED: _l("Choose how to handle the deadline of “%(step)s”."),
     ObstacleCode.NOTHING_TO_KEEP: _l("The deadline of “%(step)s” is new or of a different type, so it cannot be kept."),
     ObstacleCode.HAS_FIRED: _l("The reminder “%(step)s” has already been triggered. It can be kept or restarted."),
     ObstacleCode.BEGINNING_UNKNOWN: _l("The start of “%(step)s” is unknown, so its deadline can only be restarted."),
     ObstacleCode.DATE_WAS_SET: _l("The due date of “%(step)s” was set by an order or a person: it can only be kept."),
+    ObstacleCode.OTHER_PLAN: _l("The preview showed a different migration from the one that was confirmed."),
+    ObstacleCode.MISSES_STEP: _l("The case has moved on since the preview and could now miss “%(step)s”."),
+    ObstacleCode.MISSES_VARIABLE: _l(
+        "The case has moved past “%(step)s” since the preview, without a value that the new version needs from it."
+    ),
+    ObstacleCode.GAINS_STEP: _l("The case has moved since the preview and could now do or repeat “%(step)s”."),
+    ObstacleCode.CANCELS_STEP: _l("The case has reached “%(step)s” since the preview. Migrating would cancel it."),
+    ObstacleCode.BECOMES_OVERDUE: _l("The new deadline of “%(step)s” has passed, which the preview did not show."),
 }
 _OF_TIMES: Final = frozenset(
     {
