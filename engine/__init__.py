@@ -162,7 +162,7 @@ if TYPE_CHECKING:
         written_decisions,
     )
     from engine.execution.calendar import IsoCalendar
-    from engine.execution.host_session import attest
+    from engine.execution.host_session import attest, before_commit, process_of
     from engine.execution.subjects import describe_subjects
     from engine.execution.task_keywords import find_task_by
     from engine.feel import (
@@ -383,6 +383,7 @@ __all__ = [
     "WrittenDecision",
     "as_json",
     "attest",
+    "before_commit",
     "begins_alone",
     "compile_expression",
     "compile_unary_tests",
@@ -411,6 +412,7 @@ __all__ = [
     "needed_with",
     "new_decision",
     "open_database",
+    "process_of",
     "read_anchors",
     "read_decisions",
     "read_variables",

@@ -63,6 +63,8 @@ MODULES: Final = {
     "Worker": "engine.job_executor",
     "Withheld": "engine.services.inbox",
     "attest": "engine.execution.host_session",
+    "before_commit": "engine.execution.host_session",
+    "process_of": "engine.execution.host_session",
     "find_task_by": "engine.execution.task_keywords",
     "describe_subjects": "engine.execution.subjects",
     "find_subjects": "engine.services.search",

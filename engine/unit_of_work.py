@@ -241,6 +241,7 @@ def open_unit(
                 try:
                     yield UnitOfWork(tx, idempotency_key, is_trial=not keeps)
                     tx.dispatch()
+                    _run_follow_ups(tx, is_trial=not keeps)
                     if not keeps:
                         database.models.drop(tx.deployed)
                     elif writes:
@@ -262,6 +263,15 @@ def open_unit(
             if translated is None:
                 raise
             raise translated from error
+
+
+def _run_follow_ups(tx: Transaction, *, is_trial: bool) -> None:
+    """Run what handlers and listeners have asked for with `before_commit`. It may ask for more."""
+    while follow_ups := tx.take_follow_ups():
+        uow = UnitOfWork(tx, is_trial=is_trial)  # without the command's idempotency key
+        for follow_up in follow_ups:
+            follow_up(uow)
+        tx.dispatch()
 
 
 def _commit(transaction: RootTransaction) -> None:

@@ -25,19 +25,18 @@ from engine import (
     TaskHandler,
 )
 from workflows.action_plans.ministries.answers import RecordAnswer
-from workflows.action_plans.ministries.objections import OBJECTION_COMMANDS, follow_objections
+from workflows.action_plans.ministries.objections import OBJECTION_COMMANDS
 from workflows.action_plans.process.handlers import with_action_plans
 from workflows.action_plans.rules.checks import objections, record_of
 from workflows.approvals.commands import register
 from workflows.arrivals import ArrivalKeeper, Arrivals
 from workflows.arrivals.nobodys import tell_of_vacant
+from workflows.bindings.listener import ActionListener
 from workflows.budget.follow_up import StartFollowUp
 from workflows.calendar import BANGKOK, DueDates, UnitCalendar, WorkingDaysBetween, seed_holidays
 from workflows.clocks import ClockKeeper, Deeds, LadderSweep, OrganizationPositions
-from workflows.committees.meetings import follow_meetings
 from workflows.configuration.registry import register_configuration
 from workflows.content.assignments.ended_plans import PartsOfEndedPlans, leave_parts_of_stopped
-from workflows.content.assignments.submit_parts import hand_in
 from workflows.content.live.following import follow_release, refresh_draft
 from workflows.content.live.resolving import resolve_rows
 from workflows.content.projects.project_index import seal_and_index
@@ -46,8 +45,12 @@ from workflows.content.results import ResultSource, results_from
 from workflows.content.sealing import checked_by, resolved_by
 from workflows.data.releases.listeners import on_release
 from workflows.data_requests.expiry_tasks import ExpiryTasks
+<<<<<<< HEAD
 from workflows.data_requests.listener import follow_requests
 from workflows.definitions import SHIPPED, basis_of, bundle, messages, stage_of
+=======
+from workflows.definitions import ORDER, basis_of, bundle, messages, stage_of
+>>>>>>> 16667afe (Bind records to their processes through named actions)
 from workflows.deploy_rules.added_roles import added_roles
 from workflows.deploy_rules.added_steps import steps_on_one_way
 from workflows.deploy_rules.default_outcomes import default_outcomes
@@ -57,21 +60,19 @@ from workflows.deploy_rules.lost_results import lost_results
 from workflows.deploy_rules.required_steps import NEED_GROUNDS, lawful_steps, required_steps
 from workflows.deploy_rules.table_contracts import DECISION_MISTAKES
 from workflows.evaluation.chapter import result_lines
-from workflows.evaluation.commands import conclude_with_task
 from workflows.evaluation.next_plan import open_lessons
 from workflows.exchange.progress import SubmitProgress
 from workflows.exchange.values import SubmitValues
 from workflows.invitations.issuing import issue_links
 from workflows.monitoring.reports import periods
-from workflows.monitoring.reports.tasks import ReportTasks, follow_reports
-from workflows.monitoring.signals.commands import follow_signals
+from workflows.monitoring.reports.tasks import ReportTasks
 from workflows.monitoring.signals.recompute import RecomputeSignals
-from workflows.monitoring.visits.tasks import CheckTasks, follow_visits
+from workflows.monitoring.visits.tasks import CheckTasks
 from workflows.notifications.orders import tell_of_other_end
 from workflows.notifications.proposals import ProposalNotices
 from workflows.opinions.guards import guard_rounds, guarded
 from workflows.opinions.handlers import CONSULTATION_INVERSES, ConsultationHandlers
-from workflows.opinions.owners import TasksOfEndedRounds, follow_owners
+from workflows.opinions.owners import TasksOfEndedRounds, mark_stopped_rounds
 from workflows.organization.absences import HandedOver
 from workflows.organization.areas import areas_of
 from workflows.organization.barring import know_authors
@@ -88,7 +89,6 @@ from workflows.paper_records import external_decisions
 from workflows.paper_records.options import COMMANDS as PAPER_COMMANDS
 from workflows.paper_records.options import expire_requests
 from workflows.papers.orders import Orders
-from workflows.partnerships.listener import follow_partnerships
 from workflows.plans.access.masked_variables import masked_history
 from workflows.plans.added_returns import tell_of_returns
 from workflows.plans.consultation.organization_parties import KnownParties
@@ -111,8 +111,7 @@ from workflows.plans.states import FileRole
 from workflows.plans.submissions import check_submission
 from workflows.plans.tracking.progress import Progress, WorkingDays
 from workflows.plans.undo_handlers import INVERSES
-from workflows.process_listeners import by_process
-from workflows.project_changes.decisions import follow_changes
+from workflows.processes import BINDINGS, CONTRACTS
 from workflows.project_changes.paper import RecordChangeDecision
 from workflows.project_changes.queries import is_paper_decision
 from workflows.recounts import Recounting
@@ -164,7 +163,7 @@ def _is_from_paper(session: Session, task_id: str) -> bool:
 
 def rules() -> tuple[DefinitionRule, ...]:
     """Return what the deploy gate asks of diagrams beside the engine's own rules."""
-    return definition_rules(roles=ROLES, handlers=known_work())
+    return definition_rules(roles=ROLES, handlers=known_work(), contracts=CONTRACTS)
 
 
 def open_engine(
@@ -288,7 +287,7 @@ def open_with(
         working_days=UnitCalendar(areas_or_nation),
         handlers=handlers,
         inverses={**INVERSES, **CONSULTATION_INVERSES},
-        rules=definition_rules(roles=roles, handlers=handlers),
+        rules=definition_rules(roles=roles, handlers=handlers, contracts=CONTRACTS),
         change_rules=(known_offices, added_roles, required_steps, steps_on_one_way),
         version_rules=(lost_results, exempting_answers),
         need_grounds=NEED_GROUNDS,
@@ -306,19 +305,8 @@ def open_with(
             keep_letter_number,
             wind_up_stopped,
             leave_parts_of_stopped,
-            follow_owners,
-            by_process(
-                hand_in,
-                follow_objections,
-                follow_requests,
-                follow_changes,
-                follow_partnerships,
-                follow_meetings,
-                follow_reports,
-                conclude_with_task,
-                follow_signals,
-                follow_visits,
-            ),
+            mark_stopped_rounds,
+            ActionListener(BINDINGS),
             Progress(working_days=working_days, stage_of=stage_of),
             tell_of_signing,
             expire_requests,

@@ -9,18 +9,15 @@ from dataclasses import replace
 from types import TracebackType
 from typing import Any
 
-from sqlalchemy import select
 from sqlalchemy.exc import DBAPIError
 
 from engine import codec
-from engine.bpmn.model import Process
 from engine.errors import InvalidVariables
 from engine.execution.signal_exits import comes_of_signal
 from engine.execution.transaction import Transaction
 from engine.interpreter.contract import StepFailed, Variables
 from engine.logs import EventLog
 from engine.ports import BpmnError, HandlerContext
-from engine.store import InstanceRow
 from engine.store.errors import what_is_missing
 
 log = EventLog(__name__)
@@ -50,11 +47,6 @@ class HandlerCalls:
     def has(self, work_type: str) -> bool:
         """Tell whether the host has a handler for a type of work."""
         return work_type in self._tx.ports.handlers
-
-    def _process_of(self, instance_id: int) -> Process:
-        connection = self._tx.connection
-        version = connection.execute(select(InstanceRow.definition_id).where(InstanceRow.id == instance_id))
-        return self._tx.models.get(connection, version.scalar_one()).process
 
     def call(
         self, element_id: str, work_type: str, headers: Mapping[str, str], variables: Variables
@@ -86,7 +78,7 @@ class HandlerCalls:
             headers=headers,
             after=self._tx.finished,
             process=self._facts["process"],
-            process_of=self._process_of,
+            process_of=self._tx.process_of,
         )
         try:
             result = self._tx.work(handler, context)

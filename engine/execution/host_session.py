@@ -1,16 +1,18 @@
-"""The session that handlers and listeners of the host get, and the lines of history that they attest through it."""
+"""The session that the host's handlers and listeners get, and what they can ask of the engine through it."""
 
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Hashable, Mapping, Sequence
 from dataclasses import dataclass
+from types import MappingProxyType
 from typing import Any
 
 from sqlalchemy import Connection
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
+from engine.bpmn.model import Process
 from engine.errors import InvalidArgument
 from engine.events import Event, InstanceEvent, TaskEvent
 from engine.ports import Actor
@@ -49,6 +51,34 @@ def attest(session: Session, kind: str, details: Mapping[str, object], *, by: Ac
         session.attested += (_Attested(place, kind, details, by),)
 
 
+def process_of(session: Session, event: InstanceEvent) -> Process:
+    """Return the diagram of the instance whose event a listener is handling.
+
+    Raises:
+        InvalidArgument: The session is not the one that the engine passed to the listener.
+    """
+    return _host_session(session).find_process(int(event.instance_id))
+
+
+def before_commit(session: Session, key: Hashable, follow_up: Callable[[Any], None]) -> None:
+    """Let a handler or listener use the engine's operations, which it cannot call while a step is running.
+
+    The engine calls `follow_up` with a `UnitOfWork` of the same transaction, just before it commits. Requests with the
+    same `key` that are waiting together run once.
+
+    Raises:
+        InvalidArgument: The session does not belong to a unit of work.
+    """
+    host = _host_session(session)
+    host.follow_ups = {**host.follow_ups, key: follow_up}
+
+
+def _host_session(session: Session) -> HostSession:
+    if not isinstance(session, HostSession):
+        raise InvalidArgument("Expected the session of a unit of work, but got another one.")
+    return session
+
+
 class HostSession(Session):
     """The host's session in a transaction that is not its own, made only as far as it is used.
 
@@ -59,9 +89,18 @@ class HostSession(Session):
     is_lent = False  # to a handler, whose rollback would take along the act that led to it
     place: Place | Event | None = None  # where a handler works, or what a listener hears of
     attested: tuple[_Attested, ...] = ()
+    follow_ups: Mapping[Hashable, Callable[[Any], None]] = MappingProxyType({})
 
-    def __init__(self, connection: Connection, now: dt.datetime | None = None, *, read_only: bool = False) -> None:
+    def __init__(
+        self,
+        connection: Connection,
+        now: dt.datetime | None = None,
+        *,
+        read_only: bool = False,
+        find_process: Callable[[int], Process],
+    ) -> None:
         self._joined = connection
+        self.find_process = find_process
         self.info = {"now": now, "read_only": read_only}  # reading this does not make the session
 
     def __getattr__(self, name: str) -> Any:

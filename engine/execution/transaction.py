@@ -4,17 +4,18 @@ from __future__ import annotations
 
 import copy
 import datetime as dt
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from functools import cache, lru_cache
 from itertools import groupby
-from typing import Final, TypeGuard
+from typing import Any, Final, TypeGuard
 
-from sqlalchemy import Connection, bindparam, insert, update
+from sqlalchemy import Connection, bindparam, insert, select, update
 from sqlalchemy.orm import Session
 
 from engine import codec
 from engine.audit.trail import Line, digest
+from engine.bpmn.model import Process
 from engine.config import EngineConfig
 from engine.errors import ConcurrentUpdate, InstanceNotActive
 from engine.events import Event
@@ -73,8 +74,25 @@ class Transaction:
     def session(self) -> HostSession:
         """A session of the host for its own rows, in this transaction; made when first asked for."""
         if self._session is None:
-            self._session = HostSession(self.connection, self.now, read_only=self.read_only)
+            self._session = HostSession(
+                self.connection, self.now, read_only=self.read_only, find_process=self.process_of
+            )
         return self._session
+
+    def process_of(self, instance_id: int) -> Process:
+        """Return the diagram that an instance runs."""
+        if (run := self.runs.get(instance_id)) is not None:
+            return run.deployed.process
+        version = self.connection.execute(select(_I.definition_id).where(_I.id == instance_id))
+        return self.models.get(self.connection, version.scalar_one()).process
+
+    def take_follow_ups(self) -> list[Callable[[Any], None]]:
+        """Return what the host has asked to run before the commit, and forget it."""
+        if self._session is None or not self._session.follow_ups:
+            return []
+        follow_ups = list(self._session.follow_ups.values())
+        self._session.follow_ups = {}
+        return follow_ups
 
     @property
     def opened_session(self) -> Session | None:
@@ -184,6 +202,7 @@ class Transaction:
         """Undo, on an exception, what was written inside: the host's rows and ours."""
         session = self.session
         attested = session.attested
+        follow_ups = session.follow_ups
         try:
             with session.begin_nested():
                 # It would begin with the session's first question, but ours go straight to the connection.
@@ -191,6 +210,7 @@ class Transaction:
                 yield
         except BaseException:
             session.attested = attested
+            session.follow_ups = follow_ups
             raise
 
 

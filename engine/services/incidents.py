@@ -6,8 +6,8 @@ from typing import Any, Final
 
 from sqlalchemy import bindparam, func, or_, select, update
 
-from engine.errors import IncidentNotFound, StateConflict
-from engine.execution.incidents import resolve_incident
+from engine.errors import IncidentNotFound, InstanceNotFound, StateConflict
+from engine.execution.incidents import open_incident, resolve_incident
 from engine.execution.jobs import ANOTHER_ROUND, insert_immediate
 from engine.execution.rows import AnyRow, incident_view, instance_view
 from engine.execution.run_locks import lock_run
@@ -80,6 +80,20 @@ class Incidents:
         """Return the number of open incidents."""
         statement = select(func.count()).select_from(IncidentRow.__table__).where(_N.state == str(IncidentState.OPEN))
         return self._tx.connection.execute(statement).scalar_one()
+
+    def open(self, instance_id: str, *, code: str, message: str, element_id: str | None = None) -> Incident:
+        """Open an incident for a fault that the application has found. The caller must check permissions first.
+
+        The incident has no job and does not stop the instance. Close it with `resolve`.
+
+        Raises:
+            InstanceNotFound: The instance does not exist.
+        """
+        run = lock_run(self._tx, number(instance_id, InstanceNotFound))
+        incident_id = open_incident(self._tx, run, job_id=None, element_id=element_id, code=code, message=message)
+        run.save()
+        self._tx.dispatch()
+        return self.get(incident_id)
 
     def retry(self, incident_id: int) -> Incident:
         """Resolve an incident and retry its failed job with the original attempts, or those from `set_retries`.

@@ -12,9 +12,8 @@ from web.core.composition import Reading
 from web.core.panels import Panels
 from web.core.task_slots import Contribution
 from web.stakeholders.layout import current_access, unit_frame
-from workflows.committees.meetings import SIGN, meeting_of_instance
+from workflows.committees.process import MEETING, SIGN
 from workflows.committees.seats import committee_name
-from workflows.organization.doers import COMMITTEE_MEETING
 
 
 def render(template: str, unit: str, **values: object) -> str:
@@ -35,9 +34,10 @@ def install_panels(panels: Panels) -> None:
 
 
 def _slots(read: Reading, task: Task) -> Contribution | None:
-    meeting = meeting_of_instance(read.session, task.instance_id) if task.process_id == COMMITTEE_MEETING else None
+    meeting = MEETING.of_task(read.session, task)
     if meeting is None or not current_access().may_read(meeting.unit):
         return None
-    context = {"id": meeting.id, "day": meeting.day, "signs": task.element_id == SIGN, "correction": meeting.correction}
+    signs = MEETING.action_of(read, task) == SIGN
+    context = {"id": meeting.id, "day": meeting.day, "signs": signs, "correction": meeting.correction}
     counts = {"total": len(meeting.items), "resolved": sum(bool(one.outcome) for one in meeting.items)}
     return Contribution("committees/slots/meeting.html", {**context, **counts})

@@ -14,6 +14,7 @@ STAGES: Final = {
     Stage.CALLED: (_l("Notice issued"), "chip-due"),
     Stage.SIGNING: (_l("Minutes await signature"), "chip-due"),
     Stage.SIGNED: (_l("Minutes signed"), "chip-done"),
+    Stage.CONCLUDED: (_l("Minutes final"), "chip-done"),
     Stage.CANCELLED: (_l("Meeting cancelled"), ""),
 }
 RETURNED: Final = (_l("Minutes returned for correction"), "chip-late")

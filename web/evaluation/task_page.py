@@ -5,7 +5,6 @@ from __future__ import annotations
 from typing import Final
 
 from flask import url_for
-from sqlalchemy import select
 
 from engine import Task
 from web.budget.layout import current_access
@@ -13,11 +12,9 @@ from web.core.composition import Reading
 from web.core.panels import Panels
 from web.core.task_slots import Contribution
 from web.evaluation.page import load
-from workflows.budget.models import BudgetYear
-from workflows.evaluation.commands import STEP
+from workflows.budget.follow_up import EVALUATE, YEAR
 from workflows.evaluation.next_plan import open_lessons
 from workflows.evaluation.scopes import Scope, previous_scope
-from workflows.organization.doers import FOLLOW_UP_YEAR
 from workflows.plans.editions.documents import find_document
 
 _FIRST_STEPS: Final = frozenset({"decide_review", "work_plan", "close_gathering", "consolidate"})
@@ -30,9 +27,9 @@ def install_panels(panels: Panels) -> None:
 
 
 def _year_slots(read: Reading, task: Task) -> Contribution | None:
-    if (task.process_id, task.element_id) != (FOLLOW_UP_YEAR, STEP) or task.ended_at:
+    if task.ended_at or YEAR.action_of(read, task) != EVALUATE:
         return None
-    year = read.session.scalar(select(BudgetYear).filter_by(process_instance_id=int(task.instance_id)))
+    year = YEAR.of_task(read.session, task)
     if year is None or not current_access().may_read(year.unit):
         return None
     view = load(read, Scope(year.unit, year.fiscal_year, year.fiscal_year), latest=True)

@@ -6,16 +6,17 @@ from sqlalchemy import select
 
 from engine import Task
 from web.budget.layout import YearFrame, add_project_section, current_access
-from web.core.composition import Reading
+from web.core.composition import Reading, present_user
 from web.core.pagination import PAGE_SIZE
 from web.core.panels import Panels
 from web.core.task_slots import Contribution
 from workflows.budget.models import YearProject
 from workflows.calendar import day_of
-from workflows.organization.doers import PARTNER_COMMITMENT, PARTNERSHIP, SUPPORT_OFFER
 from workflows.partnerships import offers, queries
 from workflows.partnerships.models import PartnershipEvent
+from workflows.partnerships.process import AGREEMENT
 from workflows.partnerships.states import State
+from workflows.partnerships.tasks import COMMITMENT
 
 
 def install_panels(panels: Panels) -> None:
@@ -26,17 +27,20 @@ def install_panels(panels: Panels) -> None:
 
 def _slots(read: Reading, task: Task) -> Contribution | None:
     session = read.session
-    if task.process_id == SUPPORT_OFFER and (offer := offers.offer_of_instance(session, task.instance_id)):
+    if offer := offers.OFFER.of_task(session, task):
         is_planner = current_access().may_write(offer.unit)
         return Contribution("partnerships/slots/offer.html", {"offer": offer}) if is_planner else None
-    if task.process_id not in {PARTNERSHIP, PARTNER_COMMITMENT}:
+    commitment = COMMITMENT.of_task(session, task)
+    partnership = commitment.partnership if commitment else AGREEMENT.of_task(session, task)
+    if partnership is None:
         return None
-    commitment, access = queries.commitment_of_instance(session, task.instance_id), current_access()
-    partnership = commitment.partnership if commitment else queries.partnership_of_instance(session, task.instance_id)
-    if partnership is None or not queries.may_read(partnership, access):
+    access = current_access()
+    if not queries.may_read(partnership, access):
         return None
     context: dict[str, object] = {"partnership": partnership, "commitment": commitment}
-    context |= {"access": access, "today": day_of(read.now)}
+    action = None if task.ended_at else AGREEMENT.action_of(read, task) or COMMITMENT.action_of(read, task)
+    context |= {"action": action.name if action else "", "access": access, "today": day_of(read.now)}
+    context["is_offered"] = task.is_offered_to(present_user().actor.id, access.groups)
     if partnership.state == State.RETURNED:
         remarks = select(PartnershipEvent.detail).filter_by(partnership_id=partnership.id)
         context["remark"] = session.scalar(remarks.order_by(PartnershipEvent.id.desc()).limit(1))

@@ -27,8 +27,9 @@ from web.tasks.other_positions import position_for
 from workflows.calendar import day_of
 from workflows.partnerships import commands, deliveries, offers, queries
 from workflows.partnerships.models import Commitment, Offer, Partnership, PartnershipEvent, ProofFile
+from workflows.partnerships.process import AGREEMENT
 from workflows.partnerships.states import OfferState, State
-from workflows.partnerships.tasks import open_tasks
+from workflows.partnerships.tasks import COMMITMENT
 from workflows.plans.values import text
 from workflows.thai import BUDDHIST_ERA
 
@@ -111,9 +112,9 @@ def show(partnership_id: int) -> str:
         partnership = queries.readable_partnership(session, partnership_id, access)
         events, page = _page(read, PartnershipEvent, select(PartnershipEvent).filter_by(partnership_id=partnership_id))
         files = select(ProofFile).filter_by(partnership_id=partnership_id, is_agreement=True).order_by(ProofFile.id)
-        tasks = open_tasks(read, partnership.instance_id)
+        tasks = AGREEMENT.open_tasks(read, partnership)
         owed = (one for one in partnership.commitments if one.is_open and not queries.may_deliver(one, access))
-        next_tasks = tasks or open_tasks(read, next((one.instance_id for one in owed), ""))
+        next_tasks = tasks or next((COMMITMENT.open_tasks(read, one) for one in owed), [])
         return render_template(
             "partnerships/show.html", partnership=partnership, access=access, today=day_of(read.now), events=events,
             page=page, names=directory().names_of(session, {one.recorded_by for one in events}),
@@ -148,7 +149,10 @@ def edit(partnership_id: int) -> ResponseReturnValue:
 def sign(partnership_id: int) -> ResponseReturnValue:
     """Record the signature of an approved agreement."""
     with reading() as read:
-        partnership, form = _writable(read, partnership_id), forms.signature_form(read)
+        partnership = queries.readable_partnership(read.session, partnership_id, current_access())
+        if not commands.may_sign(read, partnership, present_user().actor.id, current_access()):
+            current_access().require_write(partnership.unit)
+        form = forms.signature_form(read)
         approval = queries.approval_of(read.session, partnership)
 
     def record(uow: UnitOfWork) -> None:
@@ -219,7 +223,7 @@ def offer_list(unit: str) -> ResponseReturnValue:
         rows, page = _page(read, Offer, select(Offer).filter_by(unit=unit).where(shown))
         return render_template(
             "partnerships/offers.html", frame=unit_frame(unit), rows=rows, page=page,
-            tasks={one.id: open_tasks(read, one.instance_id) for one in rows if not one.decided_at},
+            tasks={one.id: offers.OFFER.open_tasks(read, one) for one in rows if not one.decided_at},
             held=offers.count(read.session, unit, OfferState.HELD),
         )  # fmt: skip
 

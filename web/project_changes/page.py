@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from flask import url_for
 from flask_login import current_user
 
-from engine import Task, TaskFilter
+from engine import Task
 from web.core.composition import Reading, directory
 from web.core.panels import Panels, Subject
 from web.core.task_slots import Contribution
@@ -17,15 +17,16 @@ from workflows.approvals.queries import may_read, waiting_for
 from workflows.budget.models import BudgetYear
 from workflows.budget.permissions import Access, access_of
 from workflows.matters import read_key
-from workflows.organization.doers import PROJECT_CHANGE
 from workflows.paper_records.recording import subject_of
 from workflows.project_changes.commands import may_manage
+from workflows.project_changes.contract import REVISE
+from workflows.project_changes.decisions import CHANGE, step_of
 from workflows.project_changes.models import ProjectChange
 from workflows.project_changes.notices import SUBJECT
 from workflows.project_changes.projects import find_project
-from workflows.project_changes.queries import change_of_instance, decisions_of, readable_projects
+from workflows.project_changes.queries import decisions_of, readable_projects
 from workflows.project_changes.routes import position_for
-from workflows.project_changes.values import BODIES, REVISE, ChangeState, Step
+from workflows.project_changes.values import BODIES, ChangeState, Step
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,16 +65,17 @@ class ChangePage:
     @property
     def open_steps(self) -> list[OpenStep]:
         """The tasks that a pending change waits for."""
-        tasks = self._read.tasks.find(TaskFilter(instance_id=self.change.instance_id), limit=20)
-        return [self.step_of(task) for task in tasks if task.element_id != REVISE]
+        tasks = CHANGE.open_tasks(self._read, self.change)
+        return [self.step_of(task) for task in tasks if CHANGE.action_of(self._read, task) != REVISE]
 
     def step_of(self, task: Task) -> OpenStep:
         """Return how the person can complete an open task."""
         session, paper_url = self._read.session, ""
         online = offered = task.is_offered_to(current_user.person_id, self.access.groups)
-        if task.element_id in BODIES and position_for(Step(task.element_id), self.year.unit) not in self.access.groups:
+        step = step_of(self._read, task)
+        if step is not None and step in BODIES and position_for(step, self.year.unit) not in self.access.groups:
             online = False
-            if self.access.may_write(self.year.unit) and (offered or task.element_id == Step.COMMITTEE):
+            if self.access.may_write(self.year.unit) and (offered or step == Step.COMMITTEE):
                 paper_url = url_for("project_changes.record", change_id=self.change.id, task=task.id)
         holder = ", ".join(directory().group_titles(session, task.candidate_groups).values())
         return OpenStep(task, holder, online, paper_url, waiting_for(session, subject_of(task.id)) is not None)
@@ -92,7 +94,7 @@ def _subjects(_read: Reading, keys: Sequence[str], /, *, linked: bool) -> Mappin
 
 
 def _slots(read: Reading, task: Task) -> Contribution | None:
-    if task.process_id != PROJECT_CHANGE or not (change := change_of_instance(read.session, task.instance_id)):
+    if not (change := CHANGE.of_task(read.session, task)):
         return None
     year = read.session.get_one(BudgetYear, change.year_id)
     page = ChangePage(read, change, year, access_of(read, current_user.actor))

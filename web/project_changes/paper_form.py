@@ -16,8 +16,8 @@ from web.task_forms import told
 from web.text.lists import baht
 from web.text.names import translated
 from workflows.paper_records.errors import PaperIncomplete
+from workflows.project_changes.decisions import CHANGE
 from workflows.project_changes.paper import RecordChangeDecision
-from workflows.project_changes.queries import change_of_instance
 
 
 def form_of(read: Reading, task: Task) -> CommandForm:
@@ -36,7 +36,7 @@ def send(form: CommandForm, task: Task) -> Response | None:
 
 def _describe(read: Reading, command: RecordChangeDecision) -> Description:
     task = read.tasks.get(command.task_id)
-    change = change_of_instance(read.session, task.instance_id)
+    change = CHANGE.of_task(read.session, task)
     assert change is not None
     answered = task_letter_form.task_form(read, task, RecordChangeDecision).answered(command.variables)
     projects = "\n".join(one.after.brief.name for one in change.proposal.projects)

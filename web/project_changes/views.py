@@ -27,6 +27,7 @@ from workflows.errors import DomainError
 from workflows.lists.values.areas import full_name
 from workflows.paper_records.recording import subject_of
 from workflows.project_changes import commands, queries
+from workflows.project_changes.decisions import step_of
 from workflows.project_changes.errors import ChangeClosed, FormOutdated
 from workflows.project_changes.models import ProjectChange
 from workflows.project_changes.proposals import propose, requester_of
@@ -123,7 +124,9 @@ def record(change_id: int) -> ResponseReturnValue:
         page = _page(read, change_id)
         page.access.require_write(page.year.unit)
         tasks = read.tasks.find(TaskFilter(instance_id=page.change.instance_id), limit=20)
-        found = [one.id for one in tasks if one.element_id in BODIES and request.values.get("task", one.id) == one.id]
+        found = [
+            one.id for one in tasks if step_of(read, one) in BODIES and request.values.get("task", one.id) == one.id
+        ]
         if not found:
             raise ChangeClosed
         task = read.tasks.get(found[0])

@@ -2,20 +2,11 @@
 
 from __future__ import annotations
 
-import datetime as dt
-from typing import NamedTuple, TypeAlias
+from typing import TypeAlias
 
-from sqlalchemy.orm import Session
+from engine import UnitOfWork
+from workflows.bindings.binding import Acting
 
-from engine import Actor, UnitOfWork
-
-
-class Acting(NamedTuple):
-    """Replaces the unit of work in service task handlers and event listeners, which have none."""
-
-    session: Session
-    actor: Actor
-    now: dt.datetime
-
+__all__ = ["Acting", "Context"]
 
 Context: TypeAlias = UnitOfWork | Acting

@@ -1,4 +1,7 @@
-"""Keeps the process `follow-up-year` in step with the ledger, which never waits for it."""
+"""Binds a budget year to the process `follow-up-year`, which reminds the planners of what the ledger still lacks.
+
+The ledger records documents from outside whenever they arrive. It informs the process, and never waits for it.
+"""
 
 from __future__ import annotations
 
@@ -8,19 +11,16 @@ from typing import Final
 from sqlalchemy import select
 
 from engine import Prepared, UnitOfWork
+from workflows.bindings.binding import Binding
 from workflows.budget.lines import current_statements, is_in_use
 from workflows.budget.models import BudgetYear
 from workflows.budget.positions import YearPosition, position_of
 from workflows.budget.states import StatementKind
 from workflows.budget.writing import lock_year
 from workflows.calendar import day_of
-from workflows.definitions import task_of_an_office
 from workflows.duties import TimedDuty
-from workflows.matters import matter_key
-from workflows.organization.doers import FOLLOW_UP_YEAR, PROJECT_CHANGE
-from workflows.organization.scope import planner_of
-from workflows.organization.units import get_unit
-from workflows.shipped.commands import deploy_if_missing
+from workflows.organization.doers import FOLLOW_UP_YEAR
+from workflows.process_contracts import Action, Contract, FixedRole, Ground, Reason
 
 DOCUMENTS: Final = (StatementKind.BILL, StatementKind.ACT, StatementKind.ALLOTMENT)
 _MAKES_NEEDLESS: Final[dict[str, tuple[StatementKind, ...]]] = {
@@ -35,6 +35,23 @@ _UNSTARTED: Final = (
     .order_by(BudgetYear.opened_at)
     .limit(1)
 )
+
+RECORD_DOCUMENT: Final = {Action(f"year.record_{kind}", f"record_{kind}"): kind for kind in DOCUMENTS}
+RECORD_YEAR_END: Final = tuple(
+    Action(f"year.record_{step}", f"record_{step}") for step in ("settlement", "expiry", "closing")
+)
+EVALUATE: Final = Action("year.evaluate", "evaluate")
+_LEDGER: Final = Reason(
+    Ground.MONEY,
+    "Only the planning office may write in the budget ledger.",
+    "เฉพาะหน่วยจัดทำแผนเท่านั้นที่บันทึกทะเบียนงบประมาณได้",
+)
+CONTRACT: Final = Contract(
+    FOLLOW_UP_YEAR,
+    (*RECORD_DOCUMENT, *RECORD_YEAR_END, EVALUATE),
+    tuple(FixedRole(action, _LEDGER) for action in (*RECORD_DOCUMENT, *RECORD_YEAR_END)),
+)
+YEAR: Final[Binding[BudgetYear]] = Binding(CONTRACT, BudgetYear.process_instance_id)
 
 
 class StartFollowUp(TimedDuty):
@@ -83,17 +100,8 @@ def synchronize(uow: UnitOfWork, year: BudgetYear) -> None:
     recorded = current_statements(uow.session, [year.id])[year.id]
     with uow.as_system():
         if year.process_instance_id is None:
-            deploy_if_missing(uow, FOLLOW_UP_YEAR, task_of_an_office)
-            deploy_if_missing(uow, PROJECT_CHANGE, task_of_an_office)  # so that its table can be edited before use
-            subject = matter_key(f"งบประมาณ พ.ศ. {year.fiscal_year}", get_unit(uow.session, year.unit).name_th)
-            variables = {
-                "unit": year.unit,
-                "secretariat": planner_of(year.unit),
-                "year_key": key,
-                "year_starts": f"{first_day(year)}T08:30:00+07:00",
-            }
-            year.process_instance_id = int(uow.instances.start(FOLLOW_UP_YEAR, variables, subject).id)
-            uow.session.flush()
+            variables = {"year_key": key, "year_starts": f"{first_day(year)}T08:30:00+07:00"}
+            YEAR.start(uow, year, year.unit, f"งบประมาณ พ.ศ. {year.fiscal_year}", variables)
         once = f"{key}-{year.process_instance_id}"  # A year that is registered again has a new instance.
         for kind in max((_MAKES_NEEDLESS.get(one, ()) for one in recorded), key=len, default=()):
             uow.messages.correlate(f"budget-{kind}-recorded", key, message_id=once)
@@ -106,9 +114,7 @@ def stop_if_unused(uow: UnitOfWork, year: BudgetYear, reason: str) -> None:
     if year.process_instance_id and not uow.session.scalar(
         select(BudgetYear.id).filter_by(id=year.id).where(is_in_use())
     ):
-        with uow.as_system():
-            if uow.instances.get(str(year.process_instance_id)).ended_at is None:
-                uow.instances.cancel(str(year.process_instance_id), reason=reason)
+        YEAR.stop(uow, year, reason)
         year.process_instance_id = None
 
 

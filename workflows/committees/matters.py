@@ -10,22 +10,26 @@ from typing import Any, Final
 from sqlalchemy import select
 
 from engine import Task, TaskFilter, UnitOfWork
+from workflows.bindings.binding import action_of
+from workflows.budget import follow_up
 from workflows.budget.models import BudgetYear
 from workflows.calendar import day_of
 from workflows.committees.models import OPEN, AgendaSection, Item, Meeting, digest
 from workflows.committees.permissions import secretary_of
 from workflows.committees.summaries import change_lines
-from workflows.evaluation.commands import STEP
 from workflows.evaluation.models import Evaluation
 from workflows.evaluation.queries import figures_of, notes_of
 from workflows.evaluation.scopes import Scope
-from workflows.organization.doers import COMMITTEE_MEETING, FOLLOW_UP_YEAR
+from workflows.organization.doers import COMMITTEE_MEETING
 from workflows.organization.scope import planner_of
-from workflows.partnerships.queries import partnership_of_instance, terms_of
+from workflows.partnerships import process as partnerships
+from workflows.partnerships.queries import terms_of
 from workflows.plans.editions.documents import find_document
 from workflows.plans.handover.shown_content import shown_by, write_shown
+from workflows.process_contracts import Action, Contract
+from workflows.project_changes import contract as changes
+from workflows.project_changes.decisions import CHANGE
 from workflows.project_changes.models import ProjectChange
-from workflows.project_changes.queries import change_of_instance
 
 FREE: Final = "free:"
 APPROVE: Final = "approve"
@@ -101,14 +105,20 @@ def _free(items: Sequence[Item]) -> Iterator[Matter]:
 def _tasks(read: UnitOfWork, unit: str) -> Iterator[Matter]:
     """Yield the secretary's decision tasks, and those that go to the planners while there is no secretary."""
     own = TaskFilter(candidate_groups=[secretary_of(unit)])
-    passed_on = TaskFilter(candidate_groups=[planner_of(unit)], element_id="committee_decision")
-    tasks = {one.id: one for wanted in (own, passed_on) for one in read.tasks.find(wanted, limit=_MAX_TASKS)}
+    tasks = {task.id: task for task in read.tasks.find(own, limit=_MAX_TASKS)}
+    for contract, action in ((changes.CONTRACT, changes.COMMITTEE), (partnerships.CONTRACT, partnerships.DECIDE)):
+        tasks |= {task.id: task for task in _planners_tasks(read, unit, contract, action)}
     for task in tasks.values():
         if task.form_id and task.process_id != COMMITTEE_MEETING:
             fields = dict(_fields(json.loads(read.deployments.form(task.definition_id, task.form_id))))
             if fields.get("outcome", {}).get("values"):
-                change = change_of_instance(read.session, task.instance_id)
+                change = CHANGE.of_task(read.session, task)
                 yield Matter(f"task:{task.id}", *_describe(read, task, change), task, fields, change)
+
+
+def _planners_tasks(read: UnitOfWork, unit: str, contract: Contract, action: Action) -> list[Task]:
+    wanted = TaskFilter(candidate_groups=[planner_of(unit)], process_id=contract.process_id)
+    return [task for task in read.tasks.find(wanted, limit=_MAX_TASKS) if action_of(read, contract, task) == action]
 
 
 def _fields(component: Component) -> Iterator[tuple[str, Component]]:
@@ -124,7 +134,7 @@ def _describe(read: UnitOfWork, task: Task, change: ProjectChange | None) -> tup
         year = read.session.get_one(BudgetYear, change.year_id).fiscal_year
         names = ", ".join(one.after.brief.name for one in change.proposal.projects)
         return f"คำขอเปลี่ยนแปลงโครงการ ที่ {change.number}/{year}: {names}", "\n".join(change_lines(read.session, change))
-    if partnership := partnership_of_instance(read.session, task.instance_id):
+    if partnership := partnerships.AGREEMENT.of_task(read.session, task):
         partners = ", ".join(dict.fromkeys(one.partner.name_th for one in partnership.commitments))
         return f"ความร่วมมือ: {partnership.title} ร่วมกับ {partners}", "\n".join(terms_of(partnership))
     document = find_document(read.session, task.business_key or "")
@@ -141,8 +151,7 @@ def _evaluations(read: UnitOfWork, unit: str) -> Iterator[Matter]:
     for one in read.session.scalars(concluded.order_by(Evaluation.id)):
         scope = Scope(unit, one.first_year, one.last_year)
         found[scope] = None, not (one.concluded_on and scope.is_over(one.concluded_on))
-    wanted = TaskFilter(candidate_groups=[planner_of(unit)], process_id=FOLLOW_UP_YEAR, element_id=STEP)
-    for task in read.tasks.find(wanted, limit=_MAX_TASKS):
+    for task in _planners_tasks(read, unit, follow_up.CONTRACT, follow_up.EVALUATE):
         years = select(BudgetYear.fiscal_year).filter_by(unit=unit, process_instance_id=int(task.instance_id))
         found |= {Scope(unit, year, year): (task, False) for year in read.session.scalars(years)}
     for scope, (open_task, is_interim) in found.items():

@@ -17,12 +17,13 @@ from workflows.payloads import dump_payload, load_payload
 
 
 class Stage(StrEnum):
-    """How far a meeting is."""
+    """How far a meeting is. Only the actions of its process change this."""
 
     DRAFT = "draft"
     CALLED = "called"
     SIGNING = "signing"
     SIGNED = "signed"
+    CONCLUDED = "concluded"  # held, under a diagram that asks for no signature
     CANCELLED = "cancelled"
 
 

@@ -10,8 +10,9 @@ from workflows.calendar import day_of
 from workflows.committees import errors
 from workflows.committees.agenda import checked
 from workflows.committees.matters import DEFER, Matter, matters_of, version_of
-from workflows.committees.models import Item, Meeting, Resolution, Stage
-from workflows.committees.permissions import item_of, secretary_of, writable_meeting
+from workflows.committees.models import Item, Meeting, Resolution
+from workflows.committees.permissions import item_of, secretary_of
+from workflows.committees.process import HOLD, meeting_at
 from workflows.committees.rules import Presence, Votes, check_votes, count_quorum
 from workflows.committees.seats import MAX_LINE
 from workflows.payloads import dump_payload
@@ -42,7 +43,7 @@ class Notes:
 
 def record_attendance(uow: UnitOfWork, meeting_id: int, attendance: Attendance, *, seen: str | None = None) -> None:
     """Record who is in the room now. Someone who was there for a resolution and is gone has left early."""
-    meeting = writable_meeting(uow, meeting_id, Stage.CALLED)
+    meeting = meeting_at(uow, meeting_id, HOLD)
     if seen not in {None, meeting.attendance_mark}:
         raise errors.PageOutdated
     if meeting.day > day_of(uow.now):
@@ -145,7 +146,7 @@ def resolve(
 
 
 def _writable_item(uow: UnitOfWork, meeting_id: int, item_id: int, seen: str | None) -> tuple[Meeting, Item]:
-    meeting = writable_meeting(uow, meeting_id, Stage.CALLED)
+    meeting = meeting_at(uow, meeting_id, HOLD)
     item = item_of(meeting, item_id)
     if seen not in {None, meeting.item_mark(item)}:
         raise errors.PageOutdated

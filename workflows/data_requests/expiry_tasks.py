@@ -10,7 +10,8 @@ from sqlalchemy import case, delete, select, update
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from engine import Prepared, TaskFilter
+from engine import Prepared
+from workflows.bindings.binding import Binding
 from workflows.calendar import BANGKOK, day_of
 from workflows.data.expiry import is_expired
 from workflows.data.measures import owner_position
@@ -18,14 +19,11 @@ from workflows.data.models import Measure
 from workflows.data_requests.answers import Answer
 from workflows.data_requests.grid import MAX_ROWS, set_measures
 from workflows.data_requests.models import DataRequest, ExpiryState
-from workflows.definitions import task_of_an_office
 from workflows.duties import TimedDuty
-from workflows.matters import matter_key
 from workflows.organization.capacities import filled
 from workflows.organization.doers import DATA_UPDATE
 from workflows.organization.scope import planner_of
-from workflows.organization.units import get_unit
-from workflows.shipped.commands import deploy_if_missing
+from workflows.process_contracts import Action, Ground, Reason, single_task
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -51,6 +49,16 @@ _NEXT: Final = (
     .order_by(_QUIET_UNTIL)
     .limit(1)
 )
+UPDATE: Final = Action("data.update", "update_data")
+_VALUES: Final = Reason(
+    Ground.RECORD,
+    "This step records the new values. Without it, the expired ones would be requested again and again.",
+    "ขั้นตอนนี้ใช้บันทึกค่าใหม่ หากไม่มี ระบบจะขอข้อมูลที่หมดอายุซ้ำไม่รู้จบ",
+)
+UPDATE_REQUEST: Final[Binding[DataRequest]] = Binding(
+    single_task(DATA_UPDATE, UPDATE, _VALUES), DataRequest.instance_id
+)
+"""Starts and stops the process. The module `process` adds the effects of its action."""
 
 
 class ExpiryTasks(TimedDuty):
@@ -120,7 +128,7 @@ def _update_office(uow: UnitOfWork, catalogue: str, office: str) -> None:
     if not measures:
         if request is not None:
             request.closed_at = uow.now
-            uow.instances.cancel(request.instance_id or "", reason=_NOT_NEEDED)
+            UPDATE_REQUEST.stop(uow, request, _NOT_NEEDED)
         return
     request = request or DataRequest(catalogue=catalogue, office=office, created_at=uow.now)
     set_measures(session, request, measures, today)
@@ -141,7 +149,7 @@ def _open_request(uow: UnitOfWork, catalogue: str, office: str) -> DataRequest |
         return None
     uow.instances.hold(request.instance_id or "")
     uow.session.refresh(request)
-    if request.closed_at is None and uow.instances.get(request.instance_id or "").ended_at is None:
+    if request.closed_at is None and UPDATE_REQUEST.is_running(uow, request):
         return request
     request.closed_at = uow.now
     release(uow.session, request, day_of(uow.now))
@@ -166,8 +174,4 @@ def _to_request(session: Session, catalogue: str, office: str, today: dt.date) -
 def _start(uow: UnitOfWork, request: DataRequest, position: str) -> None:
     if not filled(uow.session, [position], uow.now):
         position = planner_of(request.catalogue)
-    deploy_if_missing(uow, DATA_UPDATE, task_of_an_office)
-    key = matter_key(SUBJECT, get_unit(uow.session, request.office).name_th)
-    request.instance_id = uow.instances.start(DATA_UPDATE, {"unit": request.catalogue, "position": position}, key).id
-    for task in uow.tasks.find(TaskFilter(instance_id=request.instance_id, element_id="update_data"), limit=1):
-        request.task_id = task.id
+    UPDATE_REQUEST.start(uow, request, request.catalogue, SUBJECT, {"position": position}, whose=request.office)

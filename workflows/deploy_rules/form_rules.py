@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Iterator, Mapping
 from typing import Final
 
@@ -73,3 +74,18 @@ def form_problems(form: Mapping[str, object]) -> Iterator[tuple[Rule, dict[str, 
             seen.update(() if in_list else [key])
             if kind in ("group", "dynamiclist"):
                 waiting.append((component.get("components"), depth + 1, in_list or kind == "dynamiclist"))
+
+
+def read_forms(resources: Mapping[str, bytes]) -> dict[str, Mapping[str, object]]:
+    """Return the forms that can be read; the engine reports the others."""
+    forms: dict[str, Mapping[str, object]] = {}
+    for name, content in resources.items():
+        if not name.endswith(".form"):
+            continue
+        try:
+            form = json.loads(content)
+        except (ValueError, RecursionError):
+            continue
+        if isinstance(form, dict):
+            forms[str(form.get("id") or name.rpartition("/")[2].removesuffix(".form"))] = form
+    return forms

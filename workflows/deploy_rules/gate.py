@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
@@ -18,8 +17,8 @@ from workflows.deploy_rules.answer_roles import (
     answer_findings,
 )
 from workflows.deploy_rules.blank_answers import ANSWER_MAY_BE_BLANK, blank_answers
-from workflows.deploy_rules.change_route import CHANGE_STEP_SKIPPED, change_route
 from workflows.deploy_rules.decision_roles import ROLE_WITHOUT_AUTHORITY, decision_roles
+from workflows.deploy_rules.declared_steps import DECLARED_STEP_RULES, DeclaredSteps
 from workflows.deploy_rules.fixed_units import UNIT_FIXED, fixed_units
 from workflows.deploy_rules.form_rules import (
     FORM_FIELD_KEY,
@@ -27,6 +26,7 @@ from workflows.deploy_rules.form_rules import (
     FORM_FIELD_TYPE,
     FORM_SHAPE,
     form_problems,
+    read_forms,
 )
 from workflows.deploy_rules.lost_results import ANSWER_GONE, RESULT_GONE, answers_in
 from workflows.deploy_rules.outcomes import OUTCOME_NOT_RECORDABLE, OUTCOME_WITHOUT_WAY, OUTCOMES_ALIKE, Outcomes
@@ -38,6 +38,7 @@ from workflows.organization.roles import WITHOUT_TASKS, find_role, is_added, rol
 from workflows.organization.vacancies import existing
 from workflows.plans.schedule.cycle_dates import read_cycle_date
 from workflows.plans.steps import CALENDAR_NAMES
+from workflows.process_contracts import Contract
 
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session
@@ -121,7 +122,7 @@ DOMAIN_RULES: Final = {
         BUDDHIST_YEAR,
         *LAW_RULES,
         *TABLE_RULES,
-        CHANGE_STEP_SKIPPED,
+        *DECLARED_STEP_RULES,
         STEP_ON_ONE_WAY,
         UNIT_FIXED,
         RESULT_GONE,
@@ -144,9 +145,11 @@ _WHOLE_GROUP = re.compile(r'(?<!\+)(?<!\+ )"([^"@]+@[^"]+)"(?!\s*\+)')
 _ONLY_TEXTS = re.compile(r'[\s\[]*"[^"]*"(?:\s*,\s*"[^"]*")*[\s\]]*')
 
 
-def definition_rules(*, roles: Collection[str], handlers: Collection[str]) -> tuple[DefinitionRule, ...]:
-    """Return the domain's rules over these roles and handler types."""
-    known = (KnownRoles(roles), KnownForms(), KnownHandlers(handlers), table_contracts, change_route)
+def definition_rules(
+    *, roles: Collection[str], handlers: Collection[str], contracts: Mapping[str, Contract] | None = None
+) -> tuple[DefinitionRule, ...]:
+    """Return the domain's rules over these roles, handler types and contracts of shipped processes."""
+    known = (KnownRoles(roles), KnownForms(), KnownHandlers(handlers), table_contracts, DeclaredSteps(contracts or {}))
     authority = (roles_that_are_there, decision_roles, fixed_units, outcomes_told_apart)
     return (
         *known,
@@ -232,7 +235,7 @@ def _has_its_own(process: Process, element: Element, value: str) -> bool:
 def outcomes_of(process: Process, resources: Mapping[str, bytes]) -> Outcomes:
     """Return the outcomes of a process's tasks, given its forms and decision tables."""
     tables = "".join(content.decode(errors="replace") for name, content in resources.items() if name.endswith(".dmn"))
-    return Outcomes(process, _read_forms(resources), tables)
+    return Outcomes(process, read_forms(resources), tables)
 
 
 def outcomes_told_apart(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:
@@ -250,7 +253,7 @@ def outcomes_told_apart(definitions: Definitions, resources: Mapping[str, bytes]
 
 def results_kept_apart(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:
     """Steps that are open side by side give results of their own."""
-    answers = {name: set(answers_in(form)) for name, form in _read_forms(resources).items()}
+    answers = {name: set(answers_in(form)) for name, form in read_forms(resources).items()}
     return [
         _problem(definitions, step, RESULT_SHARED, other=other, value="`, `".join(names))
         for process in definitions.processes
@@ -264,7 +267,7 @@ def results_kept_apart(definitions: Definitions, resources: Mapping[str, bytes])
 
 def compared_answers_are_given(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:
     """An answer that a condition or a table compares cannot be left blank."""
-    forms = _read_forms(resources)
+    forms = read_forms(resources)
     return [
         _problem(definitions, step, ANSWER_MAY_BE_BLANK, name=label, other=reader)
         for process in definitions.processes
@@ -278,7 +281,7 @@ class KnownForms:
     def __call__(self, definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:
         """Return tasks without form, and fields that are not of the subset."""
         problems: list[Problem] = []
-        forms = _read_forms(resources)
+        forms = read_forms(resources)
         used: dict[str, Element] = {}
         for element in _elements(definitions):
             if element.user_task is None:
@@ -379,21 +382,6 @@ def _feel(expression: Expression) -> str:
 
 def _roles_in(text: str) -> set[str]:
     return {first or second for first, second in _GROUP.findall(text)} - {""}
-
-
-def _read_forms(resources: Mapping[str, bytes]) -> dict[str, Mapping[str, object]]:
-    """Return the forms that can be read; the engine reports the others."""
-    forms: dict[str, Mapping[str, object]] = {}
-    for name, content in resources.items():
-        if not name.endswith(".form"):
-            continue
-        try:
-            form = json.loads(content)
-        except (ValueError, RecursionError):
-            continue
-        if isinstance(form, dict):
-            forms[str(form.get("id") or name.rpartition("/")[2].removesuffix(".form"))] = form
-    return forms
 
 
 def _problem(definitions: Definitions, element: Element, rule: Rule, **facts: str) -> Problem:

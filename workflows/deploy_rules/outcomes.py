@@ -331,6 +331,12 @@ def fields_of(form: Form) -> Iterator[Form]:
                 yield part
 
 
+def outcome_field(task: Element, forms: Mapping[str, Form]) -> Form | None:
+    """Return the field in which a task's form asks for its outcome."""
+    form = forms.get(task.user_task.form_id or "") if task.user_task else None
+    return next(filter(_is_outcome, fields_of(form)), None) if form else None
+
+
 def _is_outcome(field: Form) -> bool:
     own = field.get("saanphaen")
     role = own.get("role") if isinstance(own, Mapping) else None

@@ -35,6 +35,14 @@ class Ways:
         """Return where a run can come from its beginning, or from an element, without these lines."""
         return _spread([start or self.process.id], self._ahead, lambda near, far: (near, far) not in shut)
 
+    def following(self, element: str) -> Sequence[str]:
+        """Return the elements that a run can come to in one move."""
+        return self._ahead.get(element, ())
+
+    def reached_through_joins(self, shut: Collection[Line]) -> set[str]:
+        """Return where a run can come without these lines, given that parallel joins wait for all their flows."""
+        return self._patiently(self.process.id, lambda near, far: (near, far) not in shut)[0]
+
     def leading_to(self, targets: Iterable[str], shut: Collection[Line]) -> set[str]:
         """Return from where a run can come to one of these without these lines."""
         return _spread(targets, self._behind, lambda near, far: (far, near) not in shut)

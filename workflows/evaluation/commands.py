@@ -2,17 +2,17 @@
 
 from __future__ import annotations
 
-import datetime as dt
 import re
+from dataclasses import replace
+from typing import Final
 
 from sqlalchemy import select
-from sqlalchemy.orm import Session
 
-import engine
-from engine import TaskFilter, UnitOfWork
-from workflows.budget.context import Acting, Context
+from engine import UnitOfWork, events
+from workflows.bindings.binding import Acting, Effects
+from workflows.budget.context import Context
 from workflows.budget.errors import BudgetNotFound
-from workflows.budget.follow_up import hold_process
+from workflows.budget.follow_up import EVALUATE, YEAR, hold_process
 from workflows.budget.models import BudgetYear
 from workflows.budget.permissions import access_of
 from workflows.budget.writing import MAX_TEXT
@@ -22,12 +22,8 @@ from workflows.evaluation.figures import OVERALL
 from workflows.evaluation.models import Evaluation, Note, Revised
 from workflows.evaluation.queries import figures_of, find_evaluation
 from workflows.evaluation.scopes import Scope, scopes_of, years_of
-from workflows.organization.doers import FOLLOW_UP_YEAR
 from workflows.organization.models import Unit
 from workflows.payloads import dump_payload
-from workflows.process_listeners import for_processes
-
-STEP = "evaluate"
 
 
 def save_judgement(uow: Context, scope: Scope, issue: str, text: str, *, seen: int = 0) -> None:
@@ -53,9 +49,7 @@ def conclude(uow: UnitOfWork, scope: Scope) -> None:
     _freeze(uow, scope, _writable(uow, scope))
     with uow.as_system():
         for year in years:
-            if year.process_instance_id and uow.tasks.find(
-                TaskFilter(instance_id=str(year.process_instance_id), element_id=STEP), limit=1
-            ):
+            if YEAR.open_task(uow, year, EVALUATE):
                 uow.messages.correlate("year-evaluated", f"budget-{year.id}")
 
 
@@ -66,14 +60,12 @@ def reopen(uow: Context, scope: Scope) -> None:
     store(uow, evaluation)
 
 
-@for_processes(FOLLOW_UP_YEAR)
-def conclude_with_task(session: Session, event: object, now: dt.datetime) -> None:
-    """Conclude a year's evaluation when its task is completed."""
-    if isinstance(event, engine.events.TaskCompleted) and event.element_id == STEP:
-        for year in session.scalars(select(BudgetYear).filter_by(process_instance_id=int(event.instance_id))).all():
-            acting = Acting(session, engine.Actor(event.actor, event.capacity), now)
-            scope = Scope(year.unit, year.fiscal_year, year.fiscal_year)
-            _freeze(acting, scope, _locked(acting, scope))
+def _conclude_with_task(acting: Acting, year: BudgetYear, _event: events.TaskCompleted) -> None:
+    scope = Scope(year.unit, year.fiscal_year, year.fiscal_year)
+    _freeze(acting, scope, _locked(acting, scope))
+
+
+YEAR_EVALUATION: Final = replace(YEAR, effects={EVALUATE: Effects(completed=_conclude_with_task)})
 
 
 def store(uow: Context, row: Revised) -> None:

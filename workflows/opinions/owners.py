@@ -10,8 +10,9 @@ from sqlalchemy import func, select, update
 from sqlalchemy.orm import Session
 
 import engine
-from engine import InstanceState, Prepared, Task, TaskFilter
-from workflows.content.assignments.assign_parts import offices_to_ask, start_for_office
+from engine import InstanceState, Prepared, Task
+from workflows.bindings.binding import Acting, Binding, Effects
+from workflows.content.assignments.assign_parts import offices_to_ask
 from workflows.content.assignments.submit_parts import tell_of_part
 from workflows.duties import TimedDuty
 from workflows.errors import DomainError
@@ -26,6 +27,7 @@ from workflows.personal_data.masking import STAFF
 from workflows.plans.editions.documents import drafters_of
 from workflows.plans.models import Consultation, OpinionGroup
 from workflows.plans.values import as_day
+from workflows.process_contracts import Action, FixedRole, Ground, Reason, single_task
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -36,6 +38,17 @@ _TAKEN_BACK: Final = "ผู้จัดทำแผนเรียกเรื�
 _GIVEN_ANEW: Final = "ผู้จัดทำแผนมอบหมายใหม่ โดยปรับวันครบกำหนดหรือข้อความ"
 _OVER: Final = "การตอบความเห็นของการรับฟังครั้งนี้สิ้นสุดแล้ว"
 _OVER_SINCE: Final = func.coalesce(OpinionAssignment.stopped_at, Consultation.answered_at, Consultation.closed_at)
+ANSWER: Final = Action("opinions.answer", "answer_groups")
+_ANSWERS: Final = Reason(
+    Ground.RECORD,
+    "An office answers the opinions that it was given at this step, or gives them back.",
+    "หน่วยงานตอบหรือส่งคืนความเห็นที่ได้รับมอบหมายที่ขั้นตอนนี้",
+)
+_OFFICE: Final = Reason(
+    Ground.PRIVACY,
+    "Only the office that was given the opinions may read and answer them.",
+    "เฉพาะหน่วยงานที่ได้รับมอบหมายเท่านั้นที่อ่านและตอบความเห็นเหล่านั้นได้",
+)
 
 
 class GivingRefused(DomainError):
@@ -95,8 +108,9 @@ def give(uow: UnitOfWork, round_: Round, group_id: int, *, position: str, due: d
         return
     if row := session.get(OpinionAssignment, (round_.id, position)):
         _end(uow, row, _GIVEN_ANEW)
-    run = start_for_office(uow, ANSWERS_OF_AN_OFFICE, document, _SUBJECT, {"round": round_.key, **asked})
-    session.add(OpinionAssignment(consultation_id=round_.id, position=position, run=run))
+    assignment = OpinionAssignment(consultation_id=round_.id, position=position)
+    variables = {"plan": document.plan_key, "round": round_.key, **asked}
+    OFFICE_ANSWERS.start(uow, assignment, document.unit, _SUBJECT, variables)
 
 
 def take_back(uow: UnitOfWork, round_: Round, group_id: int) -> None:
@@ -118,29 +132,37 @@ def end_idle_tasks(uow: UnitOfWork, round_: Round) -> None:
         _end(uow, row, _TAKEN_BACK)
 
 
-def follow_owners(session: Session, event: object, now: dt.datetime) -> None:
-    """Take an office's answers in, and mark the tasks of a round that is stopped (a listener of the engine).
-
-    Raises:
-        GroupsUnanswered: The office leaves a group without answer, and does not say why.
-    """
+def mark_stopped_rounds(session: Session, event: object, now: dt.datetime) -> None:
+    """Mark the offices' tasks of a consultation that is stopped (a listener of the engine)."""
     if isinstance(event, engine.events.InstanceEnded) and event.state != InstanceState.COMPLETED:
         stopped = select(Consultation.id).where(Consultation.process_instance_id == int(event.instance_id))
         session.execute(
             update(OpinionAssignment).where(OpinionAssignment.consultation_id.in_(stopped)).values(stopped_at=now)
         )
-    if not isinstance(event, engine.events.TaskCompleted) or event.process_id != ANSWERS_OF_AN_OFFICE:
-        return
-    if (row := session.scalar(select(OpinionAssignment).filter_by(run=event.instance_id))) is None:
-        return
+
+
+def _take_answers(acting: Acting, row: OpinionAssignment, event: engine.events.TaskCompleted) -> None:
+    """Take an office's answers in.
+
+    Raises:
+        GroupsUnanswered: The office leaves a group without answer, and does not say why.
+    """
+    session = acting.session
     round_, why = round_of(session, row.consultation_id), str(event.variables.get("comment") or "").strip()
     own = update(OpinionGroup).filter_by(consultation_id=round_.id, owner=row.position)
     left = len(session.scalars(own.where(WAITS).values(owner="").returning(OpinionGroup.id)).all())
     if left and not (why and event.variables.get("gives_back")):
         raise GroupsUnanswered(count=left)
     facts = {"office": _name_of(session, row.position), "reason": why, "round": round_.key, "left": str(left)}
-    tell_of_part(session, round_.document, drafters_of(round_.document), facts, run=row.run, now=now)
+    tell_of_part(session, round_.document, drafters_of(round_.document), facts, run=row.run, now=acting.now)
     session.delete(row)
+
+
+OFFICE_ANSWERS: Final[Binding[OpinionAssignment]] = Binding(
+    single_task(ANSWERS_OF_AN_OFFICE, ANSWER, _ANSWERS, FixedRole(ANSWER, _OFFICE)),
+    OpinionAssignment.run,
+    {ANSWER: Effects(completed=_take_answers)},
+)
 
 
 class TasksOfEndedRounds(TimedDuty):
@@ -163,12 +185,10 @@ def _name_of(session: Session, position: str) -> str:
 
 def _task_of(read: UnitOfWork, consultation_id: int, position: str) -> Task | None:
     row = read.session.get(OpinionAssignment, (consultation_id, position))
-    return next(iter(read.tasks.find(TaskFilter(instance_id=row.run), limit=1)), None) if row else None
+    return next(iter(OFFICE_ANSWERS.open_tasks(read, row)), None) if row else None
 
 
 def _end(uow: UnitOfWork, row: OpinionAssignment, reason: str) -> None:
-    if _task_of(uow, row.consultation_id, row.position):
-        with uow.as_system():
-            uow.instances.cancel(row.run, reason=reason)
+    OFFICE_ANSWERS.stop(uow, row, reason)
     uow.session.delete(row)
     uow.session.flush()

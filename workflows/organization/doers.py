@@ -53,7 +53,26 @@ REGISTRATION: Final = "plan-registration"
 _AREAS: Final = (UnitKind.PROVINCE, UnitKind.CLUSTER, UnitKind.REGION)
 _AT_VALUE: Final = re.compile(rf'"(\w+)@"\s*\+\s*({UNIT}|{OFFICE})(?![\w.]|\s*\+)')
 CONSULTATION: Final = "consultation"
-BOTH_LEVELS: Final = frozenset({CONSULTATION, ACTION_PLAN})
+FEATURE_PROCESSES: Final = frozenset(
+    {
+        PART_OF_A_PLAN,
+        ANSWERS_OF_AN_OFFICE,
+        AGENCY_OBJECTION,
+        COMMITTEE_MEETING,
+        DATA_UPDATE,
+        FOLLOW_UP_YEAR,
+        PARTNERSHIP,
+        PARTNER_COMMITMENT,
+        SUPPORT_OFFER,
+        PROGRESS_REPORT,
+        PROJECT_CHANGE,
+        WARNING_ACTION,
+        VISIT_FOLLOW_UP,
+        COMPLETION_CHECK,
+    }
+)
+"""The processes that a feature starts for one of its records, through a binding."""
+BOTH_LEVELS: Final = frozenset({CONSULTATION, ACTION_PLAN, *FEATURE_PROCESSES})
 AT_LEVEL: Final = '=if level = "{level}" then "{role}@" + unit else secretariat'
 """Provinces and clusters share these processes. The secretariat does the step of a role that only the other has."""
 _AT_LEVEL: Final = re.compile(r'=?if level = "(\w+)" then "(\w+)@" \+ unit else secretariat')
@@ -81,7 +100,7 @@ def kinds_of(process: Process) -> dict[str, UnitKind | None]:
     used = [(value, role_of(role).level) for _element, role, value in roles_at_values(process)]
     office = next((kind for value, kind in used if value == OFFICE and kind in IN_PROVINCES), None)
     area = UnitKind.PROVINCE if office else next((kind for kind in _AREAS if (UNIT, kind) in used), None)
-    return {UNIT: area, OFFICE: None if process.id in PLANNING else office}
+    return {UNIT: area, OFFICE: None if process.id in {*PLANNING, *FEATURE_PROCESSES} else office}
 
 
 def runs_for_all_units(process: Process) -> bool:

@@ -1,19 +1,20 @@
-"""Records, corrects, signs and closes agreements. Only a unit's planners may do so."""
+"""Records, corrects, signs and closes agreements. A unit's planners do so, and the diagram says who signs."""
 
 from __future__ import annotations
 
 from sqlalchemy import select
 
-from engine import UnitOfWork
-from workflows.budget.permissions import access_of
+from engine import NotAuthorized, UnitOfWork
+from workflows.budget.permissions import Access, access_of
 from workflows.budget.writing import checked_text
 from workflows.organization.models import Unit
 from workflows.paper_records.errors import DateOutOfOrder
 from workflows.partnerships import offers, tasks
 from workflows.partnerships.errors import PartnershipChanged
 from workflows.partnerships.models import Partnership
+from workflows.partnerships.process import AGREEMENT, CLOSE, REVISE, SETTLE, SIGN
 from workflows.partnerships.queries import day_text, terms_of
-from workflows.partnerships.states import PENDING, SIGNED, State, Step
+from workflows.partnerships.states import PENDING, SIGNED, State
 from workflows.partnerships.terms import Terms, require_no_deliveries, write_terms
 from workflows.partnerships.writing import Proof, locked, log, store_proof
 
@@ -45,23 +46,31 @@ def resubmit(uow: UnitOfWork, partnership_id: int, terms: Terms, *, seen: int | 
     """Change an unsigned agreement. The committee gets a new task, so that it never approves terms unseen."""
     partnership = _managed(uow, partnership_id, *PENDING, seen=seen)
     write_terms(uow, partnership, terms, {})
-    partnership.state, partnership.decided_on = State.PROPOSED, None
-    if not tasks.finish(uow, partnership.instance_id, Step.REVISE, sha256=partnership.sha256):
-        earlier = partnership.instance_id
-        tasks.start_partnership(uow, partnership)
-        uow.session.flush()
-        tasks.stop(uow, earlier)
+    partnership.decided_on = None
     log(uow, partnership, "proposed", *_lines(partnership))
+    if not AGREEMENT.complete(uow, partnership, REVISE, {"sha256": partnership.sha256}, for_anyone=True):
+        partnership.state = State.PROPOSED
+        tasks.start_partnership(uow, partnership)
+
+
+def may_sign(read: UnitOfWork, partnership: Partnership, person: str, access: Access) -> bool:
+    """Tell whether a person may record the signatures: the open step's position may, or else the planners."""
+    task = AGREEMENT.open_task(read, partnership, SIGN)
+    return task.is_offered_to(person, access.groups) if task else access.may_write(partnership.unit)
 
 
 def sign(uow: UnitOfWork, partnership_id: int, signature: Proof) -> None:
-    """Record the signature of an approved agreement, and start following its commitments."""
-    partnership = _managed(uow, partnership_id, State.APPROVED)
-    _write_signature(uow, partnership, signature)
-    partnership.state = State.ACTIVE
-    if not tasks.finish(uow, partnership.instance_id, Step.SIGN):
+    """Record the signature when the process asks for it, and start following the commitments."""
+    partnership = locked(uow, partnership_id)
+    if not may_sign(uow, partnership, uow.actor.id, access_of(uow)):
+        raise NotAuthorized(
+            "Only the position that has this step may record the signatures.", act="keep_budget", unit=partnership.unit
+        )
+    if AGREEMENT.open_task(uow, partnership, SIGN) is None:
         raise PartnershipChanged
+    _write_signature(uow, partnership, signature)
     log(uow, partnership, "signed", day_text(signature.day), partnership.reference)
+    AGREEMENT.complete(uow, partnership, SIGN)
     tasks.update_tasks(uow, partnership)
 
 
@@ -76,7 +85,7 @@ def correct(
     _write_signature(uow, partnership, signature)
     for one, earlier in followed.items():
         if earlier != (one.due_on, one.owner_code):
-            tasks.stop(uow, one.instance_id)
+            tasks.COMMITMENT.stop(uow, one, tasks.NOT_NEEDED)
     after = _lines(partnership)
     old, new = (
         [f"เดิม: {one}" for one in before if one not in after],
@@ -89,9 +98,18 @@ def correct(
 def close(uow: UnitOfWork, partnership_id: int, result: str) -> None:
     """Close an agreement with its result. Open commitments stay in the totals as promised but not delivered."""
     partnership = _managed(uow, partnership_id, State.ACTIVE)
-    partnership.state, partnership.result = State.CLOSED, checked_text(result, "reason", required=True)
-    log(uow, partnership, "closed", partnership.result)
-    tasks.finish_partnership(uow, partnership)
+    result = checked_text(result, "reason", required=True)
+    if not partnership.is_owed and AGREEMENT.complete(uow, partnership, CLOSE, {"result": result}):
+        return
+    if AGREEMENT.is_running(uow, partnership):
+        if not AGREEMENT.waits_at(uow, partnership, SETTLE):  # closing early must not pass over an open step
+            raise PartnershipChanged
+        with uow.as_system():
+            uow.instances.set_variables(partnership.instance_id, {"is_closed": True, "result": result})
+    partnership.state = State.CLOSED
+    partnership.result = result
+    log(uow, partnership, "closed", result)
+    tasks.update_tasks(uow, partnership)
 
 
 def reopen(uow: UnitOfWork, partnership_id: int, reason: str) -> None:
@@ -99,7 +117,6 @@ def reopen(uow: UnitOfWork, partnership_id: int, reason: str) -> None:
     partnership = _managed(uow, partnership_id, State.CLOSED)
     partnership.state, partnership.result = State.ACTIVE, ""
     log(uow, partnership, "reopened", checked_text(reason, "reason", required=True))
-    tasks.stop(uow, partnership.instance_id)
     tasks.start_partnership(uow, partnership)
     tasks.update_tasks(uow, partnership)
 
@@ -111,7 +128,7 @@ def withdraw(uow: UnitOfWork, partnership_id: int, reason: str) -> None:
         require_no_deliveries(one, "reason")
     partnership.state = State.WITHDRAWN
     log(uow, partnership, "withdrawn", checked_text(reason, "reason", required=True))
-    tasks.stop(uow, partnership.instance_id)
+    AGREEMENT.stop(uow, partnership, tasks.NOT_NEEDED)
     tasks.update_tasks(uow, partnership)
 
 

@@ -43,6 +43,11 @@ class Partnership(Base):
         """The commitments that no correction has removed."""
         return [one for one in self.all_commitments if not one.removed]
 
+    @property
+    def is_owed(self) -> bool:
+        """Whether any partner still owes something."""
+        return any(commitment.is_open for commitment in self.commitments)
+
 
 class Commitment(Base):
     """What one partner gives by a date. It has at most one issue or project, so that no total counts it twice."""

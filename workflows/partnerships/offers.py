@@ -8,18 +8,30 @@ from typing import Final
 from sqlalchemy import ColumnElement, func, select, update
 from sqlalchemy.orm import Session
 
-from engine import UnitOfWork
+from engine import UnitOfWork, events
+from workflows.bindings.binding import Acting, Binding, Effects
 from workflows.budget.permissions import Access, access_of
 from workflows.opinions import floods
 from workflows.organization.doers import SUPPORT_OFFER
 from workflows.organization.models import Unit
-from workflows.partnerships import tasks
 from workflows.partnerships.errors import PartnershipChanged, PartnershipNotFound, TooManyOffers
 from workflows.partnerships.models import Offer
-from workflows.partnerships.states import OfferState, Step
+from workflows.partnerships.states import OfferState
+from workflows.process_contracts import Action, FixedRole, Ground, Reason, single_task
 
 MAX_TASKS: Final = 20
 MAX_HELD: Final = 1000
+REVIEW: Final = Action("offer.review", "review_offer")
+_ANSWER: Final = Reason(
+    Ground.RECORD,
+    "This step accepts or declines the offer. Without it, the sender gets no answer.",
+    "ขั้นตอนนี้ใช้รับหรือไม่รับข้อเสนอ หากไม่มี ผู้เสนอจะไม่ได้รับคำตอบ",
+)
+_CONTACT: Final = Reason(
+    Ground.PRIVACY,
+    "Only the planning office may see the sender's contact details.",
+    "เฉพาะหน่วยจัดทำแผนเท่านั้นที่เห็นข้อมูลติดต่อของผู้เสนอได้",
+)
 
 
 def receive(uow: UnitOfWork, offer: Offer, source: floods.Source, *, words: str, has_ticket: bool) -> Offer:
@@ -31,10 +43,8 @@ def receive(uow: UnitOfWork, offer: Offer, source: floods.Source, *, words: str,
     doubt = floods.count(session, source, words=words, doubt=None if has_ticket else floods.Doubt.NO_FORM, now=uow.now)
     offer.received_at, offer.state = uow.now, OfferState.HELD
     if not doubt.doubt and count(session, offer.unit, OfferState.WAITING) < MAX_TASKS:
-        offer.state, offer.instance_id = (
-            OfferState.WAITING,
-            tasks.start(uow, SUPPORT_OFFER, offer.unit, offer.about_name),
-        )
+        offer.state = OfferState.WAITING
+        OFFER.start(uow, offer, offer.unit, offer.about_name, {})
     elif count(session, offer.unit, OfferState.HELD) >= MAX_HELD:
         raise TooManyOffers
     session.add(offer)
@@ -55,18 +65,13 @@ def readable_offer(session: Session, unit: str, offer_id: int, access: Access) -
     return offer
 
 
-def offer_of_instance(session: Session, instance_id: str) -> Offer | None:
-    """Return the offer that a process instance reviews."""
-    return session.scalar(select(Offer).filter_by(instance_id=instance_id))
-
-
 def undecided_offer(uow: UnitOfWork, unit: str, offer_id: int) -> Offer:
-    """Lock an offer that is neither accepted nor declined."""
+    """Lock an offer that is neither accepted nor declined, and that waits for no other step."""
     offer = readable_offer(uow.session, unit, offer_id, access_of(uow))
     if offer.instance_id:
         uow.instances.hold(offer.instance_id)
     uow.session.refresh(offer, with_for_update=True)
-    if offer.decided_at:
+    if offer.decided_at or (OFFER.is_running(uow, offer) and OFFER.open_task(uow, offer, REVIEW) is None):
         raise PartnershipChanged
     return offer
 
@@ -74,7 +79,7 @@ def undecided_offer(uow: UnitOfWork, unit: str, offer_id: int) -> Offer:
 def accept(uow: UnitOfWork, offer: Offer, partnership_id: int) -> None:
     """Link a locked offer to the agreement that was made of it, and complete its task."""
     offer.state, offer.decided_at, offer.partnership_id = OfferState.ACCEPTED, uow.now, partnership_id
-    tasks.finish(uow, offer.instance_id, Step.REVIEW, comment="รับข้อเสนอและจัดทำข้อตกลงแล้ว")
+    OFFER.complete(uow, offer, REVIEW, {"comment": "รับข้อเสนอและจัดทำข้อตกลงแล้ว"}, for_anyone=True)
 
 
 def decline_held(uow: UnitOfWork, unit: str, up_to: int) -> None:
@@ -87,3 +92,29 @@ def decline_held(uow: UnitOfWork, unit: str, up_to: int) -> None:
 def expired_offers(before: dt.datetime) -> ColumnElement[bool]:
     """Return the condition for the offers that were decided before a moment, or have been held since then."""
     return (Offer.state != OfferState.WAITING) & (func.coalesce(Offer.decided_at, Offer.received_at) < before)
+
+
+def _await_review(_acting: Acting, offer: Offer, _event: events.TaskEvent) -> None:
+    if offer.state != OfferState.ACCEPTED:
+        offer.state = OfferState.WAITING
+        offer.decided_at = None
+
+
+def _undo_review(_acting: Acting, offer: Offer, _event: events.TaskReopened) -> None:
+    """Keep an accepted offer, because an agreement was made of it."""
+    if offer.state == OfferState.ACCEPTED:
+        raise PartnershipChanged
+
+
+def _decline(acting: Acting, offer: Offer, _event: events.InstanceEnded) -> None:
+    if offer.state != OfferState.ACCEPTED:
+        offer.state = OfferState.DECLINED
+        offer.decided_at = acting.now
+
+
+OFFER: Final[Binding[Offer]] = Binding(
+    single_task(SUPPORT_OFFER, REVIEW, _ANSWER, FixedRole(REVIEW, _CONTACT)),
+    Offer.instance_id,
+    {REVIEW: Effects(opened=_await_review, undone=_undo_review), None: Effects(undone=_await_review)},
+    ended=_decline,
+)

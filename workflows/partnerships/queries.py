@@ -48,16 +48,6 @@ def may_deliver(commitment: Commitment, access: Access) -> bool:
     return access.may_write(commitment.partnership.unit) or commitment.owner_code in access.offices
 
 
-def partnership_of_instance(session: Session, instance_id: str) -> Partnership | None:
-    """Return the partnership that a process instance handles."""
-    return session.scalar(select(Partnership).filter_by(instance_id=instance_id))
-
-
-def commitment_of_instance(session: Session, instance_id: str) -> Commitment | None:
-    """Return the commitment that a process instance follows."""
-    return session.scalar(select(Commitment).filter_by(instance_id=instance_id))
-
-
 def signed(unit: str, about: Collection[str] | None = None, *, public: bool = False) -> ColumnElement[bool]:
     """Return the condition for the commitments that count: those of signed agreements."""
     wanted = (Partnership.unit == unit) & Partnership.state.in_(SIGNED) & ~Commitment.removed

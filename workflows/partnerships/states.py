@@ -1,4 +1,4 @@
-"""The kinds, states and steps of partnerships."""
+"""The kinds and states of partnerships."""
 
 from __future__ import annotations
 
@@ -24,17 +24,6 @@ class State(StrEnum):
     WITHDRAWN = "withdrawn"
     ACTIVE = "active"
     CLOSED = "closed"
-
-
-class Step(StrEnum):
-    """The user tasks of the shipped processes."""
-
-    COMMITTEE = "committee_decision"
-    REVISE = "revise_partnership"
-    SIGN = "record_agreement"
-    CLOSE = "close_partnership"
-    FOLLOW = "follow_commitment"
-    REVIEW = "review_offer"
 
 
 class OfferState(StrEnum):

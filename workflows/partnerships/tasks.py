@@ -1,109 +1,105 @@
-"""Opens and completes the tasks of partnerships. Their due dates drive the usual reminders and escalation."""
+"""Starts an agreement's process, and gives each open commitment a task. Their due dates drive the usual reminders."""
 
 from __future__ import annotations
 
-import datetime as dt
-from contextlib import nullcontext
 from typing import Final
 
-from engine import Task, TaskFilter, UnitOfWork
+from engine import UnitOfWork, events
+from workflows.bindings.binding import Acting, Binding, Effects, stop_instance
 from workflows.data.permissions import OWNER_ROLES
-from workflows.definitions import task_of_an_office
-from workflows.matters import LONGEST_SUBJECT, matter_key
 from workflows.organization.capacities import holders_of
-from workflows.organization.doers import PARTNER_COMMITMENT, PARTNERSHIP
+from workflows.organization.doers import PARTNER_COMMITMENT
 from workflows.organization.last_administrator import can_sign_in
 from workflows.organization.roles import group
 from workflows.organization.scope import planner_of
 from workflows.organization.units import get_unit
+from workflows.partnerships.errors import RecordMissing
 from workflows.partnerships.models import Commitment, Partnership
-from workflows.partnerships.states import State, Step
-from workflows.shipped.commands import deploy_if_missing
-from workflows.thai import shortened
+from workflows.partnerships.process import AGREEMENT, SETTLE, announce_settlement
+from workflows.partnerships.states import State
+from workflows.process_contracts import Action, FixedRole, Ground, Reason, single_task
 
-_SETTLED: Final = "partnership-settled"
-_NOT_NEEDED: Final = "ข้อตกลงความร่วมมือสิ้นสุดหรือมีการแก้ไข"
-
-
-def start(uow: UnitOfWork, process_id: str, unit: str, subject: str, **variables: object) -> str:
-    """Start a shipped process for a unit, and return the instance's id."""
-    key = matter_key(shortened(" ".join(subject.split()), LONGEST_SUBJECT), get_unit(uow.session, unit).name_th)
-    with uow.as_system():
-        deploy_if_missing(uow, process_id, task_of_an_office)
-        return uow.instances.start(process_id, {"unit": unit, "secretariat": planner_of(unit), **variables}, key).id
+FOLLOW: Final = Action("commitment.follow", "follow_commitment")
+NOT_NEEDED: Final = "ข้อตกลงความร่วมมือสิ้นสุดหรือมีการแก้ไข"
+_FOLLOWING: Final = Reason(
+    Ground.MONEY,
+    "Somebody must follow each promised contribution until it is delivered.",
+    "ต้องมีผู้ติดตามการสนับสนุนแต่ละรายการจนกว่าจะส่งมอบครบ",
+)
+_OWNER: Final = Reason(
+    Ground.MONEY,
+    "Only the office that the agreement names, and the planners, may record a delivery.",
+    "เฉพาะหน่วยงานที่ระบุในข้อตกลงและผู้จัดทำแผนเท่านั้นที่บันทึกการส่งมอบได้",
+)
 
 
 def start_partnership(uow: UnitOfWork, partnership: Partnership) -> None:
-    """Start the process, which skips the committee for a signed agreement."""
+    """Start the process, which skips the committee for a signed agreement. It replaces one that is running."""
     unit = get_unit(uow.session, partnership.unit)
-    partnership.instance_id = start(
-        uow, PARTNERSHIP, unit.code, partnership.title, partnership=str(partnership.id), sha256=partnership.sha256,
-        signed=partnership.state == State.ACTIVE, is_closed=False,
-        committee_position=_or_planners(uow, unit.code, group(f"{unit.kind}_committee", unit.code)),
-    )  # fmt: skip
-
-
-def open_tasks(uow: UnitOfWork, instance_id: str) -> list[Task]:
-    """Return the open tasks of an instance, if there is one."""
-    return list(uow.tasks.find(TaskFilter(instance_id=instance_id), limit=20)) if instance_id else []
-
-
-def finish(uow: UnitOfWork, instance_id: str, step: Step, **variables: object) -> bool:
-    """Complete a step if it is open. The system does so if the task belongs to somebody else."""
-    uow.session.flush()
-    tasks = [one for one in open_tasks(uow, instance_id) if one.element_id == step]
-    for task in tasks:
-        with uow.as_system() if uow.tasks.refusal("complete", task, uow.actor) else nullcontext():
-            uow.tasks.complete(task.id, variables)
-    return bool(tasks)
-
-
-def finish_partnership(uow: UnitOfWork, partnership: Partnership) -> None:
-    """Complete a closed agreement's process. If it has not asked for the result yet, it skips that step."""
-    instance_id = partnership.instance_id
-    if not finish(uow, instance_id, Step.CLOSE, result=partnership.result) and _is_running(uow, instance_id):
-        with uow.as_system():
-            uow.instances.set_variables(instance_id, {"is_closed": True, "result": partnership.result})
-    update_tasks(uow, partnership)
-
-
-def stop(uow: UnitOfWork, instance_id: str) -> None:
-    """Cancel an instance if it is running."""
-    if _is_running(uow, instance_id):
-        with uow.as_system():
-            uow.instances.cancel(instance_id, reason=_NOT_NEEDED)
+    earlier = partnership.instance_id
+    variables = {
+        "partnership": str(partnership.id),
+        "sha256": partnership.sha256,
+        "signed": partnership.state == State.ACTIVE,
+        "is_closed": False,
+        "committee_position": _or_planners(uow, unit.code, group(f"{unit.kind}_committee", unit.code)),
+    }
+    AGREEMENT.start(uow, partnership, unit.code, partnership.title, variables)
+    stop_instance(uow, earlier, NOT_NEEDED)
 
 
 def update_tasks(uow: UnitOfWork, partnership: Partnership) -> None:
-    """Give each open commitment one task, and ask for the result when none is left."""
-    for one in partnership.all_commitments:
-        if one.kept_on:
-            finish(uow, one.instance_id, Step.FOLLOW)
-        elif not one.is_open:
-            stop(uow, one.instance_id)
-        elif not _is_running(uow, one.instance_id):
-            _follow(uow, one)
-    instance_id = partnership.instance_id
-    if any(one.is_open for one in partnership.commitments):
-        if any(task.element_id == Step.CLOSE for task in open_tasks(uow, instance_id)):  # after a correction
-            stop(uow, instance_id)
-            start_partnership(uow, partnership)
-    elif _is_running(uow, instance_id) and not open_tasks(uow, instance_id):
-        with uow.as_system():
-            uow.messages.correlate(_SETTLED, str(partnership.id), time_to_live=dt.timedelta())
+    """Give each open commitment one task, and let the process go on when none is left."""
+    for commitment in partnership.all_commitments:
+        if commitment.kept_on:
+            _finish(uow, commitment)
+        elif not commitment.is_open:
+            COMMITMENT.stop(uow, commitment, NOT_NEEDED)
+        else:
+            _follow(uow, commitment)
+    if not partnership.is_owed:
+        announce_settlement(uow, partnership)
+    elif AGREEMENT.has_passed(uow, partnership, SETTLE):  # a correction has made something due again
+        start_partnership(uow, partnership)
     uow.session.flush()
 
 
-def _follow(uow: UnitOfWork, one: Commitment) -> None:
-    unit, subject = one.partnership.unit, f"{one.partner.name_th}: {one.description}"
-    position = _or_planners(uow, unit, group(OWNER_ROLES[one.owner.kind], one.owner.code) if one.owner else "")
-    one.instance_id = start(uow, PARTNER_COMMITMENT, unit, subject, position=position, due=one.due_on.isoformat())
+def _follow(uow: UnitOfWork, commitment: Commitment) -> None:
+    """Start a commitment's process, or start it again if a delivery was withdrawn after its task."""
+    if COMMITMENT.is_running(uow, commitment) and not COMMITMENT.has_passed(uow, commitment, FOLLOW):
+        return
+    COMMITMENT.stop(uow, commitment, NOT_NEEDED)
+    unit = commitment.partnership.unit
+    owner = commitment.owner
+    position = _or_planners(uow, unit, group(OWNER_ROLES[owner.kind], owner.code) if owner else "")
+    subject = f"{commitment.partner.name_th}: {commitment.description}"
+    COMMITMENT.start(uow, commitment, unit, subject, {"position": position, "due": commitment.due_on.isoformat()})
+
+
+def _finish(uow: UnitOfWork, commitment: Commitment) -> None:
+    """Complete the task of a commitment that is delivered, unless a step that the office added has returned it."""
+    if commitment.kept_on and not COMMITMENT.has_completed(uow, commitment, FOLLOW):
+        COMMITMENT.complete(uow, commitment, FOLLOW, for_anyone=True)
 
 
 def _or_planners(uow: UnitOfWork, unit: str, position: str) -> str:
     holders = holders_of(uow.session, position, uow.now) if position else ()
-    return position if can_sign_in(uow.session, [one.actor.id for one in holders]) else planner_of(unit)
+    return position if can_sign_in(uow.session, [holder.actor.id for holder in holders]) else planner_of(unit)
 
 
-def _is_running(uow: UnitOfWork, instance_id: str) -> bool:
-    return bool(instance_id) and uow.instances.get(instance_id).ended_at is None
+def _require_delivery(_acting: Acting, commitment: Commitment, _event: events.TaskCompleted) -> None:
+    if not commitment.kept_on:
+        raise RecordMissing
+
+
+def _refuse_undo(_acting: Acting, _commitment: Commitment, _event: events.TaskReopened) -> None:
+    """Keep the task completed. Withdrawing the delivery opens a new one."""
+    raise RecordMissing
+
+
+COMMITMENT: Final[Binding[Commitment]] = Binding(
+    single_task(PARTNER_COMMITMENT, FOLLOW, _FOLLOWING, FixedRole(FOLLOW, _OWNER)),
+    Commitment.instance_id,
+    {FOLLOW: Effects(completed=_require_delivery, undone=_refuse_undo)},
+    moved=_finish,
+)

@@ -9,21 +9,19 @@ from workflows.budget.errors import BudgetNotFound
 from workflows.budget.models import BudgetYear
 from workflows.budget.permissions import Access, access_of
 from workflows.budget.writing import checked_text, lock_year
-from workflows.definitions import task_of_an_office
 from workflows.organization.capacities import filled
-from workflows.organization.doers import PROJECT_CHANGE
 from workflows.organization.roles import split_group
 from workflows.organization.scope import is_external, planner_of
 from workflows.payloads import dump_payload
 from workflows.project_changes import funding
+from workflows.project_changes.decisions import CHANGE
 from workflows.project_changes.errors import ChangeClosed, FormOutdated
 from workflows.project_changes.models import ChangedProject, ProjectChange
-from workflows.project_changes.notices import business_key
+from workflows.project_changes.notices import subject_of
 from workflows.project_changes.proposals import Request, propose, requester_of
 from workflows.project_changes.queries import readable_change
-from workflows.project_changes.routes import position_for, table_inputs
+from workflows.project_changes.routes import authority_of, position_for, table_inputs
 from workflows.project_changes.values import BODIES, ChangeState, digest
-from workflows.shipped.commands import deploy_if_missing
 
 
 def may_manage(change: ProjectChange, year: BudgetYear, access: Access) -> bool:
@@ -38,13 +36,11 @@ def send(uow: UnitOfWork, request: Request, *, shown: str = "", replaces: int | 
     `replaces` is the id of an unsuccessful change that this one corrects.
     """
     session, access = uow.session, access_of(uow)
-    with uow.as_system():
-        deploy_if_missing(uow, PROJECT_CHANGE, task_of_an_office)
     if replaces:
         earlier = _managed(uow, replaces)
         if earlier.year_id != request.year_id or earlier.state == ChangeState.PENDING:
             raise BudgetNotFound(change_id=replaces)
-        _stop(uow, earlier, "แก้ไขและส่งคำขอใหม่แล้ว")
+        CHANGE.stop(uow, earlier, "แก้ไขและส่งคำขอใหม่แล้ว")
     year = lock_year(uow, request.year_id)
     own = select(ProjectChange).filter_by(year_id=year.id, recorded_by=uow.actor.id, state=ChangeState.PENDING)
     if same := session.scalar(own.filter_by(sha256=shown)):
@@ -75,7 +71,7 @@ def withdraw(uow: UnitOfWork, change_id: int, reason: str) -> None:
         raise ChangeClosed
     reason = checked_text(reason, "reason", required=True)
     funding.close(uow, change, ChangeState.WITHDRAWN, reason)
-    _stop(uow, change, reason)
+    CHANGE.stop(uow, change, reason)
 
 
 def _managed(uow: UnitOfWork, change_id: int) -> ProjectChange:
@@ -89,23 +85,13 @@ def _managed(uow: UnitOfWork, change_id: int) -> ProjectChange:
     return change
 
 
-def _stop(uow: UnitOfWork, change: ProjectChange, reason: str) -> None:
-    if uow.instances.get(change.instance_id).ended_at is None:
-        with uow.as_system():
-            uow.instances.cancel(change.instance_id, reason=reason)
-
-
 def _start(uow: UnitOfWork, year: BudgetYear, change: ProjectChange) -> None:
     planner, proposal = planner_of(year.unit), change.proposal
     variables = table_inputs(year.unit, proposal.case, proposal.moved)
-    variables |= {"unit": year.unit, "secretariat": planner, "requester": change.requester, "sha256": change.sha256}
+    variables |= {"authority": authority_of(proposal.route), "requester": change.requester, "sha256": change.sha256}
     for step in BODIES:
         position = position_for(step, year.unit)
         is_served = not is_external(uow.session, split_group(position)[1], uow.now)
         works_here = is_served and filled(uow.session, [position], uow.now)
         variables[f"{step.name.lower()}_position"] = position if works_here else planner
-    with uow.as_system():
-        instance = uow.instances.start(PROJECT_CHANGE, variables, business_key(uow.session, change))
-    change.instance_id = instance.id
-    if instance.ended_at is not None:  # an edited diagram has no task for this case
-        funding.close(uow, change, ChangeState.STOPPED, "")
+    CHANGE.start(uow, change, year.unit, subject_of(year, change), variables)

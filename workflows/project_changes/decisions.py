@@ -1,85 +1,72 @@
-"""Records the steps of a change as their tasks are completed, and enforces its sealed route."""
+"""The effects of a change's actions. The diagram chooses the route, and money moves only with the sealed approvals."""
 
 from __future__ import annotations
 
-import datetime as dt
 from collections.abc import Mapping
+from functools import partial
 from typing import Final
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-import engine
+from engine import InstanceState, Task, UnitOfWork, events
 from workflows.approvals.requests import expire
-from workflows.budget.context import Acting, Context
+from workflows.bindings.binding import Acting, Binding, Effects
+from workflows.budget.context import Context
 from workflows.budget.errors import InvalidEntry
 from workflows.budget.models import BudgetYear
 from workflows.budget.writing import lock_year
 from workflows.calendar import day_of
 from workflows.organization.capacities import Directory
-from workflows.organization.doers import PROJECT_CHANGE
 from workflows.paper_records.errors import DateInFuture, DateOutOfOrder, PaperIncomplete
 from workflows.paper_records.recording import DATE, NUMBER, subject_of
 from workflows.plans.errors import LetterRequired
 from workflows.plans.values import day, text
-from workflows.process_listeners import for_processes
+from workflows.process_contracts import APPROVE, Action
 from workflows.project_changes import funding
+from workflows.project_changes.contract import CONTRACT, RECORDED, REVISE
 from workflows.project_changes.errors import ChangeClosed, DecisionMissing
 from workflows.project_changes.models import ChangeDecision, ProjectChange
 from workflows.project_changes.proposals import ensure_not_pending
-from workflows.project_changes.queries import change_of_instance, decisions_of, is_paper_decision
+from workflows.project_changes.queries import decisions_of, is_paper_decision
 from workflows.project_changes.routes import position_for
-from workflows.project_changes.values import APPROVE, BODIES, ChangeState, Step
+from workflows.project_changes.values import BODIES, ChangeState, Step
 
-_CLOSING: Final = {"return": ChangeState.RETURNED, "reject": ChangeState.REJECTED}
+_REFUSALS: Final = {"return": ChangeState.RETURNED, "reject": ChangeState.REJECTED}
+_STEPS: Final = {action: step for step, action in RECORDED.items()}
 
 
-@for_processes(PROJECT_CHANGE)
-def follow_changes(session: Session, event: object, now: dt.datetime) -> None:
-    """Handle an event of the engine. An error refuses the command that caused it."""
-    events = engine.events
-    if not isinstance(event, events.TaskCompleted | events.TaskCancelled | events.TaskReopened | events.InstanceEnded):
-        return
-    if not (change := change_of_instance(session, event.instance_id)):
-        return
-    uow = Acting(session, engine.Actor(event.actor, event.capacity), now)
-    year = _lock(uow, change)
-    if isinstance(event, events.InstanceEnded):
-        if change.state == ChangeState.PENDING:
-            funding.close(uow, change, ChangeState.STOPPED, event.reason or "")
-    elif isinstance(event, events.TaskReopened):
-        _undo(uow, change, event.task_id)
-    elif event.element_id in tuple(Step) and not is_paper_decision(session, event.task_id):
-        expire(session, subject_of(event.task_id), now)
-        if isinstance(event, events.TaskCompleted):
-            step = Step(event.element_id)
-            if step in BODIES and position_for(step, year.unit) not in Directory().groups_of(session, uow.actor, now):
-                raise LetterRequired
-            given = {name: value for name, value in (("outcome", event.outcome), ("comment", event.comment)) if value}
-            record(uow, change, step, event.task_id, {**given, **event.variables})
-    session.flush()
+def step_of(read: UnitOfWork, task: Task) -> Step | None:
+    """Return the step under which a task's decision is stored, if it has one."""
+    action = CHANGE.action_of(read, task)
+    return _STEPS.get(action) if action else None
 
 
 def record(
     uow: Context, change: ProjectChange, step: Step, task_id: str, answers: Mapping[str, object]
 ) -> ChangeDecision:
-    """Store the result of a step, and close or apply the change accordingly. The caller checks the permission."""
+    """Store the result of a step. The transfer also applies the change. The caller checks the permission."""
     year = _lock(uow, change)
     if change.state != ChangeState.PENDING:
         raise ChangeClosed
     decision = ChangeDecision(
-        change_id=change.id, task_id=task_id, step=step, reference=text(answers, NUMBER), dated=day(answers, DATE),
-        outcome=text(answers, "outcome") or ("" if step in BODIES else APPROVE), comment=text(answers, "comment"),
-        recorded_by=uow.actor.id, capacity=uow.actor.capacity or "", recorded_at=uow.now,
-    )  # fmt: skip
+        change_id=change.id,
+        task_id=task_id,
+        step=step,
+        reference=text(answers, NUMBER),
+        dated=day(answers, DATE),
+        outcome=text(answers, "outcome") or ("" if step in BODIES else APPROVE),
+        comment=text(answers, "comment"),
+        recorded_by=uow.actor.id,
+        capacity=uow.actor.capacity or "",
+        recorded_at=uow.now,
+    )
     _check(uow, decision)
     if decision.outcome == APPROVE:
         _ensure_order(uow.session, change, decision)
         funding.ensure_current(uow, change)
     uow.session.add(decision)
-    if decision.outcome in _CLOSING:
-        funding.close(uow, change, _CLOSING[decision.outcome], decision.comment)
-    elif step == Step.TRANSFER and decision.outcome == APPROVE:
+    if step == Step.TRANSFER and decision.outcome == APPROVE:
         funding.apply(uow, year, change, decision)
     return decision
 
@@ -96,30 +83,124 @@ def _check(uow: Context, decision: ChangeDecision) -> None:
             raise PaperIncomplete(field=field)
     if decision.dated > day_of(uow.now):
         raise DateInFuture(field=DATE)
-    if decision.outcome in _CLOSING and not decision.comment:
+    if decision.outcome in _REFUSALS and not decision.comment:
         raise InvalidEntry(field="comment")
 
 
+def _earlier_steps(change: ProjectChange, step: Step, decisions: Mapping[str, ChangeDecision]) -> list[Step]:
+    """Return the steps whose approval a step needs. A body may decide before the opinion is given.
+
+    A body outside the sealed route counts too, once the diagram has asked it.
+    """
+    order = list(Step)
+    earlier = [other for other in order[: order.index(step)] if other in change.proposal.route or other in decisions]
+    return earlier if step == Step.TRANSFER else [other for other in earlier if other != Step.OPINION]
+
+
+def _unapproved(session: Session, change: ProjectChange, step: Step) -> Step | None:
+    decisions = decisions_of(session, change.id)
+    for earlier in _earlier_steps(change, step, decisions):
+        if earlier not in decisions or decisions[earlier].outcome != APPROVE:
+            return earlier
+    return None
+
+
 def _ensure_order(session: Session, change: ProjectChange, decision: ChangeDecision) -> None:
-    """Require the approval of every earlier step of the route. A body may decide before the opinion is dated."""
-    made, order = decisions_of(session, change.id), list(Step)
-    for step in order[: order.index(Step(decision.step))]:
-        if step in change.proposal.route and (step != Step.OPINION or decision.step == Step.TRANSFER):
-            if step not in made or made[step].outcome != APPROVE:
-                raise DecisionMissing(step=str(step))
-            if decision.dated < made[step].dated:
-                raise DateOutOfOrder(field=DATE, limit=made[step].dated)
+    step = Step(decision.step)
+    if missing := _unapproved(session, change, step):
+        raise DecisionMissing(step=str(missing), name=CONTRACT.title(RECORDED[missing]))
+    decisions = decisions_of(session, change.id)
+    for earlier in _earlier_steps(change, step, decisions):
+        if decision.dated < decisions[earlier].dated:
+            raise DateOutOfOrder(field=DATE, limit=decisions[earlier].dated)
 
 
-def _undo(uow: Context, change: ProjectChange, task_id: str) -> None:
+def _missing(session: Session, change: ProjectChange, action: Action) -> Action | None:
+    missing = _unapproved(session, change, _STEPS[action]) if action in _STEPS else None
+    return RECORDED[missing] if missing else None
+
+
+def _decide(step: Step, acting: Acting, change: ProjectChange, event: events.TaskCompleted) -> None:
+    session = acting.session
+    if is_paper_decision(session, event.task_id):  # the confirmed record has stored the decision
+        return
+    expire(session, subject_of(event.task_id), acting.now)
+    unit = session.get_one(BudgetYear, change.year_id).unit
+    if step in BODIES and position_for(step, unit) not in Directory().groups_of(session, acting.actor, acting.now):
+        raise LetterRequired
+    given = {name: value for name, value in (("outcome", event.outcome), ("comment", event.comment)) if value}
+    record(acting, change, step, event.task_id, {**given, **event.variables})
+
+
+def _expire_paper_record(acting: Acting, _change: ProjectChange, event: events.TaskCancelled) -> None:
+    if not is_paper_decision(acting.session, event.task_id):
+        expire(acting.session, subject_of(event.task_id), acting.now)
+
+
+def _return_to_requester(acting: Acting, change: ProjectChange, _event: events.TaskEvent) -> None:
+    _close(acting, change, ChangeState.RETURNED, "")
+
+
+def _end(acting: Acting, change: ProjectChange, event: events.InstanceEnded) -> None:
+    if event.state == InstanceState.COMPLETED:
+        _close(acting, change, ChangeState.STOPPED, "")
+    elif change.state == ChangeState.PENDING:
+        funding.close(acting, change, ChangeState.STOPPED, event.reason or "")
+
+
+def _close(acting: Acting, change: ProjectChange, state: ChangeState, note: str) -> None:
+    """Free the funds of a pending change. The latest refusal on record, if there is one, gives its state and note."""
+    if change.state != ChangeState.PENDING:
+        return
+    refusals = [
+        decision for decision in decisions_of(acting.session, change.id).values() if decision.outcome in _REFUSALS
+    ]
+    if refusal := max(refusals, key=lambda decision: decision.id, default=None):
+        state = _REFUSALS[refusal.outcome]
+        note = refusal.comment
+    funding.close(acting, change, state, note)
+
+
+def _undo_decision(acting: Acting, change: ProjectChange, event: events.TaskReopened) -> None:
     """Remove the decision of a reopened task. The audit trail keeps it."""
-    decision = uow.session.scalar(select(ChangeDecision).filter_by(task_id=task_id))
-    if decision is not None and decision.outcome in _CLOSING:
-        ensure_not_pending(uow.session, change.year_id, change.proposal.projects)
-        funding.ensure_current(uow, change)
-        funding.hold_contract(uow, uow.session.get_one(BudgetYear, change.year_id), change.proposal)
-        funding.reserve(uow, change)
+    _reinstate(acting, change)
     if change.state != ChangeState.PENDING:
         raise ChangeClosed
-    if decision is not None:
-        uow.session.delete(decision)
+    if decision := acting.session.scalar(select(ChangeDecision).filter_by(task_id=event.task_id)):
+        acting.session.delete(decision)
+
+
+def _reinstate(acting: Acting, change: ProjectChange) -> None:
+    """Reserve the funds again if the step that is undone has closed the change."""
+    if change.state in _REFUSALS.values():
+        ensure_not_pending(acting.session, change.year_id, change.proposal.projects)
+        funding.ensure_current(acting, change)
+        funding.hold_contract(acting, acting.session.get_one(BudgetYear, change.year_id), change.proposal)
+        funding.reserve(acting, change)
+
+
+def _undo_own_step(_acting: Acting, change: ProjectChange, _event: events.TaskReopened) -> None:
+    """Keep a closed change closed. Its requester can send it again."""
+    if change.state not in (ChangeState.PENDING, ChangeState.APPLIED):
+        raise ChangeClosed
+
+
+def _refuse_undo(_acting: Acting, _change: ProjectChange, _event: events.TaskReopened) -> None:
+    raise ChangeClosed
+
+
+CHANGE: Final[Binding[ProjectChange]] = Binding(
+    CONTRACT,
+    ProjectChange.instance_id,
+    {
+        **{
+            action: Effects(completed=partial(_decide, step), cancelled=_expire_paper_record, undone=_undo_decision)
+            for step, action in RECORDED.items()
+        },
+        REVISE: Effects(opened=_return_to_requester, undone=_refuse_undo),
+        None: Effects(undone=_undo_own_step),
+    },
+    lock=_lock,
+    ended=_end,
+    missing=_missing,
+)

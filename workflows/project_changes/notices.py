@@ -19,10 +19,15 @@ from workflows.project_changes.values import ChangeState
 SUBJECT: Final = "คำขอเปลี่ยนแปลงโครงการที่"
 
 
+def subject_of(year: BudgetYear, change: ProjectChange) -> str:
+    """Return the title of a change."""
+    return f"{SUBJECT} {change.number}/{year.fiscal_year}"
+
+
 def business_key(session: Session, change: ProjectChange) -> str:
     """Return the name of a change in tasks and notifications."""
     year = session.get_one(BudgetYear, change.year_id)
-    return matter_key(f"{SUBJECT} {change.number}/{year.fiscal_year}", get_unit(session, year.unit).name_th)
+    return matter_key(subject_of(year, change), get_unit(session, year.unit).name_th)
 
 
 def notify_requester(uow: Context, change: ProjectChange) -> None:

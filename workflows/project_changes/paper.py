@@ -14,10 +14,9 @@ from workflows.organization.scope import planner_of
 from workflows.paper_records import recording
 from workflows.paper_records.task_letters import TaskLetter
 from workflows.plans.values import text
-from workflows.project_changes.decisions import record
+from workflows.project_changes.decisions import CHANGE, record, step_of
 from workflows.project_changes.errors import ChangeClosed
 from workflows.project_changes.models import ProjectChange
-from workflows.project_changes.queries import change_of_instance
 from workflows.project_changes.routes import position_for
 from workflows.project_changes.values import BODIES, Step
 
@@ -30,27 +29,28 @@ class RecordChangeDecision(TaskLetter):
 
     @override
     def check(self, uow: UnitOfWork) -> Target:
-        task, change = self._open(uow)
+        task, change, step = self._open(uow)
         unit = uow.session.get_one(BudgetYear, change.year_id).unit
         recording.ensure_position(uow, planner_of(unit))
-        if task.element_id != Step.COMMITTEE and planner_of(unit) not in task.candidate_groups:
-            recording.ensure_external(uow, position_for(Step(task.element_id), unit), field=recording.NUMBER)
+        if step != Step.COMMITTEE and planner_of(unit) not in task.candidate_groups:
+            recording.ensure_external(uow, position_for(step, unit), field=recording.NUMBER)
         return Target(unit, recording.subject_of(task.id), task.business_key or "")
 
     @override
     def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
-        task, change = self._open(uow)
-        record(uow, change, Step(task.element_id), task.id, self.variables).request_id = request.id
+        task, change, step = self._open(uow)
+        record(uow, change, step, task.id, self.variables).request_id = request.id
         uow.session.flush()
         evidence = {"scan": self.letter.scan.stored.sha256, "request": request.id}
         uow.tasks.complete(task.id, self.variables | {"paper": evidence}, outcome=text(self.answers, "outcome"))
 
-    def _open(self, uow: UnitOfWork) -> tuple[Task, ProjectChange]:
+    def _open(self, uow: UnitOfWork) -> tuple[Task, ProjectChange, Step]:
         try:
             task = uow.tasks.hold(self.task_id)
         except TaskNotActive as ended:
             raise ChangeClosed from ended
-        change = change_of_instance(uow.session, task.instance_id)
-        if change is None or task.element_id not in BODIES:
+        change = CHANGE.of_task(uow.session, task)
+        step = step_of(uow, task)
+        if change is None or step is None or step not in BODIES:
             raise ChangeClosed
-        return task, change
+        return task, change, step

@@ -71,11 +71,6 @@ def readable_projects(change: ProjectChange, year: BudgetYear, access: Access) -
     ]
 
 
-def change_of_instance(session: Session, instance_id: str) -> ProjectChange | None:
-    """Return the change that a process instance decides. A test run has none."""
-    return session.scalar(select(ProjectChange).filter_by(instance_id=instance_id))
-
-
 def pending_changes(session: Session, year_id: int) -> dict[str, int]:
     """Return the ids of a year's pending changes by project uid."""
     wanted = select(ChangedProject.uid, ChangedProject.change_id).join(ProjectChange)

@@ -62,6 +62,12 @@ def route_of(session: Session, unit: str, cases: Collection[Case], amount: int) 
     return case, (Step.OPINION, *BODIES[:count], Step.TRANSFER)
 
 
+def authority_of(route: Collection[Step]) -> str:
+    """Return the decision table's name for the highest body of a route."""
+    count = sum(body in route for body in BODIES)
+    return next(name for name, bodies in _BODY_COUNTS.items() if bodies == count)
+
+
 def position_for(step: Step, unit: str) -> str:
     """Return the position whose record of a step counts, whatever the diagram says."""
     roles = dict(zip(BODIES, (f"{level_of(unit)}_committee", "regional_subcommittee", "policy_committee"), strict=True))

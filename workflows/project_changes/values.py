@@ -22,7 +22,7 @@ class Case(IntEnum):
 
 
 class Step(StrEnum):
-    """The recorded steps in their order. Each value is the id of a user task."""
+    """The recorded steps in their order. Decisions are stored under these values."""
 
     OPINION = "bureau_opinion"
     COMMITTEE = "committee_decision"
@@ -32,8 +32,6 @@ class Step(StrEnum):
 
 
 BODIES: Final = (Step.COMMITTEE, Step.REGIONAL, Step.NATIONAL)
-REVISE: Final = "revise_request"
-APPROVE: Final = "approve"
 
 
 class ChangeState(StrEnum):

@@ -14,6 +14,7 @@ from workflows.plans.editions.documents import get_edition
 from workflows.plans.models import Document
 from workflows.plans.signing.document_evidence import papers_of
 from workflows.plans.states import DocumentState
+from workflows.process_contracts import Contract, Ground, Reason
 from workflows.registration.queries import Registered, find_registered
 from workflows.shipped.commands import deploy_if_missing
 
@@ -22,6 +23,14 @@ if TYPE_CHECKING:
 
 REGISTERED: Final = "plan_registered"
 SUPERSEDED: Final = "registration_superseded"
+CONTRACT: Final = Contract(
+    REGISTRATION,
+    closed=Reason(
+        Ground.RECORD,
+        "It only holds the audit trail of a plan that a second person has already confirmed as registered.",
+        "กระบวนงานนี้ใช้เก็บประวัติการตรวจสอบของแผนที่มีผู้ยืนยันการขึ้นทะเบียนแล้วเท่านั้น",
+    ),
+)
 
 
 def start_chain(uow: UnitOfWork, document: Document) -> int:

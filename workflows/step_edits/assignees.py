@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from workflows.organization.doers import AT_LEVEL, BOTH_LEVELS, OFFICE, PLANNING, UNIT, kinds_of
+from workflows.organization.doers import AT_LEVEL, BOTH_LEVELS, FEATURE_PROCESSES, OFFICE, PLANNING, UNIT, kinds_of
 from workflows.organization.geography import NATION
 from workflows.organization.roles import IN_PROVINCES, WITHOUT_TASKS, UnitKind, find_role
 from workflows.step_edits.edit import StepEditRefused
@@ -25,7 +25,7 @@ def role_levels(outline: Outline) -> dict[UnitKind, str]:
             if found and (role := find_role(found[1])):
                 levels.setdefault(role.level, found[2])
     levels |= {kind: f'@" + {value}' for value, kind in kinds.items() if kind is not None}
-    if process.id not in PLANNING:
+    if process.id not in {*PLANNING, *FEATURE_PROCESSES}:
         if kinds[UNIT] is None:
             for kind in (UnitKind.PROVINCE, UnitKind.CLUSTER, UnitKind.REGION):
                 levels.setdefault(kind, f'@" + {UNIT}')

@@ -27,16 +27,15 @@ from web.text.formatting import long_date
 from web.text.names import translated
 from workflows.action_plans.ministries.models import AgencyPlan, Objection
 from workflows.action_plans.ministries.objections import (
-    REPLYING,
+    OBJECTION,
+    REPLY,
     AddAgencyPlan,
     RaiseObjection,
     RecordObjection,
     RecordObjectionReply,
     governor_of,
-    objection_of,
     offices_for,
     plan_with_document,
-    reply_task,
 )
 from workflows.approvals.models import ApprovalFile
 from workflows.approvals.queries import may_read
@@ -74,7 +73,8 @@ def page(document_id: int) -> str:
         objections = session.scalars(of_page.order_by(Objection.id)).all()
         return render_template(
             "action_plans/ministries/agency_plans.html", document=document, plans=plans, objections=objections,
-            tasks={one.id: reply_task(read, one) for one in objections if not one.outcome}, now=read.now, words=REPLIES,
+            tasks={one.id: OBJECTION.open_task(read, one, REPLY) for one in objections if not one.outcome},
+            now=read.now, words=REPLIES,
             may_add=bool(offices), reads_all=reads_all, is_planner=drafts_for(groups, document.level, document.unit),
             part=part, is_governor=governor_of(document) in groups,
         )  # fmt: skip
@@ -170,7 +170,7 @@ def install_panels(panels: Panels) -> None:
 
 def _slots(read: Reading, task: Task) -> Contribution | None:
     """Show the objection on the agency's task."""
-    if task.process_id != REPLYING[0] or not (objection := objection_of(read.session, task.instance_id)):
+    if not (objection := OBJECTION.of_task(read.session, task)):
         return None
     plan, document = plan_with_document(read.session, objection.agency_plan_id)
     records = drafts_for(current_user.actor.groups, document.level, document.unit) and not objection.outcome

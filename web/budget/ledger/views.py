@@ -17,11 +17,10 @@ from web.core.panels import Panels
 from web.core.route_guards import requires_role, signed_in
 from web.core.task_slots import Contribution
 from web.data.words import area_label
-from workflows.budget.follow_up import DOCUMENTS
+from workflows.budget.follow_up import RECORD_DOCUMENT, YEAR
 from workflows.budget.models import BudgetYear, YearEvent
 from workflows.budget.positions import position_of, positions_of
 from workflows.calendar import day_of, fiscal_year
-from workflows.organization.doers import FOLLOW_UP_YEAR
 from workflows.plans.models import Document
 
 blueprint = Blueprint("budget", __name__, url_prefix="/budget")
@@ -93,10 +92,10 @@ def install_panels(panels: Panels) -> None:
 
 
 def _document_slots(read: Reading, task: Task) -> Contribution | None:
-    kind = task.element_id.removeprefix("record_")
-    if task.process_id != FOLLOW_UP_YEAR or kind not in DOCUMENTS or task.ended_at:
+    action = None if task.ended_at else YEAR.action_of(read, task)
+    if action is None or (kind := RECORD_DOCUMENT.get(action)) is None:
         return None
-    year = read.session.scalar(select(BudgetYear).where(BudgetYear.process_instance_id == int(task.instance_id)))
+    year = YEAR.of_task(read.session, task)
     if year is None or not current_access().may_write(year.unit):
         return None
     return Contribution("budget/slots/document.html", {"year_id": year.id, "kind": kind})

@@ -28,9 +28,9 @@ from workflows.data.states import Channel
 from workflows.data_requests.answers import Problem, Reply, observations_of, read_reply
 from workflows.data_requests.errors import NotTheGrid
 from workflows.data_requests.grid import load_grid
-from workflows.data_requests.listener import VARIABLE
 from workflows.data_requests.models import DataRequest
 from workflows.data_requests.plausibility import unusual_answers
+from workflows.data_requests.process import VARIABLE
 from workflows.data_requests.workbook import Loaded, Skipped, read_workbook
 from workflows.errors import DomainError
 from workflows.files.errors import FileGone

@@ -14,9 +14,10 @@ from web.data.requests.choice_widget import ChoiceWidget
 from web.data.requests.grid_widget import GridWidget
 from web.text.names import translated
 from workflows.data_requests.expiry_tasks import SUBJECT
-from workflows.data_requests.listener import PLANNING
+from workflows.data_requests.process import PLAN_REQUESTS
 from workflows.data_requests.queries import request_of_task, requests_of_plan
 from workflows.matters import read_key
+from workflows.plans.contracts import REQUEST_DATA
 from workflows.plans.editions.documents import find_document
 from workflows.plans.return_files import files_of, return_of
 
@@ -37,7 +38,7 @@ def _subjects(_read: Reading, keys: Sequence[str], /, *, linked: bool) -> Mappin
 
 
 def _choice(read: Reading, task: Task) -> ChoiceWidget | None:
-    is_planning = (task.process_id, task.element_id) == PLANNING
+    is_planning = PLAN_REQUESTS.action_of(read, task) == REQUEST_DATA
     document = find_document(read.session, task.business_key or "") if is_planning else None
     return ChoiceWidget(read, document.unit) if document and current_access().may_read(document.unit) else None
 

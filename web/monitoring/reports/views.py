@@ -31,10 +31,10 @@ from workflows.calendar import day_of
 from workflows.monitoring.reports.answers import CHANGED
 from workflows.monitoring.reports.models import Report
 from workflows.monitoring.reports.periods import is_monthly, set_monthly
-from workflows.monitoring.reports.queries import ProjectProgress, open_period, open_requests, progress_of, request_of
+from workflows.monitoring.reports.queries import ProjectProgress, open_period, open_requests, progress_of
 from workflows.monitoring.reports.recording import may_report, record_reports, withdraw_reports
 from workflows.monitoring.reports.status import in_force
-from workflows.monitoring.reports.tasks import STEP
+from workflows.monitoring.reports.tasks import RECORD, REPORT
 from workflows.organization.doers import PROGRESS_REPORT
 from workflows.spreadsheets import Sheet, Value
 
@@ -62,8 +62,10 @@ def install_panels(panels: Panels) -> None:
 
 def _record_url(read: Reading, task: Task) -> str | None:
     """A report counts even if a new period or an imported sheet closed its task while it was being typed."""
-    asked = request_of(read.session, task.instance_id)
-    return url_for("progress.record", year_id=asked.year_id) if asked and task.element_id == STEP else None
+    asked = REPORT.of_task(read.session, task)
+    if asked is None or REPORT.action_of(read, task) != RECORD:
+        return None
+    return url_for("progress.record", year_id=asked.year_id)
 
 
 @blueprint.get("/progress")

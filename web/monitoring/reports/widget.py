@@ -18,9 +18,9 @@ from workflows.budget.models import YearProject
 from workflows.budget.positions import Position
 from workflows.calendar.moments import buddhist_year, day_of
 from workflows.monitoring.reports import answers
-from workflows.monitoring.reports.queries import ProjectProgress, projects_of, request_of
+from workflows.monitoring.reports.queries import ProjectProgress, projects_of
 from workflows.monitoring.reports.status import statuses_of
-from workflows.monitoring.reports.tasks import STEP, VARIABLE
+from workflows.monitoring.reports.tasks import RECORD, REPORT, VARIABLE
 from workflows.plans.values import mapping, text
 
 
@@ -97,8 +97,8 @@ class ReportWidget:
 
 def widget_of(read: Reading, task: Task) -> ReportWidget | None:
     """Return the form of a report task. An ended task also shows projects that have since been cancelled."""
-    request, today = request_of(read.session, task.instance_id), day_of(read.now)
-    if request is None or task.element_id != STEP:
+    request, today = REPORT.of_task(read.session, task), day_of(read.now)
+    if request is None or REPORT.action_of(read, task) != RECORD:
         return None
     if task.ended_at is None:
         return ReportWidget(

@@ -27,10 +27,10 @@ from web.task_forms.date_limits import TODAY
 from workflows.budget.models import BudgetYear, YearProject
 from workflows.calendar import day_of
 from workflows.monitoring.signals import commands, queries
+from workflows.monitoring.signals.commands import WARNING
 from workflows.monitoring.signals.models import Signal, SignalItem
 from workflows.monitoring.signals.states import UNIT, Rule, State
 from workflows.monitoring.signals.summary import item_states
-from workflows.organization.doers import WARNING_ACTION
 from workflows.organization.scope import planner_of
 from workflows.organization.titles import position_titles
 
@@ -174,7 +174,7 @@ def install_panels(panels: Panels) -> None:
 
 
 def _task_slots(read: Reading, task: Task) -> Contribution | None:
-    decision = queries.decision_of(read.session, task.instance_id) if task.process_id == WARNING_ACTION else None
+    decision = WARNING.of_task(read.session, task)
     if decision is None:
         return None
     signal, access = read.session.get_one(Signal, decision.signal_id), current_access()

@@ -17,9 +17,6 @@ from web.task_forms.widgets import WidgetState
 from workflows.calendar import day_of
 from workflows.monitoring.visits import tasks
 from workflows.monitoring.visits.checks import CompletionCheck
-from workflows.monitoring.visits.models import CheckRequest
-from workflows.monitoring.visits.queries import visit_of_follow_up
-from workflows.organization.doers import VISIT_FOLLOW_UP
 from workflows.plans.values import mapping, text
 
 _INPUTS: Final = ("verdict", "finding")
@@ -69,13 +66,14 @@ class CheckWidget:
 
 def widget_of(read: Reading, task: Task) -> CheckWidget | None:
     """Return the form of a check task."""
-    request = read.session.get(CheckRequest, int(task.instance_id)) if task.element_id == tasks.CHECK_STEP else None
+    is_check = tasks.CHECK_REQUEST.action_of(read, task) == tasks.CHECK
+    request = tasks.CHECK_REQUEST.of_task(read.session, task) if is_check else None
     return CheckWidget(tasks.requested_checks(read.session, request, day_of(read.now))) if request else None
 
 
 def follow_up_slots(read: Reading, task: Task) -> Contribution | None:
     """Show what the visitors found and asked for."""
-    visit = visit_of_follow_up(read.session, task.instance_id) if task.process_id == VISIT_FOLLOW_UP else None
+    visit = tasks.VISIT.of_task(read.session, task)
     if visit is None or visit.withdrawn:
         return None
     context = {name: getattr(visit, name) for name in ("id", "year_id", "visited_on", "finding", "follow_up")}

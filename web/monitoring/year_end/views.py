@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Final
 
 from flask import Blueprint, abort, flash, redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
@@ -23,7 +22,7 @@ from web.core.task_slots import Contribution
 from web.monitoring.year_end.list_form import ListForm
 from web.project_changes.form import Component, money_field, satang_of
 from web.text.lists import baht
-from workflows.budget.follow_up import carry_over_limits
+from workflows.budget.follow_up import RECORD_YEAR_END, YEAR, carry_over_limits
 from workflows.budget.models import BudgetYear, YearActivity, YearProject
 from workflows.budget.permissions import readable_project
 from workflows.budget.positions import Position, YearPosition, position_of
@@ -31,12 +30,10 @@ from workflows.calendar import day_of, fiscal_year
 from workflows.errors import DomainError
 from workflows.monitoring.year_end import commands
 from workflows.monitoring.year_end.settlement import Settlement
-from workflows.organization.doers import FOLLOW_UP_YEAR
 from workflows.plans.values import as_day, text
 from workflows.project_changes.compensation import compensations
 
 blueprint = Blueprint("year_end", __name__, url_prefix="/budget/<int:year_id>")
-_TASKS: Final = ("record_settlement", "record_expiry", "record_closing")
 
 
 @blueprint.get("/year-end")
@@ -184,9 +181,9 @@ def _section(read: Reading, frame: YearFrame, project: YearProject) -> dict[str,
 
 
 def _slots(read: Reading, task: Task) -> Contribution | None:
-    if task.process_id != FOLLOW_UP_YEAR or task.element_id not in _TASKS or task.ended_at:
+    if task.ended_at or YEAR.action_of(read, task) not in RECORD_YEAR_END:
         return None
-    year = read.session.scalar(select(BudgetYear).filter_by(process_instance_id=int(task.instance_id)))
+    year = YEAR.of_task(read.session, task)
     if year is None or not current_access().may_write(year.unit):
         return None
     return Contribution("monitoring/year_end/slots/list.html", {"year_id": year.id})

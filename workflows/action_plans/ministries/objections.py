@@ -11,13 +11,13 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-import engine
+from engine import events
 from workflows.action_plans.ministries.errors import EntryMissing, ObjectionOpen
 from workflows.action_plans.ministries.models import AgencyPlan, Objection
 from workflows.approvals.commands import Attachment, Command, Target
 from workflows.approvals.models import ApprovalRequest
+from workflows.bindings.binding import Acting, Binding, Effects
 from workflows.calendar import day_of
-from workflows.content.assignments.assign_parts import start_for_office
 from workflows.organization.capacities import filled
 from workflows.organization.doers import AGENCY_OBJECTION
 from workflows.organization.models import Unit
@@ -28,12 +28,22 @@ from workflows.paper_records.recording import ensure_date, ensure_position
 from workflows.plans.editions.documents import drafters_of, signer_of
 from workflows.plans.models import Document
 from workflows.plans.values import text
-from workflows.process_listeners import for_processes
+from workflows.process_contracts import Action, FixedRole, Ground, Reason, single_task
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-REPLYING: Final = (AGENCY_OBJECTION, "answer_objection")
+REPLY: Final = Action("objection.reply", "answer_objection")
+_REPLY: Final = Reason(
+    Ground.RECORD,
+    "The agency replies to the governor's objection at this step.",
+    "หน่วยงานตอบข้อทักท้วงของผู้ว่าราชการจังหวัดที่ขั้นตอนนี้",
+)
+_AGENCY: Final = Reason(
+    Ground.SEPARATION,
+    "The reply must come from the agency, not from those who raised the objection.",
+    "คำตอบต้องมาจากหน่วยงานที่ถูกทักท้วง ไม่ใช่จากผู้ทักท้วง",
+)
 WITHDRAWN: Final = "withdrawn"
 OUTCOMES: Final = ("adjusted", "explained", WITHDRAWN)
 SUBJECT: Final = "ข้อทักท้วงแผนประจำปี"
@@ -130,14 +140,18 @@ class RaiseObjection(_WithFile):
         plan, document = plan_with_document(uow.session, self.agency_plan_id)
         agency = group("agency", plan.office)
         position = agency if filled(uow.session, [agency], uow.now) else drafters_of(document)
-        variables = {"position": position, "due": self.due_on.isoformat()}
         objection = Objection(
-            agency_plan_id=plan.id, request_id=request.id, reason=self.reason, letter=self.letter,
-            dated=self.dated or day_of(uow.now), due_on=self.due_on, outcome="", reply="",
-            instance_id=start_for_office(uow, AGENCY_OBJECTION, document, SUBJECT, variables),
-        )  # fmt: skip
-        uow.session.add(objection)
-        uow.session.flush()
+            agency_plan_id=plan.id,
+            request_id=request.id,
+            reason=self.reason,
+            letter=self.letter,
+            dated=self.dated or day_of(uow.now),
+            due_on=self.due_on,
+            outcome="",
+            reply="",
+        )
+        variables = {"plan": document.plan_key, "position": position, "due": self.due_on.isoformat()}
+        OBJECTION.start(uow, objection, document.unit, SUBJECT, variables)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -182,8 +196,8 @@ class RecordObjectionReply(_WithFile):
         objection = self._objection(uow)
         with uow.as_system():
             if self.outcome == WITHDRAWN:
-                uow.instances.cancel(objection.instance_id, reason=self.letter)
-            elif task := reply_task(uow, objection):
+                OBJECTION.stop(uow, objection, self.letter)
+            elif task := OBJECTION.open_task(uow, objection, REPLY):
                 answers = {"outcome": self.outcome, "comment": self.reply}
                 uow.tasks.complete(task.id, answers, outcome=self.outcome, comment=self.letter)
             else:
@@ -213,29 +227,29 @@ def open_objection(session: Session, plan: AgencyPlan) -> Objection | None:
     return session.scalar(select(Objection).filter_by(agency_plan_id=plan.id, outcome=""))
 
 
-def objection_of(session: Session, instance_id: str) -> Objection | None:
-    """Return the objection that started a process instance."""
-    return session.scalar(select(Objection).filter_by(instance_id=instance_id))
+def _await_reply(_acting: Acting, objection: Objection, _event: events.TaskEvent) -> None:
+    objection.outcome = ""
+    objection.reply = ""
+    objection.replied_on = None
+    objection.reply_request_id = None
 
 
-def reply_task(read: UnitOfWork, objection: Objection) -> engine.Task | None:
-    """Return the agency's open task."""
-    wanted = engine.TaskFilter(instance_id=objection.instance_id, element_id=REPLYING[1])
-    return next(iter(read.tasks.find(wanted, limit=1)), None)
+def _record_reply(acting: Acting, objection: Objection, event: events.TaskCompleted) -> None:
+    if objection.reply_request_id is None:
+        objection.outcome = event.outcome or "explained"
+        objection.reply = text(event.variables, "comment")
+        objection.replied_on = day_of(acting.now)
 
 
-@for_processes(REPLYING[0])
-def follow_objections(session: Session, event: object, now: dt.datetime) -> None:
-    """Keep an objection in step with its task. This is a listener of the engine."""
-    events = engine.events
-    if not isinstance(event, events.TaskCreated | events.TaskCompleted | events.TaskCancelled | events.TaskReopened):
-        return
-    if (event.process_id, event.element_id) != REPLYING or not (objection := objection_of(session, event.instance_id)):
-        return
-    if isinstance(event, events.TaskCreated | events.TaskReopened):
-        objection.outcome, objection.reply, objection.replied_on, objection.reply_request_id = "", "", None, None
-    elif objection.reply_request_id is None:
-        objection.outcome, objection.replied_on = WITHDRAWN, day_of(now)
-        if isinstance(event, events.TaskCompleted):
-            objection.outcome, objection.reply = event.outcome or "explained", text(event.variables, "comment")
-    session.flush()
+def _withdraw(acting: Acting, objection: Objection, _event: events.InstanceEvent) -> None:
+    if not objection.outcome:
+        objection.outcome = WITHDRAWN
+        objection.replied_on = day_of(acting.now)
+
+
+OBJECTION: Final[Binding[Objection]] = Binding(
+    single_task(AGENCY_OBJECTION, REPLY, _REPLY, FixedRole(REPLY, _AGENCY)),
+    Objection.instance_id,
+    {REPLY: Effects(opened=_await_reply, completed=_record_reply, cancelled=_withdraw)},
+    ended=_withdraw,
+)

@@ -3,25 +3,19 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Mapping
 from typing import TYPE_CHECKING, Final
 
 from sqlalchemy.orm import Session
 
-from workflows.content.assignments.submit_parts import tell_of_part
+from workflows.content.assignments.submit_parts import PART, tell_of_part
 from workflows.content.errors import ContentRefused, ContentTooLarge
 from workflows.content.models import ContentAssignment
 from workflows.content.ownership.assigned_parts import MOST_ASSIGNED, Assigned, assigned_parts, take_back_parts
 from workflows.content.working_copy import WorkingCopy, writing
-from workflows.definitions import task_of_an_office
-from workflows.matters import LONGEST_SUBJECT, matter_key
-from workflows.organization.doers import PART_OF_A_PLAN
+from workflows.matters import LONGEST_SUBJECT
 from workflows.organization.roles import group
-from workflows.organization.units import get_unit
 from workflows.plans.consultation.organization_parties import KnownParties
 from workflows.plans.errors import PlanClosed, PlanNotFound
-from workflows.plans.models import Document
-from workflows.shipped.commands import deploy_if_missing
 from workflows.thai import shortened
 
 if TYPE_CHECKING:
@@ -69,18 +63,8 @@ def assign(uow: UnitOfWork, plan_key: str, uid: str, *, position: str, due: dt.d
             _tell_loss(uow, copy, had, _GIVEN_TO_ANOTHER)
         take_back_parts(uow, document, {uid}, reason=_GIVEN_ANEW)
         subject = shortened(item.body.name, LONGEST_SUBJECT) or plan_key
-        run = start_for_office(uow, PART_OF_A_PLAN, document, subject, {"part": uid, **asked})
-        uow.session.add(ContentAssignment(document_id=document.id, uid=uid, position=position, run=run))
-
-
-def start_for_office(
-    uow: UnitOfWork, process_id: str, document: Document, subject: str, asked: Mapping[str, object]
-) -> str:
-    """Begin the run of an office's task on a plan, for whoever has asked the policy; returns its id."""
-    with uow.as_system():
-        deploy_if_missing(uow, process_id, task_of_an_office)
-        key = matter_key(subject, get_unit(uow.session, document.unit).name_th)
-        return uow.instances.start(process_id, {"plan": document.plan_key, "unit": document.unit, **asked}, key).id
+        assignment = ContentAssignment(document_id=document.id, uid=uid, position=position)
+        PART.start(uow, assignment, document.unit, subject, {"plan": document.plan_key, "part": uid, **asked})
 
 
 def take_back(uow: UnitOfWork, plan_key: str, uid: str) -> None:

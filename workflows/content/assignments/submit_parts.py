@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import datetime as dt
 from dataclasses import dataclass
+from typing import Final
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-import engine
+from engine import events
+from workflows.bindings.binding import Acting, Binding, Effects
 from workflows.content.alignment import trees_of
 from workflows.content.at_hand import content_of
 from workflows.content.checks.blocking_rules import MISPRINTS, FindingsBlock, blocking, comments_block, rules_on_the_way
@@ -24,7 +26,19 @@ from workflows.organization.capacities import holders_of_any
 from workflows.organization.doers import PART_OF_A_PLAN
 from workflows.plans.editions.documents import drafters_of
 from workflows.plans.models import Document
-from workflows.process_listeners import for_processes
+from workflows.process_contracts import Action, FixedRole, Ground, Reason, single_task
+
+HAND_IN: Final = Action("part.hand_in", "write_part")
+_WRITING: Final = Reason(
+    Ground.RECORD,
+    "An office can write its part only while this step is open, and hands it in there.",
+    "หน่วยงานเขียนส่วนของตนได้เฉพาะเมื่อขั้นตอนนี้เปิดอยู่ และส่งงานที่ขั้นตอนนี้",
+)
+_OFFICE: Final = Reason(
+    Ground.PRIVACY,
+    "Only the office that was given the part may read and write it in the unpublished draft.",
+    "เฉพาะหน่วยงานที่ได้รับมอบหมายเท่านั้นที่อ่านและเขียนส่วนนั้นในร่างที่ยังไม่เผยแพร่ได้",
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -65,17 +79,14 @@ def part_of_run(session: Session, run: str) -> Part | None:
     return Part(row.uid, document, whole, share, blocks, others, comments, comments_block(rules))
 
 
-@for_processes(PART_OF_A_PLAN)
-def hand_in(session: Session, event: object, now: dt.datetime) -> None:
-    """A listener of the engine.
+def _hand_in(acting: Acting, assignment: ContentAssignment, event: events.TaskCompleted) -> None:
+    """Tell the plan's writers that a part is handed in.
 
     Raises:
         FindingsBlock: The part has findings that would block the plan.
         CommentsOpen: It has comments that the office is to see to.
     """
-    if not isinstance(event, engine.events.TaskCompleted):
-        return
-    if (part := part_of_run(session, event.instance_id)) is None:
+    if (part := part_of_run(acting.session, assignment.run)) is None:
         return
     if found := part.in_the_way:
         codes = ", ".join(dict.fromkeys(one.code for one in found))
@@ -84,7 +95,7 @@ def hand_in(session: Session, event: object, now: dt.datetime) -> None:
         raise CommentsOpen(count=part.comments)
     facts = {"name": part.whole.items[part.uid].body.name, "part": part.uid, "office": part.share.office.name}
     facts["reason"] = str(event.variables.get("comment") or "")
-    tell_of_part(session, part.document, drafters_of(part.document), facts, run=event.instance_id, now=now)
+    tell_of_part(acting.session, part.document, drafters_of(part.document), facts, run=assignment.run, now=acting.now)
 
 
 def tell_of_part(
@@ -95,3 +106,10 @@ def tell_of_part(
     people = sorted({one.person for one in holders_of_any(session, [position], now)})
     key = f"part:{run}:{now.isoformat()}"
     notify(session, [Notice(person_id=one, kind=MessageKind.PLAN_PART, key=key, facts=said) for one in people], now=now)
+
+
+PART: Final[Binding[ContentAssignment]] = Binding(
+    single_task(PART_OF_A_PLAN, HAND_IN, _WRITING, FixedRole(HAND_IN, _OFFICE)),
+    ContentAssignment.run,
+    {HAND_IN: Effects(completed=_hand_in)},
+)

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select
 
 from engine import Task, TaskFilter
+from workflows.bindings.binding import stop_instance
 from workflows.content.models import ContentAssignment
 from workflows.plans.models import Document, Step
 
@@ -56,9 +57,7 @@ def take_back_parts(uow: UnitOfWork, document: Document, uids: Collection[str] |
     """End the tasks of those of some objects, or of all, that are given to offices; the caller has asked the policy."""
     wanted = select(ContentAssignment).where(ContentAssignment.document_id == document.id).limit(MOST_ASSIGNED)
     for row in [row for row in uow.session.scalars(wanted) if uids is None or row.uid in uids]:
-        if _open_task(uow, row) is not None:
-            with uow.as_system():
-                uow.instances.cancel(row.run, reason=reason)
+        stop_instance(uow, row.run, reason)
         uow.session.delete(row)
     uow.session.flush()
 

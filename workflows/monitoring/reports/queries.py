@@ -65,11 +65,6 @@ def open_requests(session: Session, year_id: int) -> dict[str, ReportRequest]:
     return {one.office: one for one in session.scalars(wanted)}
 
 
-def request_of(session: Session, instance_id: str) -> ReportRequest | None:
-    """Return the request for which a process instance was started."""
-    return session.scalar(select(ReportRequest).filter_by(process_instance_id=int(instance_id)))
-
-
 def projects_of(session: Session, request: ReportRequest, today: dt.date) -> list[ProjectProgress]:
     """Return the funded projects that a request covers now. The planners get those that no office answers for."""
     rows = progress_of(session, request.year_id, today, briefs=True)

@@ -2,38 +2,37 @@
 
 from __future__ import annotations
 
-import datetime as dt
 from collections.abc import Collection
 from typing import Any, Final
 
 from sqlalchemy import CompoundSelect, func, select, union_all
-from sqlalchemy.orm import Session
 
-import engine
-from engine import Prepared, TaskFilter, UnitOfWork
-from workflows.budget.context import Acting
+from engine import Prepared, UnitOfWork, events
+from workflows.bindings.binding import Acting, Binding, Effects
 from workflows.budget.models import BudgetYear, YearEvent
 from workflows.budget.writing import lock_year
 from workflows.calendar.moments import buddhist_year, day_of
 from workflows.data.permissions import OWNER_ROLES
-from workflows.definitions import task_of_an_office
 from workflows.duties import TimedDuty
 from workflows.errors import DomainError
-from workflows.matters import matter_key
 from workflows.monitoring.reports.answers import read_reply
 from workflows.monitoring.reports.models import ReportRequest, ReportSchedule
-from workflows.monitoring.reports.queries import open_requests, progress_of, projects_of, request_of
+from workflows.monitoring.reports.queries import progress_of, projects_of
 from workflows.monitoring.reports.recording import append_reports
 from workflows.organization.capacities import filled
 from workflows.organization.doers import PROGRESS_REPORT
 from workflows.organization.models import Unit
 from workflows.organization.roles import group
 from workflows.organization.scope import planner_of
-from workflows.organization.units import get_unit
-from workflows.process_listeners import for_processes
-from workflows.shipped.commands import deploy_if_missing
+from workflows.process_contracts import Action, Ground, Reason, single_task
 
-STEP: Final = "report_progress"
+RECORD: Final = Action("report.record", "report_progress")
+_REPORTS: Final = Reason(
+    Ground.RECORD,
+    "This step records the reports. To stop asking for them, "
+    "remove the step that requests them in the budget year's process.",
+    "ขั้นตอนนี้ใช้บันทึกรายงาน หากไม่ต้องการขอรายงาน ให้ลบขั้นตอนขอรายงานในกระบวนงานติดตามปีงบประมาณ",
+)
 VARIABLE: Final = "progress"
 """The task variable with the answers by project id. Each has the keys of `answers.INPUTS`."""
 _REPLACED: Final = "มีงานรายงานของรอบใหม่แทนแล้ว"
@@ -67,8 +66,8 @@ class ReportTasks(TimedDuty):
         if row is None:
             return 0
         with uow.as_system():
-            for request in open_requests(uow.session, row.year_id).values():
-                uow.instances.hold(str(request.process_instance_id))  # before the year, as when a task is completed
+            for request in _running_requests(uow, row.year_id):
+                uow.instances.hold(REPORT.instance_id(request))  # before the year, as when a task is completed
             _update_tasks(uow, lock_year(uow, row.year_id))
         uow.session.flush()
         return 1
@@ -80,15 +79,22 @@ def _update_tasks(uow: UnitOfWork, year: BudgetYear) -> None:
     schedule.check_at = None
     schedule.last_event = session.scalar(select(func.max(YearEvent.id)).where(YearEvent.year_id == year.id))
     wanted = _positions(uow, year)
-    for office, request in open_requests(session, year.id).items():
-        if request.period_end == schedule.period_end and office in wanted:
-            del wanted[office]
+    for request in _running_requests(uow, year.id):
+        is_current = request.period_end == schedule.period_end
+        if REPORT.has_completed(uow, request, RECORD):  # only steps that the office added, or a return, are left
+            if is_current and request.task_id:
+                wanted.pop(request.office, None)
+        elif is_current and request.office in wanted:
+            del wanted[request.office]
         else:
-            uow.instances.cancel(
-                str(request.process_instance_id), reason=_REPLACED if office in wanted else _NOT_NEEDED
-            )
+            REPORT.stop(uow, request, _REPLACED if request.office in wanted else _NOT_NEEDED)
     for office, position in sorted(wanted.items()):
         _start(uow, year, ReportRequest(year_id=year.id, period_end=schedule.period_end, office=office), position)
+
+
+def _running_requests(read: UnitOfWork, year_id: int) -> list[ReportRequest]:
+    of_year = select(ReportRequest).filter_by(year_id=year_id).order_by(ReportRequest.id)
+    return REPORT.running(read, read.session.scalars(of_year.execution_options(populate_existing=True)).all())
 
 
 def _positions(uow: UnitOfWork, year: BudgetYear) -> dict[str, str]:
@@ -106,34 +112,35 @@ def staffed_positions(uow: UnitOfWork, owners: Collection[str]) -> dict[str, str
 
 
 def _start(uow: UnitOfWork, year: BudgetYear, request: ReportRequest, position: str) -> None:
-    deploy_if_missing(uow, PROGRESS_REPORT, task_of_an_office)
     end = request.period_end
     subject = f"งบประมาณ พ.ศ. {year.fiscal_year} รอบ {end.day}/{end.month}/{buddhist_year(end)}"
-    key = matter_key(subject, get_unit(uow.session, year.unit).name_th)
-    instance = uow.instances.start(PROGRESS_REPORT, {"unit": year.unit, "position": position}, key)
-    request.process_instance_id = int(instance.id)
-    request.task_id = next((one.id for one in uow.tasks.find(TaskFilter(instance_id=instance.id), limit=1)), None)
-    uow.session.add(request)
+    REPORT.start(uow, request, year.unit, subject, {"position": position})
 
 
-@for_processes(PROGRESS_REPORT)
-def follow_reports(session: Session, event: object, now: dt.datetime) -> None:
-    """Keep a request in step with its task. Raise `IncompleteReport` if it is completed without valid answers."""
-    events = engine.events
-    if not isinstance(event, events.TaskCreated | events.TaskCompleted | events.TaskCancelled | events.TaskReopened):
-        return
-    if (request := request_of(session, event.instance_id)) is None:
-        return
-    if isinstance(event, events.TaskCompleted) and event.element_id == STEP:
-        acting, today = Acting(session, engine.Actor(event.actor, event.capacity), now), day_of(now)
-        lock_year(acting, request.year_id)
-        reply = read_reply(projects_of(session, request, today), event.variables.get(VARIABLE), today, complete=True)
-        for (project_id, name), problem in reply.problems.items():
-            raise IncompleteReport(project_id=project_id, field=name, problem=problem)
-        append_reports(acting, request.year_id, reply.reports, {one.project_id: event.due_at for one in reply.reports})
-    if isinstance(event, events.TaskCreated | events.TaskReopened):
-        if event.element_id == STEP:
-            request.task_id = event.task_id
-    elif request.task_id == event.task_id:
+def _open(_acting: Acting, request: ReportRequest, event: events.TaskEvent) -> None:
+    request.task_id = event.task_id
+
+
+def _close(_acting: Acting, request: ReportRequest, event: events.TaskEvent) -> None:
+    if request.task_id == event.task_id:
         request.task_id = None
-    session.flush()
+
+
+def _record(acting: Acting, request: ReportRequest, event: events.TaskCompleted) -> None:
+    """Append the reports, or raise `IncompleteReport` if the task is completed without valid answers."""
+    today = day_of(acting.now)
+    lock_year(acting, request.year_id)
+    projects = projects_of(acting.session, request, today)
+    reply = read_reply(projects, event.variables.get(VARIABLE), today, complete=True)
+    for (project_id, name), problem in reply.problems.items():
+        raise IncompleteReport(project_id=project_id, field=name, problem=problem)
+    due = {report.project_id: event.due_at for report in reply.reports}
+    append_reports(acting, request.year_id, reply.reports, due)
+    _close(acting, request, event)
+
+
+REPORT: Final[Binding[ReportRequest]] = Binding(
+    single_task(PROGRESS_REPORT, RECORD, _REPORTS),
+    ReportRequest.process_instance_id,
+    {RECORD: Effects(opened=_open, completed=_record, cancelled=_close)},
+)

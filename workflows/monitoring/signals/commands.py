@@ -10,19 +10,17 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-import engine
-from engine import NotAuthorized, UnitOfWork
+from engine import NotAuthorized, UnitOfWork, events
+from workflows.bindings.binding import Acting, Binding, Effects
 from workflows.budget.errors import BudgetChanged, BudgetNotFound, InvalidEntry
 from workflows.budget.models import BudgetYear, YearProject
 from workflows.budget.permissions import Access, access_of, readable_year
 from workflows.budget.writing import checked_text
 from workflows.calendar.moments import day_of
 from workflows.data.permissions import OWNER_ROLES
-from workflows.definitions import task_of_an_office
 from workflows.errors import DomainError
-from workflows.matters import matter_key
 from workflows.monitoring.signals.models import Signal, SignalDecision, SignalItem
-from workflows.monitoring.signals.queries import decision_of, signal_of
+from workflows.monitoring.signals.queries import signal_of
 from workflows.monitoring.signals.recompute import lock_check
 from workflows.monitoring.signals.states import Rule, State
 from workflows.monitoring.signals.summary import item_states, summarize
@@ -31,11 +29,14 @@ from workflows.organization.doers import WARNING_ACTION
 from workflows.organization.models import Unit
 from workflows.organization.roles import group
 from workflows.organization.scope import planner_of
-from workflows.organization.units import get_unit
-from workflows.process_listeners import for_processes
-from workflows.shipped.commands import deploy_if_missing
+from workflows.process_contracts import Action, Ground, Reason, single_task
 
-STEP: Final = "act_on_warning"
+ACT: Final = Action("warning.act", "act_on_warning")
+_INSTRUCTION: Final = Reason(
+    Ground.RECORD,
+    "This step passes on the instruction about a warning, and records what was done.",
+    "ขั้นตอนนี้แจ้งข้อสั่งการเรื่องสัญญาณเตือน และใช้บันทึกผลการดำเนินการ",
+)
 OWNERS: Final = "owners"
 LEADERS: Final = ("governor", "deputy_governor", "province_office_head", "cluster_head")
 _MAX_DAYS: Final = 366
@@ -97,14 +98,11 @@ def assign(uow: UnitOfWork, year_id: int, signal_id: int, to: str, due_on: dt.da
     tasks = {planner_of(year.unit): [one.key for one in items]}
     if to and not signal.is_opportunity:
         tasks = recipients(uow.session, year.unit, items, uow.now)
-    subject = matter_key(f"{_SUBJECTS[signal.rule]} พ.ศ. {year.fiscal_year}", get_unit(uow.session, year.unit).name_th)
+    subject = f"{_SUBJECTS[signal.rule]} พ.ศ. {year.fiscal_year}"
     for position, keys in tasks.items():
-        with uow.as_system():
-            deploy_if_missing(uow, WARNING_ACTION, task_of_an_office)
-            variables = {"unit": year.unit, "position": position, "due": due_on.isoformat(), "rule": signal.rule}
-            instance = uow.instances.start(WARNING_ACTION, variables, subject)
-        task = {"position": position, "process_instance_id": int(instance.id), "instruction": instruction}
-        _record(uow, signal, State.ASSIGNED, keys, **task)
+        decision = _record(uow, signal, State.ASSIGNED, keys, position=position, instruction=instruction)
+        variables = {"position": position, "due": due_on.isoformat(), "rule": signal.rule}
+        WARNING.start(uow, decision, year.unit, subject, variables)
 
 
 def set_aside(uow: UnitOfWork, year_id: int, signal_id: int, reason: str, until: dt.date | None = None) -> None:
@@ -137,23 +135,43 @@ def meet_need(uow: UnitOfWork, year_id: int, signal_id: int, key: str, project: 
         _record(uow, signal, State.DONE, [key], comment=f"{item.name}: {project}")
 
 
-@for_processes(WARNING_ACTION)
-def follow_signals(session: Session, event: object, now: dt.datetime) -> None:
-    """Keep a decision in step with its task."""
-    events = engine.events
-    if not isinstance(event, events.TaskCreated | events.TaskCompleted | events.TaskCancelled | events.TaskReopened):
-        return
-    if event.element_id != STEP:
-        return
-    if decision := decision_of(session, event.instance_id):
-        signal = _locked(session, session.get_one(Signal, decision.signal_id))
-        decision.state, decision.until, decision.comment = State.ASSIGNED, None, ""
-        decision.cancelled = isinstance(event, events.TaskCancelled)
-        if isinstance(event, events.TaskCompleted):
-            decision.state, decision.until = State.DONE, day_of(now) + _QUIET_AFTER_TASK
-            decision.comment = str(event.variables.get("comment") or "")
-        summarize(signal, day_of(now))
-        session.flush()
+def _await_action(acting: Acting, decision: SignalDecision, _event: events.TaskEvent) -> None:
+    decision.state = State.ASSIGNED
+    decision.until = None
+    decision.comment = ""
+    decision.cancelled = False
+    _summarize(acting, decision)
+
+
+def _record_action(acting: Acting, decision: SignalDecision, event: events.TaskCompleted) -> None:
+    decision.state = State.DONE
+    decision.until = day_of(acting.now) + _QUIET_AFTER_TASK
+    decision.comment = str(event.variables.get("comment") or "")
+    _summarize(acting, decision)
+
+
+def _cancel(acting: Acting, decision: SignalDecision, _event: events.InstanceEvent) -> None:
+    """Open the items again if nobody has acted on them."""
+    if decision.state == State.ASSIGNED:
+        decision.cancelled = True
+        _summarize(acting, decision)
+
+
+def _lock_signal(acting: Acting, decision: SignalDecision) -> None:
+    _locked(acting.session, acting.session.get_one(Signal, decision.signal_id))
+
+
+def _summarize(acting: Acting, decision: SignalDecision) -> None:
+    summarize(acting.session.get_one(Signal, decision.signal_id), day_of(acting.now))
+
+
+WARNING: Final[Binding[SignalDecision]] = Binding(
+    single_task(WARNING_ACTION, ACT, _INSTRUCTION),
+    SignalDecision.process_instance_id,
+    {ACT: Effects(opened=_await_action, completed=_record_action, cancelled=_cancel)},
+    lock=_lock_signal,
+    ended=_cancel,
+)
 
 
 def _locked(session: Session, signal: Signal) -> Signal:
@@ -176,8 +194,9 @@ def _undecided(uow: UnitOfWork, signal: Signal, wanted: State) -> list[SignalIte
     return items
 
 
-def _record(uow: UnitOfWork, signal: Signal, state: State, keys: list[str], **values: object) -> None:
+def _record(uow: UnitOfWork, signal: Signal, state: State, keys: list[str], **values: object) -> SignalDecision:
     decision = SignalDecision(state=state, item_keys=keys, recorded_by=uow.actor.id, recorded_at=uow.now, **values)
     signal.decisions.append(decision)
     summarize(signal, day_of(uow.now))
     uow.session.flush()
+    return decision

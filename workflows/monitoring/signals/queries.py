@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from workflows.budget.errors import BudgetNotFound
 from workflows.budget.models import BudgetYear
-from workflows.monitoring.signals.models import Signal, SignalCheck, SignalDecision, SignalItem
+from workflows.monitoring.signals.models import Signal, SignalCheck, SignalItem
 from workflows.monitoring.signals.states import Rule, State
 
 ACTIVE = (State.OPEN, State.ASSIGNED)
@@ -50,11 +50,6 @@ def signal_of(session: Session, year_id: int, signal_id: int) -> Signal:
     if signal is None or signal.year_id != year_id:
         raise BudgetNotFound(signal_id=signal_id)
     return signal
-
-
-def decision_of(session: Session, instance_id: str) -> SignalDecision | None:
-    """Return the decision that started a process instance."""
-    return session.scalar(select(SignalDecision).filter_by(process_instance_id=int(instance_id)))
 
 
 def scores_of(session: Session, unit: str) -> list[Score]:

@@ -22,9 +22,8 @@ from workflows.monitoring.visits.checks import project_checks
 from workflows.monitoring.visits.errors import CheckNotOpen
 from workflows.monitoring.visits.models import Visit
 from workflows.monitoring.visits.states import Verdict
-from workflows.monitoring.visits.tasks import start_task
+from workflows.monitoring.visits.tasks import VISIT
 from workflows.organization.capacities import split_capacity
-from workflows.organization.doers import VISIT_FOLLOW_UP
 from workflows.organization.scope import planner_of
 
 
@@ -128,8 +127,8 @@ def assign_follow_up(uow: UnitOfWork, year_id: int, visit_id: int, request: str,
     if visit.follow_up:
         raise BudgetChanged
     position = staffed_positions(uow, [project.owner]).get(project.owner) or planner_of(year.unit)
-    instance_id = start_task(uow, VISIT_FOLLOW_UP, year.unit, project.name, position=position, due_on=due_on)
-    visit.follow_up, visit.process_instance_id = request, instance_id
+    visit.follow_up = request
+    VISIT.start(uow, visit, year.unit, project.name, {"position": position, "due": due_on.isoformat()})
 
 
 def _checked(uow: UnitOfWork, new: NewVisit) -> dict[str, object]:

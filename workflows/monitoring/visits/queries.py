@@ -51,8 +51,3 @@ def unused_by_visits(session: Session, hashes: Collection[str]) -> set[str]:
     """Return the hashes that no photograph refers to."""
     used = (session.scalars(select(one).where(one.in_(hashes))) for one in (Photo.sha256, Photo.small_sha256))
     return set(hashes).difference(*used)
-
-
-def visit_of_follow_up(session: Session, instance_id: str) -> Visit | None:
-    """Return the visit that started a follow-up process."""
-    return session.scalar(select(Visit).filter_by(process_instance_id=int(instance_id)))

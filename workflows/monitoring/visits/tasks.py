@@ -10,32 +10,36 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-import engine
-from engine import Actor, Prepared, UnitOfWork
-from workflows.budget.context import Acting
+from engine import Prepared, UnitOfWork, events
+from workflows.bindings.binding import Acting, Binding, Effects
 from workflows.budget.models import BudgetYear
 from workflows.budget.writing import MAX_TEXT, checked_text, lock_year, stamp
 from workflows.calendar.moments import day_of, moment_of
-from workflows.definitions import task_of_an_office
 from workflows.duties import TimedDuty
-from workflows.matters import LONGEST_SUBJECT, matter_key
 from workflows.monitoring.reports.models import CheckSchedule
 from workflows.monitoring.reports.recording import reschedule_checks
 from workflows.monitoring.reports.tasks import staffed_positions
 from workflows.monitoring.visits.checks import CompletionCheck, checks_of, years_after
 from workflows.monitoring.visits.errors import IncompleteCheck
 from workflows.monitoring.visits.models import CheckRequest, Visit
-from workflows.monitoring.visits.queries import visit_of_follow_up
 from workflows.monitoring.visits.states import Verdict
 from workflows.organization.doers import COMPLETION_CHECK, VISIT_FOLLOW_UP
 from workflows.organization.scope import planner_of
-from workflows.organization.units import get_unit
 from workflows.plans.values import mapping, text
-from workflows.process_listeners import for_processes
-from workflows.shipped.commands import deploy_if_missing
+from workflows.process_contracts import Action, Ground, Reason, single_task
 
-CHECK_STEP: Final = "check_completed"
-FOLLOW_UP_STEP: Final = "follow_up_visit"
+CHECK: Final = Action("check.record", "check_completed")
+FOLLOW_UP: Final = Action("visit.follow_up", "follow_up_visit")
+_VERDICTS: Final = Reason(
+    Ground.RECORD,
+    "This step records whether finished projects are in use. Without it, they would be asked about every day.",
+    "ขั้นตอนนี้ใช้บันทึกว่าโครงการที่แล้วเสร็จถูกใช้ประโยชน์หรือไม่ หากไม่มี ระบบจะขอผลการตรวจซ้ำทุกวัน",
+)
+_RESULT: Final = Reason(
+    Ground.RECORD,
+    "This step passes on what the visitors asked for, and records the result.",
+    "ขั้นตอนนี้แจ้งสิ่งที่ผู้ตรวจขอให้ดำเนินการ และใช้บันทึกผล",
+)
 VARIABLE: Final = "checks"
 """The task variable with a `verdict` and a `finding` for the key of each check."""
 _TIME_TO_ANSWER: Final = dt.timedelta(days=60)
@@ -67,15 +71,6 @@ class CheckTasks(TimedDuty):
         return 1
 
 
-def start_task(uow: UnitOfWork, process: str, unit: str, subject: str, *, position: str, due_on: dt.date) -> int:
-    """Start a process with one dated task, and return the instance's id."""
-    key = matter_key(" ".join(subject.split())[:LONGEST_SUBJECT], get_unit(uow.session, unit).name_th)
-    with uow.as_system():
-        deploy_if_missing(uow, process, task_of_an_office)
-        variables = {"unit": unit, "position": position, "due": due_on.isoformat()}
-        return int(uow.instances.start(process, variables, key).id)
-
-
 def _update_tasks(uow: UnitOfWork, year: BudgetYear, requests: Sequence[CheckRequest]) -> None:
     today, asked = day_of(uow.now), {key for one in requests for key in one.checks}
     checks = [one for one in checks_of(uow.session, [year.id], today) if one.visit is None]
@@ -87,13 +82,13 @@ def _update_tasks(uow: UnitOfWork, year: BudgetYear, requests: Sequence[CheckReq
     for request in requests:
         if request.position in wanted:
             request.checks = wanted.pop(request.position)
-        else:
+        elif not CHECK_REQUEST.has_completed(uow, request, CHECK):  # a task that was returned stays open
+            CHECK_REQUEST.stop(uow, request, _NOT_NEEDED)
             request.is_open = False
-            uow.instances.cancel(str(request.process_instance_id), reason=_NOT_NEEDED)
     subject, due_on = f"งบประมาณ พ.ศ. {year.fiscal_year}", today + _TIME_TO_ANSWER
     for position, keys in sorted(wanted.items()):
-        instance_id = start_task(uow, COMPLETION_CHECK, year.unit, subject, position=position, due_on=due_on)
-        uow.session.add(CheckRequest(process_instance_id=instance_id, year_id=year.id, position=position, checks=keys))
+        request = CheckRequest(year_id=year.id, position=position, checks=keys)
+        CHECK_REQUEST.start(uow, request, year.unit, subject, {"position": position, "due": due_on.isoformat()})
     # An open task is compared daily, because a project's owner can change or gain an account.
     days = [today + dt.timedelta(days=1)] if due else [one.opens_on for one in checks if one.opens_on > today]
     uow.session.get_one(CheckSchedule, year.id).check_at = moment_of(min(days), dt.time(8, 30)) if days else None
@@ -121,29 +116,17 @@ def _answer(answers: object, check: CompletionCheck) -> tuple[str, str]:
     return text(answer, "verdict"), text(answer, "finding").strip()
 
 
-@for_processes(VISIT_FOLLOW_UP, COMPLETION_CHECK)
-def follow_visits(session: Session, event: object, now: dt.datetime) -> None:
-    """Keep requests and visits in step with their tasks. Raise `IncompleteCheck` if an answer is missing."""
-    events = engine.events
-    if not isinstance(event, events.TaskCreated | events.TaskCompleted | events.TaskCancelled | events.TaskReopened):
-        return
-    step = event.process_id, event.element_id
-    if step == (VISIT_FOLLOW_UP, FOLLOW_UP_STEP) and (visit := visit_of_follow_up(session, event.instance_id)):
-        visit.follow_up_result = text(event.variables, "comment") if isinstance(event, events.TaskCompleted) else None
-        session.flush()
-    elif event.process_id == COMPLETION_CHECK and (request := session.get(CheckRequest, int(event.instance_id))):
-        if isinstance(event, events.TaskCancelled):
-            request.is_open = False
-        elif event.element_id == CHECK_STEP:
-            if isinstance(event, events.TaskCompleted):
-                _record(
-                    Acting(session, Actor(event.actor, event.capacity), now), request, event.variables.get(VARIABLE)
-                )
-            request.is_open = not isinstance(event, events.TaskCompleted)
-        session.flush()
+def _open_check(_acting: Acting, request: CheckRequest, _event: events.TaskEvent) -> None:
+    request.is_open = True
 
 
-def _record(acting: Acting, request: CheckRequest, answers: object) -> None:
+def _close_check(_acting: Acting, request: CheckRequest, _event: events.InstanceEvent) -> None:
+    request.is_open = False
+
+
+def _record(acting: Acting, request: CheckRequest, event: events.TaskCompleted) -> None:
+    """Record each check as a visit, or raise `IncompleteCheck` if an answer is missing."""
+    answers = event.variables.get(VARIABLE)
     lock_year(acting, request.year_id)
     today = day_of(acting.now)
     checks = [one for one in requested_checks(acting.session, request, today) if one.is_due(today)]
@@ -155,3 +138,25 @@ def _record(acting: Acting, request: CheckRequest, answers: object) -> None:
         visit.check_years, visit.verdict, visit.finding = check.years, verdict, checked_text(finding, "finding")
         acting.session.add(visit)
     reschedule_checks(acting, request.year_id)
+    request.is_open = False
+
+
+def _await_result(_acting: Acting, visit: Visit, _event: events.TaskEvent) -> None:
+    visit.follow_up_result = None
+
+
+def _record_result(_acting: Acting, visit: Visit, event: events.TaskCompleted) -> None:
+    visit.follow_up_result = text(event.variables, "comment")
+
+
+CHECK_REQUEST: Final[Binding[CheckRequest]] = Binding(
+    single_task(COMPLETION_CHECK, CHECK, _VERDICTS),
+    CheckRequest.process_instance_id,
+    {CHECK: Effects(opened=_open_check, completed=_record, cancelled=_close_check)},
+    ended=_close_check,
+)
+VISIT: Final[Binding[Visit]] = Binding(
+    single_task(VISIT_FOLLOW_UP, FOLLOW_UP, _RESULT),
+    Visit.process_instance_id,
+    {FOLLOW_UP: Effects(opened=_await_result, completed=_record_result)},
+)

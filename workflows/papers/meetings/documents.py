@@ -41,9 +41,7 @@ def minutes(session: Session, meeting: Meeting, today: dt.date) -> Report:
     title = f"รายงานการประชุม {committee_name(meeting.unit)} ครั้งที่ {meeting.number}"
     when = f"วันที่ {_day(meeting.day)} เวลา {meeting.starts:%H.%M} น."
     subtitle = f"{get_unit(session, meeting.unit).name_th}\n{when}\nณ {meeting.place}"
-    return Report(
-        title=title, subtitle=subtitle, day=today, blocks=blocks, draft=not meeting.signed_at, provisional=True
-    )
+    return Report(title=title, subtitle=subtitle, day=today, blocks=blocks, draft=not meeting.sha256, provisional=True)
 
 
 def introduction(item: Item) -> Iterator[str]:

@@ -1,16 +1,23 @@
-"""Keeps requests in step with their tasks, and records the answers in the transaction that completes a task."""
+"""The actions that request figures and record the answers, in a plan's process and in `data-update`.
+
+Completing a task raises `InvalidSelection` for an unknown measure or office, and `InvalidAnswer` for a cell that cannot
+be read. An unusual number raises `UnconfirmedJump` or `UnconfirmedAnswer` unless `confirmed` is set.
+"""
 
 from __future__ import annotations
 
 import datetime as dt
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from typing import Final
 
 from sqlalchemy import select, update
 from sqlalchemy.orm import Session
 
 import engine
+from engine import events
+from workflows.bindings.binding import Acting, Binding, Effects
 from workflows.calendar import day_of
 from workflows.data import recording
 from workflows.data.models import Measure
@@ -23,74 +30,77 @@ from workflows.data_requests.grid import Row, load_grid
 from workflows.data_requests.models import DataRequest
 from workflows.data_requests.plausibility import unusual_answers
 from workflows.data_requests.queries import request_of_task
-from workflows.organization.doers import DATA_UPDATE
 from workflows.organization.roles import split_group
 from workflows.organization.units import get_unit
-from workflows.plans.editions.documents import find_document
+from workflows.plans.contracts import PROVINCIAL_PLAN, REQUEST_DATA, RETURN_DATA
+from workflows.plans.models import Document
 from workflows.plans.paper_source import paper_of_task
-from workflows.plans.return_files import RETURNING
 from workflows.plans.values import mapping, text
-from workflows.process_listeners import for_processes
 
 VARIABLE: Final = "figures"
 """The task variable with the answers: `cells`, `rest`, `provisional` and `confirmed`."""
-PLANNING: Final = ("provincial-plan", "work_plan")
-UPDATING: Final = (DATA_UPDATE, "update_data")
 
 
-@for_processes(PLANNING[0], RETURNING[0], UPDATING[0])
-def follow_requests(session: Session, event: object, now: dt.datetime) -> None:
-    """Handle an event of the engine.
-
-    Raises:
-        InvalidSelection: The planner chose an unknown measure or office.
-        InvalidAnswer: A cell cannot be read or was not requested.
-        UnconfirmedJump: A number differs more than tenfold from the last one, and `confirmed` is not set.
-        UnconfirmedAnswer: A number is unusual in another way, and `confirmed` is not set.
-    """
-    events = engine.events
-    if not isinstance(event, events.TaskCreated | events.TaskCompleted | events.TaskCancelled | events.TaskReopened):
-        return
-    step = (event.process_id, event.element_id)
-    if step == PLANNING and isinstance(event, events.TaskCompleted):
-        _plan(session, event, now)
-    elif step not in {RETURNING, UPDATING}:
-        return
-    elif isinstance(event, events.TaskCreated):
-        _attach(session, event, now)
-    elif request := request_of_task(session, event.task_id):
-        request.closed_at = None if isinstance(event, events.TaskReopened) else now
-        if request.plan_key is None and not (isinstance(event, events.TaskCancelled) and event.handed_on):
-            expiry_tasks.release(session, request, day_of(now))
-        if isinstance(event, events.TaskCompleted):
-            _record(session, request, event, now)
-        session.flush()
-
-
-def _plan(session: Session, event: engine.events.TaskCompleted, now: dt.datetime) -> None:
+def _select(acting: Acting, document: Document, event: events.TaskCompleted) -> None:
     choice = event.variables.get(selection.VARIABLE)
-    if choice is not None and (document := find_document(session, event.business_key or "")):
+    if choice is not None:
         earlier = update(DataRequest).filter_by(plan_key=document.plan_key, answered_at=None)
-        session.execute(earlier.values(task_id=None, closed_at=now))  # a repair has repeated the step
-        selection.request_for_plan(session, document, choice, now)
+        acting.session.execute(earlier.values(task_id=None, closed_at=acting.now))  # the step is being repeated
+        selection.request_for_plan(acting.session, document, choice, acting.now)
 
 
-def _attach(session: Session, event: engine.events.TaskCreated, now: dt.datetime) -> None:
-    """Give a request to its new task, which may replace one that a repair or migration has cancelled."""
-    if event.process_id == DATA_UPDATE:
-        same = DataRequest.instance_id == event.instance_id
+def _attach_to_plan(acting: Acting, document: Document, event: events.TaskEvent) -> None:
+    """Give an office's request to its task, which may replace one that a repair or migration has cancelled."""
+    session = acting.session
+    if isinstance(event, events.TaskReopened):
+        if reopened := request_of_task(session, event.task_id):
+            reopened.closed_at = None
+        return
+    offices = [split_group(group)[1] for group in event.candidate_groups]
+    is_wanted = DataRequest.task_id.is_not(None) | DataRequest.closed_at.is_(None)
+    requests = (
+        select(DataRequest).filter_by(plan_key=document.plan_key).where(DataRequest.office.in_(offices), is_wanted)
+    )
+    if request := session.scalar(requests.order_by(DataRequest.id.desc()).limit(1)):
+        _attach(acting, request, event)
+        expiry_tasks.hand_over(session, request.measure_ids, day_of(acting.now))
+
+
+def _close_for_plan(acting: Acting, _document: Document, event: events.TaskEvent) -> None:
+    if request := request_of_task(acting.session, event.task_id):
+        request.closed_at = acting.now
+        if isinstance(event, events.TaskCompleted):
+            _record(acting.session, request, event, acting.now)
+
+
+def _attach(_acting: Acting, request: DataRequest, event: events.TaskEvent) -> None:
+    request.task_id = event.task_id
+    request.closed_at = None
+
+
+def _answer_update(acting: Acting, request: DataRequest, event: events.TaskCompleted) -> None:
+    _close_update(acting, request)
+    _record(acting.session, request, event, acting.now)
+
+
+def _cancel_update(acting: Acting, request: DataRequest, event: events.TaskCancelled) -> None:
+    if event.handed_on:  # another task takes its place, and keeps its measures
+        request.closed_at = acting.now
     else:
-        offices = [split_group(group)[1] for group in event.candidate_groups]
-        is_wanted = DataRequest.task_id.is_not(None) | DataRequest.closed_at.is_(None)
-        same = (DataRequest.plan_key == (event.business_key or "")) & DataRequest.office.in_(offices) & is_wanted
-    if request := session.scalar(select(DataRequest).where(same).order_by(DataRequest.id.desc()).limit(1)):
-        request.task_id, request.closed_at = event.task_id, None
-        if request.plan_key:
-            expiry_tasks.hand_over(session, request.measure_ids, day_of(now))
-        session.flush()
+        _close_update(acting, request)
 
 
-def _record(session: Session, request: DataRequest, event: engine.events.TaskCompleted, now: dt.datetime) -> None:
+def _end_update(acting: Acting, request: DataRequest, _event: events.InstanceEnded) -> None:
+    if request.closed_at is None:
+        _close_update(acting, request)
+
+
+def _close_update(acting: Acting, request: DataRequest) -> None:
+    request.closed_at = acting.now
+    expiry_tasks.release(acting.session, request, day_of(acting.now))
+
+
+def _record(session: Session, request: DataRequest, event: events.TaskCompleted, now: dt.datetime) -> None:
     rows, paper = load_grid(session, request), paper_of_task(session, event.task_id)
     reply = _read(rows, event.variables.get(VARIABLE) or {}, day_of(now))
     figures = mapping(event.variables.get(VARIABLE))
@@ -146,3 +156,18 @@ def _read(rows: Sequence[Row], figures: object, today: dt.date) -> Reply:
     if wrong := [*reply.problems, *(texts.keys() - {key for row in rows for key in row.cells.values()})]:
         raise InvalidAnswer(cell=wrong[0])
     return reply
+
+
+PLAN_REQUESTS: Final[Binding[Document]] = Binding(
+    PROVINCIAL_PLAN,
+    Document.process_instance_id,
+    {
+        REQUEST_DATA: Effects(completed=_select),
+        RETURN_DATA: Effects(opened=_attach_to_plan, completed=_close_for_plan, cancelled=_close_for_plan),
+    },
+)
+UPDATE_REQUEST: Final = replace(
+    expiry_tasks.UPDATE_REQUEST,
+    effects={expiry_tasks.UPDATE: Effects(opened=_attach, completed=_answer_update, cancelled=_cancel_update)},
+    ended=_end_update,
+)

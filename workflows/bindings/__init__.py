@@ -1,0 +1,1 @@
+"""Connects the records of features to their process instances, so that the diagram decides what happens next."""

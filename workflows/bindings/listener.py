@@ -1,0 +1,98 @@
+"""The engine listener that runs the actions of bound processes."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections import defaultdict
+from collections.abc import Callable, Iterable
+from functools import partial
+from typing import Any, Final
+
+from sqlalchemy.orm import Session
+
+import engine
+from engine import Actor, UnitOfWork, events
+from workflows.bindings.binding import STARTING, Acting, Binding, Effects
+from workflows.bindings.missing_steps import report_missing_steps
+from workflows.organization.doers import FEATURE_PROCESSES
+
+_TASK_EVENTS: Final = (
+    events.TaskCreated,
+    events.TaskCompleted,
+    events.TaskCancelled,
+    events.TaskReopened,
+    events.TaskMigrated,
+)
+_Effect = Callable[[Acting, Any, Any], None]
+
+
+class ActionListener:
+    """Passes each event to the bindings of its process, so that a feature costs other processes nothing."""
+
+    def __init__(self, bindings: Iterable[Binding[Any]]) -> None:
+        self._bindings: dict[str, list[Binding[Any]]] = defaultdict(list)
+        for binding in bindings:
+            self._bindings[binding.contract.process_id].append(binding)
+
+    def __call__(self, session: Session, event: object, now: dt.datetime) -> None:
+        """Handle an event. An error of an action refuses the command that caused the event."""
+        if isinstance(event, events.InstanceEvent):
+            for binding in self._bindings.get(event.process_id, ()):
+                _handle(binding, Acting(session, Actor(event.actor, event.capacity), now), event)
+
+
+def _handle(binding: Binding[Any], acting: Acting, event: events.InstanceEvent) -> None:
+    session = acting.session
+    if isinstance(event, events.InstanceStarted):
+        starting, record = session.info.get(STARTING, (None, None))
+        if starting and starting.column is binding.column and event.parent_id is None:
+            binding.link(session, record, event.instance_id)
+    elif isinstance(event, events.InstanceEnded):
+        _apply(binding, acting, event, [binding.ended])
+        if event.process_id in FEATURE_PROCESSES:
+            _review_later(binding, session, event.instance_id)
+    elif isinstance(event, _TASK_EVENTS):
+        action = binding.contract.action_at(engine.process_of(session, event), event.element_id)
+        if effects := binding.effects.get(action):
+            _apply(binding, acting, event, _effects_of(effects, event))
+        if binding.missing or binding.moved:
+            _review_later(binding, session, event.instance_id)
+
+
+def _effects_of(effects: Effects[Any], event: events.TaskEvent) -> list[_Effect | None]:
+    match event:
+        case events.TaskCreated():
+            return [effects.opened]
+        case events.TaskCompleted():
+            return [effects.completed]
+        case events.TaskCancelled():
+            return [effects.cancelled]
+        case events.TaskReopened():
+            return [effects.undone, effects.opened]
+    return []
+
+
+def _apply(binding: Binding[Any], acting: Acting, event: events.InstanceEvent, effects: list[_Effect | None]) -> None:
+    record = binding.find(acting.session, event.instance_id) if any(effects) else None
+    if record is None:
+        return
+    if binding.lock:
+        binding.lock(acting, record)
+    for effect in filter(None, effects):
+        effect(acting, record, event)
+    acting.session.flush()
+
+
+def _review_later(binding: Binding[Any], session: Session, instance_id: str) -> None:
+    engine.before_commit(session, (binding, instance_id), partial(review, binding, instance_id))
+
+
+def review(binding: Binding[Any], instance_id: str, uow: UnitOfWork) -> None:
+    """Let a feature answer its instance's move, and open or close the incidents about missing steps."""
+    record = binding.find(uow.session, instance_id)
+    if record is None:
+        return
+    with uow.as_system():
+        if binding.moved:
+            binding.moved(uow, record)
+        report_missing_steps(uow, binding, record)

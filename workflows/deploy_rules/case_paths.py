@@ -1,0 +1,169 @@
+"""Finds the paths that a kind of case can take through a draft, taking the conditions on its flows into account.
+
+A condition that depends on anything besides the kind of case and the outcomes of decisions may go either way.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterator, Mapping
+from typing import TYPE_CHECKING, Final
+
+from engine import ElementKind
+from workflows.deploy_rules.conditions import Known, holds
+from workflows.deploy_rules.form_rules import read_forms
+from workflows.deploy_rules.lost_results import Given
+from workflows.deploy_rules.outcomes import outcome_field
+from workflows.deploy_rules.ways import Line, Ways
+from workflows.process_contracts import APPROVE, Action, Contract
+
+if TYPE_CHECKING:
+    from engine import Element, Process
+
+_PART: Final = re.compile(r"[{,]\s*([^\s:,{}]+)\s*:\s*([^\s,{}]+)\s*(?=[,}])")
+_CHOOSING: Final = frozenset({ElementKind.EXCLUSIVE_GATEWAY, ElementKind.EVENT_BASED_GATEWAY})
+
+
+class CasePaths:
+    """The paths through one version of a shipped process."""
+
+    def __init__(self, contract: Contract, process: Process, files: Mapping[str, bytes]) -> None:
+        self.contract = contract
+        self.process = process
+        self.forms = read_forms(files)
+        self._ways = Ways(process)
+        self._results = Given(process, files).outwards
+        self._actions = {step.id: action for step in process.elements.values() if (action := self._action_of(step))}
+
+    def steps(self, *actions: Action) -> list[str]:
+        """Return the IDs of the steps that have one of these actions."""
+        return [step for step, action in self._actions.items() if action in actions]
+
+    def reached_without(self, action: Action, case: Known) -> set[str]:
+        """Return the steps that a case can reach without an action, while the feature's other decisions approve it."""
+        steps = self.steps(action)
+        known = {**self._trusted(case), **self._approvals(self._actions.keys() - steps)}
+        leaving = {line for step in steps for line in self._ways.leaving(step)}
+        return self._ways.reached_through_joins(leaving | self._closed(known))
+
+    def reached_after(self, action: Action) -> set[str]:
+        """Return the steps that any case can reach after an action."""
+        starts = (target for step in self.steps(action) for _step, target in self._ways.leaving(step))
+        closed = self._closed({})
+        return {step for start in starts for step in self._ways.reached(closed, start)}
+
+    def reached_when_refused(self, action: Action) -> set[str]:
+        """Return the steps that a case can reach after an outcome other than approval, before it is decided again."""
+        steps = self.steps(action)
+        approvals = self._approvals(self._actions.keys() - steps)
+        again = {(source, step) for source in self.process.elements for step in steps}
+        reached: set[str] = set()
+        for step in steps:
+            interruptions = {(step, event) for event in self.process.elements[step].boundary}
+            for outcome in self._outcomes(step):
+                if outcome != APPROVE:
+                    closed = self._closed({**approvals, **self._decided(step, outcome)})
+                    reached |= self._ways.reached(closed | again | interruptions, step)
+        return reached
+
+    def can_finish_without(self, action: Action, case: Known) -> bool:
+        """Tell whether a case that nobody refuses or interrupts can end without an action."""
+        steps = self.steps(action)
+        closed = self._closed({**self._trusted(case), **self._approvals(self.process.elements.keys() - steps)})
+        moves = {
+            source: [target for target in self._regular_moves(source) if (source, target) not in closed]
+            for source in (self.process.id, *self.process.elements)
+            if source not in steps
+        }
+        ending = self._ways.ends() - set(steps)
+        while found := [source for source in moves.keys() - ending if self._can_end(source, moves[source], ending)]:
+            ending.update(found)
+        return self.process.id in ending
+
+    def _can_end(self, source: str, targets: Collection[str], ending: Collection[str]) -> bool:
+        """Tell whether a case can end from an element. Where it splits, every branch must be able to."""
+        element = self.process.elements.get(source)
+        certain = []
+        if element is not None and element.kind not in _CHOOSING:
+            flows = (self.process.flows[flow] for flow in element.outgoing if flow != element.default_flow)
+            certain = [flow.target for flow in flows if flow.condition is None and flow.target in targets]
+        return any(target in ending for target in targets) and all(target in ending for target in certain)
+
+    def _regular_moves(self, source: str) -> Iterator[str]:
+        for target in self._ways.following(source):
+            element = self.process.elements[target]
+            if element.attached_to is None and not element.triggered_by_event:
+                yield target
+
+    def _action_of(self, step: Element) -> Action | None:
+        """Return a step's action, unless the step has become something that cannot perform it."""
+        action = self.contract.action_at(self.process, step.id)
+        if action is None or _nature(step) != _nature(self.contract.shipped_step(action)):
+            return None
+        return action
+
+    def _trusted(self, case: Known) -> Known:
+        """Leave out the variables that one of the office's own steps can overwrite."""
+        own_steps = self._results.keys() - self._actions.keys()
+        overwritten = {name for step in own_steps for name in self._results[step]}
+        return {name: value for name, value in case.items() if name.partition(".")[0] not in overwritten}
+
+    def _outcomes(self, step: str) -> list[object]:
+        field = outcome_field(self.process.elements[step], self.forms)
+        options = field["values"] if field else ()
+        return [option.get("value") for option in options if isinstance(option, Mapping)]
+
+    def _approvals(self, steps: Collection[str]) -> Known:
+        """Return what the diagram knows after these steps have approved. Without `approve`, the first outcome does."""
+        known: dict[str, object] = {}
+        for step in steps:
+            if outcomes := self._outcomes(step):
+                known |= self._decided(step, APPROVE if APPROVE in outcomes else outcomes[0])
+        return known
+
+    def _decided(self, step: str, outcome: object) -> Known:
+        """Return the variables that hold a step's outcome, and that no other step writes."""
+        element = self.process.elements[step]
+        field = outcome_field(element, self.forms)
+        key = field["key"] if field else ""
+        names = [] if element.outputs else [key]
+        for mapping in element.outputs:
+            source = mapping.source.text.strip()
+            if source == key:
+                names.append(mapping.target)
+            names += [f"{mapping.target}.{part}" for part, value in _PART.findall(source) if value == key]
+        shared = {name for other, results in self._results.items() if other != step for name in results}
+        return {name: outcome for name in names if name.partition(".")[0] not in shared}
+
+    def _closed(self, known: Known) -> set[Line]:
+        """Return the moves that a case with these values certainly does not make."""
+        closed: set[Line] = set()
+        for element in self.process.elements.values():
+            targets = {self.process.flows[flow].target for flow in element.outgoing}
+            closed |= {(element.id, target) for target in targets.difference(self._open_targets(element, known))}
+        return closed
+
+    def _open_targets(self, element: Element, known: Known) -> Iterator[str]:
+        is_taken = False
+        for flow in (self.process.flows[flow] for flow in element.outgoing if flow != element.default_flow):
+            is_conditional = flow.condition is not None and element.kind is not ElementKind.PARALLEL_GATEWAY
+            result = holds(flow.condition.text, known) if flow.condition and is_conditional else True
+            if result is not False:
+                yield flow.target
+            if result and element.kind is ElementKind.EXCLUSIVE_GATEWAY:
+                return
+            is_taken |= is_conditional and result is True
+        if element.default_flow in element.outgoing and not is_taken:
+            yield self.process.flows[element.default_flow].target
+
+
+def _nature(step: Element) -> tuple[object, ...]:
+    """Return what a step must keep to perform its action."""
+    return (
+        step.kind,
+        step.work and step.work.type.text,
+        step.call and step.call.process_id.text,
+        step.decision and step.decision.decision_id.text,
+        step.message and step.message.name.text,
+        [event.message.name.text for event in step.events if event.message],
+    )

@@ -1,0 +1,183 @@
+"""The actions and requirements of the process `partnership`. An agreement's state follows from the actions."""
+
+from __future__ import annotations
+
+import datetime as dt
+from typing import Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from engine import InstanceState, UnitOfWork, events
+from workflows.bindings.binding import Acting, Binding, Effects
+from workflows.budget.writing import checked_text
+from workflows.calendar import day_of
+from workflows.organization.doers import PARTNERSHIP
+from workflows.paper_records.errors import DateInFuture
+from workflows.partnerships.errors import InvalidTerms, PartnershipChanged, RecordMissing
+from workflows.partnerships.models import Partnership, PartnershipEvent
+from workflows.partnerships.queries import day_text
+from workflows.partnerships.states import PENDING, State
+from workflows.partnerships.writing import log
+from workflows.plans.values import day, text
+from workflows.process_contracts import Action, Contract, FixedRole, Ground, Reason, Required
+
+DECIDE: Final = Action("partnership.decide", "committee_decision", answers=("outcome", "document_date", "comment"))
+REVISE: Final = Action("partnership.revise", "revise_partnership")
+SIGN: Final = Action("partnership.sign", "record_agreement")
+SETTLE: Final = Action("partnership.settle", "settled")
+CLOSE: Final = Action("partnership.close", "close_partnership", answers=("result",))
+
+_SETTLED: Final = "partnership-settled"
+_RESOLUTIONS: Final = {"approve": State.APPROVED, "return": State.RETURNED, "reject": State.REJECTED}
+_SIGNATURE: Final = Reason(
+    Ground.MONEY,
+    "The partners' commitments count in the totals only after the signed agreement is on record.",
+    "การสนับสนุนของภาคีจะนับในยอดรวมได้เมื่อบันทึกข้อตกลงที่ลงนามแล้วเท่านั้น",
+)
+_DELIVERY: Final = Reason(
+    Ground.MONEY,
+    "An agreement stays open until its partners have delivered, or until the planners close it early.",
+    "ข้อตกลงต้องเปิดอยู่จนกว่าภาคีจะส่งมอบครบ หรือผู้จัดทำแผนปิดข้อตกลงก่อนกำหนด",
+)
+_TERMS: Final = Reason(
+    Ground.MONEY,
+    "Only the planning office may change an agreement's terms and amounts.",
+    "เฉพาะหน่วยจัดทำแผนเท่านั้นที่แก้ไขเงื่อนไขและจำนวนเงินในข้อตกลงได้",
+)
+CONTRACT: Final = Contract(
+    PARTNERSHIP,
+    (DECIDE, REVISE, SIGN, SETTLE, CLOSE),
+    (
+        Required(SIGN, _SIGNATURE, before=(SETTLE,), when=({"signed": False},)),
+        Required(SETTLE, _DELIVERY, before=(CLOSE,), to_finish=True),
+        FixedRole(REVISE, _TERMS),
+    ),
+)
+
+
+def announce_settlement(uow: UnitOfWork, partnership: Partnership) -> None:
+    """Tell the process that no partner owes anything, if that is so. Only a process that waits for this hears it."""
+    if not partnership.is_owed and AGREEMENT.waits_at(uow, partnership, SETTLE):
+        with uow.as_system():
+            uow.messages.correlate(_SETTLED, str(partnership.id), time_to_live=dt.timedelta())
+
+
+def _await_decision(_acting: Acting, partnership: Partnership, _event: events.TaskEvent) -> None:
+    _advance(partnership, State.PROPOSED)
+
+
+def _await_revision(_acting: Acting, partnership: Partnership, _event: events.TaskEvent) -> None:
+    _advance(partnership, State.RETURNED)
+
+
+def _await_signature(_acting: Acting, partnership: Partnership, _event: events.TaskEvent) -> None:
+    _advance(partnership, State.APPROVED)
+
+
+def _advance(partnership: Partnership, state: State) -> None:
+    """Change the state of an unsigned agreement. A signed one stays in force whatever step follows."""
+    if partnership.state in PENDING:
+        partnership.state = state
+
+
+def _record_resolution(acting: Acting, partnership: Partnership, event: events.TaskCompleted) -> None:
+    """Add the resolution to the history. The diagram decides what follows from it."""
+    answers = {"outcome": event.outcome, "comment": event.comment, **event.variables}
+    resolution = _RESOLUTIONS.get(text(answers, "outcome"))
+    dated = day(answers, "document_date")
+    comment = text(answers, "comment")
+    if resolution is None or dated is None:
+        raise InvalidTerms(field="document_date" if resolution else "outcome")
+    if dated > day_of(acting.now):
+        raise DateInFuture(field="document_date")
+    if resolution != State.APPROVED and not comment:
+        raise InvalidTerms(field="comment")
+    if partnership.signed_on is None:  # the date is the earliest day for the signature
+        partnership.decided_on = dated
+    log(acting, partnership, resolution, f"{text(answers, 'document_number')} · {day_text(dated)}", comment)
+
+
+def _undo_resolution(acting: Acting, partnership: Partnership, _event: events.TaskReopened) -> None:
+    if partnership.state not in (*PENDING, State.REJECTED):
+        raise RecordMissing
+    partnership.state = State.PROPOSED
+    partnership.decided_on = None
+    log(acting, partnership, "undone")
+
+
+def _resubmit(_acting: Acting, partnership: Partnership, event: events.TaskCompleted) -> None:
+    """Accept only a completion by the command that stored the new terms. It passes their hash."""
+    if partnership.state in PENDING and text(event.variables, "sha256") != partnership.sha256:
+        raise RecordMissing
+    _advance(partnership, State.PROPOSED)
+
+
+def _bring_into_force(_acting: Acting, partnership: Partnership, _event: events.TaskCompleted) -> None:
+    if partnership.signed_on is None:
+        raise RecordMissing
+    _advance(partnership, State.ACTIVE)
+
+
+def _stop_waiting(_acting: Acting, partnership: Partnership, _event: events.TaskCancelled) -> None:
+    _advance(partnership, State.PROPOSED)
+
+
+def _close(acting: Acting, partnership: Partnership, event: events.TaskCompleted) -> None:
+    if partnership.state == State.CLOSED:  # the planners have closed it early
+        return
+    if partnership.state != State.ACTIVE or partnership.is_owed:
+        raise RecordMissing
+    partnership.state = State.CLOSED
+    partnership.result = checked_text(text(event.variables, "result"), "result", required=True)
+    log(acting, partnership, "closed", partnership.result)
+
+
+def _refuse_undo(_acting: Acting, _partnership: Partnership, _event: events.TaskReopened) -> None:
+    """Keep a step whose record has its own commands for corrections."""
+    raise RecordMissing
+
+
+def _undo_own_step(_acting: Acting, partnership: Partnership, _event: events.TaskReopened) -> None:
+    if partnership.state in (State.REJECTED, State.WITHDRAWN):
+        raise PartnershipChanged
+
+
+def _end(acting: Acting, partnership: Partnership, event: events.InstanceEnded) -> None:
+    is_complete = event.state == InstanceState.COMPLETED
+    if partnership.state in PENDING:
+        if is_complete and _last_resolution(acting.session, partnership) == State.REJECTED:
+            partnership.state = State.REJECTED
+        else:
+            partnership.state = State.WITHDRAWN
+            log(acting, partnership, "withdrawn", event.reason or "")
+    elif partnership.state == State.ACTIVE and is_complete and not partnership.is_owed:
+        partnership.state = State.CLOSED
+        log(acting, partnership, "closed")
+
+
+def _last_resolution(session: Session, partnership: Partnership) -> str | None:
+    actions = select(PartnershipEvent.action).filter_by(partnership_id=partnership.id)
+    return session.scalar(actions.order_by(PartnershipEvent.id.desc()).limit(1))
+
+
+def _missing(_session: Session, partnership: Partnership, action: Action) -> Action | None:
+    return SIGN if action is CLOSE and partnership.state in PENDING else None
+
+
+AGREEMENT: Final[Binding[Partnership]] = Binding(
+    CONTRACT,
+    Partnership.instance_id,
+    {
+        DECIDE: Effects(opened=_await_decision, completed=_record_resolution, undone=_undo_resolution),
+        REVISE: Effects(opened=_await_revision, completed=_resubmit, cancelled=_stop_waiting, undone=_refuse_undo),
+        SIGN: Effects(
+            opened=_await_signature, completed=_bring_into_force, cancelled=_stop_waiting, undone=_refuse_undo
+        ),
+        CLOSE: Effects(completed=_close, undone=_refuse_undo),
+        None: Effects(undone=_undo_own_step),
+    },
+    ended=_end,
+    missing=_missing,
+    moved=announce_settlement,
+)
