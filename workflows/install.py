@@ -32,6 +32,7 @@ from workflows.approvals.commands import register
 from workflows.arrivals import ArrivalKeeper, Arrivals
 from workflows.arrivals.nobodys import tell_of_vacant
 from workflows.bindings.listener import ActionListener
+from workflows.bindings.upgrade import adopt_running_cases
 from workflows.budget.follow_up import StartFollowUp
 from workflows.calendar import BANGKOK, DueDates, UnitCalendar, WorkingDaysBetween, seed_holidays
 from workflows.clocks import ClockKeeper, Deeds, LadderSweep, OrganizationPositions
@@ -45,12 +46,7 @@ from workflows.content.results import ResultSource, results_from
 from workflows.content.sealing import checked_by, resolved_by
 from workflows.data.releases.listeners import on_release
 from workflows.data_requests.expiry_tasks import ExpiryTasks
-<<<<<<< HEAD
-from workflows.data_requests.listener import follow_requests
 from workflows.definitions import SHIPPED, basis_of, bundle, messages, stage_of
-=======
-from workflows.definitions import ORDER, basis_of, bundle, messages, stage_of
->>>>>>> 16667afe (Bind records to their processes through named actions)
 from workflows.deploy_rules.added_roles import added_roles
 from workflows.deploy_rules.added_steps import steps_on_one_way
 from workflows.deploy_rules.default_outcomes import default_outcomes
@@ -321,7 +317,9 @@ def open_with(
 
 def deploy_definitions(engine: ProcessEngine, *, actor: Actor = SYSTEM) -> list[Deployment]:
     """Deploy the shipped processes, except those that the office has customised; the same bytes make no version."""
-    return [result for result in upgrade_all(engine, actor=actor) if isinstance(result, Deployment)]
+    results = upgrade_all(engine, actor=actor)
+    adopt_running_cases(engine, BINDINGS)
+    return [result for result in results if isinstance(result, Deployment)]
 
 
 def deploy_missing(engine: ProcessEngine) -> int:

@@ -7,7 +7,7 @@ manual's page on what may be changed is generated from it. Whatever a contract d
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from enum import StrEnum
 from functools import cache
 from typing import TYPE_CHECKING, Final
@@ -62,7 +62,7 @@ class Required:
     before: tuple[Action, ...] = ()
     to_finish: bool = False
     approved: bool = False  #: Whether only the outcome `approve` may lead to the steps of `before`.
-    when: Sequence[Mapping[str, object]] = field(default=({},))
+    when: Sequence[Mapping[str, object]] = ({},)
     """The kinds of cases to which this applies, each as the values of variables that the feature sets."""
 
 
@@ -93,6 +93,7 @@ class Contract:
     process_id: str
     actions: tuple[Action, ...] = ()
     requirements: tuple[Requirement, ...] = ()
+    cases: Sequence[Mapping[str, object]] = ({},)  #: All kinds of cases that `Required.when` can name.
     closed: Reason | None = None  #: Why the process can have no steps at all.
 
     def action_at(self, process: Process, element_id: str) -> Action | None:
@@ -129,5 +130,4 @@ def shipped_process(process_id: str) -> Process:
     from engine import DiagramSteps
 
     file = f"{process_id}.bpmn"
-    files = definitions.bundle if process_id in definitions.ORDER else definitions.task_of_an_office
-    return DiagramSteps(files(process_id)[file], file).parsed().processes[0]
+    return DiagramSteps(definitions.bundle(process_id)[file], file).parsed().processes[0]

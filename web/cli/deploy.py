@@ -40,6 +40,8 @@ def command(ctx: click.Context, *, files: tuple[Path, ...], note: str, version_t
     """
     from engine import DeploymentRejected
     from web.cli.context import opened
+    from workflows.bindings.upgrade import adopt_running_cases
+    from workflows.processes import BINDINGS
     from workflows.shipped.commands import Kept, upgrade_all
     from workflows.trials.scenarios import take_over_scenarios
 
@@ -52,6 +54,7 @@ def command(ctx: click.Context, *, files: tuple[Path, ...], note: str, version_t
                     _tell_kept(result)
                 else:
                     _tell(result)
+            adopt_running_cases(engine, BINDINGS)
             return
         try:
             _tell(engine.deploy(files, note=note, version_tag=version_tag))

@@ -18,6 +18,8 @@ from web.core.panels import Subject
 from web.operations.stranded import Stranded, read_stranded
 from web.operations.worker_watch import look
 from web.processes.repairs.values import RunValues
+from web.text.names import translated
+from workflows.bindings.missing_steps import missing_step_in
 
 STUCK_OF_PAGE: Final = 25
 JOBS_SHOWN: Final = 20
@@ -111,6 +113,12 @@ def stuck_lines(read: Reading, incidents: Sequence[Incident]) -> list[StuckLine]
 
 def _trouble(read: Reading, instance: Instance | None, incident: Incident) -> str:
     """Return what is wrong, with the values that were found empty as their forms call them."""
+    if name := missing_step_in(incident.message):
+        return _(
+            "This case has not passed the step “%(name)s”, which its record needs. Correct the diagram and migrate the"
+            " case, or move the case to that step.",
+            name=translated(name),
+        )
     empty = _EMPTY.findall(incident.message)
     if instance is None or not empty:
         return trouble_of(incident)

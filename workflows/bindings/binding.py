@@ -13,7 +13,7 @@ from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from engine import Actor, Instance, Task, TaskFilter, TaskState, UnitOfWork
 from engine import events as engine_events
-from workflows.definitions import task_of_an_office
+from workflows.definitions import bundle
 from workflows.matters import LONGEST_SUBJECT, matter_key
 from workflows.organization.geography import clusters
 from workflows.organization.scope import planner_of
@@ -81,7 +81,7 @@ class Binding(Generic[Record]):
         uow.session.info[STARTING] = self, record
         try:
             with uow.as_system():
-                deploy_if_missing(uow, process_id, task_of_an_office)
+                deploy_if_missing(uow, process_id, bundle)
                 uow.instances.start(process_id, {**unit_variables(unit), **variables}, business_key)
         finally:
             uow.session.info.pop(STARTING, None)

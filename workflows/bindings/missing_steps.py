@@ -11,7 +11,7 @@ from workflows.bindings.binding import Binding
 from workflows.process_contracts import APPROVE, Action, Required
 
 STEP_MISSING: Final = "step_missing"
-_NAME: Final = re.compile("“(.+?)”")
+_NAME: Final = re.compile("has not passed the step “(.+)”")
 _MAX_ENTRIES: Final = 1_000
 
 

@@ -20,7 +20,7 @@ _REASON: Final = "เพิ่มข้อมูลที่ระบบรุ�
 def adopt_running_cases(engine: ProcessEngine, bindings: Iterable[Binding[Any]]) -> None:
     """Add the variables that edited steps use to name their roles, and report the cases that lack a step.
 
-    Only cases from an earlier release lack these variables, so a second call changes nothing.
+    A second call changes nothing.
     """
     for binding in {binding.contract.process_id: binding for binding in bindings}.values():
         if binding.contract.process_id in FEATURE_PROCESSES:

@@ -70,7 +70,8 @@ def plan_meeting(uow: UnitOfWork, unit: str, number: str, schedule: Schedule) ->
     variables = {
         "organisers": [secretary_of(unit), planner_of(unit)],
         "signer": signer_of(uow, unit),
-        "outcome": "",
+        "outcome": "",  # diagrams of earlier releases read it before the signature
+        "is_correction": False,
         "due": _due_days(uow, meeting),
     }
     MEETING.start(uow, meeting, unit, f"ประชุม {committee_name(unit)} ครั้งที่ {number}", variables)

@@ -52,13 +52,13 @@ class CasePaths:
         closed = self._closed({})
         return {step for start in starts for step in self._ways.reached(closed, start)}
 
-    def reached_when_refused(self, action: Action) -> set[str]:
+    def reached_when_refused(self, action: Action, case: Known) -> set[str]:
         """Return the steps that a case can reach after an outcome other than approval, before it is decided again."""
         steps = self.steps(action)
-        approvals = self._approvals(self._actions.keys() - steps)
+        approvals = {**self._trusted(case), **self._approvals(self._actions.keys() - steps)}
         again = {(source, step) for source in self.process.elements for step in steps}
         reached: set[str] = set()
-        for step in steps:
+        for step in self._ways.reached(self._closed(approvals)).intersection(steps):
             interruptions = {(step, event) for event in self.process.elements[step].boundary}
             for outcome in self._outcomes(step):
                 if outcome != APPROVE:

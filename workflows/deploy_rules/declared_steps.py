@@ -9,39 +9,48 @@ from typing import TYPE_CHECKING, Final
 from engine import Problem, Rule
 from workflows.deploy_rules.case_paths import CasePaths
 from workflows.deploy_rules.lost_results import answers_in
-from workflows.process_contracts import ACTION, Action, Contract, FixedRole, NotFollowedBy, Reason, Required
+from workflows.process_contracts import (
+    ACTION,
+    Action,
+    Contract,
+    FixedRole,
+    NotFollowedBy,
+    Reason,
+    Required,
+    Requirement,
+)
 
 if TYPE_CHECKING:
     from engine import Definitions, Element, Process
 
 NEEDED_STEP_MISSING: Final = Rule(
     "needed_step_missing",
-    "This process needs the step `{name}`, but this version does not have it. {reason}",
+    "This process needs the step `{name}`, but this version does not have it. {why}",
     "Undo the removal, or give its action to another task.",
 )
 NEEDED_STEP_SKIPPED: Final = Rule(
     "needed_step_skipped",
-    "A case can reach `{other}` without passing `{name}`. {reason}",
+    "A case can reach `{other}` without passing `{name}`. {why}",
     "Restore the order of the steps, or remove the condition or flow that leads around this step.",
 )
 NEEDED_STEP_SKIPPED_TO_END: Final = Rule(
     "needed_step_skipped_to_end",
-    "A case that nobody has refused can end without passing `{name}`. {reason}",
+    "A case that nobody has refused can end without passing `{name}`. {why}",
     "Remove the condition or flow that leads around this step.",
 )
 REFUSAL_IGNORED: Final = Rule(
     "refusal_ignored",
-    "A case can reach `{other}` although `{name}` did not approve it. {reason}",
+    "A case can reach `{other}` although `{name}` did not approve it. {why}",
     "Let only the approving outcome lead on.",
 )
 STEP_TOO_LATE: Final = Rule(
     "step_too_late",
-    "A case can come to `{other}` after `{name}`. {reason}",
+    "A case can come to `{other}` after `{name}`. {why}",
     "Remove the flow that leads there. To have this step checked first, put the approval before it.",
 )
 ROLE_FIXED: Final = Rule(
     "role_fixed",
-    "The step `{name}` cannot go to another role. {reason}",
+    "The step `{name}` cannot go to another role. {why}",
     "Restore its role. To involve another role, insert an approval.",
 )
 ACTION_UNKNOWN: Final = Rule(
@@ -56,7 +65,7 @@ ACTION_ANSWER_MISSING: Final = Rule(
 )
 PROCESS_CLOSED: Final = Rule(
     "process_closed",
-    "This process can have no steps. {reason}",
+    "This process can have no steps. {why}",
     "Remove this step.",
 )
 DECLARED_STEP_RULES: Final = (
@@ -102,23 +111,23 @@ class DeclaredSteps:
 
 def breaches(paths: CasePaths) -> Iterator[Breach]:
     """Yield the first breach of each requirement, and the steps that cannot perform the action that they name."""
-    missing: set[Action] = set()
-    for requirement in paths.contract.requirements:
-        match requirement:
-            case Required():
-                breach = order_breach(paths, requirement) or _refusal_breach(paths, requirement)
-            case NotFollowedBy():
-                breach = _repetition_breach(paths, requirement)
-            case FixedRole():
-                breach = _role_breach(paths, requirement)
-        if breach and requirement.action not in missing:
-            yield breach
-            if breach.rule is NEEDED_STEP_MISSING:
-                missing.add(requirement.action)
+    found = [breach for requirement in paths.contract.requirements if (breach := _breach(paths, requirement))]
+    missing = {breach.action: breach for breach in found if breach.rule is NEEDED_STEP_MISSING}
+    yield from missing.values() or found  # the other breaches mostly follow from a missing step
     yield from _action_breaches(paths)
     if reason := paths.contract.closed:
         steps = (step for step in paths.process.elements.values() if step.incoming and step.outgoing)
         yield from (Breach(PROCESS_CLOSED, step.id, reason=reason) for step in steps)
+
+
+def _breach(paths: CasePaths, requirement: Requirement) -> Breach | None:
+    match requirement:
+        case Required():
+            return order_breach(paths, requirement) or _refusal_breach(paths, requirement)
+        case NotFollowedBy():
+            return _repetition_breach(paths, requirement)
+        case FixedRole():
+            return _role_breach(paths, requirement)
 
 
 def order_breach(paths: CasePaths, required: Required) -> Breach | None:
@@ -140,7 +149,8 @@ def order_breach(paths: CasePaths, required: Required) -> Breach | None:
 
 
 def _refusal_breach(paths: CasePaths, required: Required) -> Breach | None:
-    reached = paths.reached_when_refused(required.action) if required.approved else set()
+    cases = paths.contract.cases if required.approved else ()
+    reached = {step for case in cases for step in paths.reached_when_refused(required.action, case)}
     for step in paths.steps(*required.before):
         if step in reached:
             return Breach(REFUSAL_IGNORED, paths.steps(required.action)[0], required.action, required.reason, step)
@@ -194,7 +204,7 @@ def _problem(breach: Breach, contract: Contract, process: Process, file: str) ->
     if breach.other:
         facts["other"] = step_name(process, breach.other)
     if breach.reason:
-        facts |= {"reason": breach.reason.english, "reason_th": breach.reason.thai}
+        facts |= {"why": breach.reason.english, "why_th": breach.reason.thai}
     return breach.rule.problem(element_id=place.id, file=file, line=place.line, **facts)
 
 

@@ -56,7 +56,7 @@ _LEDGER: Final = Reason(
     "Only the planning office may move money in the budget ledger.",
     "เฉพาะหน่วยจัดทำแผนเท่านั้นที่โอนเงินในทะเบียนงบประมาณได้",
 )
-_UP_TO_REGION: Final = ({"authority": "regional"}, {"authority": "national"})
+_CASES: Final = ({"authority": "committee"}, {"authority": "regional"}, {"authority": "national"})
 
 CONTRACT: Final = Contract(
     PROJECT_CHANGE,
@@ -64,8 +64,8 @@ CONTRACT: Final = Contract(
     (
         Required(OPINION, _OPINION, before=(TRANSFER,), approved=True),
         Required(COMMITTEE, _BODIES, before=(REGIONAL, NATIONAL, TRANSFER), approved=True),
-        Required(REGIONAL, _BODIES, before=(NATIONAL, TRANSFER), approved=True, when=_UP_TO_REGION),
-        Required(NATIONAL, _BODIES, before=(TRANSFER,), approved=True, when=_UP_TO_REGION[1:]),
+        Required(REGIONAL, _BODIES, before=(NATIONAL, TRANSFER), approved=True, when=_CASES[1:]),
+        Required(NATIONAL, _BODIES, before=(TRANSFER,), approved=True, when=_CASES[2:]),
         Required(TRANSFER, _TRANSFER, to_finish=True),
         NotFollowedBy(TRANSFER, _MOVED, (*RECORDED.values(), REVISE)),
         NotFollowedBy(REVISE, _RELEASED, tuple(RECORDED.values())),
@@ -74,4 +74,5 @@ CONTRACT: Final = Contract(
         FixedRole(NATIONAL, _AUTHORITY),
         FixedRole(TRANSFER, _LEDGER),
     ),
+    cases=_CASES,
 )

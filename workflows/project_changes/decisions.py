@@ -108,7 +108,7 @@ def _unapproved(session: Session, change: ProjectChange, step: Step) -> Step | N
 def _ensure_order(session: Session, change: ProjectChange, decision: ChangeDecision) -> None:
     step = Step(decision.step)
     if missing := _unapproved(session, change, step):
-        raise DecisionMissing(step=str(missing), name=CONTRACT.title(RECORDED[missing]))
+        raise DecisionMissing(step=str(missing), missing_step=CONTRACT.title(RECORDED[missing]))
     decisions = decisions_of(session, change.id)
     for earlier in _earlier_steps(change, step, decisions):
         if decision.dated < decisions[earlier].dated:

@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 
 from workflows.budget.states import Outcome
 from workflows.decision_tables.evaluation import compiled, latest_version, table
-from workflows.definitions import task_of_an_office
+from workflows.definitions import bundle
 from workflows.organization.doers import PROJECT_CHANGE
 from workflows.organization.roles import near
 from workflows.organization.scope import planner_of
@@ -51,7 +51,7 @@ def route_of(session: Session, unit: str, cases: Collection[Case], amount: int) 
     if latest_version(session, PROJECT_CHANGE):
         rules = table(session, _TABLE)
     else:
-        rules = compiled(_TABLE, task_of_an_office(PROJECT_CHANGE)[f"{_TABLE}.dmn"])
+        rules = compiled(_TABLE, bundle(PROJECT_CHANGE)[f"{_TABLE}.dmn"])
     answers = []
     for case in cases:
         rows = rules.rows(table_inputs(unit, case, amount))

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy.orm import Session
 
 from workflows.approvals.queries import files_of
-from workflows.definitions import task_of_an_office
+from workflows.definitions import bundle
 from workflows.organization.doers import REGISTRATION
 from workflows.plans.editions.documents import get_edition
 from workflows.plans.models import Document
@@ -28,7 +28,7 @@ CONTRACT: Final = Contract(
     closed=Reason(
         Ground.RECORD,
         "It only holds the audit trail of a plan that a second person has already confirmed as registered.",
-        "กระบวนงานนี้ใช้เก็บประวัติการตรวจสอบของแผนที่มีผู้ยืนยันการขึ้นทะเบียนแล้วเท่านั้น",
+        "กระบวนการนี้ใช้เก็บประวัติการตรวจสอบของแผนที่มีผู้ยืนยันการขึ้นทะเบียนแล้วเท่านั้น",
     ),
 )
 
@@ -36,7 +36,7 @@ CONTRACT: Final = Contract(
 def start_chain(uow: UnitOfWork, document: Document) -> int:
     """Return a new hash chain. Chains belong to process instances, so this runs a process that ends at once."""
     with uow.as_system():
-        deploy_if_missing(uow, REGISTRATION, task_of_an_office)
+        deploy_if_missing(uow, REGISTRATION, bundle)
         return int(uow.instances.start(REGISTRATION, {}, document.plan_key, version=1).id)
 
 

@@ -96,7 +96,7 @@ RULES: Final[Mapping[str, LazyString]] = {
     ),
     "project_change_closed": _l("This request is closed or at another step. Check its page."),
     "project_change_decision_missing": _l(
-        "An earlier opinion or approval is not on record. Ask an administrator to return the process to that step."
+        "This request has no approval from the step “%(step)s”. Ask an administrator to return it to that step."
     ),
     "project_change_no_rule": _l(
         "The decision table names no body for this case. Ask an administrator to correct the table."

@@ -20,6 +20,7 @@ from web.core.forms.page_forms import last_administrator_words
 from web.text.formatting import long_date
 from web.text.import_undo import dependency_sentences
 from web.text.labels import BODIES, closed_up, label
+from web.text.names import translated
 from web.text.periods import period_label
 from workflows.errors import DomainError
 from workflows.imports.undo import ImportInUse
@@ -97,6 +98,8 @@ def own_words(refused: DomainError | EngineError) -> str:
         )
         return closed_up(told, body)
     rule, limit = str(RULES.get(refused.code, "")), refused.facts.get("limit")
+    if "missing_step" in refused.facts:
+        rule = rule.replace("%(step)s", translated(str(refused.facts["missing_step"])))
     if refused.code == "data_period_mismatch" and "nearest" in refused.facts:
         rule = rule.replace("%(nearest)s", period_label(str(refused.facts["nearest"]), str(refused.facts["kind"])))
     return rule.replace("%(limit)s", long_date(limit)) if isinstance(limit, dt.date) else rule

@@ -85,7 +85,6 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
         ),
         _FILES,
     ),
-    "change_step_skipped": Remedy(Act.NONE),
     "too_many_problems": Remedy(Act.NONE),
     "too_many_warnings": Remedy(Act.NONE),
     "name_too_long": _field("name"),
@@ -256,6 +255,15 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "required_step_exempted": Remedy(Act.LAW),
     "required_step_moved": Remedy(Act.LAW),
     "required_step_unit": Remedy(Act.LAW),
+    "needed_step_missing": Remedy(Act.NONE),  # The editor's undo brings it back.
+    "needed_step_skipped": Remedy(Act.NONE),
+    "needed_step_skipped_to_end": Remedy(Act.NONE),
+    "refusal_ignored": Remedy(Act.NONE),
+    "step_too_late": Remedy(Act.NONE),
+    "role_fixed": _field("role"),
+    "action_unknown": Remedy(Act.NONE),
+    "action_answer_missing": _FORM,
+    "process_closed": _REMOVE,
     "stuck_in_other_process": Remedy(Act.NONE),  # It is fixed in a draft of the other process.
     "step_with_basis_gone": Remedy(Act.NONE),  # a remark for who approves
     "step_on_one_way": _OTHER_WAYS,

@@ -20,6 +20,7 @@ from web.processes.text.parser_reasons import reason_words
 from web.processes.text.stuck_paths import StuckPath, stuck_path
 from web.text.ladders import role_words
 from web.text.names import translated
+from web.text.template_texts import language
 from workflows.deploy_rules.gate import DOMAIN_RULES
 from workflows.deploy_rules.required_steps import NEED_GROUNDS
 from workflows.translations.catalogue import has_thai
@@ -217,6 +218,8 @@ def told_problem(problem: Problem, names: Mapping[str, str]) -> ToldProblem:
     rule = rules().get(problem.rule)
     if rule is not None:
         facts = {name: _fact(name, value, names) for name, value in problem.facts.items()}
+        if "why_th" in facts and language() == "th":
+            facts["why"] = facts["why_th"]
         try:
             message, remedy = _(rule.message).format(**facts), _(rule.remedy).format(**facts)
         except (KeyError, IndexError, ValueError):  # the catalogue names a fact that there is not

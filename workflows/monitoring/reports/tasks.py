@@ -31,7 +31,7 @@ _REPORTS: Final = Reason(
     Ground.RECORD,
     "This step records the reports. To stop asking for them, "
     "remove the step that requests them in the budget year's process.",
-    "ขั้นตอนนี้ใช้บันทึกรายงาน หากไม่ต้องการขอรายงาน ให้ลบขั้นตอนขอรายงานในกระบวนงานติดตามปีงบประมาณ",
+    "ขั้นตอนนี้ใช้บันทึกรายงาน หากไม่ต้องการขอรายงาน ให้ลบขั้นตอนขอรายงานในกระบวนการติดตามปีงบประมาณ",
 )
 VARIABLE: Final = "progress"
 """The task variable with the answers by project id. Each has the keys of `answers.INPUTS`."""

@@ -11,8 +11,8 @@ from workflows.organization.geography import areas_or_nation
 from workflows.partnerships import commands, deliveries
 from workflows.partnerships.choices import targets_of
 from workflows.partnerships.models import Partnership
+from workflows.partnerships.process import AGREEMENT
 from workflows.partnerships.states import Kind
-from workflows.partnerships.tasks import open_tasks
 from workflows.partnerships.terms import Pledge, Terms
 from workflows.partnerships.writing import Proof
 
@@ -36,7 +36,7 @@ def propose(engine: ProcessEngine, unit: str, planner: Actor, about: str = "") -
     """Propose an agreement for the project with the uid `about`. Return its id and the committee's task."""
     with engine.unit_of_work(planner) as uow:
         partnership = commands.create(uow, unit, _terms(uow, unit, about))
-        return partnership.id, open_tasks(uow, partnership.instance_id)[0]
+        return partnership.id, AGREEMENT.open_tasks(uow, partnership)[0]
 
 
 def sign(engine: ProcessEngine, partnership_id: int, planner: Actor) -> None:
