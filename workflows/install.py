@@ -31,7 +31,7 @@ from workflows.action_plans.rules.checks import objections, record_of
 from workflows.approvals.commands import register
 from workflows.arrivals import ArrivalKeeper, Arrivals
 from workflows.arrivals.nobodys import tell_of_vacant
-from workflows.bindings.listener import ActionListener
+from workflows.bindings.listener import action_listener
 from workflows.bindings.upgrade import adopt_running_cases
 from workflows.budget.follow_up import StartFollowUp
 from workflows.calendar import BANGKOK, DueDates, UnitCalendar, WorkingDaysBetween, seed_holidays
@@ -302,7 +302,7 @@ def open_with(
             wind_up_stopped,
             leave_parts_of_stopped,
             mark_stopped_rounds,
-            ActionListener(BINDINGS),
+            action_listener(BINDINGS),
             Progress(working_days=working_days, stage_of=stage_of),
             tell_of_signing,
             expire_requests,

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections import defaultdict
 from collections.abc import Callable, Iterable
 from functools import partial
 from typing import Any, Final
@@ -11,10 +10,11 @@ from typing import Any, Final
 from sqlalchemy.orm import Session
 
 import engine
-from engine import Actor, UnitOfWork, events
+from engine import Actor, EventListener, UnitOfWork, events
 from workflows.bindings.binding import STARTING, Acting, Binding, Effects
 from workflows.bindings.missing_steps import report_missing_steps
 from workflows.organization.doers import FEATURE_PROCESSES
+from workflows.process_listeners import by_process, for_processes
 
 _TASK_EVENTS: Final = (
     events.TaskCreated,
@@ -26,23 +26,15 @@ _TASK_EVENTS: Final = (
 _Effect = Callable[[Acting, Any, Any], None]
 
 
-class ActionListener:
-    """Passes each event to the bindings of its process, so that a feature costs other processes nothing."""
-
-    def __init__(self, bindings: Iterable[Binding[Any]]) -> None:
-        self._bindings: dict[str, list[Binding[Any]]] = defaultdict(list)
-        for binding in bindings:
-            self._bindings[binding.contract.process_id].append(binding)
-
-    def __call__(self, session: Session, event: object, now: dt.datetime) -> None:
-        """Handle an event. An error of an action refuses the command that caused the event."""
-        if isinstance(event, events.InstanceEvent):
-            for binding in self._bindings.get(event.process_id, ()):
-                _handle(binding, Acting(session, Actor(event.actor, event.capacity), now), event)
+def action_listener(bindings: Iterable[Binding[Any]]) -> EventListener:
+    """Return the listener for these bindings. An error of an action refuses the command that caused the event."""
+    return by_process(*(for_processes(binding.contract.process_id)(partial(_handle, binding)) for binding in bindings))
 
 
-def _handle(binding: Binding[Any], acting: Acting, event: events.InstanceEvent) -> None:
-    session = acting.session
+def _handle(binding: Binding[Any], session: Session, event: object, now: dt.datetime) -> None:
+    if not isinstance(event, (events.InstanceStarted, events.InstanceEnded, *_TASK_EVENTS)):
+        return
+    acting = Acting(session, Actor(event.actor, event.capacity), now)
     if isinstance(event, events.InstanceStarted):
         starting, record = session.info.get(STARTING, (None, None))
         if starting and starting.column is binding.column and event.parent_id is None:
@@ -51,7 +43,7 @@ def _handle(binding: Binding[Any], acting: Acting, event: events.InstanceEvent) 
         _apply(binding, acting, event, [binding.ended])
         if event.process_id in FEATURE_PROCESSES:
             _review_later(binding, session, event.instance_id)
-    elif isinstance(event, _TASK_EVENTS):
+    else:
         action = binding.contract.action_at(engine.process_of(session, event), event.element_id)
         if effects := binding.effects.get(action):
             _apply(binding, acting, event, _effects_of(effects, event))
