@@ -5,7 +5,7 @@ from dataclasses import replace
 
 import pytest
 
-from engine import SYSTEM, EngineError, NotAuthorized, RepairAct, RepairPlan, RepairStep
+from engine import SYSTEM, EngineError, InvalidArgument, NotAuthorized, RepairAct, RepairPlan, RepairStep
 from tests.support.budget import DAY, MILLION, project_rows
 from tests.support.paper_records import ago
 from tests.support.project_changes import ANSWERS, CUT, ChangeOffice
@@ -18,6 +18,7 @@ from workflows.definitions import task_of_an_office
 from workflows.paper_records.errors import BodyWorksHere, DateOutOfOrder
 from workflows.plans.errors import LetterRequired
 from workflows.project_changes import errors
+from workflows.project_changes.contract import RECORDED
 from workflows.project_changes.projects import find_project
 from workflows.project_changes.proposals import Edit
 from workflows.project_changes.queries import report
@@ -96,7 +97,7 @@ def test_undoing_a_return_reserves_the_funds_again(office):
     change = office.send(CUT)
     task = office.task_of(change)
     with office.engine.unit_of_work(office.actor("planner")) as uow, uow.reopenings.keeping(task.id):
-        uow.tasks.complete(task.id, ANSWERS, outcome="return")
+        uow.tasks.complete(task.id, ANSWERS | {"outcome": "return"}, outcome="return")
     assert office.money("reserved") == {}
     with office.engine.unit_of_work(office.actor("planner")) as uow:
         uow.reopenings.reopen(task.id, reason="กดผิด")
@@ -167,12 +168,41 @@ def test_an_edited_table_changes_the_route_of_later_requests_only(office):
     assert (later.proposal.case, office.approve(later)) == (1, list(Step))
 
 
-def test_an_edited_diagram_cannot_skip_a_required_body(office):
-    deploy_edited(office, "project-change.bpmn", b'authority != "committee"', b'authority = "national"')
+def test_an_outcome_that_the_diagram_would_not_see_is_refused(office):
+    change = office.send(CUT)
+    with pytest.raises(InvalidArgument):
+        office.engine.complete(office.task_of(change).id, ANSWERS, office.actor("planner"), outcome="return")
+    assert (office.task_of(change).element_id, office.state(change)) == (Step.OPINION, "pending")
+
+
+def test_a_case_that_a_repair_leads_past_a_body_moves_no_money_and_gets_an_incident(office):
     change = office.send(CUT_FLAGSHIP)
+    office.approve(change, Step.REGIONAL)
+
+    def move_to(step):
+        tokens = tuple(token.id for token in office.engine.tokens(change.instance_id))
+        move = RepairStep(RepairAct.MOVE, tokens, to=step)
+        with office.engine.unit_of_work(SYSTEM) as uow:
+            uow.repairs.carry_out(RepairPlan(change.instance_id, (move,), times={step: "restart"}), reason="ค้าง")
+
+    move_to("record_transfer")
+    (incident,) = office.engine.incidents()
+    assert (incident.code, incident.element_id) == ("step_missing", "record_transfer")
+    assert "บันทึกมติ อ.ก.น.บ. ภาค" in incident.message
     with pytest.raises(errors.DecisionMissing):
         office.approve(change)
     assert (office.task_of(change).element_id, office.money()) == (Step.TRANSFER, FUNDED)
+    move_to("regional_decision")
+    assert office.engine.incidents() == []
+    office.approve(change)
+    assert office.state(change) == "applied"
+
+
+def test_an_edited_diagram_cannot_skip_a_required_body(office):
+    with pytest.raises(EngineError) as refused:
+        deploy_edited(office, "project-change.bpmn", b'authority != "committee"', b'authority = "national"')
+    problems = [(problem.rule, problem.element_id) for problem in refused.value.problems]
+    assert problems == [("needed_step_skipped", "regional_decision")]
 
 
 def test_a_repair_that_skips_the_transfer_frees_the_funds_and_applies_nothing(office):
@@ -186,10 +216,10 @@ def test_a_repair_that_skips_the_transfer_frees_the_funds_and_applies_nothing(of
 
 @pytest.mark.parametrize("skipped", [Step.COMMITTEE, Step.REGIONAL, Step.NATIONAL])
 def test_a_diagram_that_skips_a_body_is_refused(office, skipped):
-    old, new = f'"{skipped}"', '"another_task"'
+    old, new, rule = f'action="{RECORDED[skipped].name}"', 'action=""', "needed_step_missing"
     if skipped == Step.COMMITTEE:
-        old = "</bpmn:process>"
+        old, rule = "</bpmn:process>", "needed_step_skipped"
         new = '<bpmn:sequenceFlow id="shortcut" sourceRef="bureau_opinion" targetRef="record_transfer"/>' + old
     with pytest.raises(EngineError) as refused:
         deploy_edited(office, "project-change.bpmn", old.encode(), new.encode())
-    assert "change_step_skipped" in {one.rule for one in refused.value.problems}
+    assert rule in {one.rule for one in refused.value.problems}

@@ -27,7 +27,8 @@ from workflows.data_requests.grid import load_grid
 from workflows.data_requests.queries import request_of_task
 from workflows.evaluation.models import Evaluation
 from workflows.install import deploy_definitions, open_engine
-from workflows.monitoring.reports.queries import projects_of, request_of
+from workflows.monitoring.reports.queries import projects_of
+from workflows.monitoring.reports.tasks import REPORT
 from workflows.monitoring.signals.queries import decision_of
 from workflows.monitoring.visits.checks import checks_of
 from workflows.monitoring.visits.models import Visit
@@ -105,7 +106,7 @@ def finish_change(office, case):
 def finish_report(office, case):
     def projects():
         with office.engine.reading() as read:
-            return projects_of(read.session, request_of(read.session, case.instance_id), office.today)
+            return projects_of(read.session, REPORT.find(read.session, case.instance_id), office.today)
 
     answer = {"answer": "changed", "milestone": "half", "expected_end": "2027-09-15"}
     office.complete_task(case.instance_id, progress={str(row.project.id): answer for row in projects()})

@@ -114,11 +114,12 @@ def stuck_lines(read: Reading, incidents: Sequence[Incident]) -> list[StuckLine]
 def _trouble(read: Reading, instance: Instance | None, incident: Incident) -> str:
     """Return what is wrong, with the values that were found empty as their forms call them."""
     if name := missing_step_in(incident.message):
-        return _(
+        advice: str = _(
             "This case has not passed the step “%(name)s”, which its record needs. Correct the diagram and migrate the"
             " case, or move the case to that step.",
             name=translated(name),
         )
+        return advice
     empty = _EMPTY.findall(incident.message)
     if instance is None or not empty:
         return trouble_of(incident)

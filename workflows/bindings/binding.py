@@ -11,8 +11,8 @@ from typing import Any, Final, Generic, NamedTuple, TypeVar
 from sqlalchemy import select
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
+import engine
 from engine import Actor, Instance, Task, TaskFilter, TaskState, UnitOfWork
-from engine import events as engine_events
 from workflows.definitions import bundle
 from workflows.matters import LONGEST_SUBJECT, matter_key
 from workflows.organization.geography import clusters
@@ -40,10 +40,10 @@ class Acting(NamedTuple):
 class Effects(Generic[Record]):
     """What an action does to its record. Each function runs in the transaction of its event, and may refuse it."""
 
-    opened: Callable[[Acting, Record, engine_events.TaskEvent], None] | None = None  #: Also runs after `undone`.
-    completed: Callable[[Acting, Record, engine_events.TaskCompleted], None] | None = None
-    cancelled: Callable[[Acting, Record, engine_events.TaskCancelled], None] | None = None
-    undone: Callable[[Acting, Record, engine_events.TaskReopened], None] | None = None
+    opened: Callable[[Acting, Record, engine.events.TaskEvent], None] | None = None  #: Also runs after `undone`.
+    completed: Callable[[Acting, Record, engine.events.TaskCompleted], None] | None = None
+    cancelled: Callable[[Acting, Record, engine.events.TaskCancelled], None] | None = None
+    undone: Callable[[Acting, Record, engine.events.TaskReopened], None] | None = None
 
 
 @dataclass(frozen=True, eq=False)
@@ -55,7 +55,7 @@ class Binding(Generic[Record]):
     effects: Mapping[Action | None, Effects[Record]] = field(default_factory=dict)
     """The effects by action. Those under None apply to the steps that an office has added."""
     lock: Callable[[Acting, Record], object] | None = None  #: Runs before any effect.
-    ended: Callable[[Acting, Record, engine_events.InstanceEnded], None] | None = None
+    ended: Callable[[Acting, Record, engine.events.InstanceEnded], None] | None = None
     missing: Callable[[Session, Record, Action], Action | None] | None = None
     """Returns the action that the record lacks, if the given action cannot be completed without it."""
     moved: Callable[[UnitOfWork, Record], None] | None = None

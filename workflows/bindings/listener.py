@@ -10,18 +10,19 @@ from typing import Any, Final
 from sqlalchemy.orm import Session
 
 import engine
-from engine import Actor, EventListener, UnitOfWork, events
+from engine import Actor, EventListener, InvalidArgument, UnitOfWork
 from workflows.bindings.binding import STARTING, Acting, Binding, Effects
 from workflows.bindings.missing_steps import report_missing_steps
 from workflows.organization.doers import FEATURE_PROCESSES
+from workflows.process_contracts import APPROVE, Action
 from workflows.process_listeners import by_process, for_processes
 
 _TASK_EVENTS: Final = (
-    events.TaskCreated,
-    events.TaskCompleted,
-    events.TaskCancelled,
-    events.TaskReopened,
-    events.TaskMigrated,
+    engine.events.TaskCreated,
+    engine.events.TaskCompleted,
+    engine.events.TaskCancelled,
+    engine.events.TaskReopened,
+    engine.events.TaskMigrated,
 )
 _Effect = Callable[[Acting, Any, Any], None]
 
@@ -32,39 +33,50 @@ def action_listener(bindings: Iterable[Binding[Any]]) -> EventListener:
 
 
 def _handle(binding: Binding[Any], session: Session, event: object, now: dt.datetime) -> None:
-    if not isinstance(event, (events.InstanceStarted, events.InstanceEnded, *_TASK_EVENTS)):
+    if not isinstance(event, (engine.events.InstanceStarted, engine.events.InstanceEnded, *_TASK_EVENTS)):
         return
     acting = Acting(session, Actor(event.actor, event.capacity), now)
-    if isinstance(event, events.InstanceStarted):
+    if isinstance(event, engine.events.InstanceStarted):
         starting, record = session.info.get(STARTING, (None, None))
         if starting and starting.column is binding.column and event.parent_id is None:
             binding.link(session, record, event.instance_id)
-    elif isinstance(event, events.InstanceEnded):
+    elif isinstance(event, engine.events.InstanceEnded):
         _apply(binding, acting, event, [binding.ended])
         if event.process_id in FEATURE_PROCESSES:
             _review_later(binding, session, event.instance_id)
     else:
         action = binding.contract.action_at(engine.process_of(session, event), event.element_id)
+        if action and isinstance(event, engine.events.TaskCompleted):
+            _expect_one_outcome(action, event)
         if effects := binding.effects.get(action):
             _apply(binding, acting, event, _effects_of(effects, event))
         if binding.missing or binding.moved:
             _review_later(binding, session, event.instance_id)
 
 
-def _effects_of(effects: Effects[Any], event: events.TaskEvent) -> list[_Effect | None]:
+def _expect_one_outcome(action: Action, event: engine.events.TaskCompleted) -> None:
+    """Refuse an outcome that the record would get but the diagram would not, because gateways read only variables."""
+    variable = event.variables.get("outcome", APPROVE)
+    if "outcome" in action.answers and event.outcome not in (None, variable):
+        raise InvalidArgument(f"Expected the outcome {event.outcome!r} as the variable `outcome` too, but it differs.")
+
+
+def _effects_of(effects: Effects[Any], event: engine.events.TaskEvent) -> list[_Effect | None]:
     match event:
-        case events.TaskCreated():
+        case engine.events.TaskCreated():
             return [effects.opened]
-        case events.TaskCompleted():
+        case engine.events.TaskCompleted():
             return [effects.completed]
-        case events.TaskCancelled():
+        case engine.events.TaskCancelled():
             return [effects.cancelled]
-        case events.TaskReopened():
+        case engine.events.TaskReopened():
             return [effects.undone, effects.opened]
     return []
 
 
-def _apply(binding: Binding[Any], acting: Acting, event: events.InstanceEvent, effects: list[_Effect | None]) -> None:
+def _apply(
+    binding: Binding[Any], acting: Acting, event: engine.events.InstanceEvent, effects: list[_Effect | None]
+) -> None:
     record = binding.find(acting.session, event.instance_id) if any(effects) else None
     if record is None:
         return

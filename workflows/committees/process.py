@@ -8,7 +8,7 @@ from typing import Final
 from sqlalchemy.orm import Session
 
 import engine
-from engine import InstanceState, UnitOfWork, events
+from engine import InstanceState, UnitOfWork
 from workflows.bindings.binding import Acting, Binding, Effects
 from workflows.calendar import day_of
 from workflows.committees.agenda import checked
@@ -54,11 +54,11 @@ def check_notice(meeting: Meeting, called_on: dt.date) -> None:
         raise ShortNotice(field="reason")
 
 
-def _prepare(_acting: Acting, meeting: Meeting, _event: events.TaskEvent) -> None:
+def _prepare(_acting: Acting, meeting: Meeting, _event: engine.events.TaskEvent) -> None:
     _reopen(meeting, Stage.DRAFT)
 
 
-def _issue_notice(acting: Acting, meeting: Meeting, _event: events.TaskCompleted) -> None:
+def _issue_notice(acting: Acting, meeting: Meeting, _event: engine.events.TaskCompleted) -> None:
     if not meeting.items:
         raise InvalidAgenda
     meeting.stage = Stage.CALLED
@@ -66,11 +66,11 @@ def _issue_notice(acting: Acting, meeting: Meeting, _event: events.TaskCompleted
     check_notice(meeting, meeting.called_on)
 
 
-def _convene(_acting: Acting, meeting: Meeting, _event: events.TaskEvent) -> None:
+def _convene(_acting: Acting, meeting: Meeting, _event: engine.events.TaskEvent) -> None:
     _reopen(meeting, Stage.CALLED)
 
 
-def _submit_minutes(acting: Acting, meeting: Meeting, _event: events.TaskCompleted) -> None:
+def _submit_minutes(acting: Acting, meeting: Meeting, _event: engine.events.TaskCompleted) -> None:
     if not meeting.chair:
         raise NotHeld
     meeting.stage = Stage.SIGNING
@@ -78,11 +78,11 @@ def _submit_minutes(acting: Acting, meeting: Meeting, _event: events.TaskComplet
     meeting.correction = ""
 
 
-def _await_signature(_acting: Acting, meeting: Meeting, _event: events.TaskEvent) -> None:
+def _await_signature(_acting: Acting, meeting: Meeting, _event: engine.events.TaskEvent) -> None:
     _reopen(meeting, Stage.SIGNING)
 
 
-def _sign(acting: Acting, meeting: Meeting, event: events.TaskCompleted) -> None:
+def _sign(acting: Acting, meeting: Meeting, event: engine.events.TaskCompleted) -> None:
     if text(event.variables, "outcome") != "sign":
         meeting.correction = checked(text(event.variables, "comment"), "comment", required=True)
         return
@@ -94,13 +94,13 @@ def _sign(acting: Acting, meeting: Meeting, event: events.TaskCompleted) -> None
     _seal(acting, meeting, "minutes_signed")
 
 
-def _undo_own_step(_acting: Acting, meeting: Meeting, _event: events.TaskReopened) -> None:
+def _undo_own_step(_acting: Acting, meeting: Meeting, _event: engine.events.TaskReopened) -> None:
     """Keep a meeting cancelled, because its items may be on another agenda by now."""
     if meeting.stage == Stage.CANCELLED:
         raise WrongStage
 
 
-def _end(acting: Acting, meeting: Meeting, event: events.InstanceEnded) -> None:
+def _end(acting: Acting, meeting: Meeting, event: engine.events.InstanceEnded) -> None:
     """Make the minutes of a meeting that was held final, also if the diagram asks for no signature."""
     if meeting.stage == Stage.SIGNED:
         return

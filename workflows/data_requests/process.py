@@ -16,7 +16,6 @@ from sqlalchemy import select, update
 from sqlalchemy.orm import Session
 
 import engine
-from engine import events
 from workflows.bindings.binding import Acting, Binding, Effects
 from workflows.calendar import day_of
 from workflows.data import recording
@@ -41,7 +40,7 @@ VARIABLE: Final = "figures"
 """The task variable with the answers: `cells`, `rest`, `provisional` and `confirmed`."""
 
 
-def _select(acting: Acting, document: Document, event: events.TaskCompleted) -> None:
+def _select(acting: Acting, document: Document, event: engine.events.TaskCompleted) -> None:
     choice = event.variables.get(selection.VARIABLE)
     if choice is not None:
         earlier = update(DataRequest).filter_by(plan_key=document.plan_key, answered_at=None)
@@ -49,10 +48,10 @@ def _select(acting: Acting, document: Document, event: events.TaskCompleted) -> 
         selection.request_for_plan(acting.session, document, choice, acting.now)
 
 
-def _attach_to_plan(acting: Acting, document: Document, event: events.TaskEvent) -> None:
+def _attach_to_plan(acting: Acting, document: Document, event: engine.events.TaskEvent) -> None:
     """Give an office's request to its task, which may replace one that a repair or migration has cancelled."""
     session = acting.session
-    if isinstance(event, events.TaskReopened):
+    if isinstance(event, engine.events.TaskReopened):
         if reopened := request_of_task(session, event.task_id):
             reopened.closed_at = None
         return
@@ -66,31 +65,31 @@ def _attach_to_plan(acting: Acting, document: Document, event: events.TaskEvent)
         expiry_tasks.hand_over(session, request.measure_ids, day_of(acting.now))
 
 
-def _close_for_plan(acting: Acting, _document: Document, event: events.TaskEvent) -> None:
+def _close_for_plan(acting: Acting, _document: Document, event: engine.events.TaskEvent) -> None:
     if request := request_of_task(acting.session, event.task_id):
         request.closed_at = acting.now
-        if isinstance(event, events.TaskCompleted):
+        if isinstance(event, engine.events.TaskCompleted):
             _record(acting.session, request, event, acting.now)
 
 
-def _attach(_acting: Acting, request: DataRequest, event: events.TaskEvent) -> None:
+def _attach(_acting: Acting, request: DataRequest, event: engine.events.TaskEvent) -> None:
     request.task_id = event.task_id
     request.closed_at = None
 
 
-def _answer_update(acting: Acting, request: DataRequest, event: events.TaskCompleted) -> None:
+def _answer_update(acting: Acting, request: DataRequest, event: engine.events.TaskCompleted) -> None:
     _close_update(acting, request)
     _record(acting.session, request, event, acting.now)
 
 
-def _cancel_update(acting: Acting, request: DataRequest, event: events.TaskCancelled) -> None:
+def _cancel_update(acting: Acting, request: DataRequest, event: engine.events.TaskCancelled) -> None:
     if event.handed_on:  # another task takes its place, and keeps its measures
         request.closed_at = acting.now
     else:
         _close_update(acting, request)
 
 
-def _end_update(acting: Acting, request: DataRequest, _event: events.InstanceEnded) -> None:
+def _end_update(acting: Acting, request: DataRequest, _event: engine.events.InstanceEnded) -> None:
     if request.closed_at is None:
         _close_update(acting, request)
 
@@ -100,7 +99,7 @@ def _close_update(acting: Acting, request: DataRequest) -> None:
     expiry_tasks.release(acting.session, request, day_of(acting.now))
 
 
-def _record(session: Session, request: DataRequest, event: events.TaskCompleted, now: dt.datetime) -> None:
+def _record(session: Session, request: DataRequest, event: engine.events.TaskCompleted, now: dt.datetime) -> None:
     rows, paper = load_grid(session, request), paper_of_task(session, event.task_id)
     reply = _read(rows, event.variables.get(VARIABLE) or {}, day_of(now))
     figures = mapping(event.variables.get(VARIABLE))

@@ -8,7 +8,8 @@ from typing import Final
 
 from sqlalchemy import select
 
-from engine import UnitOfWork, events
+import engine
+from engine import UnitOfWork
 from workflows.bindings.binding import Acting, Effects
 from workflows.budget.context import Context
 from workflows.budget.errors import BudgetNotFound
@@ -60,7 +61,7 @@ def reopen(uow: Context, scope: Scope) -> None:
     store(uow, evaluation)
 
 
-def _conclude_with_task(acting: Acting, year: BudgetYear, _event: events.TaskCompleted) -> None:
+def _conclude_with_task(acting: Acting, year: BudgetYear, _event: engine.events.TaskCompleted) -> None:
     scope = Scope(year.unit, year.fiscal_year, year.fiscal_year)
     _freeze(acting, scope, _locked(acting, scope))
 

@@ -8,7 +8,8 @@ from typing import Final
 from sqlalchemy import ColumnElement, func, select, update
 from sqlalchemy.orm import Session
 
-from engine import UnitOfWork, events
+import engine
+from engine import UnitOfWork
 from workflows.bindings.binding import Acting, Binding, Effects
 from workflows.budget.permissions import Access, access_of
 from workflows.opinions import floods
@@ -94,19 +95,19 @@ def expired_offers(before: dt.datetime) -> ColumnElement[bool]:
     return (Offer.state != OfferState.WAITING) & (func.coalesce(Offer.decided_at, Offer.received_at) < before)
 
 
-def _await_review(_acting: Acting, offer: Offer, _event: events.TaskEvent) -> None:
+def _await_review(_acting: Acting, offer: Offer, _event: engine.events.TaskEvent) -> None:
     if offer.state != OfferState.ACCEPTED:
         offer.state = OfferState.WAITING
         offer.decided_at = None
 
 
-def _undo_review(_acting: Acting, offer: Offer, _event: events.TaskReopened) -> None:
+def _undo_review(_acting: Acting, offer: Offer, _event: engine.events.TaskReopened) -> None:
     """Keep an accepted offer, because an agreement was made of it."""
     if offer.state == OfferState.ACCEPTED:
         raise PartnershipChanged
 
 
-def _decline(acting: Acting, offer: Offer, _event: events.InstanceEnded) -> None:
+def _decline(acting: Acting, offer: Offer, _event: engine.events.InstanceEnded) -> None:
     if offer.state != OfferState.ACCEPTED:
         offer.state = OfferState.DECLINED
         offer.decided_at = acting.now

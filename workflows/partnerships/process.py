@@ -8,7 +8,8 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import InstanceState, UnitOfWork, events
+import engine
+from engine import InstanceState, UnitOfWork
 from workflows.bindings.binding import Acting, Binding, Effects
 from workflows.budget.writing import checked_text
 from workflows.calendar import day_of
@@ -63,15 +64,15 @@ def announce_settlement(uow: UnitOfWork, partnership: Partnership) -> None:
             uow.messages.correlate(_SETTLED, str(partnership.id), time_to_live=dt.timedelta())
 
 
-def _await_decision(_acting: Acting, partnership: Partnership, _event: events.TaskEvent) -> None:
+def _await_decision(_acting: Acting, partnership: Partnership, _event: engine.events.TaskEvent) -> None:
     _advance(partnership, State.PROPOSED)
 
 
-def _await_revision(_acting: Acting, partnership: Partnership, _event: events.TaskEvent) -> None:
+def _await_revision(_acting: Acting, partnership: Partnership, _event: engine.events.TaskEvent) -> None:
     _advance(partnership, State.RETURNED)
 
 
-def _await_signature(_acting: Acting, partnership: Partnership, _event: events.TaskEvent) -> None:
+def _await_signature(_acting: Acting, partnership: Partnership, _event: engine.events.TaskEvent) -> None:
     _advance(partnership, State.APPROVED)
 
 
@@ -81,7 +82,7 @@ def _advance(partnership: Partnership, state: State) -> None:
         partnership.state = state
 
 
-def _record_resolution(acting: Acting, partnership: Partnership, event: events.TaskCompleted) -> None:
+def _record_resolution(acting: Acting, partnership: Partnership, event: engine.events.TaskCompleted) -> None:
     """Add the resolution to the history. The diagram decides what follows from it."""
     answers = {"outcome": event.outcome, "comment": event.comment, **event.variables}
     resolution = _RESOLUTIONS.get(text(answers, "outcome"))
@@ -98,7 +99,7 @@ def _record_resolution(acting: Acting, partnership: Partnership, event: events.T
     log(acting, partnership, resolution, f"{text(answers, 'document_number')} · {day_text(dated)}", comment)
 
 
-def _undo_resolution(acting: Acting, partnership: Partnership, _event: events.TaskReopened) -> None:
+def _undo_resolution(acting: Acting, partnership: Partnership, _event: engine.events.TaskReopened) -> None:
     if partnership.state not in (*PENDING, State.REJECTED):
         raise RecordMissing
     partnership.state = State.PROPOSED
@@ -106,24 +107,24 @@ def _undo_resolution(acting: Acting, partnership: Partnership, _event: events.Ta
     log(acting, partnership, "undone")
 
 
-def _resubmit(_acting: Acting, partnership: Partnership, event: events.TaskCompleted) -> None:
+def _resubmit(_acting: Acting, partnership: Partnership, event: engine.events.TaskCompleted) -> None:
     """Accept only a completion by the command that stored the new terms. It passes their hash."""
     if partnership.state in PENDING and text(event.variables, "sha256") != partnership.sha256:
         raise RecordMissing
     _advance(partnership, State.PROPOSED)
 
 
-def _bring_into_force(_acting: Acting, partnership: Partnership, _event: events.TaskCompleted) -> None:
+def _bring_into_force(_acting: Acting, partnership: Partnership, _event: engine.events.TaskCompleted) -> None:
     if partnership.signed_on is None:
         raise RecordMissing
     _advance(partnership, State.ACTIVE)
 
 
-def _stop_waiting(_acting: Acting, partnership: Partnership, _event: events.TaskCancelled) -> None:
+def _stop_waiting(_acting: Acting, partnership: Partnership, _event: engine.events.TaskCancelled) -> None:
     _advance(partnership, State.PROPOSED)
 
 
-def _close(acting: Acting, partnership: Partnership, event: events.TaskCompleted) -> None:
+def _close(acting: Acting, partnership: Partnership, event: engine.events.TaskCompleted) -> None:
     if partnership.state == State.CLOSED:  # the planners have closed it early
         return
     if partnership.state != State.ACTIVE or partnership.is_owed:
@@ -133,17 +134,17 @@ def _close(acting: Acting, partnership: Partnership, event: events.TaskCompleted
     log(acting, partnership, "closed", partnership.result)
 
 
-def _refuse_undo(_acting: Acting, _partnership: Partnership, _event: events.TaskReopened) -> None:
+def _refuse_undo(_acting: Acting, _partnership: Partnership, _event: engine.events.TaskReopened) -> None:
     """Keep a step whose record has its own commands for corrections."""
     raise RecordMissing
 
 
-def _undo_own_step(_acting: Acting, partnership: Partnership, _event: events.TaskReopened) -> None:
+def _undo_own_step(_acting: Acting, partnership: Partnership, _event: engine.events.TaskReopened) -> None:
     if partnership.state in (State.REJECTED, State.WITHDRAWN):
         raise PartnershipChanged
 
 
-def _end(acting: Acting, partnership: Partnership, event: events.InstanceEnded) -> None:
+def _end(acting: Acting, partnership: Partnership, event: engine.events.InstanceEnded) -> None:
     is_complete = event.state == InstanceState.COMPLETED
     if partnership.state in PENDING:
         if is_complete and _last_resolution(acting.session, partnership) == State.REJECTED:

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from typing import Final
 
-from engine import UnitOfWork, events
+import engine
+from engine import UnitOfWork
 from workflows.bindings.binding import Acting, Binding, Effects, stop_instance
 from workflows.data.permissions import OWNER_ROLES
 from workflows.organization.capacities import holders_of
@@ -87,12 +88,12 @@ def _or_planners(uow: UnitOfWork, unit: str, position: str) -> str:
     return position if can_sign_in(uow.session, [holder.actor.id for holder in holders]) else planner_of(unit)
 
 
-def _require_delivery(_acting: Acting, commitment: Commitment, _event: events.TaskCompleted) -> None:
+def _require_delivery(_acting: Acting, commitment: Commitment, _event: engine.events.TaskCompleted) -> None:
     if not commitment.kept_on:
         raise RecordMissing
 
 
-def _refuse_undo(_acting: Acting, _commitment: Commitment, _event: events.TaskReopened) -> None:
+def _refuse_undo(_acting: Acting, _commitment: Commitment, _event: engine.events.TaskReopened) -> None:
     """Keep the task completed. Withdrawing the delivery opens a new one."""
     raise RecordMissing
 

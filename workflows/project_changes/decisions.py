@@ -9,7 +9,8 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import InstanceState, Task, UnitOfWork, events
+import engine
+from engine import InstanceState, Task, UnitOfWork
 from workflows.approvals.requests import expire
 from workflows.bindings.binding import Acting, Binding, Effects
 from workflows.budget.context import Context
@@ -120,7 +121,7 @@ def _missing(session: Session, change: ProjectChange, action: Action) -> Action 
     return RECORDED[missing] if missing else None
 
 
-def _decide(step: Step, acting: Acting, change: ProjectChange, event: events.TaskCompleted) -> None:
+def _decide(step: Step, acting: Acting, change: ProjectChange, event: engine.events.TaskCompleted) -> None:
     session = acting.session
     if is_paper_decision(session, event.task_id):  # the confirmed record has stored the decision
         return
@@ -132,16 +133,16 @@ def _decide(step: Step, acting: Acting, change: ProjectChange, event: events.Tas
     record(acting, change, step, event.task_id, {**given, **event.variables})
 
 
-def _expire_paper_record(acting: Acting, _change: ProjectChange, event: events.TaskCancelled) -> None:
+def _expire_paper_record(acting: Acting, _change: ProjectChange, event: engine.events.TaskCancelled) -> None:
     if not is_paper_decision(acting.session, event.task_id):
         expire(acting.session, subject_of(event.task_id), acting.now)
 
 
-def _return_to_requester(acting: Acting, change: ProjectChange, _event: events.TaskEvent) -> None:
+def _return_to_requester(acting: Acting, change: ProjectChange, _event: engine.events.TaskEvent) -> None:
     _close(acting, change, ChangeState.RETURNED, "")
 
 
-def _end(acting: Acting, change: ProjectChange, event: events.InstanceEnded) -> None:
+def _end(acting: Acting, change: ProjectChange, event: engine.events.InstanceEnded) -> None:
     if event.state == InstanceState.COMPLETED:
         _close(acting, change, ChangeState.STOPPED, "")
     elif change.state == ChangeState.PENDING:
@@ -161,7 +162,7 @@ def _close(acting: Acting, change: ProjectChange, state: ChangeState, note: str)
     funding.close(acting, change, state, note)
 
 
-def _undo_decision(acting: Acting, change: ProjectChange, event: events.TaskReopened) -> None:
+def _undo_decision(acting: Acting, change: ProjectChange, event: engine.events.TaskReopened) -> None:
     """Remove the decision of a reopened task. The audit trail keeps it."""
     _reinstate(acting, change)
     if change.state != ChangeState.PENDING:
@@ -179,13 +180,13 @@ def _reinstate(acting: Acting, change: ProjectChange) -> None:
         funding.reserve(acting, change)
 
 
-def _undo_own_step(_acting: Acting, change: ProjectChange, _event: events.TaskReopened) -> None:
+def _undo_own_step(_acting: Acting, change: ProjectChange, _event: engine.events.TaskReopened) -> None:
     """Keep a closed change closed. Its requester can send it again."""
     if change.state not in (ChangeState.PENDING, ChangeState.APPLIED):
         raise ChangeClosed
 
 
-def _refuse_undo(_acting: Acting, _change: ProjectChange, _event: events.TaskReopened) -> None:
+def _refuse_undo(_acting: Acting, _change: ProjectChange, _event: engine.events.TaskReopened) -> None:
     raise ChangeClosed
 
 

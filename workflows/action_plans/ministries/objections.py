@@ -11,7 +11,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from engine import events
+import engine
 from workflows.action_plans.ministries.errors import EntryMissing, ObjectionOpen
 from workflows.action_plans.ministries.models import AgencyPlan, Objection
 from workflows.approvals.commands import Attachment, Command, Target
@@ -227,21 +227,21 @@ def open_objection(session: Session, plan: AgencyPlan) -> Objection | None:
     return session.scalar(select(Objection).filter_by(agency_plan_id=plan.id, outcome=""))
 
 
-def _await_reply(_acting: Acting, objection: Objection, _event: events.TaskEvent) -> None:
+def _await_reply(_acting: Acting, objection: Objection, _event: engine.events.TaskEvent) -> None:
     objection.outcome = ""
     objection.reply = ""
     objection.replied_on = None
     objection.reply_request_id = None
 
 
-def _record_reply(acting: Acting, objection: Objection, event: events.TaskCompleted) -> None:
+def _record_reply(acting: Acting, objection: Objection, event: engine.events.TaskCompleted) -> None:
     if objection.reply_request_id is None:
         objection.outcome = event.outcome or "explained"
         objection.reply = text(event.variables, "comment")
         objection.replied_on = day_of(acting.now)
 
 
-def _withdraw(acting: Acting, objection: Objection, _event: events.InstanceEvent) -> None:
+def _withdraw(acting: Acting, objection: Objection, _event: engine.events.InstanceEvent) -> None:
     if not objection.outcome:
         objection.outcome = WITHDRAWN
         objection.replied_on = day_of(acting.now)

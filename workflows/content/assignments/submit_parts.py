@@ -9,7 +9,7 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import events
+import engine
 from workflows.bindings.binding import Acting, Binding, Effects
 from workflows.content.alignment import trees_of
 from workflows.content.at_hand import content_of
@@ -79,7 +79,7 @@ def part_of_run(session: Session, run: str) -> Part | None:
     return Part(row.uid, document, whole, share, blocks, others, comments, comments_block(rules))
 
 
-def _hand_in(acting: Acting, assignment: ContentAssignment, event: events.TaskCompleted) -> None:
+def _hand_in(acting: Acting, assignment: ContentAssignment, event: engine.events.TaskCompleted) -> None:
     """Tell the plan's writers that a part is handed in.
 
     Raises:

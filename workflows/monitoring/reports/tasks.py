@@ -7,7 +7,8 @@ from typing import Any, Final
 
 from sqlalchemy import CompoundSelect, func, select, union_all
 
-from engine import Prepared, UnitOfWork, events
+import engine
+from engine import Prepared, UnitOfWork
 from workflows.bindings.binding import Acting, Binding, Effects
 from workflows.budget.models import BudgetYear, YearEvent
 from workflows.budget.writing import lock_year
@@ -117,16 +118,16 @@ def _start(uow: UnitOfWork, year: BudgetYear, request: ReportRequest, position: 
     REPORT.start(uow, request, year.unit, subject, {"position": position})
 
 
-def _open(_acting: Acting, request: ReportRequest, event: events.TaskEvent) -> None:
+def _open(_acting: Acting, request: ReportRequest, event: engine.events.TaskEvent) -> None:
     request.task_id = event.task_id
 
 
-def _close(_acting: Acting, request: ReportRequest, event: events.TaskEvent) -> None:
+def _close(_acting: Acting, request: ReportRequest, event: engine.events.TaskEvent) -> None:
     if request.task_id == event.task_id:
         request.task_id = None
 
 
-def _record(acting: Acting, request: ReportRequest, event: events.TaskCompleted) -> None:
+def _record(acting: Acting, request: ReportRequest, event: engine.events.TaskCompleted) -> None:
     """Append the reports, or raise `IncompleteReport` if the task is completed without valid answers."""
     today = day_of(acting.now)
     lock_year(acting, request.year_id)

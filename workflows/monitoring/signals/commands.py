@@ -10,7 +10,8 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import NotAuthorized, UnitOfWork, events
+import engine
+from engine import NotAuthorized, UnitOfWork
 from workflows.bindings.binding import Acting, Binding, Effects
 from workflows.budget.errors import BudgetChanged, BudgetNotFound, InvalidEntry
 from workflows.budget.models import BudgetYear, YearProject
@@ -135,7 +136,7 @@ def meet_need(uow: UnitOfWork, year_id: int, signal_id: int, key: str, project: 
         _record(uow, signal, State.DONE, [key], comment=f"{item.name}: {project}")
 
 
-def _await_action(acting: Acting, decision: SignalDecision, _event: events.TaskEvent) -> None:
+def _await_action(acting: Acting, decision: SignalDecision, _event: engine.events.TaskEvent) -> None:
     decision.state = State.ASSIGNED
     decision.until = None
     decision.comment = ""
@@ -143,14 +144,14 @@ def _await_action(acting: Acting, decision: SignalDecision, _event: events.TaskE
     _summarize(acting, decision)
 
 
-def _record_action(acting: Acting, decision: SignalDecision, event: events.TaskCompleted) -> None:
+def _record_action(acting: Acting, decision: SignalDecision, event: engine.events.TaskCompleted) -> None:
     decision.state = State.DONE
     decision.until = day_of(acting.now) + _QUIET_AFTER_TASK
     decision.comment = str(event.variables.get("comment") or "")
     _summarize(acting, decision)
 
 
-def _cancel(acting: Acting, decision: SignalDecision, _event: events.InstanceEvent) -> None:
+def _cancel(acting: Acting, decision: SignalDecision, _event: engine.events.InstanceEvent) -> None:
     """Open the items again if nobody has acted on them."""
     if decision.state == State.ASSIGNED:
         decision.cancelled = True

@@ -10,7 +10,8 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import Prepared, UnitOfWork, events
+import engine
+from engine import Prepared, UnitOfWork
 from workflows.bindings.binding import Acting, Binding, Effects
 from workflows.budget.models import BudgetYear
 from workflows.budget.writing import MAX_TEXT, checked_text, lock_year, stamp
@@ -116,15 +117,15 @@ def _answer(answers: object, check: CompletionCheck) -> tuple[str, str]:
     return text(answer, "verdict"), text(answer, "finding").strip()
 
 
-def _open_check(_acting: Acting, request: CheckRequest, _event: events.TaskEvent) -> None:
+def _open_check(_acting: Acting, request: CheckRequest, _event: engine.events.TaskEvent) -> None:
     request.is_open = True
 
 
-def _close_check(_acting: Acting, request: CheckRequest, _event: events.InstanceEvent) -> None:
+def _close_check(_acting: Acting, request: CheckRequest, _event: engine.events.InstanceEvent) -> None:
     request.is_open = False
 
 
-def _record(acting: Acting, request: CheckRequest, event: events.TaskCompleted) -> None:
+def _record(acting: Acting, request: CheckRequest, event: engine.events.TaskCompleted) -> None:
     """Record each check as a visit, or raise `IncompleteCheck` if an answer is missing."""
     answers = event.variables.get(VARIABLE)
     lock_year(acting, request.year_id)
@@ -141,11 +142,11 @@ def _record(acting: Acting, request: CheckRequest, event: events.TaskCompleted) 
     request.is_open = False
 
 
-def _await_result(_acting: Acting, visit: Visit, _event: events.TaskEvent) -> None:
+def _await_result(_acting: Acting, visit: Visit, _event: engine.events.TaskEvent) -> None:
     visit.follow_up_result = None
 
 
-def _record_result(_acting: Acting, visit: Visit, event: events.TaskCompleted) -> None:
+def _record_result(_acting: Acting, visit: Visit, event: engine.events.TaskCompleted) -> None:
     visit.follow_up_result = text(event.variables, "comment")
 
 

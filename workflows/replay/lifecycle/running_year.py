@@ -17,7 +17,7 @@ from workflows.evaluation.figures import OVERALL
 from workflows.evaluation.scopes import Scope
 from workflows.monitoring.reports.answers import CHANGED
 from workflows.monitoring.reports.states import Milestone
-from workflows.monitoring.reports.tasks import STEP
+from workflows.monitoring.reports.tasks import RECORD
 from workflows.monitoring.year_end.commands import settle
 from workflows.project_changes.commands import send
 from workflows.project_changes.proposals import Edit, Request
@@ -109,5 +109,5 @@ def _quarter(run: Simulation, day: str, milestone: Milestone, *, paid: int, comm
             }
         quarter_end = run.today.replace(day=1) - dt.timedelta(days=1)
         record_statement(uow, year_id, NewStatement(StatementKind.SPENDING, quarter_end, lines, SOURCE))
-    for _task in run.engine.tasks(element_id=STEP):
-        run.complete(day, STEP, progress=answers)
+    for _task in run.engine.tasks(element_id=RECORD.step):
+        run.complete(day, RECORD.step, progress=answers)
