@@ -29,7 +29,7 @@ from workflows.evaluation.models import Evaluation
 from workflows.install import deploy_definitions, open_engine
 from workflows.monitoring.reports.queries import projects_of
 from workflows.monitoring.reports.tasks import REPORT
-from workflows.monitoring.signals.queries import decision_of
+from workflows.monitoring.signals.commands import WARNING
 from workflows.monitoring.visits.checks import checks_of
 from workflows.monitoring.visits.models import Visit
 from workflows.notifications.models import Notification
@@ -135,7 +135,7 @@ def finish_warning(office, case):
     office.complete_task(case.instance_id, comment=COMMENT)
 
     with office.engine.reading() as read:
-        decision = decision_of(read.session, case.instance_id)
+        decision = WARNING.find(read.session, case.instance_id)
         assert (decision.signal_id, decision.state, decision.comment) == (case.ids["signal"], "done", COMMENT)
 
 
