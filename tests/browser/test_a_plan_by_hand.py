@@ -306,7 +306,7 @@ def _check_plan_page(desk: Desk, key: str) -> None:
     assert overflow(desk.page) <= 0
 
 
-def test_a_task_of_an_office_with_a_long_name_fits_a_phone(product: Product, phone: Page) -> None:
+def test_a_bundle_with_a_long_name_fits_a_phone(product: Product, phone: Page) -> None:
     product.open_cycle([LAMPHUN])
 
     with served(product.app) as address:

@@ -10,7 +10,7 @@ from tests.support.bpmn import process
 from tests.support.browser import edit_new_draft, open_editor, select_element, violations
 from tests.support.web import PLANNERS
 from web.processes.drafts.new_diagram import new_diagram
-from workflows.definitions import task_of_an_office
+from workflows.definitions import bundle
 from workflows.translations.catalogue import has_thai
 
 pytestmark = pytest.mark.browser
@@ -73,7 +73,7 @@ def test_open_the_field_reaches_a_due_date_expression_from_another_task(desk, ad
 
 
 def test_the_project_change_table_is_shown_in_english_and_names_a_typo(desk, address, office):
-    draft = edit_new_draft(desk, address, office, task_of_an_office("project-change"))
+    draft = edit_new_draft(desk, address, office, bundle("project-change"))
     switch_to_english(desk)
     desk.goto(f"{address}/processes/drafts/{draft}/decision")
     assert not has_thai(desk.locator("h1").inner_text() + desk.locator(".decision-grid").inner_text())

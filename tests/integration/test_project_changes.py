@@ -14,7 +14,7 @@ from workflows.budget.errors import BudgetNotFound, InsufficientFunds
 from workflows.budget.statements import NewLine, NewStatement, record_statement
 from workflows.budget.states import StatementKind
 from workflows.budget.years import open_year
-from workflows.definitions import task_of_an_office
+from workflows.definitions import bundle
 from workflows.paper_records.errors import BodyWorksHere, DateOutOfOrder
 from workflows.plans.errors import LetterRequired
 from workflows.project_changes import errors
@@ -38,7 +38,7 @@ def office(database_url, tmp_path):
 
 
 def deploy_edited(office, name, old, new):
-    files = task_of_an_office("project-change")
+    files = bundle("project-change")
     assert old in files[name]
     with office.engine.unit_of_work(SYSTEM) as uow:
         uow.deployments.deploy(files | {name: files[name].replace(old, new)})

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass
+from pathlib import Path
 
 from engine import ChangeRefused, DiagramSteps, ElementKind, Severity
 from workflows.definitions import bundle
@@ -12,6 +13,7 @@ from workflows.process_contracts import shipped_process
 from workflows.step_edits import NewStep, Outline, insert_step, remove_step, role_levels
 from workflows.step_edits.assignees import assignee
 
+REFUSED = Path(__file__).parents[1] / "fixtures" / "refused_edits"
 KINDS = ("remove", "approve_before", "approve_after", "skip", "swap", "role")
 APPROVAL = "ผู้บริหารให้ความเห็นชอบ"
 SKIP_CONDITION = "=exemption = null"  # true in every case, which the editor cannot know
@@ -111,17 +113,31 @@ def edits_of(process_id) -> Iterator[DiagramEdit]:
         yield DiagramEdit(process_id, "approve_after", "start")
 
 
+def refusals(process_id):
+    """Return the codes that are expected to refuse edits of a process, by `kind step`. All other edits must run."""
+    lines = (REFUSED / f"{process_id}.txt").read_text("utf-8").splitlines()
+    return dict(line.split(": ") for line in lines)
+
+
 def propose(engine, edit):
-    """Deploy an edit if a proposal of it would pass. Otherwise return the problems or the error that refuse it."""
+    """Deploy an edit if a proposal of it would pass. Otherwise return the codes of the rules that refuse it."""
     try:
         files = edit.files()
     except ChangeRefused as refused:
-        return [refused]
+        return f"editor_{refused.facts['why']}"
     with engine.unit_of_work() as uow:
         errors = [problem for problem in uow.deployments.check_proposed(files) if problem.severity is Severity.ERROR]
+        assert all(problem.message and problem.remedy for problem in errors)
         if not errors:
             uow.deployments.deploy(files)
-    return errors
+    return " ".join(sorted({problem.rule for problem in errors}))
+
+
+def is_accepted(engine, edit):
+    """Propose an edit, and check that it is refused exactly if, and for the reasons that, its process's list says."""
+    codes = propose(engine, edit)
+    assert codes == refusals(edit.process_id).get(f"{edit.kind} {edit.step}", "")
+    return not codes
 
 
 def _is_step(element):

@@ -15,7 +15,7 @@ from web.processes.drafts.new_diagram import new_diagram
 from web.processes.drafts.words import law_words
 from web.processes.start import name_matters
 from web.processes.text.findings import told_all
-from workflows.definitions import bundle, task_of_an_office
+from workflows.definitions import bundle
 from workflows.deploy_rules.required_steps import REQUIRED_STEP_GONE
 from workflows.deploy_rules.table_contracts import table_contracts
 from workflows.matters import matter_key
@@ -76,7 +76,7 @@ def test_a_table_input_that_resembles_a_result_of_the_process_is_named(column, s
 
 @pytest.mark.parametrize("process_id", ["project-change", "action-plan"])
 def test_an_english_reader_sees_no_thai_in_a_shipped_table(office, admin, process_id):
-    files = bundle(process_id) if process_id == "action-plan" else task_of_an_office(process_id)
+    files = bundle(process_id) if process_id == "action-plan" else bundle(process_id)
     draft = f"/processes/drafts/{new_draft(office, files).id}"
     admin.post("/preferences/language", {"language": "en"})
 
@@ -90,7 +90,7 @@ def test_an_english_reader_sees_no_thai_in_a_shipped_table(office, admin, proces
 
 @pytest.mark.parametrize(("language", "meaning"), [("en", "5 = Use leftover money"), ("th", "5 = ใช้เงินเหลือจ่าย")])
 def test_the_project_change_table_explains_its_case_numbers(office, admin, language, meaning):
-    draft = f"/processes/drafts/{new_draft(office, task_of_an_office('project-change')).id}"
+    draft = f"/processes/drafts/{new_draft(office, bundle('project-change')).id}"
     admin.post("/preferences/language", {"language": language})
 
     for page in (admin.get(draft), admin.get(f"{draft}/decision")):

@@ -64,9 +64,6 @@ def bundle(process_id: str) -> dict[str, bytes]:
     return _files(_FOLDER if process_id in ORDER else _FOLDER / "parts", process_id)
 
 
-task_of_an_office: Final = bundle
-
-
 def form(form_id: str) -> bytes | None:
     """Return a form of the shipped processes; None where none of them has one of this name."""
     found = next((file for file in _FOLDER.glob("*.form") if file.stem == form_id), None)

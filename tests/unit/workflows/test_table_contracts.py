@@ -15,7 +15,7 @@ from workflows.deploy_rules.table_contracts import DECISION_MISTAKES, contract_p
 from workflows.project_changes.values import Case
 from workflows.translations.catalogue import SHIPPED
 
-FILES = definitions.bundle("action-plan") | definitions.task_of_an_office("project-change")
+FILES = definitions.bundle("action-plan") | definitions.bundle("project-change")
 
 
 def refusals(files):

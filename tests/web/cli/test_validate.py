@@ -15,7 +15,7 @@ from engine import GATE_RULES
 from tests.support.bpmn import process
 from tests.support.bpmn_xml import bpmn_file, line
 from web.cli import cli
-from workflows.definitions import task_of_an_office
+from workflows.definitions import bundle
 
 LINE = re.compile(r"\S+?:\S+: (warning: )?[a-z_]+: .+ · .+")
 GOOD = bpmn_file('<bpmn:startEvent id="s"/><bpmn:task id="x"/>' + line("s", "x"))
@@ -183,7 +183,7 @@ def test_every_rule_is_listed_with_weight_clause_and_remedy():
 
 def test_a_shipped_table_is_checked_against_its_contract_alone_and_in_any_folder() -> None:
     name = "saanphaen-change-authority.dmn"
-    files = task_of_an_office("project-change")
+    files = bundle("project-change")
     Path("draft").mkdir()
     Path("draft/project-change.bpmn").write_bytes(files["project-change.bpmn"])
     Path("draft", name).write_bytes(files[name].replace(b'>"national"<', b'>"natoinal"<'))
