@@ -75,6 +75,7 @@ class TaskFilter:
     due_from: dt.datetime | None = None
     without_due: bool = False
     name_contains: str | None = None
+    instance_ids: Iterable[str] | None = None  #: Select the tasks of any of these instances.
 
 
 class TaskLists:
@@ -204,11 +205,7 @@ class TaskLists:
         return actor.groups | told
 
     def _where(self, wanted: TaskFilter) -> Sequence[ColumnElement[bool]]:
-        found = _by_state(wanted)
-        if wanted.instance_id is not None:
-            found.append(_T.instance_id == number(wanted.instance_id, TaskNotFound))
-        if wanted.root_id is not None:
-            found.append(_T.instance_id.in_(_instances_of(number(wanted.root_id, TaskNotFound))))
+        found = [*_by_state(wanted), *_by_instance(wanted)]
         for column, value in (
             (_T.definition_id, wanted.definition_id),
             (_T.element_id, wanted.element_id),
@@ -262,6 +259,17 @@ def _ordered(statement: Select[Any], order: str) -> Select[Any]:
     if order == "ended":
         return statement.order_by(_T.ended_at.desc(), _T.id.desc())
     raise InvalidArgument(f"Expected the order created, due or ended, but got {order!r}.")
+
+
+def _by_instance(wanted: TaskFilter) -> list[ColumnElement[bool]]:
+    found: list[ColumnElement[bool]] = []
+    if wanted.instance_id is not None:
+        found.append(_T.instance_id == number(wanted.instance_id, TaskNotFound))
+    if wanted.instance_ids is not None:
+        found.append(_T.instance_id.in_([number(key, TaskNotFound) for key in wanted.instance_ids]))
+    if wanted.root_id is not None:
+        found.append(_T.instance_id.in_(_instances_of(number(wanted.root_id, TaskNotFound))))
+    return found
 
 
 def _by_state(wanted: TaskFilter) -> list[Any]:

@@ -14,6 +14,7 @@ from web.accounts.models import Account
 from workflows.calendar import day_of
 from workflows.committees import agenda, errors, meetings
 from workflows.committees.models import Meeting
+from workflows.committees.process import MEETING
 from workflows.committees.resolutions import Attendance, Notes, record_attendance, save_notes
 from workflows.committees.rules import Rules, Votes
 from workflows.committees.seats import save_committee
@@ -156,7 +157,7 @@ def test_due_dates_follow_the_day_of_the_meeting(office):
             (meetings.reschedule, on(15)),
         ):
             command(uow, meeting.id, *arguments)
-            due.append(day_of(meetings.open_task(uow, meeting).due_at))
+            due.append(day_of(MEETING.open_tasks(uow, meeting)[0].due_at))
     assert due == [on(day).day for day in (8, 11, 28, 29)]
 
 

@@ -12,6 +12,7 @@ from web.committees.worker import PackMaker
 from workflows.committees import agenda, meetings
 from workflows.committees.matters import waiting
 from workflows.committees.models import Item, Meeting, Pack
+from workflows.committees.process import CALL, MEETING
 from workflows.committees.resolutions import Attendance, record_attendance, resolve
 from workflows.committees.rules import Rules
 from workflows.committees.seats import save_committee
@@ -24,7 +25,7 @@ TODAY = meetings.Schedule(ADOPTED, dt.time(9), "ศาลากลางจั�
 def called_meeting(uow, unit="TH-52"):
     """Return a meeting that is in session, with one free item and a placeholder for its pack."""
     meeting = plan_today(uow, unit)
-    uow.tasks.complete(meetings.open_task(uow, meeting).id, {})
+    uow.tasks.complete(MEETING.open_task(uow, meeting, CALL).id, {})
     record_attendance(uow, meeting.id, Attendance(range(1, 6), {}))
     uow.session.add(Pack(meeting_id=meeting.id, agenda_mark="", omitted="", made_at=uow.now, body=b"%PDF-1.7"))
     return meeting

@@ -17,12 +17,14 @@ from web.tasks.drafts import drop_draft
 from web.tasks.newer_drafts import ensure_told, newer_beside
 from web.tasks.other_positions import position_for
 from web.text.names import translated
+from workflows.bindings.waiting import waiting_of
 from workflows.claiming import can_work_on
 from workflows.committees.agenda import present_current
 from workflows.committees.errors import NotWaiting
 from workflows.committees.matters import Matter, matters_of, version_of
 from workflows.committees.models import OPEN, Item, Meeting
 from workflows.committees.permissions import item_of, readable_meeting
+from workflows.committees.process import HOLD, MEETING
 from workflows.committees.resolutions import Notes, correct_vote, resolve, save_notes
 from workflows.plans.handover.shown_content import read_shown
 
@@ -96,6 +98,7 @@ def _page(
         form=form,
         shown=shown,
         is_open=meeting.stage in OPEN,
+        in_session=waiting_of(read, MEETING, [meeting])[0].at(HOLD) is not None,
         version=version_of(read, matter) if matter else None,
         newer=newer_beside(read, task, shown) if task else None,
         recorder=recorder,

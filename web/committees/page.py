@@ -12,7 +12,7 @@ from web.core.composition import Reading
 from web.core.panels import Panels
 from web.core.task_slots import Contribution
 from web.stakeholders.layout import current_access, unit_frame
-from workflows.committees.process import MEETING, SIGN
+from workflows.committees.process import CALL, HOLD, MEETING
 from workflows.committees.seats import committee_name
 
 
@@ -37,7 +37,14 @@ def _slots(read: Reading, task: Task) -> Contribution | None:
     meeting = MEETING.of_task(read.session, task)
     if meeting is None or not current_access().may_read(meeting.unit):
         return None
-    signs = MEETING.action_of(read, task) == SIGN
-    context = {"id": meeting.id, "day": meeting.day, "signs": signs, "correction": meeting.correction}
+    action = MEETING.action_of(read, task)
+    is_own_work = action in (CALL, HOLD) and current_access().may_write(meeting.unit)
+    context = {
+        "id": meeting.id,
+        "day": meeting.day,
+        "correction": meeting.correction,
+        "is_own_work": is_own_work,
+        "is_held": bool(meeting.chair),
+    }
     counts = {"total": len(meeting.items), "resolved": sum(bool(one.outcome) for one in meeting.items)}
     return Contribution("committees/slots/meeting.html", {**context, **counts})

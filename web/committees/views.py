@@ -16,13 +16,13 @@ from web.core.composition import present_user, reading, unit_of_work
 from web.core.pagination import int_cursor, offset_page
 from web.core.route_guards import signed_in
 from web.stakeholders.layout import add_tab, current_access, unit_frame, writable_frame
-from web.tasks.other_positions import position_for
+from web.tasks.waiting import waiting_block
 from workflows.calendar import BANGKOK, day_of
-from workflows.claiming import can_work_on
 from workflows.committees import agenda, meetings
 from workflows.committees.matters import matters_of, version_of, waiting
 from workflows.committees.models import OPEN, AgendaSection, Committee, Meeting
 from workflows.committees.permissions import readable_meeting, writable_meeting
+from workflows.committees.process import CALL, HOLD, MEETING
 from workflows.committees.resolutions import Attendance, record_attendance
 from workflows.plans.values import text
 
@@ -77,7 +77,9 @@ def show(meeting_id: int) -> str:
     """Show a meeting with its agenda, its documents and its next step."""
     with reading() as read:
         meeting = readable_meeting(read.session, meeting_id, current_access())
-        is_open, task = meeting.stage in OPEN, meetings.open_task(read, meeting)
+        is_open = meeting.stage in OPEN
+        block = waiting_block(read, MEETING, meeting)
+        keeps = current_access().may_write(meeting.unit)
         matters = matters_of(read, meeting) if is_open else {}
         listed = {one.source for one in meeting.items}
         return render(
@@ -88,8 +90,10 @@ def show(meeting_id: int) -> str:
             is_due=meeting.day <= day_of(read.now),
             versions={key: version_of(read, one) for key, one in matters.items()},
             waiting=[one for one in waiting(read, meeting.unit) if one.key not in listed] if is_open else [],
-            task=task if task and can_work_on(read, task, present_user().actor) else None,
-            switch_to=None if is_open else position_for(read, present_user(), task),
+            block=block,
+            may_call=keeps and block.case.offers(CALL, present_user().actor),
+            may_record=keeps and block.case.at(HOLD) is not None,
+            may_close=keeps and block.case.offers(HOLD, present_user().actor),
             ends=meeting.ends or _time_in_session(meeting, read.now),
             **documents.pack_state(read, meeting),
         )
@@ -104,11 +108,11 @@ def _time_in_session(meeting: Meeting, now: dt.datetime) -> dt.time | None:
 @blueprint.post(_MEETING)
 @signed_in
 def change(meeting_id: int) -> Response:
-    """Change the agenda, or take the meeting to its next stage."""
+    """Change the agenda, or complete the meeting's current step."""
     form = request.form
     item_id = int_cursor("item", form) or 0
     with unit_of_work() as uow:
-        writable_meeting(uow, meeting_id, *OPEN)
+        meeting = writable_meeting(uow, meeting_id, *OPEN)
         match form.get("act"):
             case "add":
                 agenda.add_waiting(uow, meeting_id, form.getlist("matter"))
@@ -129,7 +133,8 @@ def change(meeting_id: int) -> Response:
                 meetings.cancel(uow, meeting_id, form.get("reason", ""))
             case _:
                 abort(422)
-    return saved(meeting_id, _("Download the notice and send it to the members.") * (form["act"] == "call"))
+        is_called = form["act"] == "call" and MEETING.open_task(uow, meeting, HOLD) is not None
+    return saved(meeting_id, _("Download the notice and send it to the members.") if is_called else "")
 
 
 @blueprint.route(f"{_MEETING}/schedule", methods=_BOTH)

@@ -12,7 +12,7 @@ from workflows.committees.rules import Share
 STAGES: Final = {
     Stage.DRAFT: (_l("Agenda in preparation"), ""),
     Stage.CALLED: (_l("Notice issued"), "chip-due"),
-    Stage.SIGNING: (_l("Minutes await signature"), "chip-due"),
+    Stage.SIGNING: (_l("Minutes submitted"), "chip-due"),
     Stage.SIGNED: (_l("Minutes signed"), "chip-done"),
     Stage.CONCLUDED: (_l("Minutes final"), "chip-done"),
     Stage.CANCELLED: (_l("Meeting cancelled"), ""),

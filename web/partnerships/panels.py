@@ -13,7 +13,7 @@ from web.core.task_slots import Contribution
 from workflows.budget.models import YearProject
 from workflows.calendar import day_of
 from workflows.partnerships import offers, queries
-from workflows.partnerships.models import PartnershipEvent
+from workflows.partnerships.models import Offer, PartnershipEvent
 from workflows.partnerships.process import AGREEMENT
 from workflows.partnerships.states import State
 from workflows.partnerships.tasks import COMMITMENT
@@ -28,8 +28,7 @@ def install_panels(panels: Panels) -> None:
 def _slots(read: Reading, task: Task) -> Contribution | None:
     session = read.session
     if offer := offers.OFFER.of_task(session, task):
-        is_planner = current_access().may_write(offer.unit)
-        return Contribution("partnerships/slots/offer.html", {"offer": offer}) if is_planner else None
+        return _offer_slots(read, task, offer)
     commitment = COMMITMENT.of_task(session, task)
     partnership = commitment.partnership if commitment else AGREEMENT.of_task(session, task)
     if partnership is None:
@@ -42,9 +41,21 @@ def _slots(read: Reading, task: Task) -> Contribution | None:
     context |= {"action": action.name if action else "", "access": access, "today": day_of(read.now)}
     context["is_offered"] = task.is_offered_to(present_user().actor.id, access.groups)
     if partnership.state == State.RETURNED:
-        remarks = select(PartnershipEvent.detail).filter_by(partnership_id=partnership.id)
-        context["remark"] = session.scalar(remarks.order_by(PartnershipEvent.id.desc()).limit(1))
+        events = select(PartnershipEvent).filter_by(partnership_id=partnership.id)
+        latest = session.scalar(events.order_by(PartnershipEvent.id.desc()).limit(1))
+        context["remark"] = latest.detail if latest and latest.action == State.RETURNED else ""
     return Contribution("partnerships/slots/partnership.html", context)
+
+
+def _offer_slots(read: Reading, task: Task, offer: Offer) -> Contribution | None:
+    """Show an offer to the planners, and without its contact details to those who got a step that the office added."""
+    access = current_access()
+    is_planner = access.may_write(offer.unit)
+    if not is_planner and not task.is_offered_to(present_user().actor.id, access.groups):
+        return None
+    may_accept = is_planner and not task.ended_at and offers.OFFER.action_of(read, task) == offers.REVIEW
+    context = {"offer": offer, "contact": offer.contact if is_planner else "", "may_accept": may_accept}
+    return Contribution("partnerships/slots/offer.html", context)
 
 
 def _section(read: Reading, frame: YearFrame, project: YearProject) -> dict[str, object] | None:

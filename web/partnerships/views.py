@@ -20,14 +20,16 @@ from web.core.composition import Reading, directory, present_user, reading, tran
 from web.core.http.request_limits import takes_files
 from web.core.pagination import PAGE_SIZE, CursorPage, cursor_page, int_cursor
 from web.core.route_guards import signed_in
+from web.core.users.identity import Capacity
 from web.partnerships import forms, words
 from web.plans.files import not_as_hashed, open_stored, send_bytes
 from web.stakeholders.layout import add_tab, unit_frame
 from web.tasks.other_positions import position_for
+from web.tasks.waiting import waiting_block, waiting_blocks
 from workflows.calendar import day_of
 from workflows.partnerships import commands, deliveries, offers, queries
 from workflows.partnerships.models import Commitment, Offer, Partnership, PartnershipEvent, ProofFile
-from workflows.partnerships.process import AGREEMENT
+from workflows.partnerships.process import AGREEMENT, SETTLE
 from workflows.partnerships.states import OfferState, State
 from workflows.partnerships.tasks import COMMITMENT
 from workflows.plans.values import text
@@ -82,7 +84,7 @@ def commitments(unit: str) -> str:
 @signed_in
 @takes_files
 def new(unit: str) -> ResponseReturnValue:
-    """Record a signed agreement or, with `propose`, send a new one to the committee."""
+    """Record a signed agreement or, with `propose`, propose a new one."""
     _require_planner(unit)
     offer_id, is_signed = request.values.get("offer", type=int), not request.values.get("propose")
     with reading() as read:
@@ -112,16 +114,29 @@ def show(partnership_id: int) -> str:
         partnership = queries.readable_partnership(session, partnership_id, access)
         events, page = _page(read, PartnershipEvent, select(PartnershipEvent).filter_by(partnership_id=partnership_id))
         files = select(ProofFile).filter_by(partnership_id=partnership_id, is_agreement=True).order_by(ProofFile.id)
-        tasks = AGREEMENT.open_tasks(read, partnership)
-        owed = (one for one in partnership.commitments if one.is_open and not queries.may_deliver(one, access))
-        next_tasks = tasks or next((COMMITMENT.open_tasks(read, one) for one in owed), [])
+        block = waiting_block(read, AGREEMENT, partnership)
         return render_template(
-            "partnerships/show.html", partnership=partnership, access=access, today=day_of(read.now), events=events,
-            page=page, names=directory().names_of(session, {one.recorded_by for one in events}),
-            files=session.scalars(files).all(), approval=queries.approval_of(session, partnership),
-            switch_to=position_for(read, present_user(), next(iter(next_tasks), None)),
-            tasks=[one for one in tasks if one.is_offered_to(present_user().actor.id, access.groups)],
-        )  # fmt: skip
+            "partnerships/show.html",
+            partnership=partnership,
+            access=access,
+            today=day_of(read.now),
+            events=events,
+            page=page,
+            names=directory().names_of(session, {event.recorded_by for event in events}),
+            files=session.scalars(files).all(),
+            approval=queries.approval_of(session, partnership),
+            block=block,
+            may_close_early=block.case.at(SETTLE) is not None or not block.case.is_running,
+            switch_to=_delivering_position(read, partnership) if block.case.at(SETTLE) else None,
+        )
+
+
+def _delivering_position(read: Reading, partnership: Partnership) -> Capacity | None:
+    """Return the person's other position, if that one follows a commitment."""
+    access = current_access()
+    owed = (row for row in partnership.commitments if row.is_open and not queries.may_deliver(row, access))
+    tasks = next((COMMITMENT.open_tasks(read, commitment) for commitment in owed), [])
+    return position_for(read, present_user(), next(iter(tasks), None))
 
 
 @blueprint.route(f"{_ONE}/edit", methods=["GET", "POST"])
@@ -223,7 +238,7 @@ def offer_list(unit: str) -> ResponseReturnValue:
         rows, page = _page(read, Offer, select(Offer).filter_by(unit=unit).where(shown))
         return render_template(
             "partnerships/offers.html", frame=unit_frame(unit), rows=rows, page=page,
-            tasks={one.id: offers.OFFER.open_tasks(read, one) for one in rows if not one.decided_at},
+            blocks=waiting_blocks(read, offers.OFFER, rows),
             held=offers.count(read.session, unit, OfferState.HELD),
         )  # fmt: skip
 

@@ -14,8 +14,8 @@ KINDS: Final = {
     Kind.IN_KIND: _l("Help in kind"),
 }
 STATES: Final = {
-    State.PROPOSED: (_l("Awaiting the committee"), "due"),
-    State.RETURNED: (_l("Returned by the committee"), "due"),
+    State.PROPOSED: (_l("Agreement proposed"), "due"),
+    State.RETURNED: (_l("Returned for revision"), "due"),
     State.APPROVED: (_l("Awaiting the signatures"), "due"),
     State.REJECTED: (_l("Rejected by the committee"), ""),
     State.WITHDRAWN: (_l("Agreement withdrawn"), ""),
@@ -38,7 +38,7 @@ OFFERS: Final = {
 }
 ACTIONS: Final = {
     **{str(state): label for state, (label, _tone) in STATES.items()},
-    "proposed": _l("Proposed to the committee"),
+    "returned": _l("Returned by the committee"),
     "approved": _l("Approved by the committee"),
     "undone": _l("Resolution undone"),
     "recorded": _l("Signed agreement recorded"),

@@ -12,6 +12,7 @@ from engine import Task
 from web.core.composition import Reading, directory
 from web.core.panels import Panels, Subject
 from web.core.task_slots import Contribution
+from web.tasks.waiting import WaitingBlock, waiting_block
 from web.text.names import translated
 from workflows.approvals.queries import may_read, waiting_for
 from workflows.budget.models import BudgetYear
@@ -30,13 +31,10 @@ from workflows.project_changes.values import BODIES, ChangeState, Step
 
 
 @dataclass(frozen=True, slots=True)
-class OpenStep:
-    """An open task, with the ways in which the signed-in person can complete it."""
+class PaperRoute:
+    """How a person records a body's resolution if they do not work for that body."""
 
-    task: Task
-    holder: str
-    online: bool
-    paper_url: str
+    url: str  #: Empty if they may not record it at all.
     awaits_confirmation: bool
 
 
@@ -62,23 +60,20 @@ class ChangePage:
             "project_changes.new", year_id=self.year.id, project=project and project.id, again=self.change.id
         )
 
-    @property
-    def open_steps(self) -> list[OpenStep]:
-        """The tasks that a pending change waits for."""
-        tasks = CHANGE.open_tasks(self._read, self.change)
-        return [self.step_of(task) for task in tasks if CHANGE.action_of(self._read, task) != REVISE]
-
-    def step_of(self, task: Task) -> OpenStep:
-        """Return how the person can complete an open task."""
-        session, paper_url = self._read.session, ""
-        online = offered = task.is_offered_to(current_user.person_id, self.access.groups)
+    def paper_route(self, task: Task) -> PaperRoute | None:
+        """Return the paper route of an open task, or None if the person needs none to complete it."""
         step = step_of(self._read, task)
-        if step is not None and step in BODIES and position_for(step, self.year.unit) not in self.access.groups:
-            online = False
-            if self.access.may_write(self.year.unit) and (offered or step == Step.COMMITTEE):
-                paper_url = url_for("project_changes.record", change_id=self.change.id, task=task.id)
-        holder = ", ".join(directory().group_titles(session, task.candidate_groups).values())
-        return OpenStep(task, holder, online, paper_url, waiting_for(session, subject_of(task.id)) is not None)
+        if step is None or step not in BODIES or position_for(step, self.year.unit) in self.access.groups:
+            return None
+        is_offered = task.is_offered_to(current_user.person_id, self.access.groups)
+        if not self.access.may_write(self.year.unit) or not (is_offered or step == Step.COMMITTEE):
+            return PaperRoute("", awaits_confirmation=False)
+        url = url_for("project_changes.record", change_id=self.change.id, task=task.id)
+        return PaperRoute(url, waiting_for(self._read.session, subject_of(task.id)) is not None)
+
+    def waiting(self) -> WaitingBlock:
+        """Return what the change waits for."""
+        return waiting_block(self._read, CHANGE, self.change)
 
 
 def install_panels(panels: Panels) -> None:
@@ -98,5 +93,10 @@ def _slots(read: Reading, task: Task) -> Contribution | None:
         return None
     year = read.session.get_one(BudgetYear, change.year_id)
     page = ChangePage(read, change, year, access_of(read, current_user.actor))
-    context = {"page": page, "step": page.step_of(task) if task.ended_at is None else None}
+    is_open = task.ended_at is None
+    context = {
+        "page": page,
+        "paper": page.paper_route(task) if is_open else None,
+        "revises": is_open and CHANGE.action_of(read, task) == REVISE,
+    }
     return Contribution("project_changes/slots/change.html", context)

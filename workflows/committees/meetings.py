@@ -10,7 +10,7 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import Task, UnitOfWork
+from engine import UnitOfWork
 from workflows.calendar import day_of, read_calendar
 from workflows.committees.agenda import checked, order_pack
 from workflows.committees.errors import (
@@ -116,11 +116,6 @@ def close(uow: UnitOfWork, meeting_id: int, ends: dt.time | None = None) -> None
             raise InvalidClosingTime(field="ends")
         meeting.ends = ends
     _complete(uow, meeting_id, HOLD)
-
-
-def open_task(read: UnitOfWork, meeting: Meeting) -> Task | None:
-    """Return the task at which a meeting's process waits."""
-    return next(iter(MEETING.open_tasks(read, meeting)), None)
 
 
 def _complete(uow: UnitOfWork, meeting_id: int, action: Action) -> None:

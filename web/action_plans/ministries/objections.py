@@ -174,6 +174,7 @@ def _slots(read: Reading, task: Task) -> Contribution | None:
         return None
     plan, document = plan_with_document(read.session, objection.agency_plan_id)
     records = drafts_for(current_user.actor.groups, document.level, document.unit) and not objection.outcome
+    records = records and OBJECTION.action_of(read, task) is not None
     context = {
         "about": _about(read, document, plan.id), "reason": objection.reason, "letter": objection.letter,
         "record": records and url_for("objections.record_reply", document_id=document.id, agency_plan_id=plan.id),

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from flask import Blueprint, redirect, render_template, request, url_for
+from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 from werkzeug.wrappers import Response
@@ -17,6 +18,7 @@ from web.core.panels import Panels
 from web.core.route_guards import requires_role, signed_in
 from web.core.task_slots import Contribution
 from web.data.words import area_label
+from web.tasks.waiting import waiting_block
 from workflows.budget.follow_up import RECORD_DOCUMENT, YEAR
 from workflows.budget.models import BudgetYear, YearEvent
 from workflows.budget.positions import position_of, positions_of
@@ -69,7 +71,8 @@ def overview(year_id: int) -> str:
         if frame.year.document_id:
             cycle, unit = read.session.get_one(Document, frame.year.document_id).plan_key.split("/")
             plan_url = url_for("plans.plan", cycle=cycle, unit=unit)
-        return render_template("budget/overview.html", frame=frame, position=position, plan_url=plan_url)
+        block = waiting_block(read, YEAR, frame.year)
+        return render_template("budget/overview.html", frame=frame, position=position, plan_url=plan_url, block=block)
 
 
 @blueprint.get("/<int:year_id>/history")
@@ -87,8 +90,17 @@ def history(year_id: int) -> str:
 
 
 def install_panels(panels: Panels) -> None:
-    """Link the tasks that ask for a budget document to the pages that record it."""
+    """Link a year's tasks to the pages that record their documents, or to the year."""
     panels.contribute(_document_slots, order=10)
+    panels.contribute(_added_step_slots, order=10)
+
+
+def _added_step_slots(read: Reading, task: Task) -> Contribution | None:
+    year = YEAR.of_task(read.session, task)
+    if year is None or YEAR.action_of(read, task) or not current_access().may_read(year.unit):
+        return None
+    label = _("Budget for fiscal year %(year)s", year=year.fiscal_year)
+    return Contribution("tasks/slots/record.html", {"label": label, "url": url_for("budget.overview", year_id=year.id)})
 
 
 def _document_slots(read: Reading, task: Task) -> Contribution | None:

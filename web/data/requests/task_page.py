@@ -5,6 +5,9 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Final
 
+from flask import url_for
+from flask_babel import gettext as _
+
 from engine import Task
 from web.core.composition import Reading, present_user
 from web.core.panels import Panels, Subject
@@ -13,7 +16,7 @@ from web.data.catalogues import current_access
 from web.data.requests.choice_widget import ChoiceWidget
 from web.data.requests.grid_widget import GridWidget
 from web.text.names import translated
-from workflows.data_requests.expiry_tasks import SUBJECT
+from workflows.data_requests.expiry_tasks import SUBJECT, UPDATE_REQUEST
 from workflows.data_requests.process import PLAN_REQUESTS
 from workflows.data_requests.queries import request_of_task, requests_of_plan
 from workflows.matters import read_key
@@ -29,7 +32,16 @@ def install_panels(panels: Panels) -> None:
     panels.add_widget("measure_choice", _choice)
     panels.add_widget("data_grid", grid_of)
     panels.contribute(_summary, order=10)
+    panels.contribute(_added_step_slots, order=10)
     panels.add_subjects(_subjects)
+
+
+def _added_step_slots(read: Reading, task: Task) -> Contribution | None:
+    request = UPDATE_REQUEST.of_task(read.session, task)
+    if request is None or UPDATE_REQUEST.action_of(read, task) or not current_access().may_read(request.catalogue):
+        return None
+    url = url_for("data_requests.show", request_id=request.id)
+    return Contribution("tasks/slots/record.html", {"label": _("Open the data request"), "url": url})
 
 
 def _subjects(_read: Reading, keys: Sequence[str], /, *, linked: bool) -> Mapping[str, Subject]:  # noqa: ARG001

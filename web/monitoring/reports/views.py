@@ -14,7 +14,7 @@ from sqlalchemy import select
 from werkzeug.wrappers import Response
 
 from engine import Task
-from web.budget.layout import YearFrame, add_project_section, add_tab, writable_frame, year_frame
+from web.budget.layout import YearFrame, add_project_section, add_tab, current_access, writable_frame, year_frame
 from web.budget.ledger.words import AMOUNTS
 from web.core.composition import Reading, directory, reading, unit_of_work
 from web.core.http.downloads import download_sheet
@@ -22,16 +22,18 @@ from web.core.http.request_limits import takes_long_form
 from web.core.pagination import cursor_page, int_cursor, offset_page
 from web.core.panels import Panels
 from web.core.route_guards import signed_in
+from web.core.task_slots import Contribution
 from web.monitoring.reports import words
 from web.monitoring.reports.widget import ReportWidget, widget_of
 from web.task_forms.widgets import WidgetState
+from web.tasks.waiting import WaitingBlock, waiting_blocks
 from workflows.budget.errors import BudgetNotFound
-from workflows.budget.models import YearProject
+from workflows.budget.models import BudgetYear, YearProject
 from workflows.calendar import day_of
 from workflows.monitoring.reports.answers import CHANGED
-from workflows.monitoring.reports.models import Report
+from workflows.monitoring.reports.models import Report, ReportRequest
 from workflows.monitoring.reports.periods import is_monthly, set_monthly
-from workflows.monitoring.reports.queries import ProjectProgress, open_period, open_requests, progress_of
+from workflows.monitoring.reports.queries import ProjectProgress, open_period, progress_of, projects_of
 from workflows.monitoring.reports.recording import may_report, record_reports, withdraw_reports
 from workflows.monitoring.reports.status import in_force
 from workflows.monitoring.reports.tasks import RECORD, REPORT
@@ -55,9 +57,21 @@ _FILTERS: Final[dict[str, Callable[[ProjectProgress], object]]] = {
 
 
 def install_panels(panels: Panels) -> None:
-    """Supply the form of the report task."""
+    """Supply the form of the report task, and the reports for the steps that an office added."""
     panels.add_widget("progress_report", widget_of)
     panels.add_fallback(PROGRESS_REPORT, _record_url)
+    panels.contribute(_added_step_slots, order=10)
+
+
+def _added_step_slots(read: Reading, task: Task) -> Contribution | None:
+    asked = REPORT.of_task(read.session, task)
+    if asked is None or REPORT.action_of(read, task):
+        return None
+    access = current_access()
+    reads_all = access.may_read(read.session.get_one(BudgetYear, asked.year_id).unit)
+    rows = projects_of(read.session, asked, day_of(read.now))
+    rows = [row for row in rows if reads_all or row.project.owner in access.offices]
+    return Contribution("monitoring/reports/_approval.html", {"request": asked, "rows": rows}) if rows else None
 
 
 def _record_url(read: Reading, task: Task) -> str | None:
@@ -77,7 +91,7 @@ def index(year_id: int) -> str:
         rows, offices = _readable(read, frame), defaultdict(list)
         for row in rows:
             offices[row.project.owner, row.project.owner_name].append(row)
-        shown, requests = _filtered(rows), open_requests(read.session, year_id)
+        shown = _filtered(rows)
         page = offset_page("page", len(shown))
         return render_template(
             "monitoring/reports/index.html",
@@ -86,7 +100,7 @@ def index(year_id: int) -> str:
             page=page,
             counts={name: sum(bool(test(row)) for row in rows) for name, test in _FILTERS.items()},
             offices=offices,
-            tasks={office: read.tasks.get(one.task_id or "") for office, one in requests.items()},
+            blocks=_blocks_by_office(read, year_id),
             period_end=open_period(read.session, year_id),
             monthly=is_monthly(read.session, frame.year.unit),
             may_report=any(may_report(frame.access, frame.year, row.project) and not row.closed for row in rows),
@@ -163,6 +177,16 @@ def withdraw(year_id: int) -> Response:
             withdraw_reports(uow, year_id, [report_id])
         flash(_("The report is withdrawn."), "done")
     return redirect(url_for(".index", year_id=year_id), 303)
+
+
+def _blocks_by_office(read: Reading, year_id: int) -> dict[str, list[WaitingBlock]]:
+    """Return what each office's requests wait for. The planners' own requests have an empty key."""
+    requests = read.session.scalars(select(ReportRequest).filter_by(year_id=year_id).order_by(ReportRequest.id)).all()
+    blocks = defaultdict(list)
+    for asked, block in zip(requests, waiting_blocks(read, REPORT, requests), strict=True):
+        if block.case.is_running or block.case.has_incident:
+            blocks[asked.office].append(block)
+    return dict(blocks)
 
 
 def _readable(read: Reading, frame: YearFrame) -> list[ProjectProgress]:

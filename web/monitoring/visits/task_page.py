@@ -7,13 +7,16 @@ from dataclasses import dataclass
 from typing import Final
 
 from flask_babel import gettext as _
+from sqlalchemy import select
 
 from engine import Task
+from web.budget.layout import current_access
 from web.core.composition import Reading
 from web.core.task_slots import Contribution
 from web.monitoring.visits.words import VERDICTS
 from web.task_forms.values import Raw
 from web.task_forms.widgets import WidgetState
+from workflows.budget.models import BudgetYear, YearProject
 from workflows.calendar import day_of
 from workflows.monitoring.visits import tasks
 from workflows.monitoring.visits.checks import CompletionCheck
@@ -69,6 +72,19 @@ def widget_of(read: Reading, task: Task) -> CheckWidget | None:
     is_check = tasks.CHECK_REQUEST.action_of(read, task) == tasks.CHECK
     request = tasks.CHECK_REQUEST.of_task(read.session, task) if is_check else None
     return CheckWidget(tasks.requested_checks(read.session, request, day_of(read.now))) if request else None
+
+
+def added_step_slots(read: Reading, task: Task) -> Contribution | None:
+    """Show a step that an office added which finished projects are checked."""
+    request = tasks.CHECK_REQUEST.of_task(read.session, task)
+    if request is None or tasks.CHECK_REQUEST.action_of(read, task):
+        return None
+    year = read.session.get_one(BudgetYear, request.year_id)
+    if not current_access().may_read(year.unit):
+        return None
+    project_ids = {int(key.partition("-")[0]) for key in request.checks}
+    projects = select(YearProject).where(YearProject.id.in_(project_ids)).order_by(YearProject.id)
+    return Contribution("monitoring/visits/slots/checked.html", {"projects": read.session.scalars(projects).all()})
 
 
 def follow_up_slots(read: Reading, task: Task) -> Contribution | None:
