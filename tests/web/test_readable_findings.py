@@ -76,7 +76,7 @@ def test_a_table_input_that_resembles_a_result_of_the_process_is_named(column, s
 
 @pytest.mark.parametrize("process_id", ["project-change", "action-plan"])
 def test_an_english_reader_sees_no_thai_in_a_shipped_table(office, admin, process_id):
-    files = bundle(process_id) if process_id == "action-plan" else bundle(process_id)
+    files = bundle(process_id)
     draft = f"/processes/drafts/{new_draft(office, files).id}"
     admin.post("/preferences/language", {"language": "en"})
 

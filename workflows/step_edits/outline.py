@@ -122,7 +122,12 @@ class Outline:
         decision = self.decision(self.step)
         if decision is not None:
             return [decision.onward]
-        return [self.process.flows[flow] for flow in self.step.outgoing]
+        flows = [self.process.flows[flow] for flow in self.step.outgoing]
+        # A message that ends the step and leads to the same place is another way in which its work gets done.
+        events = (self.process.elements[event] for event in self.step.boundary)
+        ending = (event for event in events if event.interrupting and event.event_kind == "message")
+        others = (self.process.flows[flow] for event in ending for flow in event.outgoing)
+        return [*flows, *(other for other in others if flows and other.target == flows[0].target)]
 
     def _onward(self, task: Element, gateway: Element, flows: Sequence[SequenceFlow]) -> SequenceFlow:
         """Choose the flow of approved work: it does not have to come back, and it says so or is the default."""
