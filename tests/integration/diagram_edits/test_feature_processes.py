@@ -11,6 +11,7 @@ from tests.support.diagram_edits import DiagramEdit, edits_of, is_accepted
 from tests.support.made_once import fill_once
 from tests.support.paper_records import ADOPTED, AGENCY, ROLES, LoneOffice
 from tests.support.project_changes import ChangeOffice
+from tests.support.turns import in_turn
 from tests.support.writing import chapter
 from tests.upgrades.office import ACTION_PLAN, PLAN, Office
 from workflows.budget.models import YearProject
@@ -19,7 +20,12 @@ from workflows.definitions import ORDER, SHIPPED
 from workflows.plans.models import Document
 from workflows.process_contracts import shipped_process
 
-EDITS = [edit for process_id in SHIPPED if process_id not in ORDER for edit in edits_of(process_id)]
+EDITS = [
+    edit
+    for process_id in CASES
+    for edit in in_turn(edits_of(process_id), process_id, every=5 if process_id == "follow-up-year" else 1)
+]
+"""A budget year takes several seconds to play, so only `TESTS_IN_FULL=1` tries all of its edits."""
 
 
 def prepare_year(url, folder, unit="TH-55"):

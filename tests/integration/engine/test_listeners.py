@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from functools import partial
+
 import pytest
 
-from engine import events
+from engine import InstanceNotFound, before_commit, events, process_of
 from tests.support.bpmn import process
 from tests.support.driver import Driver
 
@@ -71,3 +73,45 @@ def test_facts_the_host_asks_for_are_kept_until_they_are_sent(driver: Driver) ->
     assert (entry.topic, entry.payload["instance_id"]) == ("TaskCreated", run.id)
     with driver.engine.unit_of_work() as uow:
         assert [found.topic for found in uow.outbox.take()] == ["mail"]
+
+
+def test_a_listener_reads_the_diagram_and_acts_once_before_the_commit(driver: Driver) -> None:
+    follow_ups = []
+
+    def report(instance_id, name, uow):
+        follow_ups.append(name)
+        uow.incidents.open(instance_id, code="odd", message=name, element_id="second")
+
+    def listener(session, event, _now):
+        if isinstance(event, events.TaskEvent) and event.element_id != "first":
+            name = process_of(session, event).elements[event.element_id].name
+            for _twice in range(2):
+                before_commit(session, event.instance_id, partial(report, event.instance_id, name))
+
+    driver.plug(listeners=(listener,))
+    driver.deploy(
+        process("p").start().user_task("first", groups="g").user_task("second", name="Check", groups="g").end()
+    )
+    run = driver.start("p")
+
+    driver.engine.complete(driver.task("first", run).id, {}, "ann", idempotency_key="once")
+    driver.engine.complete(driver.task("second", run).id, {}, "ann", idempotency_key="next")
+
+    assert follow_ups == ["Check", "Check"]
+    assert {(incident.code, incident.message) for incident in driver.engine.incidents()} == {("odd", "Check")}
+    assert driver.engine.verify_audit().verified
+
+
+def test_a_follow_up_that_fails_undoes_the_whole_command(driver: Driver) -> None:
+    def listener(session, event, _now):
+        if isinstance(event, events.TaskCompleted):
+            before_commit(session, "key", lambda uow: uow.incidents.open("999", code="odd", message=""))
+
+    driver.plug(listeners=(listener,))
+    driver.deploy(process("p").start().user_task("work", groups="g").end())
+    task = driver.task("work", driver.start("p"))
+
+    with pytest.raises(InstanceNotFound):
+        driver.engine.complete(task.id, {}, "ann")
+
+    assert driver.engine.task(task.id).ended_at is None
