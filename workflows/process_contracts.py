@@ -64,6 +64,10 @@ class Required:
     approved: bool = False  #: Whether only the outcome `approve` may lead to the steps of `before`.
     when: Sequence[Mapping[str, object]] = ({},)
     """The kinds of cases to which this applies, each as the values of variables that the feature sets."""
+    after: Action | None = None
+    """If given, this applies each time that a case has passed this step, and not at all to a diagram without it."""
+    only_with: str = ""
+    """The ID of an element that came in the same release as the step. Older diagrams lack both, and are exempt."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -103,7 +107,13 @@ class Contract:
             return self.named(element.properties[ACTION])
         by_id = next((action for action in self.actions if action.step == element_id), None)
         if by_id is None and element is not None and element.work is not None:
-            return self.named(element.work.type.text)
+            alike = [action for action in self.actions if action.name == element.work.type.text]
+            exact = (
+                action
+                for action in alike
+                if (work := self.shipped_step(action).work) and work.headers == element.work.headers
+            )
+            return next(exact, alike[0] if alike else None)
         return by_id
 
     def named(self, name: str) -> Action | None:
@@ -117,6 +127,18 @@ class Contract:
     def title(self, action: Action) -> str:
         """Return the Thai name of an action, which is that of its step in the shipped diagram."""
         return " ".join((self.shipped_step(action).name or action.step).split())
+
+
+def follows(
+    action: Action,
+    after: Action,
+    reason: Reason,
+    *before: Action,
+    when: Mapping[str, object] | None = None,
+    only_with: str = "",
+) -> Required:
+    """Require that a case which has passed `after` passes `action` before the steps of `before`, and before it ends."""
+    return Required(action, reason, before, to_finish=True, when=(when or {},), after=after, only_with=only_with)
 
 
 def single_task(process_id: str, action: Action, reason: Reason, *more: Requirement) -> Contract:

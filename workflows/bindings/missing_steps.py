@@ -55,7 +55,7 @@ def _never_done(uow: UnitOfWork, binding: Binding[Any], instance: Instance) -> I
     required = [
         requirement.action
         for requirement in binding.contract.requirements
-        if isinstance(requirement, Required) and requirement.to_finish
+        if isinstance(requirement, Required) and requirement.to_finish and requirement.after is None
     ]
     if not required or instance.state is not InstanceState.COMPLETED:
         return

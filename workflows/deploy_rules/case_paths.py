@@ -9,7 +9,7 @@ import re
 from collections.abc import Collection, Iterator, Mapping
 from typing import TYPE_CHECKING, Final
 
-from engine import ElementKind
+from engine import ElementKind, walk_from
 from workflows.deploy_rules.conditions import Known, holds
 from workflows.deploy_rules.form_rules import read_forms
 from workflows.deploy_rules.lost_results import Given
@@ -33,18 +33,28 @@ class CasePaths:
         self.forms = read_forms(files)
         self._ways = Ways(process)
         self._results = Given(process, files).outwards
+        self._approved: dict[str, Known] = {}
+        self._closed_by_values: dict[str, frozenset[Line]] = {}
         self._actions = {step.id: action for step in process.elements.values() if (action := self._action_of(step))}
 
     def steps(self, *actions: Action) -> list[str]:
         """Return the IDs of the steps that have one of these actions."""
         return [step for step, action in self._actions.items() if action in actions]
 
-    def reached_without(self, action: Action, case: Known) -> set[str]:
-        """Return the steps that a case can reach without an action, while the feature's other decisions approve it."""
+    def reached_without(self, action: Action, case: Known, after: Action | None = None) -> set[str]:
+        """Return the steps that a case can reach without an action, while the feature's other decisions approve it.
+
+        With `after`, the case starts behind that step, and the office's own approvals approve it too.
+        """
         steps = self.steps(action)
-        known = {**self._trusted(case), **self._approvals(self._actions.keys() - steps)}
-        leaving = {line for step in steps for line in self._ways.leaving(step)}
-        return self._ways.reached_through_joins(leaving | self._closed(known))
+        approving = self.process.elements if after else self._actions
+        known = {**self._approvals(approving.keys() - steps), **self._trusted(case)}
+        closed = {line for step in steps for line in self._ways.leaving(step)} | self._closed(known)
+        if after is None:
+            return self._ways.reached_through_joins(closed)
+        closed |= {(step, event) for step in steps for event in self.process.elements[step].boundary}
+        lines = {line for step in self.steps(after) for line in self._ways.leaving(step)} - closed
+        return {step for _source, start in lines for step in self._ways.reached(closed, start)}
 
     def reached_after(self, action: Action) -> set[str]:
         """Return the steps that any case can reach after an action."""
@@ -66,19 +76,22 @@ class CasePaths:
                     reached |= self._ways.reached(closed | again | interruptions, step)
         return reached
 
-    def can_finish_without(self, action: Action, case: Known) -> bool:
+    def can_finish_without(self, action: Action, case: Known, after: Action | None = None) -> bool:
         """Tell whether a case that nobody refuses or interrupts can end without an action."""
         steps = self.steps(action)
-        closed = self._closed({**self._trusted(case), **self._approvals(self.process.elements.keys() - steps)})
+        closed = self._closed({**self._approvals(self.process.elements.keys() - steps), **self._trusted(case)})
         moves = {
             source: [target for target in self._regular_moves(source) if (source, target) not in closed]
             for source in (self.process.id, *self.process.elements)
             if source not in steps
         }
-        ending = self._ways.ends() - set(steps)
-        while found := [source for source in moves.keys() - ending if self._can_end(source, moves[source], ending)]:
+        ends = (step.id for step in self.process.elements.values() if step.kind is ElementKind.END_EVENT)
+        ending = {end for end in ends if not self._ways.following(end)} - set(steps)
+        starts = self.steps(after) if after else [self.process.id]
+        ahead = [source for source in walk_from(starts, lambda source: moves.get(source, ())) if source in moves]
+        while found := [step for step in ahead if step not in ending and self._can_end(step, moves[step], ending)]:
             ending.update(found)
-        return self.process.id in ending
+        return not ending.isdisjoint(starts)
 
     def _can_end(self, source: str, targets: Collection[str], ending: Collection[str]) -> bool:
         """Tell whether a case can end from an element. Where it splits, every branch must be able to."""
@@ -117,9 +130,14 @@ class CasePaths:
         """Return what the diagram knows after these steps have approved. Without `approve`, the first outcome does."""
         known: dict[str, object] = {}
         for step in steps:
-            if outcomes := self._outcomes(step):
-                known |= self._decided(step, APPROVE if APPROVE in outcomes else outcomes[0])
+            if step not in self._approved:
+                self._approved[step] = self._approval(step)
+            known |= self._approved[step]
         return known
+
+    def _approval(self, step: str) -> Known:
+        outcomes = self._outcomes(step)
+        return self._decided(step, APPROVE if APPROVE in outcomes else outcomes[0]) if outcomes else {}
 
     def _decided(self, step: str, outcome: object) -> Known:
         """Return the variables that hold a step's outcome, and that no other step writes."""
@@ -135,8 +153,14 @@ class CasePaths:
         shared = {name for other, results in self._results.items() if other != step for name in results}
         return {name: outcome for name in names if name.partition(".")[0] not in shared}
 
-    def _closed(self, known: Known) -> set[Line]:
+    def _closed(self, known: Known) -> frozenset[Line]:
         """Return the moves that a case with these values certainly does not make."""
+        values = repr(sorted(known.items()))
+        if values not in self._closed_by_values:
+            self._closed_by_values[values] = frozenset(self._find_closed(known))
+        return self._closed_by_values[values]
+
+    def _find_closed(self, known: Known) -> set[Line]:
         closed: set[Line] = set()
         for element in self.process.elements.values():
             targets = {self.process.flows[flow].target for flow in element.outgoing}

@@ -132,13 +132,15 @@ def _breach(paths: CasePaths, requirement: Requirement) -> Breach | None:
 
 def order_breach(paths: CasePaths, required: Required) -> Breach | None:
     """Return how a case can get past a required step, if it can."""
+    if required.only_with and required.only_with not in paths.process.elements:
+        return None
     action, reason = required.action, required.reason
     steps = paths.steps(action)
     later = paths.steps(*required.before)
     for case in required.when:
-        reached = paths.reached_without(action, case)
+        reached = paths.reached_without(action, case, required.after)
         too_early = next((step for step in later if step in reached), "")
-        if not too_early and not (required.to_finish and paths.can_finish_without(action, case)):
+        if not too_early and not (required.to_finish and paths.can_finish_without(action, case, required.after)):
             continue
         if not steps:
             return Breach(NEEDED_STEP_MISSING, "", action, reason, too_early)
