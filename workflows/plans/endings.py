@@ -25,7 +25,9 @@ def answers_rejections(context: engine.HandlerContext, document: Document) -> bo
     """Tell whether the diagram of a plan lets its unit answer a rejection, or ends the plan with it."""
     if context.process_of is None or document.process_instance_id is None:
         return True
-    return ANSWERS_REJECTION in context.process_of(document.process_instance_id).elements
+    steps = context.process_of(document.process_instance_id).elements
+    headers = (step.work.headers for step in steps.values() if step.work is not None)
+    return ANSWERS_REJECTION in steps or any(header.get("rejection") == "answered" for header in headers)
 
 
 def wind_up(session: Session, document: Document, parties: Parties, *, actor: engine.Actor, now: dt.datetime) -> None:

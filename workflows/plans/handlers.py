@@ -120,11 +120,12 @@ class Handlers:
         return {"agencies": asked}
 
     def keep_return(self, context: HandlerContext) -> Answer:
-        """Keep an agency's data."""
+        """Keep an agency's data. If the diagram has skipped its task, the agency has still not answered."""
         _, document = _plan(context)
         unit = text(mapping(context.variables.get("agency")), "unit")
         returned = context.variables.get("returned")
-        inputs.keep_return(context.session, document, unit, returned, actor=context.actor, now=context.now)
+        if returned is not None:
+            inputs.keep_return(context.session, document, unit, returned, actor=context.actor, now=context.now)
         return None
 
     def record_decision(self, context: HandlerContext) -> Answer:
