@@ -51,6 +51,7 @@ from workflows.deploy_rules.added_roles import added_roles
 from workflows.deploy_rules.added_steps import steps_on_one_way
 from workflows.deploy_rules.default_outcomes import default_outcomes
 from workflows.deploy_rules.exempting_answers import exempting_answers
+from workflows.deploy_rules.failed_actions import naming_missing_steps
 from workflows.deploy_rules.gate import NOT_APPROVED, definition_rules, known_offices
 from workflows.deploy_rules.lost_results import lost_results
 from workflows.deploy_rules.required_steps import NEED_GROUNDS, lawful_steps, required_steps
@@ -145,12 +146,13 @@ def known_work() -> list[str]:
 def _handlers(parties: Parties) -> dict[str, TaskHandler]:
     by_letter: dict[str, TaskHandler] = {external_decisions.WORK: external_decisions.store_decisions}
     reports: dict[str, TaskHandler] = {periods.WORK: periods.request_reports}
-    return (
+    handlers = (
         guarded(with_action_plans(Handlers(parties).table()))
         | ConsultationHandlers(parties, issue_links).table()
         | by_letter
         | reports
     )
+    return naming_missing_steps(handlers, CONTRACTS)
 
 
 def _is_from_paper(session: Session, task_id: str) -> bool:

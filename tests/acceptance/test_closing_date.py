@@ -17,6 +17,7 @@ from tests.acceptance.test_nobody_decides_for_a_body import Station
 from tests.acceptance.test_the_gate import PLAN, UNIT, day, invite, meet, of_round, repair, send
 from tests.support.answers import without_the_steps
 from tests.support.comment_period import wait_for_closing
+from tests.support.diagram_edits import deploy_without_contracts
 from tests.support.paper_records import ADOPTED, LoneOffice
 from web.task_forms.reader import parse_form
 from web.task_forms.translation import translated_form
@@ -65,7 +66,7 @@ def test_the_committee_waits_for_the_date_however_the_plan_reached_it(story, way
     if way == "another diagram":
         files = without_the_steps()
         without_timer = files["consultation.bpmn"].replace(b"=open_until != null", b"=opinion_count = null")
-        story.engine.deploy(files | {"consultation.bpmn": without_timer})
+        deploy_without_contracts(story.engine, files | {"consultation.bpmn": without_timer})
     invite(story)
     advertised = of_round(story, "window_closes_at")
     if way == "skipped":

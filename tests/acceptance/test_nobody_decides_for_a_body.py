@@ -305,9 +305,8 @@ def test_a_step_that_another_version_lacks_is_not_carried_past_a_body(story: Sto
         old = read.deployments.latest("provincial-plan")
         files, name = read.deployments.files(old.id), read.deployments.process(old.id).elements["draft"].name
     drawn = re.sub(r'(id=|Ref=|Element=|Ref>)("?)draft\b', r"\1\2write", files[old.file].decode())
-    story.engine.deploy(
-        {**files, old.file: drawn.replace(f'id="write" name="{name}"', 'id="write" name="เขียน"').encode()}
-    )
+    drawn = drawn.replace(f'id="write" name="{name}"', 'id="write" name="เขียน" saanphaen:action="plan.draft"')
+    story.engine.deploy({**files, old.file: drawn.encode()})
     plan, run = story.engine.plan_migration(old.key, 1, 2), story.task("draft", PROVINCE).instance_id
     assert "draft" not in plan.elements
 

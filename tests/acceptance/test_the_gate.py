@@ -17,6 +17,7 @@ from tests.acceptance.test_nobody_is_stranded import stuck
 from tests.soak.harness.site import wait_for
 from tests.support.answers import answer_all, in_one_form, with_effects, without_the_steps
 from tests.support.comment_period import wait_for_closing
+from tests.support.diagram_edits import deploy_without_contracts
 from workflows.calendar import day_of, end_of
 from workflows.opinions.errors import EffectsMissing, OpinionsUnanswered, RoundNotOpen, WindowOpen
 from workflows.opinions.public import skips_of
@@ -211,7 +212,7 @@ def test_no_repair_and_no_migration_leads_past_it(story: Story) -> None:
 @pytest.mark.parametrize("way", ["broken off", "drawn without the steps"])
 def test_the_plan_asks_for_what_its_round_has_not(story: Story, way: str) -> None:
     if way != "broken off":
-        story.engine.deploy(without_the_steps())
+        deploy_without_contracts(story.engine, without_the_steps())
     invite(story)
     meet(story, "ขอฝาย")
     if way == "broken off":

@@ -4,10 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass
+from functools import lru_cache
 from pathlib import Path
+from unittest.mock import patch
 
 from engine import ChangeRefused, DiagramSteps, ElementKind, Severity
 from workflows.definitions import bundle
+from workflows.deploy_rules.declared_steps import DeclaredSteps
 from workflows.organization.roles import UnitKind
 from workflows.process_contracts import shipped_process
 from workflows.step_edits import NewStep, Outline, insert_step, remove_step, role_levels
@@ -52,6 +55,11 @@ class DiagramEdit:
         flow = _onward(outline)
         return flow.target if flow and _is_step(outline.process.elements[flow.target]) else ""
 
+    @property
+    def approver(self):
+        """The role to which an inserted approval goes."""
+        return self._roles()[0]
+
     def files(self):
         files = bundle(self.process_id)
         match self.kind:
@@ -59,14 +67,14 @@ class DiagramEdit:
                 return remove_step(files, self.file, self.step).files
             case "approve_before" | "approve_after":
                 place = {self.kind.removeprefix("approve_"): self.step}
-                approval = NewStep(APPROVAL, role=self._roles()[0], approval=True)
+                approval = NewStep(APPROVAL, role=self.approver, approval=True)
                 return insert_step(files, self.file, approval, **place).files
         diagram = DiagramSteps(files[self.file], self.file)
         {"skip": self._skip, "swap": self._swap, "role": self._change_role}[self.kind](diagram)
         return {**files, self.file: diagram.written()}
 
     def _outline(self, step):
-        return Outline(bundle(self.process_id), self.file, step)
+        return _shipped_outline(self.process_id, step)
 
     def _roles(self):
         levels = role_levels(self._outline(self.step))
@@ -133,11 +141,22 @@ def propose(engine, edit):
     return " ".join(sorted({problem.rule for problem in errors}))
 
 
+def deploy_without_contracts(engine, files):
+    """Deploy files as a release did that knew no contracts."""
+    with patch.object(DeclaredSteps, "__call__", return_value=[]):
+        engine.deploy(files)
+
+
 def is_accepted(engine, edit):
     """Propose an edit, and check that it is refused exactly if, and for the reasons that, its process's list says."""
     codes = propose(engine, edit)
     assert codes == refusals(edit.process_id).get(f"{edit.kind} {edit.step}", "")
     return not codes
+
+
+@lru_cache(maxsize=8)
+def _shipped_outline(process_id, step):
+    return Outline(bundle(process_id), f"{process_id}.bpmn", step)
 
 
 def _is_step(element):

@@ -7,6 +7,7 @@ from contextlib import closing
 from lxml import html
 
 from tests.support.answers import answer_all, without_the_steps
+from tests.support.diagram_edits import deploy_without_contracts
 from tests.support.product import Product
 from tests.web.test_data_and_invitation import PLANNER, begin, filled, to_the_draft, to_the_minutes, words
 from tests.web.test_what_partners_read import as_
@@ -58,7 +59,7 @@ def test_the_pages_say_what_a_round_waits_for(sqlite_url: str, tmp_path) -> None
 
 def test_a_committee_is_told_which_round_holds_its_plan_up(sqlite_url: str, tmp_path) -> None:
     with closing(Product(sqlite_url, tmp_path)) as product:
-        product.engine.deploy(without_the_steps())
+        deploy_without_contracts(product.engine, without_the_steps())
         key = to_the_minutes(product)
         product.act(key, "hold_meeting", {"held_on": product.day(), "opinions": [{"sector": "civil", "text": "ขอฝาย"}]})
         (seat,) = product.task(key, "committee_resolution").candidate_groups

@@ -18,7 +18,7 @@ from workflows.step_edits import CORRECTION, NewStep, Outline, StepEditRefused, 
 
 PLAN, FILE = bundle("provincial-plan"), "provincial-plan.bpmn"
 REVIEW = NewStep("ตรวจ", "nesdc", approval=True)
-STILL_NEEDED = {"required_step_gone", "result_gone", "role_without_authority"}
+STILL_NEEDED = {"needed_step_missing", "required_step_gone", "result_gone", "role_without_authority"}
 
 
 @pytest.fixture(scope="module")
