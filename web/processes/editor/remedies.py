@@ -261,7 +261,7 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "refusal_ignored": Remedy(Act.NONE),
     "step_too_late": Remedy(Act.NONE),
     "role_fixed": _field("role"),
-    "action_unknown": Remedy(Act.NONE),
+    "action_unknown": _field("action"),
     "action_answer_missing": _FORM,
     "process_closed": _REMOVE,
     "stuck_in_other_process": Remedy(Act.NONE),  # It is fixed in a draft of the other process.

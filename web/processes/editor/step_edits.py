@@ -99,7 +99,7 @@ def edit_step(draft_id: int) -> Response | tuple[Response, int]:
             step=edit.step,
             added={name: files[name].decode() for name in forms if name in files},
             removed={name: edit.original[name].decode(errors="replace") for name in forms if name not in files},
-            choices=choices_of(read, files),
+            choices=choices_of(read, files, read.drafts.get(draft_id).process_id),
             levels={code: str(role.level) for code, role in present_names().roles.items()},
             translations=diagram_translations(files[file]),
             html=render_template("processes/_step_notes.html", notes=notes, removed=removed).strip(),

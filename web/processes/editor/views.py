@@ -43,6 +43,7 @@ from web.processes.text.choices import choices_of
 from web.processes.text.diagrams import diagrams_in, lane_names
 from web.processes.text.editor import editor_words
 from web.processes.text.editor_values import ToldValues
+from web.processes.text.fixed_steps import editor_contract
 from web.processes.text.grouped_findings import grouped_findings
 from web.processes.text.known_values import known_in
 from web.processes.text.lanes import Lanes, lanes_of
@@ -53,7 +54,7 @@ from web.text.names import translated
 from web.text.template_texts import language
 from workflows.calendar.durations import UNITS
 from workflows.definitions import ready_piece
-from workflows.organization.doers import PLANNING
+from workflows.organization.doers import BOTH_LEVELS, PLANNING
 from workflows.organization.lanes import with_present_names
 from workflows.organization.roles import ADMINISTRATOR, IN_PROVINCES
 from workflows.step_edits import unused_forms
@@ -81,7 +82,9 @@ def edit_draft(draft_id: int) -> str:
             "words": editor_words(),
             "durations": UNITS,
             "functions": told_functions(),
-            "choices": choices_of(read, files),
+            "choices": choices_of(read, files, draft.process_id),
+            "contract": editor_contract(read, draft.process_id or ""),
+            "shared": draft.process_id in BOTH_LEVELS,
             "offices": {
                 "url": url_for("picking.search"),
                 "among": {kind: Offices(read, (kind,)).sealed for kind in IN_PROVINCES},

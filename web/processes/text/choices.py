@@ -21,7 +21,7 @@ from workflows.clocks.ladders import read_ladders
 from workflows.clocks.listener import BASIS
 from workflows.definitions import ORDER, SHIPPED, legal_bases, messages
 from workflows.install import known_work
-from workflows.organization.doers import OFFICE
+from workflows.organization.doers import FEATURE_PROCESSES, OFFICE
 from workflows.organization.geography import clusters, provinces, regions
 from workflows.organization.roles import IN_PROVINCES, WITHOUT_TASKS, UnitKind, find_role, role_of
 from workflows.plans.steps import EVERY_STEP
@@ -92,13 +92,13 @@ Choices = dict[str, list[Choice]]
 """The entries of all pickers by name; units stand under the kind of unit, `unit-province`."""
 
 
-def choices_of(read: Reading, files: Mapping[str, bytes]) -> Choices:
+def choices_of(read: Reading, files: Mapping[str, bytes], process_id: str | None = None) -> Choices:
     """Return what every picker offers for a draft with these files."""
     deployed = read.deployments.find(latest_only=True, limit=MOST_CHOICES)
     # The other shipped processes need a record of their feature, which a call activity cannot give them.
     callees = [version for version in deployed if version.key in ORDER or version.key not in SHIPPED]
     return {
-        "roles": [_choice(code, role_words(code)) for code in present_names().roles if code not in WITHOUT_TASKS],
+        "roles": _roles(process_id),
         **_units(),
         "offices": [_choice(code, name) for code, name in note_offices(read, files).items()],
         "forms": _forms(files),
@@ -118,6 +118,15 @@ def choices_of(read: Reading, files: Mapping[str, bytes]) -> Choices:
 def level_of(role: str) -> str:
     """Return the kind of units that have a role; empty where there is no such role."""
     return str(role_of(role).level) if find_role(role) is not None else ""
+
+
+def _roles(process_id: str | None) -> list[Choice]:
+    """Return the roles that can get a task. The case of a feature knows only its own province or cluster."""
+    levels = {UnitKind.PROVINCE, UnitKind.CLUSTER, UnitKind.NATION} if process_id in FEATURE_PROCESSES else {*UnitKind}
+    roles = present_names().roles.items()
+    return [
+        _choice(code, role_words(code)) for code, role in roles if code not in WITHOUT_TASKS and role.level in levels
+    ]
 
 
 def _units() -> Choices:

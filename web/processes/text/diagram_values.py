@@ -6,9 +6,9 @@ import re
 from dataclasses import dataclass
 from typing import Final
 
-from workflows.organization.doers import OFFICE
+from workflows.organization.doers import AT_LEVEL, OFFICE, role_at_level
 from workflows.organization.geography import NATION
-from workflows.organization.roles import IN_PROVINCES, UnitKind, role_of
+from workflows.organization.roles import IN_PROVINCES, UnitKind, find_role, role_of
 
 _PERIOD_DUE: Final = re.compile(r'="(working-days|calendar-days):([0-9]+)(?:@([\w-]+))?"', re.ASCII)
 _CYCLE_DUE: Final = re.compile(r'="cycle:(\w+)(?::((?:working|calendar)-days:-?[0-9]+))?"', re.ASCII)
@@ -76,6 +76,8 @@ def read_who(text: str) -> tuple[str, str] | None:
     plain = text.strip()
     if own := _OWN_UNIT.fullmatch(plain):
         return own[1], own[2] or ""
+    if role := role_at_level(plain):
+        return role, ""
     named = _NAMED_UNIT.fullmatch(plain)
     return (named[1] or named[3], named[2] or named[4]) if named else None
 
@@ -85,6 +87,15 @@ def write_who(role: str, unit: str) -> str:
     if not role:
         return ""
     return f'="{role}@" + {unit or "unit"}' if unit in {"", OFFICE} else f'="{role}@{unit}"'
+
+
+def for_both_levels(text: str) -> str:
+    """Rewrite a role of the case's own unit for a process that provinces and clusters share."""
+    who = read_who(text)
+    role = find_role(who[0]) if who and not who[1] else None
+    if role is None or role.level not in {UnitKind.PROVINCE, UnitKind.CLUSTER}:
+        return text
+    return AT_LEVEL.format(role=role.code, level=role.level)
 
 
 def usual_unit(role: str) -> str:

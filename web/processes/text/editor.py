@@ -38,6 +38,7 @@ OURS: Final = (
     "The step then always goes to this one office, also for the plans of all other provinces.",
     "While it has the task, it reads the plan and the edition sent to it, never a working copy.",
     "Connect that path here too", "Add a lane", "Lane owner", "Assign to {role}", "See it in the diagram",
+    "What is fixed", "What completing it records", "Nothing: it is the office's own step",
     "“{step}” is now in the lane “{lane}”. Assign it to {role}?",
 )  # fmt: skip
 """Of our own panel (web/frontend/src/modeler)."""

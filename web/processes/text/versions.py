@@ -31,12 +31,15 @@ from workflows.organization.doers import OFFICE, role_at_level
 from workflows.organization.roles import UnitKind, find_role
 from workflows.plans.schedule.cycle_dates import CYCLE_DUE, read_cycle_date
 from workflows.plans.steps import CALENDAR_NAMES
+from workflows.process_contracts import ACTION
+from workflows.processes import CONTRACTS
 
 _FACTS: Final[tuple[tuple[str, LazyString], ...]] = (
     (r"name", _l("the name")),
     (r"documentation", _l("the explanation")),
     (r"properties\.saanphaen:legalBasis", _l("the legal basis")),
     (r"properties\.saanphaen:requiredBy", _l("the legal basis")),
+    (r"properties\.saanphaen:action", _l("what completing it records")),
     (r"properties\.saanphaen:stage", _l("the stage of the plan")),
     (r"properties\.saanphaen:ladder", _l("the reminders")),
     (r"lane", _l("the lane")),
@@ -184,7 +187,8 @@ class VersionWords:
             return condition_words(text, self._known.at(element_id))
         if (chosen := read_by_result(text)) is not None:
             return by_result_words(chosen, self._known.everywhere())
-        return self._named(fact, text) or value_words(text)
+        named = self._action(text) if fact == f"properties.{ACTION}" else self._named(fact, text)
+        return named or value_words(text)
 
     def _named(self, fact: str, text: str) -> str:
         """Return the name of what a fact refers to; empty where it refers to nothing that has one."""
@@ -201,6 +205,11 @@ class VersionWords:
             called = self._read.deployments.find(process_id=text, limit=1)
             return (translated(called[0].name)) if called else ""
         return str(translated(CALENDAR_NAMES.get(text, ""))) if fact == "properties.saanphaen:stage" else ""
+
+    def _action(self, name: str) -> str:
+        contract = CONTRACTS.get(self._process.id)
+        action = contract.named(name) if contract else None
+        return f"“{translated(contract.title(action))}”" if contract and action else ""
 
 
 def fact_words(path: str) -> str:

@@ -10,7 +10,7 @@ import { plainDigits } from "./numbers.js";
 import { OfficeSearch } from "./office-field.js";
 
 const BUDDHIST_ERA = 543;
-const KINDS = { text: TextFieldEntry, long: TextAreaEntry, select: SelectEntry, number: Figure, feel: FeelTextAreaEntry, listed: Listed, date: DateParts, link: Link, office: OfficeSearch };
+const KINDS = { text: TextFieldEntry, long: TextAreaEntry, select: SelectEntry, number: Figure, feel: FeelTextAreaEntry, listed: Listed, date: DateParts, link: Link, notes: Notes, office: OfficeSearch };
 
 function Field({ id, element, field }) {
   const debounce = useService("debounceInput");
@@ -36,6 +36,12 @@ function Field({ id, element, field }) {
 // The way to another page of this draft, where more is said about what the fields name.
 function Link({ id, element, label, getValue }) {
   return jsx("div", { class: "bio-properties-panel-entry", "data-entry-id": id, children: jsx("a", { href: getValue(element), children: label }) });
+}
+
+// Sentences that cannot be edited, each a statement with its reason.
+function Notes({ id, element, getValue }) {
+  const items = getValue(element).map(({ what, why }) => jsxs("li", { children: [jsx("strong", { children: what }), ` ${why}`] }, what));
+  return jsx("div", { class: "bio-properties-panel-entry", "data-entry-id": id, children: jsx("ul", { class: "fixed-notes", children: items }) });
 }
 
 // A day as people write it here: day, month by its name, year of the Buddhist era; ISO in the diagram.

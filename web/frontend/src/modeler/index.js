@@ -8,6 +8,7 @@ import { addTranslations } from "../viewer/names.js";
 import { thaiLabels } from "../viewer/thai-labels.js";
 import { betweenModule } from "./between.js";
 import { startComments } from "./comments.js";
+import { markFixedSteps } from "./contract.js";
 import { startFindings } from "./findings.js";
 import { laneDrawingModule } from "./lane-drawing.js";
 import { startLanes } from "./lanes.js";
@@ -56,11 +57,12 @@ async function start() {
   const { warnings } = await modeler.importXML(settings.xml);
   if (warnings.length) console.warn("the diagram was read with remarks", warnings);
   openView(modeler);
+  markFixedSteps(modeler, settings.contract);
 
   const { save, copy, meanwhile, edit, draft, files } = place.dataset;
   let mend;
   let saved = () => {};
-  const showLanes = startLanes({ modeler, place, roles: settings.choices.roles, editable: settings.editable });
+  const showLanes = startLanes({ modeler, place, roles: settings.choices.roles, editable: settings.editable, shared: settings.shared, levels: settings.levels });
   showLanes(settings.lanes);
   if (settings.editable) {
     const { bring, again, ...saving } = startSaving({

@@ -3,7 +3,7 @@ import { getBusinessObject, is } from "bpmn-js/lib/util/ModelUtil";
 import { translated } from "../viewer/names.js";
 import { showShape } from "./view.js";
 import { whoText, writeGroups } from "./who-fields.js";
-import { readWho } from "./who.js";
+import { forBothLevels, readWho } from "./who.js";
 
 const depth = (lane) => (lane?.$parent ? depth(lane.$parent) + 1 : 0);
 
@@ -11,7 +11,7 @@ const depth = (lane) => (lane?.$parent ? depth(lane.$parent) + 1 : 0);
 export const laneOf = (shape) => [...(getBusinessObject(shape).lanes ?? [])].sort((one, other) => depth(one) - depth(other)).at(-1);
 
 /** Make `show(lanes)`, which takes what the server has found. */
-export function startLanes({ modeler, place, roles, editable }) {
+export function startLanes({ modeler, place, roles, editable, shared, levels }) {
   const [shapes, overlays, translate] = ["elementRegistry", "overlays", "translate"].map((name) => modeler.get(name));
   const [offer, list] = ["[data-lane-offer]", "[data-strays]"].map((name) => place.querySelector(name));
   const nameOf = (role) => roles.find(({ value }) => value === role)?.label ?? role;
@@ -26,7 +26,7 @@ export function startLanes({ modeler, place, roles, editable }) {
       for (const step of steps) writeGroups({ modeling: modeler.get("modeling"), bpmnFactory: modeler.get("bpmnFactory") }, step, who);
     };
   });
-  const give = (steps, { who }) => modeler.get("commandStack").execute("steps.give", { steps, who });
+  const give = (steps, { who }) => modeler.get("commandStack").execute("steps.give", { steps, who: shared ? forBothLevels(who, levels) : who });
   const ownerOf = (lane) => (Object.hasOwn(owners, lane?.name) ? owners[lane.name] : undefined);
 
   modeler.on("import.done", () => {

@@ -2,6 +2,7 @@
 import { getBusinessObject, is, isAny } from "bpmn-js/lib/util/ModelUtil";
 import { clauseFields, conditionPlace, firstClause, likelyValue, textOf, writeText } from "./condition-fields.js";
 import { readCondition, writeCondition } from "./conditions.js";
+import { actionFields, fixedNotes } from "./contract.js";
 import { dueFields } from "./due-fields.js";
 import { messageFields, messageHolder, startsProcess, waitFields, waitKind } from "./event-fields.js";
 import { entry } from "./fields.js";
@@ -29,7 +30,7 @@ const documentation = {
 };
 
 /** Make the panel; `known` has the values that conditions may ask for, as the server found them last; `pages` edit the other files. */
-export function panelModule({ choices, levels, offices, known, pages, file }) {
+export function panelModule({ choices, levels, offices, known, pages, file, contract, shared }) {
   // Leads to the form or table that a step uses, else to a new one for it, and from there back to the step.
   function fileLink(element, field, name, [present, other]) {
     const used = field.get(element);
@@ -97,13 +98,14 @@ export function panelModule({ choices, levels, offices, known, pages, file }) {
     if (isAny(element, ["bpmn:Activity", "bpmn:Process", "bpmn:Participant", "bpmn:Event"])) general.push(documentation);
     if (is(element, "bpmn:Lane")) general.push(laneField(choices.roles));
     if (is(element, "bpmn:Activity")) general.push(lawField);
+    if (is(element, "bpmn:FlowNode")) general.push(...actionFields(contract, element, translate));
     if (is(element, "bpmn:UserTask")) {
       const ladder = pick(attribute("ladder", "saanphaen:ladder", "Escalation policy"), choices.ladders);
       const urgency = setting("priority", "zeebe:PriorityDefinition", "priority", "Urgency, from 0 to 100");
       const priority = { ...urgency, kind: "number", whole: true, min: 0, max: 100, isOpen: true };
       const form = pick(setting("form", "zeebe:FormDefinition", "formId", "Form"), choices.forms);
       groups.push(
-        { id: "who", label: "Assigned to", fields: whoFields(element, translate, { choices, levels, offices }, (known.before[element.id] ?? known.before[""]).map((number) => known.values[number])) },
+        { id: "who", label: "Assigned to", fields: whoFields(element, translate, { choices, levels, offices, shared }, (known.before[element.id] ?? known.before[""]).map((number) => known.values[number])) },
         { id: "form-of-task", label: "Form to fill in", fields: [form, fileLink(element, form, "form", ["Edit this form", "Make a new form"])] },
         { id: "until-when", label: "Deadline", fields: [...dueFields(element, translate, choices), ladder, priority] },
       );
@@ -121,6 +123,8 @@ export function panelModule({ choices, levels, offices, known, pages, file }) {
     }
     if (waitKind(element) !== undefined) groups.unshift({ id: "wait", label: startsProcess(element) ? "When it starts" : "How long it waits", fields: waitFields(element, translate) });
     if (messageHolder(element)) groups.push({ id: "told", label: "Which message", fields: messageFields(element, translate, choices) });
+    const notes = fixedNotes(contract, element);
+    if (notes.length) groups.unshift({ id: "fixed", label: "What is fixed", fields: [{ id: "fixed", kind: "notes", label: "What is fixed", get: () => notes }] });
     return [...groups, ...conditionGroups(element, translate)].map(({ id, label, fields, isFolded }) => ({
       id: `own-${id}`,
       label: translate(label),

@@ -1,7 +1,7 @@
 // The fields of who does a task: a role and its unit, or a result of an earlier step with a role for each of its answers.
 import { extensionOf, writeExtension } from "./extensions.js";
 import { NOTHING, withPresent } from "./pickers.js";
-import { OFFICE, readByResult, readWho, writeByResult, writeWho } from "./who.js";
+import { forBothLevels, OFFICE, readByResult, readWho, writeByResult, writeWho } from "./who.js";
 
 const RESULT = "result:";
 
@@ -9,7 +9,7 @@ export const whoText = (element) => extensionOf(element, "zeebe:AssignmentDefini
 export const writeGroups = (services, element, groups) => writeExtension(services, element, "zeebe:AssignmentDefinition", { candidateGroups: groups || undefined });
 
 /** Describe the fields; `values` are those that earlier steps have given. */
-export function whoFields(element, translate, { choices, levels, offices }, values) {
+export function whoFields(element, translate, { choices, levels, offices, shared }, values) {
   const results = values.filter((value) => answersOf(value, translate).length);
   const only = (units) => (units?.length === 1 ? units[0].value : "");
   const whoOf = (role) => (levels[role] ? writeWho({ role, unit: only(choices[`unit-${levels[role]}`]) }) : role);
@@ -77,7 +77,8 @@ export function whoFields(element, translate, { choices, levels, offices }, valu
   }
 
   const chosen = readByResult(whoText(element));
-  const [role, ...unit] = roleFields("", "", whoText, writeGroups);
+  const writeRole = (services, target, who) => writeGroups(services, target, shared ? forBothLevels(who, levels) : who);
+  const [role, ...unit] = roleFields("", "", whoText, writeRole);
   const offered = results.map(({ value, label }) => ({ value: RESULT + value, label }));
   if (chosen && !results.some(({ value }) => value === chosen.value)) offered.push({ value: RESULT + chosen.value, label: chosen.value });
   const first = {

@@ -23,7 +23,7 @@ from web.processes.editor.steps.due_fields import (
 )
 from web.processes.editor.steps.result_fields import by_result_from, result_choices, result_fields
 from web.processes.text.choices import Choice, Choices, level_of
-from web.processes.text.diagram_values import read_wait, read_who, usual_unit, write_wait, write_who
+from web.processes.text.diagram_values import for_both_levels, read_wait, read_who, usual_unit, write_wait, write_who
 from web.processes.text.known_values import KnownValue
 from web.processes.text.result_roles import RESULT
 from web.processes.text.step_lines import TAKES_TIME
@@ -95,8 +95,10 @@ def submit_form(
     return bound
 
 
-def settings_from(step: Step, values: Mapping[str, object], results: Sequence[KnownValue]) -> dict[str, str]:
-    """Return the settings that a filled form gives a step, by name."""
+def settings_from(
+    step: Step, values: Mapping[str, object], results: Sequence[KnownValue], *, shared: bool
+) -> dict[str, str]:
+    """Return the settings that a filled form gives a step. `shared` is for a process of provinces and clusters."""
     found = {name: str(values.get(name) or "") for name in _PICKED.get(step.kind, ())}
     if step.kind is ElementKind.BUSINESS_RULE_TASK:
         found["result"] = str(values.get("result") or "")
@@ -104,7 +106,11 @@ def settings_from(step: Step, values: Mapping[str, object], results: Sequence[Kn
         role, unit = found["role"], str(values.get("unit") or "")
         if level_of(role):
             found["role"] = write_who(role, str(values.get("office") or "") or usual_unit(role) or unit)
-        found["role"] = by_result_from(values, step.settings.get("role", ""), results) or found["role"]
+        present = step.settings.get("role", "")
+        if shared:
+            is_unchanged = read_who(present) is not None and read_who(present) == read_who(found["role"])
+            found["role"] = present if is_unchanged else for_both_levels(found["role"])
+        found["role"] = by_result_from(values, present, results) or found["role"]
         found["due"] = due_from(values)
         found["ladder"] = str(values.get("ladder") or "")
     if step.event is EventKind.MESSAGE:

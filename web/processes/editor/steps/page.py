@@ -20,6 +20,7 @@ from web.processes.text.choices import Choices, choices_of
 from web.processes.text.condition_form import ConditionForm, condition_words
 from web.processes.text.diagrams import diagrams_in
 from web.processes.text.findings import ToldProblem
+from web.processes.text.fixed_steps import FixedNote, fixed_notes
 from web.processes.text.grouped_findings import grouped_findings
 from web.processes.text.known_values import KnownValue, KnownValues, known_in
 from web.processes.text.lanes import lane_choices, lanes_of
@@ -36,8 +37,7 @@ from web.processes.text.step_lines import (
 )
 from web.task_forms import BoundForm, DifferentLine
 from web.text.formatting import date_time
-from workflows.deploy_rules.required_steps import laws_of
-from workflows.organization.doers import PLANNING
+from workflows.organization.doers import BOTH_LEVELS, PLANNING
 
 
 @dataclass(frozen=True, slots=True)
@@ -65,11 +65,16 @@ class StepsPage:
         """Tell whether it changes a process by which every unit makes its plan."""
         return self.draft.process_id in PLANNING and not serves_one_province()
 
-    def laws(self) -> dict[str, str]:
-        """Return the steps that the law asks for, each with that law: those of the version in force."""
-        key, versions = self.draft.process_id, self.read.deployments
-        in_force = versions.find(process_id=key, limit=1) if key else ()
-        return laws_of(versions.process(in_force[0].id)) if in_force else {}
+    @property
+    def is_shared(self) -> bool:
+        """Tell whether provinces and clusters share the process."""
+        return self.draft.process_id in BOTH_LEVELS
+
+    def fixed(self) -> dict[str, list[FixedNote]]:
+        """Return what is fixed about the steps, and why, by step."""
+        processes = (bundle.process for bundle in self.read.drafts.bundles(self.draft.id))
+        process = next((process for process in processes if process.id == self.draft.process_id), None)
+        return fixed_notes(self.read, process) if process else {}
 
     def line(self, step: str) -> StepLine:
         """Return a step, without an id the first; 404 where there is none."""
@@ -117,7 +122,7 @@ class StepsPage:
         can_undo = self.editable and self.read.drafts.can_undo(self.draft.id)
         strays = lanes_of(bundle.process for bundle in self.read.drafts.bundles(self.draft.id))["strays"]
         return render_template(
-            "processes/steps.html", page=self, laws=self.laws(), strays=strays, can_undo=can_undo, refused=refused
+            "processes/steps.html", page=self, fixed=self.fixed(), strays=strays, can_undo=can_undo, refused=refused
         )
 
     def shown(
@@ -135,7 +140,7 @@ class StepsPage:
             "processes/step.html",
             page=self,
             line=line,
-            law=self.laws().get(line.step.id),
+            fixed=self.fixed().get(line.step.id, []),
             form=form or opened,
             began=(sent or {}).get(BEGAN) or began_with(inputs_of(opened)),
             lines=lines,
@@ -212,7 +217,7 @@ def open_page(read: Reading, draft_id: int, file: str, *, checked: bool = True) 
         steps, lanes, readable = diagram.steps(), diagram.inner_lanes(), True
     except DeploymentRejected:
         steps, lanes, readable = (), [], False
-    choices = choices_of(read, files)
+    choices = choices_of(read, files, draft.process_id)
     problems = grouped_findings(read, read.deployments.check_proposed(files), files) if checked else []
     known = known_in(read, draft_id)
     lines = step_lines(steps, [problem for problem in problems if problem.file == name], choices, known)

@@ -67,7 +67,7 @@ def save_step(draft_id: int) -> Response | tuple[str, int]:
 
     def change(steps: DiagramSteps, _sent: Sent) -> str:
         steps.rename(line.step.id, str(bound.values.get("name") or ""))
-        for name, value in settings_from(line.step, bound.values, page.results(line)).items():
+        for name, value in settings_from(line.step, bound.values, page.results(line), shared=page.is_shared).items():
             steps.assign(line.step.id, name, value)
         return ""
 

@@ -1,0 +1,122 @@
+"""Says what an office cannot change about the steps of a shipped process, and why."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from typing import TYPE_CHECKING, TypedDict
+
+from flask_babel import gettext as _
+
+from web.core.composition import Reading
+from web.text.names import translated
+from web.text.template_texts import language
+from workflows.deploy_rules.required_steps import laws_of
+from workflows.process_contracts import Action, Contract, FixedRole, NotFollowedBy, Reason, Required, Requirement
+from workflows.processes import CONTRACTS
+
+if TYPE_CHECKING:
+    from engine import Process
+
+
+class FixedNote(TypedDict):
+    """One thing that is fixed about a step, with the reason."""
+
+    what: str
+    why: str
+
+
+class EditorAction(TypedDict):
+    """An action as the diagram editor needs it."""
+
+    value: str
+    label: str
+    step: str  #: The step that has this action if it names none.
+    is_task: bool
+    notes: list[FixedNote]
+
+
+class EditorContract(TypedDict):
+    """The actions and the legally required steps of a draft's process."""
+
+    process: str
+    actions: list[EditorAction]
+    laws: dict[str, FixedNote]
+
+
+def requirement_words(requirement: Requirement, title: Callable[[Action], str]) -> str:
+    """Return what a requirement fixes about its step. `title` names the other steps."""
+
+    def listed(actions: Iterable[Action]) -> str:
+        return ", ".join(f"“{title(action)}”" for action in actions)
+
+    match requirement:
+        case Required(before=()):
+            sentences = [_("This step must stay, and no path may skip it.")]
+        case Required(approved=True):
+            sentences = [_("This step must stay, and must approve before %(steps)s.", steps=listed(requirement.before))]
+        case Required():
+            sentences = [_("This step must stay, and must come before %(steps)s.", steps=listed(requirement.before))]
+        case NotFollowedBy():
+            sentences = [_("These steps cannot come after it: %(steps)s.", steps=listed(requirement.actions))]
+        case FixedRole():
+            sentences = [_("Its role cannot be changed.")]
+    if isinstance(requirement, Required) and all(requirement.when):
+        sentences.append(_("Only the cases that need it must pass it."))
+    return " ".join(sentences)
+
+
+def law_words() -> str:
+    """Return what is fixed about a step that the law requires."""
+    return str(_("To remove, bypass or reassign it to another role or unit, the proposal must cite the legal change."))
+
+
+def editor_contract(read: Reading, process_id: str) -> EditorContract:
+    """Return what the diagram editor needs to mark the steps of a process while somebody draws."""
+    contract = CONTRACTS.get(process_id, Contract(process_id))
+    actions = [
+        EditorAction(
+            value=action.name,
+            label=translated(contract.title(action)),
+            step=action.step,
+            is_task=contract.shipped_step(action).user_task is not None,
+            notes=_action_notes(contract, action),
+        )
+        for action in contract.actions
+    ]
+    return EditorContract(process=process_id, actions=actions, laws=_law_notes(read, process_id))
+
+
+def fixed_notes(read: Reading, process: Process) -> dict[str, list[FixedNote]]:
+    """Return the notes on the steps of a draft's process, by step. A step that may be changed freely has none."""
+    contract = CONTRACTS.get(process.id, Contract(process.id))
+    notes = {step: [note] for step, note in _law_notes(read, process.id).items()}
+    for step in process.elements:
+        action = contract.action_at(process, step)
+        if action and (of_action := _action_notes(contract, action)):
+            notes.setdefault(step, []).extend(of_action)
+    return notes
+
+
+def _action_notes(contract: Contract, action: Action) -> list[FixedNote]:
+    return [
+        FixedNote(
+            what=requirement_words(requirement, lambda other: translated(contract.title(other))),
+            why=_reason_words(requirement.reason),
+        )
+        for requirement in contract.requirements
+        if requirement.action == action
+    ]
+
+
+def _reason_words(reason: Reason) -> str:
+    return reason.thai if language() == "th" else reason.english
+
+
+def _law_notes(read: Reading, process_id: str) -> dict[str, FixedNote]:
+    """Return a note for each step that the law requires in the version in force."""
+    in_force = read.deployments.find(process_id=process_id, limit=1) if process_id else ()
+    laws = laws_of(read.deployments.process(in_force[0].id)) if in_force else {}
+    return {
+        step: FixedNote(what=_("The law requires this step: %(law)s.", law=translated(law)), why=law_words())
+        for step, law in laws.items()
+    }
