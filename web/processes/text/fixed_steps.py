@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
-from typing import TYPE_CHECKING, TypedDict
+from collections.abc import Callable, Sequence
+from typing import TYPE_CHECKING, Final, TypedDict
 
 from flask_babel import gettext as _
 
@@ -16,6 +16,8 @@ from workflows.processes import CONTRACTS
 
 if TYPE_CHECKING:
     from engine import Process
+
+_MOST_NAMES: Final = 3
 
 
 class FixedNote(TypedDict):
@@ -43,11 +45,14 @@ class EditorContract(TypedDict):
     laws: dict[str, FixedNote]
 
 
-def requirement_words(requirement: Requirement, title: Callable[[Action], str]) -> str:
-    """Return what a requirement fixes about its step. `title` names the other steps."""
+def requirement_words(requirement: Requirement, title: Callable[[Action], str], *, brief: bool = False) -> str:
+    """Return what a requirement fixes about its step. `title` names other steps. `brief` shortens long lists."""
 
-    def listed(actions: Iterable[Action]) -> str:
-        return ", ".join(f"“{title(action)}”" for action in actions)
+    def listed(actions: Sequence[Action]) -> str:
+        names = [f"“{title(action)}”" for action in actions]
+        if brief and len(names) > _MOST_NAMES:
+            return str(_("%(step)s and %(count)s other steps", step=names[0], count=len(names) - 1))
+        return ", ".join(names)
 
     match requirement:
         case Required(before=()):
@@ -100,7 +105,7 @@ def fixed_notes(read: Reading, process: Process) -> dict[str, list[FixedNote]]:
 def _action_notes(contract: Contract, action: Action) -> list[FixedNote]:
     return [
         FixedNote(
-            what=requirement_words(requirement, lambda other: translated(contract.title(other))),
+            what=requirement_words(requirement, lambda other: translated(contract.title(other)), brief=True),
             why=_reason_words(requirement.reason),
         )
         for requirement in contract.requirements
