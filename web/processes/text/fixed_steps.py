@@ -11,7 +11,7 @@ from web.core.composition import Reading
 from web.text.names import translated
 from web.text.template_texts import language
 from workflows.deploy_rules.required_steps import laws_of
-from workflows.process_contracts import Action, Contract, FixedRole, NotFollowedBy, Reason, Required, Requirement
+from workflows.process_contracts import Action, Contract, NotFollowedBy, Reason, Required, Requirement
 from workflows.processes import CONTRACTS
 
 if TYPE_CHECKING:
@@ -63,7 +63,7 @@ def requirement_words(requirement: Requirement, title: Callable[[Action], str], 
             sentences = [_("This step must stay, and must come before %(steps)s.", steps=listed(requirement.before))]
         case NotFollowedBy():
             sentences = [_("These steps cannot come after it: %(steps)s.", steps=listed(requirement.actions))]
-        case FixedRole():
+        case _:
             sentences = [_("Its role cannot be changed.")]
     if isinstance(requirement, Required) and all(requirement.when):
         sentences.append(_("Only the cases that need it must pass it."))

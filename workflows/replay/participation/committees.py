@@ -13,6 +13,7 @@ from workflows.committees.errors import NotWaiting
 from workflows.committees.matters import matters_of, waiting
 from workflows.committees.models import Committee, Meeting
 from workflows.committees.permissions import head_of, secretary_of
+from workflows.committees.process import MEETING, SIGN
 from workflows.committees.resolutions import Attendance, record_attendance, resolve
 from workflows.committees.rules import Rules
 from workflows.committees.seats import save_committee
@@ -77,7 +78,7 @@ def hold_meeting(
     pause()
     with engine.unit_of_work(secretary) as uow:
         meetings.close(uow, meeting_id, dt.time(12))
-        task = meetings.open_task(uow, uow.session.get_one(Meeting, meeting_id))
+        task = MEETING.open_task(uow, uow.session.get_one(Meeting, meeting_id), SIGN)
     assert task is not None
     pause()
     signer = chair if head_of(unit) in task.candidate_groups else secretary
