@@ -55,6 +55,10 @@ def requirement_words(requirement: Requirement, title: Callable[[Action], str], 
         return ", ".join(names)
 
     match requirement:
+        case Required(after=Action() as earlier):
+            sentences = [_("Each time that a case passes “%(step)s”, this step must follow.", step=title(earlier))]
+            if requirement.before:
+                sentences.append(_("It must come before %(steps)s.", steps=listed(requirement.before)))
         case Required(before=()):
             sentences = [_("This step must stay, and no path may skip it.")]
         case Required(approved=True):

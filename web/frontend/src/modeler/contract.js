@@ -13,17 +13,20 @@ function isBound(contract, element) {
 }
 
 // As `Contract.action_at`: the attribute decides, then the step's shipped ID, then its job type.
-function actionName(contract, element) {
-  const shipped = contract.actions.find(({ step }) => step === element.id);
-  return getBusinessObject(element).get(ACTION) ?? shipped?.value ?? extensionOf(element, "zeebe:TaskDefinition")?.get("type") ?? "";
+function actionOf({ actions }, element) {
+  const named = (name) => actions.find(({ value }) => value === name);
+  const attribute = getBusinessObject(element).get(ACTION);
+  if (attribute !== undefined) return named(attribute);
+  return actions.find(({ step }) => step === element.id) ?? named(extensionOf(element, "zeebe:TaskDefinition")?.get("type"));
 }
+
+const actionName = (contract, element) => getBusinessObject(element).get(ACTION) ?? actionOf(contract, element)?.value ?? "";
 
 /** Return what is fixed about a step, each as `{ what, why }`. */
 export function fixedNotes(contract, element) {
   if (!isBound(contract, element)) return [];
-  const name = actionName(contract, element);
   const law = contract.laws[element.id];
-  return [...(law ? [law] : []), ...(contract.actions.find(({ value }) => value === name)?.notes ?? [])];
+  return [...(law ? [law] : []), ...(actionOf(contract, element)?.notes ?? [])];
 }
 
 /** Describe the field for a task's action. Another kind of step has the field only to remove an action. */
