@@ -17,7 +17,7 @@ from typing_extensions import override
 from engine.config import EngineConfig
 from engine.drafts.proposals import Proposals
 from engine.drafts.service import Drafts
-from engine.errors import DatabaseUnavailable, InvalidArgument
+from engine.errors import DatabaseUnavailable, InvalidArgument, LimitExceeded
 from engine.events import Event
 from engine.execution.model_cache import ModelCache
 from engine.execution.transaction import Transaction
@@ -50,6 +50,7 @@ from engine.store.open_connections import OpenConnections
 from engine.store.prepared import prepare_reads
 
 S = TypeVar("S")
+_MAX_FOLLOW_UP_ROUNDS: Final = 100
 _AT_ONCE: Final = nullcontext()
 _UNCONFIRMED: Final = (
     "Expected the database to confirm a change, but it does not answer: it may have been saved, so look before you"
@@ -266,8 +267,16 @@ def open_unit(
 
 
 def _run_follow_ups(tx: Transaction, *, is_trial: bool) -> None:
-    """Run what handlers and listeners have asked for with `before_commit`. It may ask for more."""
+    """Run what handlers and listeners have asked for with `before_commit`. It may ask for more.
+
+    Raises:
+        LimitExceeded: The follow-ups keep asking for further ones.
+    """
+    rounds = 0
     while follow_ups := tx.take_follow_ups():
+        rounds += 1
+        if rounds > _MAX_FOLLOW_UP_ROUNDS:
+            raise LimitExceeded(f"Expected follow-ups to end within {_MAX_FOLLOW_UP_ROUNDS} rounds, but they go on.")
         uow = UnitOfWork(tx, is_trial=is_trial)  # without the command's idempotency key
         for follow_up in follow_ups:
             follow_up(uow)

@@ -48,6 +48,7 @@ class Action:
     name: str
     step: str  #: The step that has this action in the shipped diagram. Diagrams of older releases have only this ID.
     answers: tuple[str, ...] = ()  #: The form fields that the action reads.
+    outcomes: tuple[str, ...] = ()  #: The only outcomes that the action can record, if it cannot record any.
 
 
 @dataclass(frozen=True, slots=True)
@@ -77,6 +78,7 @@ class NotFollowedBy:
     action: Action
     reason: Reason
     actions: tuple[Action, ...]
+    outcomes: tuple[str, ...] = ()  #: If given, this applies only after these outcomes.
 
 
 @dataclass(frozen=True, slots=True)

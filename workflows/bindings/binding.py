@@ -59,7 +59,7 @@ class Binding(Generic[Record]):
     missing: Callable[[Session, Record, Action], Action | None] | None = None
     """Returns the action that the record lacks, if the given action cannot be completed without it."""
     moved: Callable[[UnitOfWork, Record], None] | None = None
-    """Runs before a transaction commits in which the instance moved. It may send messages and complete tasks."""
+    """Runs before a transaction commits in which a task opened or ended. It may send messages and complete tasks."""
 
     def start(
         self,
@@ -162,15 +162,18 @@ class Binding(Generic[Record]):
     ) -> bool:
         """Complete the open task of an action, and return whether there was one.
 
-        The actor must hold the position to which the diagram gives the step, although a colleague may have claimed the
-        task. With `for_anyone`, the task only asks for something that the actor was entitled to record.
+        The actor must hold the position to which the diagram gives the step, and takes the task over from a colleague
+        who has claimed it. With `for_anyone`, the task only asks for what the actor was entitled to record.
         """
         uow.session.flush()
         task = self.open_task(uow, record, action)
         if task is None:
             return False
-        is_entitled = for_anyone or task.is_offered_to(uow.actor.id, uow.tasks.groups_of(uow.actor))
-        needs_system = is_entitled and uow.tasks.refusal("complete", task, uow.actor) is not None
+        is_offered = task.is_offered_to(uow.actor.id, uow.tasks.groups_of(uow.actor))
+        if is_offered and task.assignee not in (None, uow.actor.id):
+            with uow.as_system():
+                uow.tasks.release(task.id)
+        needs_system = for_anyone and uow.tasks.refusal("complete", uow.tasks.get(task.id), uow.actor) is not None
         with uow.as_system() if needs_system else nullcontext():
             uow.tasks.complete(task.id, variables)
         return True

@@ -10,8 +10,8 @@ from typing import Any, Final
 from sqlalchemy.orm import Session
 
 import engine
-from engine import Actor, EventListener, InvalidArgument, UnitOfWork
-from workflows.bindings.binding import STARTING, Acting, Binding, Effects
+from engine import Actor, EventListener, InstanceState, InvalidArgument, UnitOfWork
+from workflows.bindings.binding import STARTING, Acting, Binding, Effects, unit_variables
 from workflows.bindings.missing_steps import report_missing_steps
 from workflows.organization.doers import FEATURE_PROCESSES
 from workflows.process_contracts import APPROVE, Action
@@ -24,6 +24,7 @@ _TASK_EVENTS: Final = (
     engine.events.TaskReopened,
     engine.events.TaskMigrated,
 )
+_ADOPTION: Final = "เพิ่มข้อมูลที่ระบบรุ่นใหม่ใช้กำหนดผู้รับผิดชอบ"
 _Effect = Callable[[Acting, Any, Any], None]
 
 
@@ -33,6 +34,8 @@ def action_listener(bindings: Iterable[Binding[Any]]) -> EventListener:
 
 
 def _handle(binding: Binding[Any], session: Session, event: object, now: dt.datetime) -> None:
+    if isinstance(event, engine.events.InstanceMigrated | engine.events.InstanceResumed):
+        engine.before_commit(session, (binding, event.instance_id, "adopt"), partial(adopt, binding, event.instance_id))
     if not isinstance(event, (engine.events.InstanceStarted, engine.events.InstanceEnded, *_TASK_EVENTS)):
         return
     acting = Acting(session, Actor(event.actor, event.capacity), now)
@@ -100,3 +103,16 @@ def review(binding: Binding[Any], instance_id: str, uow: UnitOfWork) -> None:
         if binding.moved:
             binding.moved(uow, record)
         report_missing_steps(uow, binding, record)
+
+
+def adopt(binding: Binding[Any], instance_id: str, uow: UnitOfWork) -> None:
+    """Give an instance of an earlier release the variables with which edited steps name their roles, and review it."""
+    uow.instances.hold(instance_id)
+    instance = uow.instances.get(instance_id)
+    unit = instance.variables.get("unit")
+    if instance.process_id in FEATURE_PROCESSES and instance.state is InstanceState.ACTIVE and isinstance(unit, str):
+        lacking = {name: value for name, value in unit_variables(unit).items() if name not in instance.variables}
+        if lacking:
+            with uow.as_system():
+                uow.instances.set_variables(instance_id, lacking, reason=_ADOPTION)
+        review(binding, instance_id, uow)

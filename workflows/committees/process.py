@@ -21,7 +21,7 @@ from workflows.process_contracts import Action, Contract, Ground, Reason, Requir
 
 CALL: Final = Action("meeting.call", "call_meeting")
 HOLD: Final = Action("meeting.hold", "record_committee_meeting")
-SIGN: Final = Action("meeting.sign", "sign_minutes", answers=("outcome", "comment"))
+SIGN: Final = Action("meeting.sign", "sign_minutes", answers=("outcome", "comment"), outcomes=("sign", "return"))
 
 _NOTICE: Final = Reason(
     Ground.LAW,

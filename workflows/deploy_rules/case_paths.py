@@ -70,7 +70,7 @@ class CasePaths:
         reached: set[str] = set()
         for step in self._ways.reached(self._closed(approvals)).intersection(steps):
             interruptions = {(step, event) for event in self.process.elements[step].boundary}
-            for outcome in self._outcomes(step):
+            for outcome in self.outcomes(step):
                 if outcome != APPROVE:
                     closed = self._closed({**approvals, **self._decided(step, outcome)})
                     reached |= self._ways.reached(closed | again | interruptions, step)
@@ -92,6 +92,31 @@ class CasePaths:
         while found := [step for step in ahead if step not in ending and self._can_end(step, moves[step], ending)]:
             ending.update(found)
         return not ending.isdisjoint(starts)
+
+    def reached_after_outcomes(self, action: Action, outcomes: Collection[str]) -> set[str]:
+        """Return the steps that any case can reach after an action has had one of some outcomes."""
+        reached: set[str] = set()
+        for step in self.steps(action):
+            for outcome in set(outcomes).intersection(map(str, self.outcomes(step))):
+                closed = self._closed(self._decided(step, outcome))
+                for _step, start in self._ways.leaving(step) - closed:
+                    reached |= self._ways.reached(closed, start)
+        return reached
+
+    def writers(self, step: str, names: Collection[str]) -> set[str]:
+        """Return the elements that can change what a step reads under these names."""
+        writers = {writer for writer, results in self._results.items() if not results.isdisjoint(names)}
+        for element in self.with_scopes(step):
+            local = (*element.data_objects, *(mapping.target.partition(".")[0] for mapping in element.inputs))
+            if not set(local).isdisjoint(names):
+                writers.add(element.id)
+        return writers
+
+    def with_scopes(self, step: str) -> Iterator[Element]:
+        """Yield a step and the sub-processes around it."""
+        while step in self.process.elements:
+            yield self.process.elements[step]
+            step = self.process.elements[step].scope
 
     def _can_end(self, source: str, targets: Collection[str], ending: Collection[str]) -> bool:
         """Tell whether a case can end from an element. Where it splits, every branch must be able to."""
@@ -121,7 +146,8 @@ class CasePaths:
         overwritten = {name for step in own_steps for name in self._results[step]}
         return {name: value for name, value in case.items() if name.partition(".")[0] not in overwritten}
 
-    def _outcomes(self, step: str) -> list[object]:
+    def outcomes(self, step: str) -> list[object]:
+        """Return the outcomes that the form of a step offers."""
         field = outcome_field(self.process.elements[step], self.forms)
         options = field["values"] if field else ()
         return [option.get("value") for option in options if isinstance(option, Mapping)]
@@ -136,7 +162,7 @@ class CasePaths:
         return known
 
     def _approval(self, step: str) -> Known:
-        outcomes = self._outcomes(step)
+        outcomes = self.outcomes(step)
         return self._decided(step, APPROVE if APPROVE in outcomes else outcomes[0]) if outcomes else {}
 
     def _decided(self, step: str, outcome: object) -> Known:

@@ -4,11 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from functools import cache
 from typing import TYPE_CHECKING, Final
 
 from engine import Problem, Rule
+from workflows.definitions import bundle
 from workflows.deploy_rules.case_paths import CasePaths
-from workflows.deploy_rules.lost_results import answers_in
+from workflows.deploy_rules.lost_results import answers_in, names_read
+from workflows.organization.doers import FEATURE_PROCESSES
 from workflows.process_contracts import (
     ACTION,
     Action,
@@ -18,6 +21,7 @@ from workflows.process_contracts import (
     Reason,
     Required,
     Requirement,
+    shipped_process,
 )
 
 if TYPE_CHECKING:
@@ -63,6 +67,16 @@ ACTION_ANSWER_MISSING: Final = Rule(
     "The action of `{name}` records the answer `{value}`, but the form of this step does not ask for it.",
     "Put that field back into the form.",
 )
+ACTION_OUTCOME_UNKNOWN: Final = Rule(
+    "action_outcome_unknown",
+    "The action of `{name}` cannot record the outcome `{value}`.",
+    "Use only these values: {known}. Put other outcomes in a separate approval step.",
+)
+ACTION_REPEATED: Final = Rule(
+    "action_repeated",
+    "The action of `{name}` records one answer, but this version runs the step several times.",
+    "Remove the repetition. To ask a second person, insert an approval.",
+)
 PROCESS_CLOSED: Final = Rule(
     "process_closed",
     "This process can have no steps. {why}",
@@ -77,6 +91,8 @@ DECLARED_STEP_RULES: Final = (
     ROLE_FIXED,
     ACTION_UNKNOWN,
     ACTION_ANSWER_MISSING,
+    ACTION_OUTCOME_UNKNOWN,
+    ACTION_REPEATED,
     PROCESS_CLOSED,
 )
 
@@ -161,7 +177,8 @@ def _refusal_breach(paths: CasePaths, required: Required) -> Breach | None:
 
 def _repetition_breach(paths: CasePaths, requirement: NotFollowedBy) -> Breach | None:
     action = requirement.action
-    reached = paths.reached_after(action)
+    outcomes = requirement.outcomes
+    reached = paths.reached_after_outcomes(action, outcomes) if outcomes else paths.reached_after(action)
     for step in paths.steps(*requirement.actions):
         if step in reached:
             return Breach(STEP_TOO_LATE, paths.steps(action)[0], action, requirement.reason, step)
@@ -169,17 +186,26 @@ def _repetition_breach(paths: CasePaths, requirement: NotFollowedBy) -> Breach |
 
 
 def _role_breach(paths: CasePaths, requirement: FixedRole) -> Breach | None:
-    shipped = _assignment(paths.contract.shipped_step(requirement.action))
-    for step in paths.steps(requirement.action):
-        if _assignment(paths.process.elements[step]) != shipped:
-            return Breach(ROLE_FIXED, step, requirement.action, requirement.reason)
+    """Compare the assignment with the shipped one, and also what can change the variables that it reads."""
+    action = requirement.action
+    shipped = _assignment(paths.contract.shipped_step(action))
+    names = {name for expression in shipped for name in names_read(expression)}
+    usual_writers = _shipped_paths(paths.contract).writers(action.step, names)
+    for step in paths.steps(action):
+        if _assignment(paths.process.elements[step]) != shipped or paths.writers(step, names) - usual_writers:
+            return Breach(ROLE_FIXED, step, action, requirement.reason)
     return None
 
 
-def _assignment(step: Element) -> tuple[object, ...]:
+@cache
+def _shipped_paths(contract: Contract) -> CasePaths:
+    return CasePaths(contract, shipped_process(contract.process_id), bundle(contract.process_id))
+
+
+def _assignment(step: Element) -> tuple[str, ...]:
     task = step.user_task
     settings = (task.candidate_groups, task.assignee, task.candidate_users) if task else ()
-    return tuple("".join(setting.text.split()) if setting else "" for setting in settings)
+    return tuple(" ".join(setting.text.split()) if setting else "" for setting in settings)
 
 
 def _action_breaches(paths: CasePaths) -> Iterator[Breach]:
@@ -192,10 +218,23 @@ def _action_breaches(paths: CasePaths) -> Iterator[Breach]:
             yield Breach(ACTION_UNKNOWN, step.id, facts={"value": name, "known": ", ".join(names)})
     for action in of_tasks:
         for step_id in paths.steps(action):
-            task = paths.process.elements[step_id].user_task
-            form = paths.forms.get(task.form_id or "") if task else None
-            unasked = set(action.answers).difference(answers_in(form)) if form else ()  # other rules report no form
-            yield from (Breach(ACTION_ANSWER_MISSING, step_id, action, facts={"value": key}) for key in sorted(unasked))
+            yield from _task_breaches(paths, action, step_id)
+
+
+def _task_breaches(paths: CasePaths, action: Action, step: str) -> Iterator[Breach]:
+    """Yield why a task's answers do not fit its action."""
+    task = paths.process.elements[step].user_task
+    form = paths.forms.get(task.form_id or "") if task else None
+    for key in sorted(set(action.answers).difference(answers_in(form))) if form else ():  # other rules report no form
+        yield Breach(ACTION_ANSWER_MISSING, step, action, facts={"value": key})
+    for outcome in paths.outcomes(step) if action.outcomes else ():
+        if outcome not in action.outcomes:
+            facts = {"value": str(outcome), "known": ", ".join(action.outcomes)}
+            yield Breach(ACTION_OUTCOME_UNKNOWN, step, action, facts=facts)
+    if paths.contract.process_id in FEATURE_PROCESSES and any(
+        element.multi_instance or element.standard_loop for element in paths.with_scopes(step)
+    ):
+        yield Breach(ACTION_REPEATED, step, action)
 
 
 def _problem(breach: Breach, contract: Contract, process: Process, file: str) -> Problem:

@@ -155,13 +155,18 @@ def _take_answers(acting: Acting, row: OpinionAssignment, event: engine.events.T
         raise GroupsUnanswered(count=left)
     facts = {"office": _name_of(session, row.position), "reason": why, "round": round_.key, "left": str(left)}
     tell_of_part(session, round_.document, drafters_of(round_.document), facts, run=row.run, now=acting.now)
-    session.delete(row)
+
+
+def _forget(acting: Acting, row: OpinionAssignment, event: engine.events.InstanceEnded) -> None:
+    if event.state == InstanceState.COMPLETED:  # whoever cancels the instance deletes the row
+        acting.session.delete(row)
 
 
 OFFICE_ANSWERS: Final[Binding[OpinionAssignment]] = Binding(
     single_task(ANSWERS_OF_AN_OFFICE, ANSWER, _ANSWERS, FixedRole(ANSWER, _OFFICE)),
     OpinionAssignment.run,
     {ANSWER: Effects(completed=_take_answers)},
+    ended=_forget,
 )
 
 
@@ -185,7 +190,7 @@ def _name_of(session: Session, position: str) -> str:
 
 def _task_of(read: UnitOfWork, consultation_id: int, position: str) -> Task | None:
     row = read.session.get(OpinionAssignment, (consultation_id, position))
-    return next(iter(OFFICE_ANSWERS.open_tasks(read, row)), None) if row else None
+    return OFFICE_ANSWERS.open_task(read, row, ANSWER) if row else None
 
 
 def _end(uow: UnitOfWork, row: OpinionAssignment, reason: str) -> None:

@@ -23,7 +23,12 @@ from workflows.partnerships.writing import log
 from workflows.plans.values import day, text
 from workflows.process_contracts import Action, Contract, FixedRole, Ground, Reason, Required
 
-DECIDE: Final = Action("partnership.decide", "committee_decision", answers=("outcome", "document_date", "comment"))
+DECIDE: Final = Action(
+    "partnership.decide",
+    "committee_decision",
+    answers=("outcome", "document_date", "comment"),
+    outcomes=("approve", "return", "reject"),
+)
 REVISE: Final = Action("partnership.revise", "revise_partnership")
 SIGN: Final = Action("partnership.sign", "record_agreement")
 SETTLE: Final = Action("partnership.settle", "settled")
@@ -58,10 +63,25 @@ CONTRACT: Final = Contract(
 
 
 def announce_settlement(uow: UnitOfWork, partnership: Partnership) -> None:
-    """Tell the process that no partner owes anything, if that is so. Only a process that waits for this hears it."""
-    if not partnership.is_owed and AGREEMENT.waits_at(uow, partnership, SETTLE):
-        with uow.as_system():
-            uow.messages.correlate(_SETTLED, str(partnership.id), time_to_live=dt.timedelta())
+    """Tell the process that no partner owes anything, if that is so.
+
+    While a task is open, this is called again when it ends. Nothing calls it after a timer, so the message waits then.
+    """
+    if partnership.is_owed or not AGREEMENT.is_running(uow, partnership):
+        return
+    if AGREEMENT.waits_at(uow, partnership, SETTLE):
+        time_to_live: dt.timedelta | None = dt.timedelta()
+    elif (
+        partnership.signed_on
+        and not AGREEMENT.open_tasks(uow, partnership)
+        and not AGREEMENT.has_passed(uow, partnership, SETTLE)
+    ):
+        time_to_live = None
+    else:
+        return
+    once = f"{partnership.instance_id}-{partnership.revision}"
+    with uow.as_system():
+        uow.messages.correlate(_SETTLED, str(partnership.id), message_id=once, time_to_live=time_to_live)
 
 
 def _await_decision(_acting: Acting, partnership: Partnership, _event: engine.events.TaskEvent) -> None:

@@ -19,6 +19,8 @@ TRANSFER: Final = Action("change.transfer", Step.TRANSFER.value, (NUMBER, DATE))
 REVISE: Final = Action("change.revise", "revise_request")
 RECORDED: Final = {Step(action.step): action for action in (OPINION, COMMITTEE, REGIONAL, NATIONAL, TRANSFER)}
 """The actions that store a decision, by the step under which it is stored."""
+_REFUSALS: Final = ("return", "reject")
+_DECIDING: Final = (OPINION, COMMITTEE, REGIONAL, NATIONAL)
 
 _OPINION: Final = Reason(
     Ground.MONEY,
@@ -43,8 +45,8 @@ _MOVED: Final = Reason(
 )
 _RELEASED: Final = Reason(
     Ground.MONEY,
-    "The reserved money is released by then. A corrected request starts a new case.",
-    "เงินที่สำรองไว้ถูกยกเลิกแล้ว คำขอที่แก้ไขจะเริ่มเป็นเรื่องใหม่",
+    "A return or a rejection releases the reserved money. A corrected request starts a new case.",
+    "เมื่อส่งกลับหรือไม่เห็นชอบ ระบบจะยกเลิกการสำรองเงิน คำขอที่แก้ไขจะเริ่มเป็นเรื่องใหม่",
 )
 _AUTHORITY: Final = Reason(
     Ground.SEPARATION,
@@ -69,6 +71,7 @@ CONTRACT: Final = Contract(
         Required(TRANSFER, _TRANSFER, to_finish=True),
         NotFollowedBy(TRANSFER, _MOVED, (*RECORDED.values(), REVISE)),
         NotFollowedBy(REVISE, _RELEASED, tuple(RECORDED.values())),
+        *(NotFollowedBy(action, _RELEASED, tuple(RECORDED.values()), _REFUSALS) for action in _DECIDING),
         FixedRole(COMMITTEE, _AUTHORITY),
         FixedRole(REGIONAL, _AUTHORITY),
         FixedRole(NATIONAL, _AUTHORITY),

@@ -10,7 +10,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 import engine
-from engine import InstanceState, Task, UnitOfWork
+from engine import Task, UnitOfWork
 from workflows.approvals.requests import expire
 from workflows.bindings.binding import Acting, Binding, Effects
 from workflows.budget.context import Context
@@ -34,6 +34,7 @@ from workflows.project_changes.routes import position_for
 from workflows.project_changes.values import BODIES, ChangeState, Step
 
 _REFUSALS: Final = {"return": ChangeState.RETURNED, "reject": ChangeState.REJECTED}
+_NOTHING_TO_DECIDE: Final = "คำขอนี้มีผลการพิจารณาแล้ว"
 _STEPS: Final = {action: step for step, action in RECORDED.items()}
 
 
@@ -46,7 +47,7 @@ def step_of(read: UnitOfWork, task: Task) -> Step | None:
 def record(
     uow: Context, change: ProjectChange, step: Step, task_id: str, answers: Mapping[str, object]
 ) -> ChangeDecision:
-    """Store the result of a step. The transfer also applies the change. The caller checks the permission."""
+    """Store the result of a step, and close or apply the change accordingly. The caller checks the permission."""
     year = _lock(uow, change)
     if change.state != ChangeState.PENDING:
         raise ChangeClosed
@@ -67,7 +68,9 @@ def record(
         _ensure_order(uow.session, change, decision)
         funding.ensure_current(uow, change)
     uow.session.add(decision)
-    if step == Step.TRANSFER and decision.outcome == APPROVE:
+    if decision.outcome in _REFUSALS:
+        funding.close(uow, change, _REFUSALS[decision.outcome], decision.comment)
+    elif step == Step.TRANSFER and decision.outcome == APPROVE:
         funding.apply(uow, year, change, decision)
     return decision
 
@@ -139,27 +142,20 @@ def _expire_paper_record(acting: Acting, _change: ProjectChange, event: engine.e
 
 
 def _return_to_requester(acting: Acting, change: ProjectChange, _event: engine.events.TaskEvent) -> None:
-    _close(acting, change, ChangeState.RETURNED, "")
+    """Close a change that reaches its requester without a refusal on record, as from an office's own approval."""
+    if change.state == ChangeState.PENDING:
+        funding.close(acting, change, ChangeState.RETURNED, "")
 
 
 def _end(acting: Acting, change: ProjectChange, event: engine.events.InstanceEnded) -> None:
-    if event.state == InstanceState.COMPLETED:
-        _close(acting, change, ChangeState.STOPPED, "")
-    elif change.state == ChangeState.PENDING:
+    if change.state == ChangeState.PENDING:
         funding.close(acting, change, ChangeState.STOPPED, event.reason or "")
 
 
-def _close(acting: Acting, change: ProjectChange, state: ChangeState, note: str) -> None:
-    """Free the funds of a pending change. The latest refusal on record, if there is one, gives its state and note."""
-    if change.state != ChangeState.PENDING:
-        return
-    refusals = [
-        decision for decision in decisions_of(acting.session, change.id).values() if decision.outcome in _REFUSALS
-    ]
-    if refusal := max(refusals, key=lambda decision: decision.id, default=None):
-        state = _REFUSALS[refusal.outcome]
-        note = refusal.comment
-    funding.close(acting, change, state, note)
+def _stop_deciding(uow: UnitOfWork, change: ProjectChange) -> None:
+    """Cancel the instance of a closed change that still asks for a decision, as on a parallel branch."""
+    if change.state != ChangeState.PENDING and any(step_of(uow, task) for task in CHANGE.open_tasks(uow, change)):
+        CHANGE.stop(uow, change, _NOTHING_TO_DECIDE)
 
 
 def _undo_decision(acting: Acting, change: ProjectChange, event: engine.events.TaskReopened) -> None:
@@ -204,4 +200,5 @@ CHANGE: Final[Binding[ProjectChange]] = Binding(
     lock=_lock,
     ended=_end,
     missing=_missing,
+    moved=_stop_deciding,
 )

@@ -105,13 +105,13 @@ def test_a_rejection_that_leads_on_is_refused():
     flow = "committee_decided_to_revise_request"
     files = edited(lambda diagram: diagram.decide(flow, '=committee.outcome = "return"'))
 
-    assert findings(files) == [("refusal_ignored", "committee_decision")]
+    assert findings(files) == [("refusal_ignored", "committee_decision"), ("step_too_late", "committee_decision")]
 
 
-def test_a_return_may_lead_back_to_the_opinion():
+def test_a_returned_change_is_not_decided_again():
     files = edited(lambda diagram: diagram.redirect(["committee_decided_to_revise_request"], "bureau_opinion"))
 
-    assert findings(files) == []
+    assert findings(files) == [("step_too_late", "committee_decision")]
 
 
 @pytest.mark.parametrize(("target", "rules"), [("closed", set()), ("record_transfer", {"needed_step_skipped"})])
@@ -164,3 +164,26 @@ def test_a_required_task_cannot_become_a_step_that_nobody_does():
     diagram = files["committee-meeting.bpmn"].replace(b"bpmn:userTask", b"bpmn:task")
 
     assert ("needed_step_missing", "committee-meeting") in findings(files | {"committee-meeting.bpmn": diagram})
+
+
+def test_a_mapping_cannot_give_a_fixed_step_to_another_role():
+    output = b'<zeebe:output source="={document_number: document_number'
+    mapped = CHANGE[FILE].replace(output, b'<zeebe:input source="=requester" target="secretariat" />' + output)
+
+    assert findings(CHANGE | {FILE: mapped}) == [("role_fixed", "record_transfer")]
+
+
+def test_a_decision_cannot_be_asked_several_times():
+    last = b"<bpmn:outgoing>committee_decision_to_committee_decided</bpmn:outgoing>"
+    twice = b"<bpmn:multiInstanceLoopCharacteristics><bpmn:loopCardinality>2</bpmn:loopCardinality></bpmn:multiInstanceLoopCharacteristics>"
+
+    assert findings(CHANGE | {FILE: CHANGE[FILE].replace(last, last + twice)}) == [
+        ("action_repeated", "committee_decision")
+    ]
+
+
+def test_a_form_offers_only_the_outcomes_that_its_action_knows():
+    files = bundle("committee-meeting")
+    files["meeting-sign.form"] = files["meeting-sign.form"].replace(b'"value": "sign"', b'"value": "approve"')
+
+    assert findings(files) == [("action_outcome_unknown", "sign_minutes")]

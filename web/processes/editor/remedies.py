@@ -263,6 +263,8 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "role_fixed": _field("role"),
     "action_unknown": _field("action"),
     "action_answer_missing": _FORM,
+    "action_outcome_unknown": _FORM,
+    "action_repeated": _CHANGE,
     "process_closed": _REMOVE,
     "stuck_in_other_process": Remedy(Act.NONE),  # It is fixed in a draft of the other process.
     "step_with_basis_gone": Remedy(Act.NONE),  # a remark for who approves

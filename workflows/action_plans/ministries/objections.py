@@ -33,7 +33,7 @@ from workflows.process_contracts import Action, FixedRole, Ground, Reason, singl
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-REPLY: Final = Action("objection.reply", "answer_objection")
+REPLY: Final = Action("objection.reply", "answer_objection", outcomes=("adjusted", "explained"))
 _REPLY: Final = Reason(
     Ground.RECORD,
     "The agency replies to the governor's objection at this step.",

@@ -19,26 +19,13 @@ from workflows.content.checks.findings import OF_THE_PLAN, Finding, Gap, all_fin
 from workflows.content.editing.comments import CommentsOpen, open_comments
 from workflows.content.models import ContentAssignment
 from workflows.content.ownership.assigned_parts import NOBODY, Assigned
+from workflows.content.ownership.contract import CONTRACT, HAND_IN
 from workflows.content.ownership.office_shares import Share
 from workflows.content.tree import Content
 from workflows.notifications import MessageKind, Notice, notify
 from workflows.organization.capacities import holders_of_any
-from workflows.organization.doers import PART_OF_A_PLAN
 from workflows.plans.editions.documents import drafters_of
 from workflows.plans.models import Document
-from workflows.process_contracts import Action, FixedRole, Ground, Reason, single_task
-
-HAND_IN: Final = Action("part.hand_in", "write_part")
-_WRITING: Final = Reason(
-    Ground.RECORD,
-    "An office can write its part only while this step is open, and hands it in there.",
-    "หน่วยงานเขียนส่วนของตนได้เฉพาะเมื่อขั้นตอนนี้เปิดอยู่ และส่งงานที่ขั้นตอนนี้",
-)
-_OFFICE: Final = Reason(
-    Ground.PRIVACY,
-    "Only the office that was given the part may read and write it in the unpublished draft.",
-    "เฉพาะหน่วยงานที่ได้รับมอบหมายเท่านั้นที่อ่านและเขียนส่วนนั้นในร่างที่ยังไม่เผยแพร่ได้",
-)
 
 
 @dataclass(frozen=True, slots=True)
@@ -109,7 +96,7 @@ def tell_of_part(
 
 
 PART: Final[Binding[ContentAssignment]] = Binding(
-    single_task(PART_OF_A_PLAN, HAND_IN, _WRITING, FixedRole(HAND_IN, _OFFICE)),
+    CONTRACT,
     ContentAssignment.run,
     {HAND_IN: Effects(completed=_hand_in)},
 )

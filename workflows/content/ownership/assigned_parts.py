@@ -9,8 +9,9 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select
 
 from engine import Task, TaskFilter
-from workflows.bindings.binding import stop_instance
+from workflows.bindings.binding import MAX_TASKS, action_of, stop_instance
 from workflows.content.models import ContentAssignment
+from workflows.content.ownership.contract import CONTRACT, HAND_IN
 from workflows.plans.models import Document, Step
 
 if TYPE_CHECKING:
@@ -63,4 +64,6 @@ def take_back_parts(uow: UnitOfWork, document: Document, uids: Collection[str] |
 
 
 def _open_task(read: UnitOfWork, row: ContentAssignment) -> Task | None:
-    return next(iter(read.tasks.find(TaskFilter(instance_id=row.run), limit=1)), None)
+    """Return the office's own task. While a step that was added to the diagram is open, the office cannot write."""
+    tasks = read.tasks.find(TaskFilter(instance_id=row.run), limit=MAX_TASKS)
+    return next((task for task in tasks if action_of(read, CONTRACT, task) == HAND_IN), None)

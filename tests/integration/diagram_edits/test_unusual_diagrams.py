@@ -1,4 +1,4 @@
-"""A case under a diagram that today's rule would refuse gets an incident that names the missing step."""
+"""A case under an unusual diagram, or one that today's rule would refuse, ends properly or gets an incident."""
 
 from contextlib import closing
 
@@ -98,3 +98,48 @@ def test_a_task_with_another_id_performs_the_action_that_it_names(office):
 
     assert office.approve(change)[-1] == "move_the_money"
     assert (office.state(change), office.engine.incidents()) == ("applied", [])
+
+
+def test_a_change_that_a_timer_returns_asks_for_no_further_decision(office):
+    files = bundle("project-change")
+    timer = b"""<bpmn:boundaryEvent id="late" attachedToRef="bureau_opinion" cancelActivity="false">
+<bpmn:timerEventDefinition><bpmn:timeDuration>P1D</bpmn:timeDuration></bpmn:timerEventDefinition></bpmn:boundaryEvent>
+<bpmn:sequenceFlow id="back" sourceRef="late" targetRef="revise_request"/></bpmn:process>"""
+    office.engine.deploy(
+        files | {"project-change.bpmn": files["project-change.bpmn"].replace(b"</bpmn:process>", timer)}
+    )
+    change = office.send(CUT)
+
+    office.clock.set("2026-11-26T10:00:00+07:00")
+    office.engine.run_due()
+
+    assert (office.state(change), office.money("reserved"), office.task_of(change)) == ("returned", {}, None)
+
+
+def test_a_delivery_during_an_inserted_wait_is_not_lost(office):
+    files = bundle("partnership")
+    pause = b"""<bpmn:intermediateCatchEvent id="pause"><bpmn:timerEventDefinition>
+<bpmn:timeDuration>P1D</bpmn:timeDuration></bpmn:timerEventDefinition></bpmn:intermediateCatchEvent></bpmn:process>"""
+    diagram = DiagramSteps(files["partnership.bpmn"].replace(b"</bpmn:process>", pause))
+    diagram.redirect(["is_signed_to_settled"], "pause")
+    diagram.connect("pause", "settled")
+    office.engine.deploy(files | {"partnership.bpmn": diagram.written()})
+    with office.engine.unit_of_work(office.actor("planner")) as uow:
+        partnerships.deliver(uow, partnerships.recorded(uow, office.unit))
+
+    office.clock.set("2026-11-26T10:00:00+07:00")
+    office.engine.run_due()
+
+    assert [task.element_id for task in office.engine.tasks(process_id="partnership")] == ["close_partnership"]
+
+
+def test_a_colleague_takes_over_a_claimed_step_in_their_own_name(office):
+    with office.engine.unit_of_work(office.actor("secretary")) as uow:
+        meeting_id = plan_today(uow, office.unit).id
+    task = office.task("call_meeting")
+    office.engine.claim(task.id, office.actor("secretary"))
+
+    with office.engine.unit_of_work(office.actor("planner")) as uow:
+        meetings.call(uow, meeting_id)
+
+    assert office.engine.task(task.id).completed_by == "planner"
