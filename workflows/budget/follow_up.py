@@ -20,7 +20,7 @@ from workflows.budget.writing import lock_year
 from workflows.calendar import day_of
 from workflows.duties import TimedDuty
 from workflows.organization.doers import FOLLOW_UP_YEAR
-from workflows.process_contracts import Action, Contract, FixedRole, Ground, Reason
+from workflows.process_contracts import Action, Contract, FixedRole, Ground, Reason, Required
 
 DOCUMENTS: Final = (StatementKind.BILL, StatementKind.ACT, StatementKind.ALLOTMENT)
 _MAKES_NEEDLESS: Final[dict[str, tuple[StatementKind, ...]]] = {
@@ -41,6 +41,13 @@ RECORD_YEAR_END: Final = tuple(
     Action(f"year.record_{step}", f"record_{step}") for step in ("settlement", "expiry", "closing")
 )
 EVALUATE: Final = Action("year.evaluate", "evaluate")
+_REQUEST_REPORTS: Final = Action("progress.request", "request_reports")
+_AWAIT_MONTH: Final = Action("year.await_month", "month_over")
+_ENDLESS: Final = Reason(
+    Ground.RECORD,
+    "Without this wait, the process would ask for reports in an endless loop.",
+    "หากไม่มีการรอนี้ ระบบจะขอรายงานซ้ำไม่รู้จบ",
+)
 _LEDGER: Final = Reason(
     Ground.MONEY,
     "Only the planning office may write in the budget ledger.",
@@ -48,8 +55,11 @@ _LEDGER: Final = Reason(
 )
 CONTRACT: Final = Contract(
     FOLLOW_UP_YEAR,
-    (*RECORD_DOCUMENT, *RECORD_YEAR_END, EVALUATE),
-    tuple(FixedRole(action, _LEDGER) for action in (*RECORD_DOCUMENT, *RECORD_YEAR_END)),
+    (*RECORD_DOCUMENT, *RECORD_YEAR_END, EVALUATE, _REQUEST_REPORTS, _AWAIT_MONTH),
+    (
+        *(FixedRole(action, _LEDGER) for action in (*RECORD_DOCUMENT, *RECORD_YEAR_END)),
+        Required(_AWAIT_MONTH, _ENDLESS, before=(_REQUEST_REPORTS,), after=_REQUEST_REPORTS),
+    ),
 )
 YEAR: Final[Binding[BudgetYear]] = Binding(CONTRACT, BudgetYear.process_instance_id)
 

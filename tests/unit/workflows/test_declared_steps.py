@@ -16,7 +16,7 @@ from workflows.step_edits import NewStep, insert_step
 FILE = "project-change.bpmn"
 CHANGE = bundle("project-change")
 TO_REGION = "committee_decided_to_regional_decision"
-NEEDS_REGION = '=committee.outcome = "approve" and authority != "committee"'
+NEEDS_REGION = '=authority != "committee"'
 
 
 def findings(files):
