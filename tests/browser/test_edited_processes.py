@@ -42,10 +42,10 @@ class Desk:
         with self.page.expect_navigation():
             button.click()
 
-    def edit(self, process_id, step):
+    def edit(self, process_id, step, changes=()):
         with self.office.engine.unit_of_work(self.office.actor("admin")) as uow:
             in_force = uow.deployments.find(process_id=process_id)[0]
-            self.draft = uow.drafts.create(bundle(process_id), base_id=in_force.id).id
+            self.draft = uow.drafts.create(bundle(process_id) | dict(changes), base_id=in_force.id).id
         self.visit("admin", "/processes")
         open_editor(self.page, self.address, self.draft)
         select_element(self.page, step)
@@ -169,3 +169,18 @@ def test_the_panel_writes_actions_and_roles_that_survive_a_copy(at, desk):
     diagram = at.diagram("committee-meeting")
     assert (diagram.count('saanphaen:action="meeting.sign"'), diagram.count('saanphaen:action=""')) == (2, 1)
     assert "+ unit else secretariat" in diagram
+
+
+@pytest.mark.parametrize(
+    ("process_id", "old", "new", "field"),
+    [
+        ("committee-meeting", '"meeting.sign"', '"meeting.sing"', "action"),
+        ("committee-meeting", 'formId="meeting-sign"', 'formId="meeting-close"', "form"),
+        ("support-offer", 'candidateGroups="', 'candidateGroups="central_team@TH" assignee="', "role"),
+    ],
+)
+def test_a_finding_about_a_contract_opens_its_field(at, desk, process_id, old, new, field):
+    file = f"{process_id}.bpmn"
+    at.edit(process_id, "", {file: bundle(process_id)[file].replace(old.encode(), new.encode())})
+    desk.locator(f".finding.is-refusing [data-mend='{field}']").first.click()
+    expect(desk.locator(f"[data-entry-id='{field}'] select")).to_be_focused()

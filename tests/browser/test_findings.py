@@ -19,6 +19,7 @@ from web.processes.editor.remedies import REMEDIES, with_remedies
 from web.processes.text.findings import told_all
 from workflows.definitions import ORDER, messages
 from workflows.deploy_rules.added_steps import steps_on_one_way
+from workflows.deploy_rules.declared_steps import DECLARED_STEP_RULES
 from workflows.deploy_rules.gate import DOMAIN_RULES, known_offices
 from workflows.deploy_rules.lost_results import lost_results
 from workflows.install import rules
@@ -119,4 +120,5 @@ def test_every_remedy_heals(desk: Page, address: str, office: Office) -> None:
     opening = {"button": {"act": "field", "of": ["message"], "then": [], "at": "x"}}
     assert 'name="ข้อความ รอหนังสือตอบ"' in desk.evaluate(PRESS, [waiting.decode(), opening, ["ข้อความ รอหนังสือตอบ"]])
     assert not wrong, "\n".join(wrong)
+    tried |= {rule.code for rule in DECLARED_STEP_RULES}  # they need a shipped process: see test_edited_processes.py
     assert {rule for rule in REMEDIES.keys() - tried if REMEDIES[rule].act not in NOT_IN_THE_EDITOR} == set()
