@@ -179,7 +179,8 @@ def test_the_panel_writes_actions_and_roles_that_survive_a_copy(at, desk):
         ("support-offer", 'candidateGroups="', 'candidateGroups="central_team@TH" assignee="', "role"),
     ],
 )
-def test_a_finding_about_a_contract_opens_its_field(at, desk, process_id, old, new, field):
+def test_a_finding_about_a_contract_opens_its_field(at, process_id, old, new, field):
+    desk = at.page
     file = f"{process_id}.bpmn"
     at.edit(process_id, "", {file: bundle(process_id)[file].replace(old.encode(), new.encode())})
     desk.locator(f".finding.is-refusing [data-mend='{field}']").first.click()
