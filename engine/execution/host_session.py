@@ -57,7 +57,10 @@ def process_of(session: Session, event: InstanceEvent) -> Process:
     Raises:
         InvalidArgument: The session is not the one that the engine passed to the listener.
     """
-    return _host_session(session).find_process(int(event.instance_id))
+    find_process = _host_session(session).find_process
+    if find_process is None:
+        raise InvalidArgument("Expected the session of a unit of work, but this one knows no processes.")
+    return find_process(int(event.instance_id))
 
 
 def before_commit(session: Session, key: Hashable, follow_up: Callable[[Any], None]) -> None:
@@ -97,7 +100,7 @@ class HostSession(Session):
         now: dt.datetime | None = None,
         *,
         read_only: bool = False,
-        find_process: Callable[[int], Process],
+        find_process: Callable[[int], Process] | None = None,
     ) -> None:
         self._joined = connection
         self.find_process = find_process
