@@ -40,7 +40,8 @@ from workflows.plans.schedule.cycles import NewCycle, get_cycle
 from workflows.plans.states import Body, CycleKind, FileRole, Outcome
 from workflows.plans.steps import usual_calendar
 
-PROVINCE, NEIGHBOUR, CLUSTER, NATION = "TH-55", "TH-54", "NU2", "TH"
+PROVINCE, NEIGHBOUR, LATECOMER = "TH-55", "TH-54", "TH-56"
+CLUSTER, NATION = "NU2", "TH"
 AGENCY = "TH-55-A1"
 COMMENT = "ตามที่เสนอ"
 _BEGINNING = "2026-11-24T09:30:00+07:00"
@@ -80,7 +81,7 @@ class Route:
     kind: CycleKind = CycleKind.REVISION
     announced: bool = True  #: Whether the criteria are recorded from a circular instead of being drafted.
     outcomes: Mapping[str, tuple[str, ...]] = field(default_factory=dict)  #: The first outcomes of a step.
-    late: tuple[tuple[str, str], ...] = ()  #: The steps, each with its unit, that wait until nothing else is open.
+    late: tuple[tuple[str, str], ...] = ()  #: The steps, each with its unit, that are done last, in this order.
     joining: tuple[str, ...] = ()  #: The units that join once the plans have begun.
     reissues: bool = False  #: Whether a due date changes once the plans have begun.
 
@@ -184,7 +185,8 @@ class PlanningCase:
                 commands.reissue_due(uow, self.cycle, step="announcement", due=due, reason=COMMENT, order_ref="ว 2")
 
     def _urgency(self, task):
-        return (task.element_id, _unit_of(task.business_key)) in self.route.late, task.element_id in _SHORTCUTS
+        step, late = (task.element_id, _unit_of(task.business_key)), self.route.late
+        return late.index(step) if step in late else -1, task.element_id in _SHORTCUTS
 
     def _outcome(self, task):
         """Return the route's next outcome for a task. An inserted approval returns the work once."""

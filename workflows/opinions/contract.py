@@ -16,6 +16,7 @@ KEEP_OPINIONS: Final = Action("consultation.keep_opinions", "keep_opinion")
 HOLD_MEETING: Final = Action("consultation.hold_meeting", "hold_meeting")
 KEEP_MINUTES: Final = Action("consultation.keep_minutes", "keep_minutes")
 COUNT_OPINIONS: Final = Action("consultation.count_opinions", "count_opinions")
+CHECK_CLOSING: Final = Action("consultation.check_closing", "window_open")
 AWAIT_CLOSING: Final = Action("consultation.await_closing", "window_closes")
 ANSWER: Final = Action("consultation.answer", "answer")
 CLOSE_ANSWERS: Final = Action("consultation.close_answers", "keep_answers")
@@ -33,10 +34,10 @@ _INVITES: Final = Reason(
     "This step sends the signed invitation and opens the public comment period, before the meeting is held.",
     "ขั้นตอนนี้ส่งหนังสือเชิญที่ลงนามแล้วและเปิดรับความคิดเห็นจากประชาชนก่อนการประชุม",
 )
-_READS_CLOSING: Final = Reason(
+_CHECKS_CLOSING: Final = Reason(
     Ground.RECORD,
-    "This step finds out when the public comment period ends. The case cannot wait for that day without it.",
-    "ขั้นตอนนี้ตรวจวันปิดรับความคิดเห็นจากประชาชน หากไม่มี ระบบจะไม่ทราบว่าต้องรอถึงวันใด",
+    "A case can wait for the end of the public comment period only if that period is still open, which is checked here.",
+    "ระบบจะรอวันปิดรับความคิดเห็นได้เฉพาะเมื่อยังเปิดรับอยู่ ซึ่งตรวจที่ขั้นตอนนี้",
 )
 _CLOSES_ANSWERS: Final = Reason(
     Ground.RECORD,
@@ -71,6 +72,7 @@ CONSULTATION: Final = Contract(
         HOLD_MEETING,
         KEEP_MINUTES,
         COUNT_OPINIONS,
+        CHECK_CLOSING,
         AWAIT_CLOSING,
         ANSWER,
         CLOSE_ANSWERS,
@@ -84,7 +86,7 @@ CONSULTATION: Final = Contract(
         follows(INVITE, SIGN_INVITATION, _INVITES, HOLD_MEETING),
         follows(KEEP_OPINIONS, GIVE_OPINION, STORES_ANSWERS),
         follows(KEEP_MINUTES, HOLD_MEETING, STORES_ANSWERS),
-        Required(COUNT_OPINIONS, _READS_CLOSING, before=(AWAIT_CLOSING,)),
+        Required(CHECK_CLOSING, _CHECKS_CLOSING, before=(AWAIT_CLOSING,)),
         Required(AWAIT_CLOSING, _WAITS, before=(COUNT_OPINIONS,), after=COUNT_OPINIONS),
         Required(CLOSE_ANSWERS, _CLOSES_ANSWERS, before=(RELEASE_ANSWERS,), after=ANSWER),
         follows(PUBLISH, RELEASE_ANSWERS, _PUBLISHES, CLOSE),

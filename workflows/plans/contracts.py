@@ -35,6 +35,7 @@ RETURN_DATA: Final = Action("plan.return_data", "return_data")
 KEEP_RETURN: Final = Action("plan.keep_return", "keep_return")
 WRITE_INPUT: Final = Action("cluster.write_input", "cluster_input")
 SUBMIT_INPUT: Final = Action("cluster.submit_input", "send_input")
+AWAIT_ADDENDUM: Final = Action("cluster.await_addendum", "addendum_arrives")
 DECIDE_ADDENDUM: Final = Action("cluster.decide_addendum", "settle_addendum")
 SETTLE_ADDENDUM: Final = Action("cluster.settle_addendum", "keep_addendum")
 
@@ -67,6 +68,11 @@ _SETS_STATE: Final = Reason(
     Ground.RECORD,
     "This step changes the state of the plan. Without it, the plan's record does not show what has happened.",
     "ขั้นตอนนี้ปรับสถานะของแผน หากไม่มี สถานะของแผนจะไม่ตรงกับที่เกิดขึ้นจริง",
+)
+_RECEIVES_ADDENDUM: Final = Reason(
+    Ground.RECORD,
+    "This step receives a province's late input. Without it, the cluster is asked to decide on nothing.",
+    "ขั้นตอนนี้รับข้อมูลเพิ่มเติมจากจังหวัด หากไม่มี กลุ่มจังหวัดจะได้รับงานพิจารณาโดยไม่มีข้อมูล",
 )
 _TELLS_REVIEW: Final = Reason(
     Ground.RECORD,
@@ -132,6 +138,10 @@ PROVINCIAL_PLAN: Final = Contract(
 )
 CLUSTER_PLAN: Final = Contract(
     "cluster-plan",
-    (DECIDE_ADDENDUM, SETTLE_ADDENDUM, *_ACTIONS),
-    (*_REQUIREMENTS, follows(SETTLE_ADDENDUM, DECIDE_ADDENDUM, STORES_DECISION)),
+    (AWAIT_ADDENDUM, DECIDE_ADDENDUM, SETTLE_ADDENDUM, *_ACTIONS),
+    (
+        *_REQUIREMENTS,
+        Required(AWAIT_ADDENDUM, _RECEIVES_ADDENDUM, before=(DECIDE_ADDENDUM,)),
+        follows(SETTLE_ADDENDUM, DECIDE_ADDENDUM, STORES_DECISION),
+    ),
 )
