@@ -9,7 +9,8 @@ from dataclasses import dataclass
 from itertools import count
 from typing import Final
 
-from engine import DiagramSteps, Step
+from engine import ChangeRefused, DiagramSteps, Step
+from workflows.deploy_rules.lost_results import names_read
 from workflows.organization.doers import role_at_level
 from workflows.organization.lanes import role_named
 from workflows.organization.role_names import SHIPPED, RoleNames
@@ -58,6 +59,8 @@ def insert_step(
     if new.due and not _DUE.fullmatch(new.due):
         raise StepEditRefused(f"Expected a due date such as {_DEFAULT_DUE}, but got {new.due!r}.", field="due")
     who = assignee(outline, new.role)
+    if before and _is_found_by_step(outline, who):
+        raise ChangeRefused(why="too_early")
     flows = [flow.id for flow in outline.flows(before=bool(before), approval=new.approval)]
     diagram, forms = DiagramSteps(files[file], file), dict[str, bytes]()
 
@@ -80,6 +83,16 @@ def insert_step(
         if target == CORRECTION:
             add([back], templates.CORRECT, same_assignee(outline) or who, _DEFAULT_DUE, approval=False)
     return Edit(files, {file: diagram.written(), **forms}, task)
+
+
+def _is_found_by_step(outline: Outline, group: str) -> bool:
+    """Return whether a candidate group reads a result that only the selected service task gives."""
+    step = outline.step
+    others = (other for other in outline.process.elements.values() if other.id != step.id)
+    results = {output.target for output in step.outputs} - {
+        output.target for other in others for output in other.outputs
+    }
+    return step.work is not None and not results.isdisjoint(names_read(group.removeprefix("=")))
 
 
 def _return_target(outline: Outline, wanted: str, *, before: bool) -> str:
