@@ -36,7 +36,7 @@ _INVITES: Final = Reason(
 )
 _CHECKS_CLOSING: Final = Reason(
     Ground.RECORD,
-    "A case can wait for the end of the public comment period only if that period is still open, which is checked here.",
+    "A case can wait for the end of the public comment period only if it is still open, which is checked here.",
     "ระบบจะรอวันปิดรับความคิดเห็นได้เฉพาะเมื่อยังเปิดรับอยู่ ซึ่งตรวจที่ขั้นตอนนี้",
 )
 _CLOSES_ANSWERS: Final = Reason(
