@@ -45,7 +45,7 @@ def test_each_quarter_has_one_task_per_office_until_all_is_finished(office):
     assert office.asked("2027-05-03")["agency"].id == first["agency"].id
     agency, path = office.browser("agency"), f"/tasks/{first['agency'].id}"
     assert office.rows(Clock, Clock.task_id == int(first["agency"].id))[0].climbed > 1
-    assert find(agency.get("/budget/1/progress"), "//main//a[@class='btn btn-primary']/@href") == [path]
+    assert find(agency.get("/budget/1/progress"), "//main//a[contains(@class, 'btn-primary')]/@href") == [path]
     for _ in range(2):
         sent = agency.post(f"{path}/complete", answer(outputs="ลาดยาง 2 กม.") | answer(2) | {"once": "a"})
         assert sent.status_code == 303

@@ -230,3 +230,30 @@ def test_a_report_shows_the_approval_that_an_office_added(sqlite_url, tmp_path):
         page = Page(office, "governor", task_url)
         assert url in page.links
         assert page.tree.xpath("//*[@data-reported]")
+
+
+def test_a_record_says_why_an_added_approval_returned_it(office):
+    edit(office, "committee-meeting", "approve_after", "call_meeting")
+    meeting, url, _item_url = planned_meeting(office)
+    office.browser("secretary").post(url, {"act": "call"})
+
+    office.answer(office.task_of(meeting), "governor", "return", comment="เพิ่มวาระ <น้ำท่วม>")
+
+    returned = Page(office, "secretary", url).words("//*[@data-returned]")
+    assert returned == f"นายวิชัย คำปัน ส่งกลับแก้ไขในขั้นตอน “{APPROVAL}”: เพิ่มวาระ <น้ำท่วม>"
+    office.browser("secretary").post(url, {"act": "call"})
+    page = Page(office, "secretary", url)
+    assert (page.words("//*[@data-returned]"), "เพิ่มวาระ" in page.words("//*[@data-added-decisions]")) == ("", True)
+
+
+def test_an_agreement_keeps_the_decisions_of_an_added_approval_in_its_history(office):
+    edit(office, "partnership", "approve_before", "record_agreement")
+    partnership, url = proposal(office)
+    office.answer(office.task_of(partnership), "secretary")
+
+    office.answer(office.task_of(partnership), "governor", "return", comment="เพิ่มวงเงิน")
+    office.answer(office.task_of(partnership), "planner")
+    office.answer(office.task_of(partnership), "governor", comment="ตามที่แก้ไข")
+
+    text = Page(office, "planner", url).words("(//main//details)[last()]")
+    assert text.index("เห็นชอบในขั้นตอนที่เพิ่มไว้") < text.index("ตามที่แก้ไข") < text.index("เพิ่มวงเงิน")

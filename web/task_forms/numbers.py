@@ -13,6 +13,7 @@ from workflows.calendar.durations import CALENDAR, UNITS, Duration, read_duratio
 _SIGNS: Final = str.maketrans("๐๑๒๓๔๕๖๗๘๙−", "0123456789-", "\u200b\u200c\u200d\ufeff")
 _GROUPED: Final = re.compile(r"(?<![\d.,])\d{1,3}(?:[, ]\d{3})+(?![\d,])")
 BAHT: Final = "บาท"
+SATANG: Final = "สตางค์"
 _TIMES: Final = {"ร้อย": 100, "พัน": 1_000, "หมื่น": 10_000, "แสน": 100_000, "ล้าน": 1_000_000}
 _WORD: Final = f"(?:{'|'.join(_TIMES)})"
 _FIGURE: Final = r"\d{1,20}(?:\.\d{1,10})?"
@@ -39,6 +40,8 @@ def plain_figures(typed: str, unit: str = "") -> str:
     text = _GROUPED.sub(lambda found: re.sub("[, ]", "", found[0]), " ".join(typed.translate(_SIGNS).split()))
     if money := _MONEY.fullmatch(unit):
         return _AMOUNT.sub(lambda found: _amount(found, _times(money[1])), _whole_span(text))
+    if unit == SATANG and BAHT in text:
+        return _AMOUNT.sub(lambda found: _amount(found, Decimal("0.01")), _whole_span(text))
     if _kind_of_days(unit):
         return _in_days(text, unit)
     return re.sub(rf"(?<=\d) ?{re.escape(unit)}(?!\d)", "", text, flags=re.IGNORECASE) if unit else text
@@ -58,6 +61,8 @@ def unit_in(label: str) -> str:
     """Return the unit that the name of a number says, such as `จำนวนวัน`; empty where it says none."""
     if money := _MONEY.search(label):
         return money[0]
+    if SATANG in label:
+        return SATANG
     days = found[0] if (found := _ENGLISH_DAYS.search(label.lower())) else ""
     return BAHT if _OF_MONEY.match(label) else next((unit for unit in _UNITS if unit in label), days)
 
@@ -99,7 +104,7 @@ def _whole_span(text: str) -> str:
     return f"{span[1]}{span[4]}{span[2]}{span[3]}{span[4]}"
 
 
-def _amount(found: re.Match[str], unit: int) -> str:
+def _amount(found: re.Match[str], unit: int | Decimal) -> str:
     """Return `2 ล้าน 5 แสน` as a number of a unit; it stays as it is unless each word is less than the one before."""
     terms = [(Decimal(figure), _times(words)) for figure, words in _TERM.findall(found["terms"] or "")]
     if any(first[1] <= second[1] for first, second in pairwise(terms)):

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from engine import Task
 from web.core.composition import Reading, directory, present_user
 from web.core.users.identity import Capacity
 from web.tasks.other_positions import position_for
 from workflows.bindings.binding import Binding, Record
-from workflows.bindings.waiting import OpenStep, Waiting, waiting_of
+from workflows.bindings.waiting import AddedDecision, OpenStep, Waiting, added_decisions, waiting_of
 from workflows.claiming import can_work_on
 
 
@@ -32,15 +32,19 @@ class WaitingBlock:
     lines: Sequence[StepLine]
     now: dt.datetime
     switch_to: Capacity | None = None  #: The person's other position, if only that one can do a step.
+    decisions: Sequence[tuple[AddedDecision, str]] = ()  #: Each with the name of the person who decided.
 
 
 def waiting_block(read: Reading, binding: Binding[Record], record: Record) -> WaitingBlock:
     """Return the block for the page of one record."""
     (block,) = waiting_blocks(read, binding, [record])
+    if decisions := added_decisions(read, binding, record, block.case):
+        names = directory().names_of(read.session, {decision.person for decision in decisions})
+        block = replace(block, decisions=[(decision, names.get(decision.person, "")) for decision in decisions])
     if any(line.can_work for line in block.lines):
         return block
     positions = (position_for(read, present_user(), step.task) for step in block.case.steps if not step.is_blocked)
-    return WaitingBlock(block.case, block.lines, block.now, next(filter(None, positions), None))
+    return replace(block, switch_to=next(filter(None, positions), None))
 
 
 def waiting_blocks(read: Reading, binding: Binding[Record], records: Sequence[Record]) -> list[WaitingBlock]:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from typing import Any, Final
 
 from engine import HistoryEntry, Instance, InstanceState, UnitOfWork
@@ -67,7 +67,12 @@ def _never_done(uow: UnitOfWork, binding: Binding[Any], instance: Instance) -> I
         yield from ((None, action) for action in required if action not in done)
 
 
-def _ends_early(entry: HistoryEntry) -> bool:
+def answers_of(entry: HistoryEntry) -> Mapping[str, object]:
+    """Return the answers, the outcome and the comment in the audit entry of a completed task."""
     variables = entry.details.get("variables")
-    outcome = entry.details.get("outcome") or (variables.get("outcome") if isinstance(variables, dict) else None)
+    return {**(variables if isinstance(variables, dict) else {}), **entry.details}
+
+
+def _ends_early(entry: HistoryEntry) -> bool:
+    outcome = answers_of(entry).get("outcome")
     return entry.kind == "task_cancelled" or (entry.kind == "task_completed" and outcome not in (None, APPROVE))

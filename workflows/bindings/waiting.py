@@ -10,13 +10,14 @@ from typing import TYPE_CHECKING, Final
 
 from engine import Actor, ElementKind, Instance, InstanceState, JobKind, Task, TaskFilter, UnitOfWork
 from workflows.bindings.binding import Binding, Record
-from workflows.bindings.missing_steps import STEP_MISSING, missing_step_in
+from workflows.bindings.missing_steps import STEP_MISSING, answers_of, missing_step_in
 from workflows.process_contracts import Action, Contract
 
 if TYPE_CHECKING:
     from engine import Element, Process
 
 _MAX_TASKS: Final = 500
+_MAX_DECISIONS: Final = 50
 
 
 @dataclass(frozen=True, slots=True)
@@ -58,6 +59,52 @@ class Waiting:
         return any(step.action == action and step.is_for(actor) for step in self.steps)
 
 
+@dataclass(frozen=True, slots=True)
+class AddedDecision:
+    """A decision at a step that the office added. A feature's own decisions are part of its record instead."""
+
+    step_name: str
+    outcome: str
+    comment: str
+    person: str
+    at: dt.datetime
+    is_latest: bool  #: Whether no task of the case has been completed since.
+
+
+def added_decisions(
+    read: UnitOfWork, binding: Binding[Record], record: Record, waiting: Waiting
+) -> list[AddedDecision]:
+    """Return the latest decisions at added steps, oldest first, without those that were undone."""
+    instance_id = binding.instance_id(record)
+    if not instance_id:
+        return []
+    entries = read.history.latest(instance_id, limit=_MAX_DECISIONS, kinds=("task_completed",))
+    last_of_task = {entry.details.get("task"): entry for entry in sorted(entries, key=lambda entry: entry.seq)}
+    for step in waiting.steps:
+        last_of_task.pop(step.task and step.task.id, None)
+    shipped = {action.step for action in binding.contract.actions}
+    decided = [
+        entry for entry in last_of_task.values() if entry.element_id not in shipped and answers_of(entry).get("outcome")
+    ]
+    if not decided:
+        return []
+    process = read.deployments.process(read.instances.get_many([instance_id])[instance_id].definition_id)
+    newest = max(entry.seq for entry in last_of_task.values())
+    return [
+        AddedDecision(
+            element.name or "",
+            str(answers_of(entry)["outcome"]),
+            str(answers_of(entry).get("comment") or ""),
+            entry.actor,
+            entry.at,
+            is_latest=entry.seq == newest,
+        )
+        for entry in decided
+        if (element := process.elements.get(entry.element_id or ""))
+        if binding.contract.action_at(process, element.id) is None
+    ]
+
+
 def waiting_of(read: UnitOfWork, binding: Binding[Record], records: Sequence[Record]) -> list[Waiting]:
     """Return what each record waits for. Only a case without a task, or with an incident, costs its own queries."""
     ids = [binding.instance_id(record) for record in records]
@@ -97,7 +144,10 @@ def _waiting(read: UnitOfWork, contract: Contract, instance: Instance, tasks: Se
 def _other_steps(read: UnitOfWork, contract: Contract, instance: Instance, process: Process) -> Iterator[OpenStep]:
     """Yield the waits that are not tasks. Of a gateway's events, a timer says best how long the wait can last."""
     timers = {job.element_id: job.due_at for job in read.jobs.find(instance_id=instance.id, kind=JobKind.TIMER)}
-    for element_id in dict.fromkeys(token.element_id for token in read.instances.tokens(instance.id)):
+    waits_at = dict.fromkeys(token.element_id for token in read.instances.tokens(instance.id))
+    gateways = [step for step in process.elements.values() if step.kind is ElementKind.EVENT_BASED_GATEWAY]
+    gateway_of = {event.id: gateway.id for gateway in gateways for event in _following(process, gateway)}
+    for element_id in dict.fromkeys(gateway_of.get(step, step) for step in waits_at):
         elements = [process.elements[element_id]]
         if elements[0].kind is ElementKind.EVENT_BASED_GATEWAY:
             events = _following(process, elements[0])

@@ -36,6 +36,7 @@ CLOSE: Final = Action("partnership.close", "close_partnership", answers=("result
 
 _SETTLED: Final = "partnership-settled"
 _RESOLUTIONS: Final = {"approve": State.APPROVED, "return": State.RETURNED, "reject": State.REJECTED}
+_OWN_DECISIONS: Final = {"approve": "step_approved", "return": "step_returned", "reject": "step_rejected"}
 _SIGNATURE: Final = Reason(
     Ground.MONEY,
     "The partners' commitments count in the totals only after the signed agreement is on record.",
@@ -159,9 +160,16 @@ def _refuse_undo(_acting: Acting, _partnership: Partnership, _event: engine.even
     raise RecordMissing
 
 
-def _undo_own_step(_acting: Acting, partnership: Partnership, _event: engine.events.TaskReopened) -> None:
+def _log_own_step(acting: Acting, partnership: Partnership, event: engine.events.TaskCompleted) -> None:
+    """Add the decision of an approval that the office inserted to the history."""
+    if action := _OWN_DECISIONS.get(text(event.variables, "outcome")):
+        log(acting, partnership, action, event.name, text(event.variables, "comment"))
+
+
+def _undo_own_step(acting: Acting, partnership: Partnership, event: engine.events.TaskReopened) -> None:
     if partnership.state in (State.REJECTED, State.WITHDRAWN):
         raise PartnershipChanged
+    log(acting, partnership, "step_undone", event.name)
 
 
 def _end(acting: Acting, partnership: Partnership, event: engine.events.InstanceEnded) -> None:
@@ -179,6 +187,7 @@ def _end(acting: Acting, partnership: Partnership, event: engine.events.Instance
 
 def _last_resolution(session: Session, partnership: Partnership) -> str | None:
     actions = select(PartnershipEvent.action).filter_by(partnership_id=partnership.id)
+    actions = actions.where(PartnershipEvent.action.not_in([*_OWN_DECISIONS.values(), "step_undone"]))
     return session.scalar(actions.order_by(PartnershipEvent.id.desc()).limit(1))
 
 
@@ -196,7 +205,7 @@ AGREEMENT: Final[Binding[Partnership]] = Binding(
             opened=_await_signature, completed=_bring_into_force, cancelled=_stop_waiting, undone=_refuse_undo
         ),
         CLOSE: Effects(completed=_close, undone=_refuse_undo),
-        None: Effects(undone=_undo_own_step),
+        None: Effects(completed=_log_own_step, undone=_undo_own_step),
     },
     ended=_end,
     missing=_missing,

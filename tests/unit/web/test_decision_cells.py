@@ -113,3 +113,18 @@ def test_amounts_are_told_with_commas_and_years_without() -> None:
     told = told_cells([GridColumn(type="number")] * 3, ["> 50000000", "2571", "[0.123456..20000]"], {})
 
     assert told == ["> 50,000,000", "2571", "0.123456–20,000"]
+
+
+@pytest.mark.parametrize(
+    ("typed", "written"),
+    [
+        ("ไม่เกิน 10 ล้านบาท", "<= 1000000000"),
+        ("5–10 ล้านบาท", "[500000000..1000000000]"),
+        ("> 1,500.50 บาท", "> 150050"),
+        ("> 150050", "> 150050"),
+        ("> 150050 สตางค์", "> 150050"),
+        ("> 10 ล้าน", '"> 10 ล้าน"'),  # baht or satang is not guessed
+    ],
+)
+def test_baht_are_converted_for_a_column_in_satang(typed, written):
+    assert written_cell(typed, "number", is_test=True, unit=unit_in("เงินที่โอน (สตางค์)")) == written

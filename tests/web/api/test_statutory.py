@@ -157,7 +157,8 @@ def test_what_an_office_adds_to_a_statutory_process_is_protected_with_it(api):
     helper = own("helper").service_task("file", "external.file", inputs={"a": "=1"}, outputs={"receipt": "=number"})
     api.engine.deploy(bundle(helper.service_task("copy", "external.copy").end()) | {"size.dmn": files()["size.dmn"]})
     customised = own("data-update").call("call", "helper").decide("weigh", "size", "size")
-    api.engine.deploy(bundle(customised.catch("wait", message="filed", key_='="a"').end()))
+    customised = customised.catch("wait", message="filed", key_='="a"')
+    api.engine.deploy(bundle(customised.user_task("update_data", groups=DESK, form="note").end()))
     api.engine.start("data-update", {"secret": 1, "amount": 1})
     listener = own().catch("wait", message="filed", key_='="a"').end()
     for resources in (bundle(own("helper").end()), {"size.dmn": files()["size.dmn"]}, bundle(listener)):
