@@ -56,3 +56,8 @@ def with_renamed_task(files, key, name):
     diagram = DiagramSteps(files[f"{key}.bpmn"])
     diagram.rename(next(one.id for one in diagram.steps() if one.settings.get("form")), name)
     return {**files, f"{key}.bpmn": diagram.written()}
+
+
+def without_contracts(monkeypatch):
+    """Let shipped processes be deployed with any steps, as the releases before the contracts did."""
+    monkeypatch.setattr("workflows.deploy_rules.declared_steps.breaches", lambda _paths: ())

@@ -9,7 +9,7 @@ from lxml import html
 
 from engine import Deployment
 from tests.support.bpmn import process
-from tests.support.customising import drafts_of, in_force, with_renamed_task
+from tests.support.customising import drafts_of, in_force, with_renamed_task, without_contracts
 from tests.web.cli.test_init import Machine
 from web.processes.text.choices import choices_of
 from web.processes.versions import overview
@@ -60,9 +60,10 @@ def test_an_upgrade_adds_the_missing_processes_and_keeps_those_of_the_office(sql
     with closing(install.open_engine(sqlite_url)) as engine:
         with monkeypatch.context() as earlier_release:
             earlier_release.setattr(definitions, "SHIPPED", (*ORDER, "plan-part"))
+            without_contracts(earlier_release)
             upgrade_all(engine)
+            deploy_own(engine, "partnership")
         engine.deploy(with_renamed_task(bundle("plan-part"), "plan-part", "ของจังหวัด"))
-        deploy_own(engine, "partnership")
         own = {key: in_force(engine, key) for key in ("plan-part", "partnership")}
 
         results = upgrade_all(engine)

@@ -11,7 +11,7 @@ from tests.acceptance.story import A_PDF
 from tests.support.budget import funded_year
 from tests.support.committees import SIX_SEATS, TODAY, Sitting
 from tests.support.diagram_edits import APPROVAL, DiagramEdit, propose
-from tests.support.partnerships import offered, proposed
+from tests.support.partnerships import offered, proposed, terms
 from tests.support.progress import ReportOffice
 from tests.support.project_changes import ChangeOffice, change_at_committee
 from tests.web.test_partnerships import dated, fields
@@ -20,6 +20,7 @@ from workflows.bindings.waiting import waiting_of
 from workflows.committees import agenda, meetings
 from workflows.committees.rules import Rules
 from workflows.committees.seats import save_committee
+from workflows.partnerships.commands import resubmit
 from workflows.partnerships.models import Offer
 from workflows.partnerships.offers import OFFER
 from workflows.project_changes.models import ProjectChange
@@ -252,6 +253,9 @@ def test_an_agreement_keeps_the_decisions_of_an_added_approval_in_its_history(of
     office.answer(office.task_of(partnership), "secretary")
 
     office.answer(office.task_of(partnership), "governor", "return", comment="เพิ่มวงเงิน")
+    with office.engine.unit_of_work(office.actor("planner")) as uow:
+        resubmit(uow, partnership.id, terms(uow))
+    office.answer(office.task_of(partnership), "secretary")
     office.answer(office.task_of(partnership), "planner")
     office.answer(office.task_of(partnership), "governor", comment="ตามที่แก้ไข")
 

@@ -42,7 +42,7 @@ SETTLE_ADDENDUM: Final = Action("cluster.settle_addendum", "keep_addendum")
 OPENS_FILE: Final = Reason(
     Ground.RECORD,
     "This step opens the plan's file and links it to the case. The later steps write into that file.",
-    "ขั้นตอนนี้เปิดแฟ้มแผนและเชื่อมแฟ้มกับเรื่อง ขั้นตอนถัดไปบันทึกข้อมูลลงในแฟ้มนี้",
+    "ขั้นตอนนี้เปิดแฟ้มแผนและเชื่อมกับเรื่อง ขั้นตอนถัดไปบันทึกข้อมูลลงในแฟ้มแผนนี้",
 )
 STORES_DECISION: Final = Reason(
     Ground.RECORD,

@@ -6,6 +6,7 @@ import pytest
 
 from engine import DiagramSteps
 from tests.support import partnerships
+from tests.support.customising import without_contracts
 from tests.support.diagram_edits import DiagramEdit
 from tests.support.project_changes import ANSWERS, CUT, ChangeOffice
 from tests.upgrades.office import COMMENT
@@ -19,7 +20,7 @@ from workflows.replay.participation.committees import plan_today
 
 @pytest.fixture
 def office(database_url, tmp_path, monkeypatch):
-    monkeypatch.setattr("workflows.deploy_rules.declared_steps.breaches", lambda _paths: ())
+    without_contracts(monkeypatch)
     with closing(ChangeOffice(database_url, tmp_path)) as opened:
         yield opened
 

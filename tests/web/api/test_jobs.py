@@ -6,6 +6,7 @@ import pytest
 
 from tests.support.api import api as api  # noqa: PLC0414
 from tests.support.bpmn import bundle, process
+from tests.support.customising import without_contracts
 
 ACTIVATION = "/v2/jobs/activation"
 ASK = {"type": "external.file", "timeout": 60_000, "maxJobsToActivate": 10, "requestTimeout": -1}
@@ -105,7 +106,8 @@ def test_jobs_need_a_token_its_scope_and_its_unit(api):
     assert len(activate(api.client(), tenantIds=["<default>"])) == 1
 
 
-def test_a_statutory_job_shows_only_its_input_mappings(api):
+def test_a_statutory_job_shows_only_its_input_mappings(api, monkeypatch):
+    without_contracts(monkeypatch)
     start(api, None, "data-update")
     start(api, None, "data-update", inputs={"name": "= title"})
     client = api.client(job_types=["external.file"])

@@ -7,6 +7,7 @@ from tests.support import camunda_modeler
 from tests.support.api import api
 from tests.support.api_models import DESK, OTHER, OWN, files, post, search, start, upload
 from tests.support.bpmn import bundle, process
+from tests.support.customising import without_contracts
 from web.api.v2.keys import Kind, key_of
 from workflows import definitions
 from workflows.plans.schedule.cycles import NewCycle
@@ -152,13 +153,13 @@ def test_an_administrators_process_is_no_way_into_statutory_work(api):
     assert len(search(client, "process-instances")) == 1
 
 
-def test_what_an_office_adds_to_a_statutory_process_is_protected_with_it(api):
+def test_what_an_office_adds_to_a_statutory_process_is_protected_with_it(api, monkeypatch):
+    without_contracts(monkeypatch)
     client = api.client()
     helper = own("helper").service_task("file", "external.file", inputs={"a": "=1"}, outputs={"receipt": "=number"})
     api.engine.deploy(bundle(helper.service_task("copy", "external.copy").end()) | {"size.dmn": files()["size.dmn"]})
     customised = own("data-update").call("call", "helper").decide("weigh", "size", "size")
-    customised = customised.catch("wait", message="filed", key_='="a"')
-    api.engine.deploy(bundle(customised.user_task("update_data", groups=DESK, form="note").end()))
+    api.engine.deploy(bundle(customised.catch("wait", message="filed", key_='="a"').end()))
     api.engine.start("data-update", {"secret": 1, "amount": 1})
     listener = own().catch("wait", message="filed", key_='="a"').end()
     for resources in (bundle(own("helper").end()), {"size.dmn": files()["size.dmn"]}, bundle(listener)):
