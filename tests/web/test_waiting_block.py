@@ -256,7 +256,6 @@ def test_an_agreement_keeps_the_decisions_of_an_added_approval_in_its_history(of
     with office.engine.unit_of_work(office.actor("planner")) as uow:
         resubmit(uow, partnership.id, terms(uow))
     office.answer(office.task_of(partnership), "secretary")
-    office.answer(office.task_of(partnership), "planner")
     office.answer(office.task_of(partnership), "governor", comment="ตามที่แก้ไข")
 
     text = Page(office, "planner", url).words("(//main//details)[last()]")
