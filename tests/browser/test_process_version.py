@@ -34,7 +34,7 @@ def test_the_heads_of_the_table_of_versions_stay_on_their_line(desk: Page, addre
     desk.set_viewport_size({"width": 1024, "height": 800})
     desk.goto(f"{address}/processes")
 
-    heads = desk.locator("thead th.number")
+    heads = desk.locator("thead th:visible")
     assert heads.count() == 3
     assert {head.evaluate(LINES) for head in heads.all()} == {1}
 

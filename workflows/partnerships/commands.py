@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from sqlalchemy import select
 
-from engine import NotAuthorized, UnitOfWork
+from engine import SYSTEM, NotAuthorized, UnitOfWork
 from workflows.budget.permissions import Access, access_of
 from workflows.budget.writing import checked_text
 from workflows.organization.models import Unit
@@ -56,7 +56,9 @@ def resubmit(uow: UnitOfWork, partnership_id: int, terms: Terms, *, seen: int | 
 def may_sign(read: UnitOfWork, partnership: Partnership, person: str, access: Access) -> bool:
     """Tell whether a person may record the signatures: the open step's position may, or else the planners."""
     task = AGREEMENT.open_task(read, partnership, SIGN)
-    return task.is_offered_to(person, access.groups) if task else access.may_write(partnership.unit)
+    if task is None or person == SYSTEM.id:
+        return access.may_write(partnership.unit)
+    return task.is_offered_to(person, access.groups)
 
 
 def sign(uow: UnitOfWork, partnership_id: int, signature: Proof) -> None:

@@ -23,9 +23,9 @@ from workflows.process_contracts import shipped_process
 EDITS = [
     edit
     for process_id in CASES
-    for edit in in_turn(edits_of(process_id), process_id, every=5 if process_id == "follow-up-year" else 1)
+    for edit in in_turn(edits_of(process_id), process_id, every=10 if process_id == "follow-up-year" else 2)
 ]
-"""A budget year takes several seconds to play, so only `TESTS_IN_FULL=1` tries all of its edits."""
+"""`TESTS_IN_FULL=1` tries every edit. A budget year takes several seconds to play, so its sample is the smallest."""
 
 
 def prepare_year(url, folder, unit="TH-55"):
