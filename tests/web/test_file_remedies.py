@@ -152,7 +152,6 @@ def test_no_rule_is_without_an_example() -> None:
         "too_many_warnings",
         "step_with_basis_gone",
         "stuck_in_other_process",
-        "change_step_skipped",
         "needed_step_missing",
         "needed_step_skipped",
         "needed_step_skipped_to_end",
