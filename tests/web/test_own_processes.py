@@ -185,7 +185,8 @@ def test_a_draft_of_the_plan_says_beforehand_what_the_law_asks_and_that_it_holds
     listed, step = admin.get(f"{plan}/steps").text, admin.get(f"{plan}/step?step=committee_resolution").text
 
     assert {"survey", "committee_resolution", "draft"} & {*re.findall(r'data-required="(\w+)"', listed)} == {
-        "committee_resolution"
+        "committee_resolution",
+        "draft",
     }
     assert 'data-required="committee_resolution"' in step
     assert all("ทุกจังหวัด" in page for page in (listed, step, admin.get(plan).text))
