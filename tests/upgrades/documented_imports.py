@@ -9,6 +9,8 @@ _MODULE = r"(?:saanphaen|engine|workflows|web)(?:\.\w+)*"
 _FROM_IMPORT = re.compile(rf"^\s*from ({_MODULE}) import (\([^)]*\)|.*)", re.MULTILINE)
 _DOTTED_NAME = re.compile(rf"`({_MODULE}\.\w+)[`(]")
 _NAMES_FROM_MODULE = re.compile(rf"((?:`\w+(?:\([^`]*\))?`(?:,|\s+or|\s+and)?\s+)+)from\s+`({_MODULE})`")
+# The engine's logger. A module of this name exists only if `saanphaen` is imported before `engine`.
+_LOGGERS = {"saanphaen.engine"}
 
 
 def documented_imports():
@@ -23,4 +25,5 @@ def documented_imports():
         names.update(_DOTTED_NAME.findall(text))
         for mentions, module in _NAMES_FROM_MODULE.findall(text):
             names.update(f"{module}.{name}" for name in re.findall(r"`(\w+)", mentions))
-    return sorted(names - {f"engine.{method}" for method in dir(ProcessEngine)})  # examples call an engine `engine`
+    methods = {f"engine.{method}" for method in dir(ProcessEngine)}  # examples call an engine `engine`
+    return sorted(names - _LOGGERS - methods)
