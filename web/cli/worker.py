@@ -147,7 +147,7 @@ def _duties(settings: Settings) -> list[Duty]:
 def _give_up() -> None:
     """End when the job in hand takes too long: its transaction is rolled back, and another worker does it."""
     time.sleep(_LONGEST_GOODBYE)
-    logging.getLogger(__name__).warning("worker_left_its_job")
+    logging.getLogger("web.cli.worker").warning("worker_left_its_job")
     os._exit(1)
 
 

@@ -13,7 +13,7 @@ from web.core.outbound.http_client import WHOLE_PATIENCE, AddressForbidden, Answ
 from web.notifications.transports import Refused, Target
 from workflows.notifications.own_settings import MOST_ADDRESSES
 
-log = logging.getLogger(__name__)
+log = logging.getLogger("web.notifications.http_delivery")
 
 LONGEST: Final = dt.timedelta(seconds=WHOLE_PATIENCE * MOST_ADDRESSES)
 """What it may take to hand one letter to all addresses of a person."""

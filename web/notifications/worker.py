@@ -43,7 +43,7 @@ from workflows.notifications.line_quota import QUOTA_EXHAUSTED, reroute
 from workflows.notifications.models import Address
 from workflows.organization.models import Person
 
-log = logging.getLogger(__name__)
+log = logging.getLogger("web.notifications.worker")
 
 _FOR_THE_DATABASE: Final = 2.0  # seconds
 _LEASE_MARGIN: Final = dt.timedelta(seconds=30)

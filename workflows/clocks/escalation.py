@@ -34,7 +34,7 @@ from workflows.notifications import MessageKind, Notice, overtake, overtake_arri
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-log = logging.getLogger(__name__)
+log = logging.getLogger("workflows.clocks.escalation")
 
 BATCH: Final = 500
 LATER: Final = dt.timedelta(minutes=10)

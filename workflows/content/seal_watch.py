@@ -20,7 +20,7 @@ from workflows.plans.states import FINAL_STATES, EditionState, FileRole
 if TYPE_CHECKING:
     from engine import ProcessEngine, UnitOfWork
 
-log = logging.getLogger(__name__)
+log = logging.getLogger("workflows.content.seal_watch")
 EVERY: Final = dt.timedelta(days=1)
 _BATCH: Final = 20
 

@@ -12,7 +12,7 @@ from typing import ClassVar
 
 from engine import DatabaseUnavailable, ProcessEngine
 
-log = logging.getLogger(__name__)
+log = logging.getLogger("workflows.jobs.runner")
 
 
 class Runner(ABC):

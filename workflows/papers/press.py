@@ -25,7 +25,7 @@ from workflows.plans.models import PlanFile
 if TYPE_CHECKING:
     from engine import ProcessEngine
 
-log = logging.getLogger(__name__)
+log = logging.getLogger("workflows.papers.press")
 
 
 class Press(LeasedRunner):

@@ -26,7 +26,7 @@ MAX_PER_ACCOUNT: Final = 16
 INTERVAL: Final = 0.25
 EXTENSION: Final = "saanphaen_watcher"
 
-log = structlog.get_logger(__name__)
+log = structlog.get_logger("web.api.v2.waiting")
 
 
 @dataclass(frozen=True, slots=True)

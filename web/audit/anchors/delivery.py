@@ -22,7 +22,7 @@ from web.core.config.settings import Settings
 from web.core.smtp import Attachment, MailUnavailable, send
 from workflows.jobs.runner import Runner
 
-log = logging.getLogger(__name__)
+log = logging.getLogger("web.audit.anchors.delivery")
 
 _CLAIM: Final = dt.timedelta(hours=1)  # for the next anchor: a mail server may look at it for long
 _PAUSE: Final = dt.timedelta(minutes=5)  # after a failure

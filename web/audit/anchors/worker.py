@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 from engine import SigningKey, UnitOfWork
 from web.audit.anchors.latest import is_anything_new, latest_anchor_at
 
-log = logging.getLogger(__name__)
+log = logging.getLogger("web.audit.anchors.worker")
 
 
 class Anchoring:

@@ -1,0 +1,1 @@
+"""Parts that every area shares, such as money, dates, files and background jobs."""
